@@ -1,4 +1,7 @@
-/** How the scripts and the style of the HTML report's page are built: each one file, which the report takes in whole. */
+/**
+ * How the scripts and the style of the HTML report's page are built: each one file, which the
+ * report takes in whole.
+ */
 import { defineConfig } from 'vite';
 import { inlineNotices } from './packaging/notice-plugins.ts';
 

@@ -1,4 +1,7 @@
-/** Unit tests need no servers; end-to-end tests use real ones. Here one file runs at a time, and bin/check gives each a box of its own. */
+/**
+ * Unit tests need no servers; end-to-end tests use real ones. Here one file runs at a time, and
+ * bin/check gives each a box of its own.
+ */
 import { defineConfig } from 'vitest/config';
 import { OutcomeReporter } from './tests/check/outcome-reporter.ts';
 
@@ -29,8 +32,15 @@ export default defineConfig({
           include: ['{src,tests}/**/*.e2e.test.ts'],
           // In a file's head, as `// @module-tag alone`. A single test can have `{ tags: ['quick'] }`. See tests/check/test-file.ts.
           tags: [
-            { name: 'quick', description: 'Runs in the default check. All other tests run only with --full.' },
-            { name: 'nightly', description: 'Repeats a mechanism that another test covers, so it runs only with --nightly.' },
+            {
+              name: 'quick',
+              description: 'Runs in the default check. All other tests run only with --full.',
+            },
+            {
+              name: 'nightly',
+              description:
+                'Repeats a mechanism that another test covers, so it runs only with --nightly.',
+            },
             { name: 'docker', description: 'Gets a Docker engine, in the default check too.' },
             { name: 'alone', description: 'Measures time, so nothing runs beside it.' },
             { name: 'long', description: 'Takes minutes, so it starts early.' },

@@ -1,11 +1,13 @@
 /**
- * Our checker against Porcupine with a mutex as its model: the same answer on many histories, and how long each takes for it.
- * `npx tsx bench/against-porcupine.ts [histories]`; needs Go.
+ * Our checker against Porcupine with a mutex as its model: the same answer on many histories, and
+ * how long each takes for it. `npx tsx bench/against-porcupine.ts [histories]`; needs Go.
  *
- * The mutex' operations are lock = [`invoke` of the acquire, `enter`] and unlock = [`exit`, `ok` of the release], a line's number its
- * time. Overlap and linearizability are then the same question: without an overlap, each lock taking effect at its `enter` and each
- * unlock at its `exit` is an order that a mutex allows; with one, at the second `enter` two locks more have returned than unlocks were
- * called, and a mutex is never ahead by more than one. So every single history must agree.
+ * The mutex' operations are lock = [`invoke` of the acquire, `enter`] and unlock = [`exit`, `ok` of
+ * the release], a line's number its time. Overlap and linearizability are then the same question:
+ * without an overlap, each lock taking effect at its `enter` and each unlock at its `exit` is an
+ * order that a mutex allows; with one, at the second `enter` two locks more have returned than
+ * unlocks were called, and a mutex is never ahead by more than one. So every single history must
+ * agree.
  */
 import { cpus, loadavg } from 'node:os';
 import { randomHistory } from '../src/history/random-history.fixture.ts';
@@ -20,7 +22,8 @@ const HISTORIES = Number(process.argv[2] ?? 10_000);
 const BATCH = 500;
 const TIMEOUT = 60_000;
 
-const textOf = (events: readonly HistoryEvent[]): string => events.map((event) => `${JSON.stringify(event)}\n`).join('');
+const textOf = (events: readonly HistoryEvent[]): string =>
+  events.map((event) => `${JSON.stringify(event)}\n`).join('');
 
 async function* bytesOf(text: string): AsyncGenerator<Uint8Array> {
   yield Buffer.from(text);
@@ -34,20 +37,39 @@ const overlapsIn = async (text: string): Promise<number> => {
   return OVERLAP_CLASSES.reduce((sum, name) => sum + Number(values[name]), 0);
 };
 
-/** Makes the first `exit` that an `enter` of another follows change places with it, so that the two overlap. */
+/**
+ * Makes the first `exit` that an `enter` of another follows change places with it, so that the two
+ * overlap.
+ */
 const broken = (events: readonly HistoryEvent[]): HistoryEvent[] => {
   const at = events.findIndex(({ type, writer }, index) => {
     const next = events[index + 1];
-    return type === 'exit' && next?.type === 'enter' && next.writer !== writer && next.key === (events[index] as { key?: string }).key;
+    return (
+      type === 'exit' &&
+      next?.type === 'enter' &&
+      next.writer !== writer &&
+      next.key === (events[index] as { key?: string }).key
+    );
   });
-  return at === -1 ? [] : [...events.slice(0, at), ...events.slice(at, at + 2).toReversed(), ...events.slice(at + 2)];
+  return at === -1
+    ? []
+    : [...events.slice(0, at), ...events.slice(at, at + 2).toReversed(), ...events.slice(at + 2)];
 };
 
-/** How many of these histories the two see differently; `forUs` and `forPorcupine` are the same, but where that is to be seen. */
-const differences = async (porcupine: Porcupine, forUs: readonly string[], forPorcupine = forUs): Promise<number> => {
+/**
+ * How many of these histories the two see differently; `forUs` and `forPorcupine` are the same, but
+ * where that is to be seen.
+ */
+const differences = async (
+  porcupine: Porcupine,
+  forUs: readonly string[],
+  forPorcupine = forUs,
+): Promise<number> => {
   let different = 0;
   for (const [index, { result }] of porcupine.judge(forPorcupine, { timeout: TIMEOUT }).entries()) {
-    if (result !== 'Ok' && result !== 'Illegal') throw new Error(`Porcupine came to no end with history ${index}: ${result}`);
+    if (result !== 'Ok' && result !== 'Illegal') {
+      throw new Error(`Porcupine came to no end with history ${index}: ${result}`);
+    }
     if (((await overlapsIn(forUs[index] ?? '')) === 0) !== (result === 'Ok')) different += 1;
   }
   return different;
@@ -57,7 +79,10 @@ const agreement = async (porcupine: Porcupine): Promise<void> => {
   let [violated, different, brokenOnes, seen] = [0, 0, 0, 0];
   for (let from = 0; from < HISTORIES; from += BATCH) {
     const stories = Array.from({ length: Math.min(BATCH, HISTORIES - from) }, (_, index) =>
-      randomHistory(`porcupine ${from + index}`, { early: index % 2 === 0 ? 0 : 0.05, deaths: false }),
+      randomHistory(`porcupine ${from + index}`, {
+        early: index % 2 === 0 ? 0 : 0.05,
+        deaths: false,
+      }),
     );
     violated += stories.filter(({ overlaps: planted }) => planted > 0).length;
     const texts = stories.map(({ events }) => textOf(events));
@@ -69,13 +94,21 @@ const agreement = async (porcupine: Porcupine): Promise<void> => {
     });
     const [sound, others] = [pairs.map((pair) => pair.sound), pairs.map((pair) => pair.other)];
     brokenOnes += 2 * pairs.length;
-    seen += (await differences(porcupine, sound, others)) + (await differences(porcupine, others, sound));
+    seen +=
+      (await differences(porcupine, sound, others)) + (await differences(porcupine, others, sound));
   }
-  console.log(`${HISTORIES} histories, ${violated} of them with an overlap: ${different} seen differently`);
-  console.log(`${brokenOnes} times one of the two was given the history broken on purpose: ${seen} seen differently`);
+  console.log(
+    `${HISTORIES} histories, ${violated} of them with an overlap: ${different} seen differently`,
+  );
+  console.log(
+    `${brokenOnes} times one of the two was given the history broken on purpose: ${seen} seen differently`,
+  );
 };
 
-/** The least of several: what others do on the machine can only add to it. Reading the lines is in our time, and not in Porcupine's. */
+/**
+ * The least of several: what others do on the machine can only add to it. Reading the lines is in
+ * our time, and not in Porcupine's.
+ */
 const ourMillis = async (text: string): Promise<number> => {
   const times: number[] = [];
   for (let round = 0; round < 5; round += 1) {
@@ -94,7 +127,9 @@ const speed = async (porcupine: Porcupine): Promise<void> => {
         const [theirs] = porcupine.judge([text], { timeout: TIMEOUT, spend: 1_000 });
         const ours = await ourMillis(text);
         const ratio =
-          theirs?.result === 'Ok' || theirs?.result === 'Illegal' ? `${(theirs.checkMillis / ours).toFixed(1)} times ours` : 'no end';
+          theirs?.result === 'Ok' || theirs?.result === 'Illegal'
+            ? `${(theirs.checkMillis / ours).toFixed(1)} times ours`
+            : 'no end';
         console.log(
           `${2 * turns} operations, ${waiting} waiting, ${overlap ? 'an overlap' : 'sound'}: ours ${ours.toFixed(1)} ms, Porcupine ${theirs?.result} ${theirs?.checkMillis?.toFixed(1)} ms (${ratio})`,
         );

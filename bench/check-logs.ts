@@ -1,6 +1,6 @@
 /**
- * `check` on two large logs of pino, against JSON.parse of each line: on one core, and with both. Run `npm run build` first.
- * `npx tsx bench/check-logs.ts 10000000`: that many lines in all.
+ * `check` on two large logs of pino, against JSON.parse of each line: on one core, and with both.
+ * Run `npm run build` first. `npx tsx bench/check-logs.ts 10000000`: that many lines in all.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
@@ -22,8 +22,9 @@ const writeLog = (file: string, first: number): void => {
     for (const [event, at] of [
       ['acquired', 0],
       ['released', 12],
-    ] as const)
+    ] as const) {
       text += `{"level":30,"time":${1_772_619_302_000 + 20 * turn + at},"pid":7,"hostname":"${worker}","lock":"orders","event":"${event}","msg":"lock ${event}"}\n`;
+    }
     if (text.length > CHUNK) {
       writeSync(fd, text);
       text = '';
@@ -33,7 +34,8 @@ const writeLog = (file: string, first: number): void => {
   closeSync(fd);
 };
 
-const median = (all: readonly number[]): number => all.toSorted((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
+const median = (all: readonly number[]): number =>
+  all.toSorted((one, other) => one - other)[Math.floor(all.length / 2)] ?? 0;
 const seconds = (work: () => void): number => {
   const began = performance.now();
   work();
@@ -50,22 +52,26 @@ const logs = ['billing.log', 'shipping.log'].map((name) => join(folder, name));
 const ONE_CORE = ['taskset', '-c', '0'];
 try {
   logs.forEach(writeLog);
-  console.log(`${cpus()[0]?.model}, node ${process.version}, load ${loadavg()[0]?.toFixed(1)}, ${lines} lines`);
+  console.log(
+    `${cpus()[0]?.model}, node ${process.version}, load ${loadavg()[0]?.toFixed(1)}, ${lines} lines`,
+  );
   const times = Array.from({ length: ROUNDS }, () => ({
     parse: seconds(() => {
-      for (const log of logs) execFileSync('taskset', ['-c', '0', process.execPath, '--import', 'tsx', PARSER, log]);
+      for (const log of logs) {
+        execFileSync('taskset', ['-c', '0', process.execPath, '--import', 'tsx', PARSER, log]);
+      }
     }),
     one: seconds(() => check(logs, ONE_CORE)),
     both: seconds(() => check(logs, [])),
   }));
-  const [parse, one, both] = (['parse', 'one', 'both'] as const).map((name) => median(times.map((time) => time[name]))) as [
-    number,
-    number,
-    number,
-  ];
+  const [parse, one, both] = (['parse', 'one', 'both'] as const).map((name) =>
+    median(times.map((time) => time[name])),
+  ) as [number, number, number];
   console.log(`JSON.parse of each line on one core: ${parse.toFixed(1)} s`);
   console.log(`check on one core: ${one.toFixed(1)} s, ${(parse / one).toFixed(2)} times as fast`);
-  console.log(`check with all cores: ${both.toFixed(1)} s, ${(parse / both).toFixed(2)} times as fast`);
+  console.log(
+    `check with all cores: ${both.toFixed(1)} s, ${(parse / both).toFixed(2)} times as fast`,
+  );
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -1,6 +1,7 @@
 /**
- * How long the servers of `failover × sentinel` take to come up: by us until they are ready, by others until they are merely started.
- * `npx tsx bench/cluster-start.ts [rounds]`; needs Go and npm the first time, and images (`redlock-chaos images build`, or pulled).
+ * How long the servers of `failover × sentinel` take to come up: by us until they are ready, by
+ * others until they are merely started. `npx tsx bench/cluster-start.ts [rounds]`; needs Go and npm
+ * the first time, and images (`redlock-chaos images build`, or pulled).
  */
 import { randomBytes } from 'node:crypto';
 import { cpus, loadavg } from 'node:os';
@@ -37,7 +38,9 @@ const openCourse = async (): Promise<Course> => {
     ...plan.nodes.map(({ service }) => service),
   ];
   const images = new Map<string, string>();
-  for (const image of new Set(services.map((service) => service.image))) images.set(image, (await chooseImage(docker, image, say)).name);
+  for (const image of new Set(services.map((service) => service.image))) {
+    images.set(image, (await chooseImage(docker, image, say)).name);
+  }
   return { docker, plan, images };
 };
 
@@ -63,12 +66,19 @@ const countRunning = async (docker: Docker, project: string): Promise<number> =>
 const sweep = async (docker: Docker, project: string): Promise<void> => {
   const filters = { label: [`${LABEL}=${project}`] };
   const containers = await docker.listContainers({ all: true, filters });
-  await Promise.all(containers.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })));
+  await Promise.all(
+    containers.map(({ Id }) => docker.getContainer(Id).remove({ force: true, v: true })),
+  );
   const networks = await docker.listNetworks({ filters });
   await Promise.all(networks.map(({ Id }) => docker.getNetwork(Id).remove()));
 };
 
-const compete = async (course: Course, contestant: Contestant, times: Times, counts: boolean): Promise<void> => {
+const compete = async (
+  course: Course,
+  contestant: Contestant,
+  times: Times,
+  counts: boolean,
+): Promise<void> => {
   const project = `rlc-bench-${randomBytes(3).toString('hex')}`;
   try {
     const [start, remove] = await seconds(() => contestant.start(course, project));
@@ -78,7 +88,10 @@ const compete = async (course: Course, contestant: Contestant, times: Times, cou
     times.start.push(start);
     times.remove.push(removal);
   } catch (cause) {
-    throw new Error(`${contestant.name}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    throw new Error(
+      `${contestant.name}: ${cause instanceof Error ? cause.message : String(cause)}`,
+      { cause },
+    );
   } finally {
     await sweep(course.docker, project);
   }
@@ -91,7 +104,9 @@ const median = (values: readonly number[]): number => {
 };
 
 const row = (cells: readonly string[]): string =>
-  cells.map((cell, column) => (column < 2 ? cell.padEnd([21, 9][column] ?? 0) : cell.padStart(13))).join('');
+  cells
+    .map((cell, column) => (column < 2 ? cell.padEnd([21, 9][column] ?? 0) : cell.padStart(13)))
+    .join('');
 
 const report = (results: readonly (readonly [Contestant, Times])[]): void => {
   const ours = median(results[0]?.[1].start ?? []);
@@ -99,25 +114,50 @@ const report = (results: readonly (readonly [Contestant, Times])[]): void => {
   for (const [{ name, until }, { start, remove, containers }] of results) {
     const range = `${Math.min(...start).toFixed(2)}-${Math.max(...start).toFixed(2)} s`;
     const ratio = `${(median(start) / ours).toFixed(2)} ×`;
-    console.log(row([name, until, String(containers), `${median(start).toFixed(2)} s`, range, ratio, `${median(remove).toFixed(2)} s`]));
+    console.log(
+      row([
+        name,
+        until,
+        String(containers),
+        `${median(start).toFixed(2)} s`,
+        range,
+        ratio,
+        `${median(remove).toFixed(2)} s`,
+      ]),
+    );
   }
 };
 
 const main = async (): Promise<void> => {
   const rounds = Number(process.argv[2] ?? ROUNDS);
-  if (!Number.isInteger(rounds) || rounds < 1) throw new Error(`rounds: a whole number from 1, not ${process.argv[2]}`);
+  if (!Number.isInteger(rounds) || rounds < 1) {
+    throw new Error(`rounds: a whole number from 1, not ${process.argv[2]}`);
+  }
   const course = await openCourse();
-  const contestants = [oursReady, oursStarted, dockerodeLoop, dockerCompose(buildCompose(say)), testcontainers(installTestcontainers(say))];
-  const results = contestants.map((contestant) => [contestant, { start: [], remove: [], containers: 0 } as Times] as const);
+  const contestants = [
+    oursReady,
+    oursStarted,
+    dockerodeLoop,
+    dockerCompose(buildCompose(say)),
+    testcontainers(installTestcontainers(say)),
+  ];
+  const results = contestants.map(
+    (contestant) => [contestant, { start: [], remove: [], containers: 0 } as Times] as const,
+  );
   for (let round = 0; round <= rounds; round += 1) {
     say(round === 0 ? 'Warming up' : `Round ${round} of ${rounds}`);
     // In turn, each time from another one on: what else this machine does meets all alike.
-    const order = [...results.slice(round % results.length), ...results.slice(0, round % results.length)];
+    const order = [
+      ...results.slice(round % results.length),
+      ...results.slice(0, round % results.length),
+    ];
     for (const [contestant, times] of order) await compete(course, contestant, times, round > 0);
   }
   const { ServerVersion } = (await course.docker.info()) as { ServerVersion: string };
   const load = loadavg().map((value) => value.toFixed(1));
-  console.log(`Engine ${ServerVersion}, ${cpus().length} cores, load ${load.join(' ')}, ${rounds} rounds\n`);
+  console.log(
+    `Engine ${ServerVersion}, ${cpus().length} cores, load ${load.join(' ')}, ${rounds} rounds\n`,
+  );
   report(results);
 };
 

@@ -12,9 +12,15 @@ export interface Course {
 
 export interface Contestant {
   readonly name: string;
-  /** `ready`: as semantics.md has it. `started`: the engine has started every container, and that is all. */
+  /**
+   * `ready`: as semantics.md has it. `started`: the engine has started every container, and that is
+   * all.
+   */
   readonly until: 'ready' | 'started';
-  /** `project`: its own name for each time, also the value of the label of everything it makes. Resolves to what removes it. */
+  /**
+   * `project`: its own name for each time, also the value of the label of everything it makes.
+   * Resolves to what removes it.
+   */
   readonly start: (course: Course, project: string) => Promise<() => Promise<void>>;
 }
 
@@ -22,4 +28,5 @@ export const LABEL = 'redlock-chaos.bench';
 
 export const fill = (text: string): string => interpolate(text, userValue);
 
-export const imageOf = ({ images }: Course, service: ServicePlan): string => images.get(service.image) ?? service.image;
+export const imageOf = ({ images }: Course, service: ServicePlan): string =>
+  images.get(service.image) ?? service.image;

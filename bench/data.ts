@@ -10,7 +10,8 @@ import { ROOT } from './harness/product.ts';
 
 const STARTER = join(ROOT, 'starters', 'checkout');
 const FORMS: Readonly<Record<string, (source: string) => string>> = {
-  'release before commit': (source) => source.replace(/with (locks\.lock\(.*?\)), (.*):/, 'with $2, $1:'),
+  'release before commit': (source) =>
+    source.replace(/with (locks\.lock\(.*?\)), (.*):/, 'with $2, $1:'),
   'plain lock': (source) => source,
   'FOR UPDATE': (source) => source.replace(`'tea'").fetchone`, `'tea' FOR UPDATE").fetchone`),
 };
@@ -21,10 +22,14 @@ for (const [form, edit] of Object.entries(FORMS)) {
     cpSync(STARTER, cwd, { recursive: true });
     writeFileSync(join(cwd, 'shop.py'), edit(readFileSync(join(STARTER, 'shop.py'), 'utf8')));
     const start = performance.now();
-    const { status, stderr } = spawnSync(process.execPath, [join(ROOT, 'dist/bin/redlock-chaos.js'), 'test', '--infra', 'local'], {
-      cwd,
-      encoding: 'utf8',
-    });
+    const { status, stderr } = spawnSync(
+      process.execPath,
+      [join(ROOT, 'dist/bin/redlock-chaos.js'), 'test', '--infra', 'local'],
+      {
+        cwd,
+        encoding: 'utf8',
+      },
+    );
     console.log(
       `${form}: exit ${status} after ${Math.round((performance.now() - start) / 1_000)} s. ${/^Bug after .*/m.exec(stderr)?.[0] ?? ''}`,
     );

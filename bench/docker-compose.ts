@@ -37,15 +37,22 @@ const fileFor = (course: Course, project: string): string => {
     },
   ]);
   const inside = [
-    ...namespaces.map((namespace) => ({ service: namespace.toxiproxy, owner: namespace.owner.name })),
-    ...nodes.map((node) => ({ service: node.service, owner: namespaces.find(({ name }) => name === node.namespace)?.owner.name })),
+    ...namespaces.map((namespace) => ({
+      service: namespace.toxiproxy,
+      owner: namespace.owner.name,
+    })),
+    ...nodes.map((node) => ({
+      service: node.service,
+      owner: namespaces.find(({ name }) => name === node.namespace)?.owner.name,
+    })),
   ];
   const members = inside.map(({ service, owner }) => [
     service.name,
     { ...serviceOf(course, service, project), network_mode: `service:${owner}` },
   ]);
   const networks = { default: { labels: { [LABEL]: project } } };
-  return JSON.stringify({ services: Object.fromEntries([...owners, ...members]), networks }); // JSON is YAML
+  // JSON is YAML
+  return JSON.stringify({ services: Object.fromEntries([...owners, ...members]), networks });
 };
 
 /** @param program the path of docker-compose */

@@ -1,4 +1,7 @@
-/** What one would write first: every server in a container of its own, all created and started at once. */
+/**
+ * What one would write first: every server in a container of its own, all created and started at
+ * once.
+ */
 import type { ContainerCreateOptions } from 'dockerode';
 import type { ServicePlan } from '../src/servers/runtime/plan.ts';
 import { type Contestant, type Course, fill, imageOf, LABEL } from './contestant.ts';
@@ -17,12 +20,22 @@ const serversOf = ({ plan }: Course): Server[] => [
     hosts: [],
   })),
   ...plan.nodes.map((node) => {
-    const hosts = Object.entries(plan.namespaces.find(({ name }) => name === node.namespace)?.hosts ?? {});
-    return { service: node.service, ports: [node.port], hosts: hosts.map(([name, to]) => `${name}:${fill(to)}`) };
+    const hosts = Object.entries(
+      plan.namespaces.find(({ name }) => name === node.namespace)?.hosts ?? {},
+    );
+    return {
+      service: node.service,
+      ports: [node.port],
+      hosts: hosts.map(([name, to]) => `${name}:${fill(to)}`),
+    };
   }),
 ];
 
-const optionsOf = (course: Course, { service, ports, hosts }: Server, project: string): ContainerCreateOptions => ({
+const optionsOf = (
+  course: Course,
+  { service, ports, hosts }: Server,
+  project: string,
+): ContainerCreateOptions => ({
   name: `${project}-${service.name}`,
   Image: imageOf(course, service),
   Cmd: service.command.map(fill),
@@ -35,7 +48,9 @@ const optionsOf = (course: Course, { service, ports, hosts }: Server, project: s
   HostConfig: {
     NetworkMode: project,
     ExtraHosts: [...hosts],
-    PortBindings: Object.fromEntries(ports.map((port) => [`${port}/tcp`, [{ HostIp: '127.0.0.1', HostPort: '0' }]])),
+    PortBindings: Object.fromEntries(
+      ports.map((port) => [`${port}/tcp`, [{ HostIp: '127.0.0.1', HostPort: '0' }]]),
+    ),
   },
 });
 
@@ -43,7 +58,10 @@ export const dockerodeLoop: Contestant = {
   name: 'dockerode loop',
   until: 'started',
   start: async (course, project) => {
-    const network = await course.docker.createNetwork({ Name: project, Labels: { [LABEL]: project } });
+    const network = await course.docker.createNetwork({
+      Name: project,
+      Labels: { [LABEL]: project },
+    });
     const containers = await Promise.all(
       serversOf(course).map(async (server) => {
         const container = await course.docker.createContainer(optionsOf(course, server, project));

@@ -1,6 +1,7 @@
 /**
- * The memory that the judge needs for the largest histories: `npx tsx bench/judge-memory.ts lock|service [megabytes]`.
- * The tap's lines fill their limit, and the other writers go on until the history has this size. The default is an hour of a busy lock.
+ * The memory that the judge needs for the largest histories: `npx tsx bench/judge-memory.ts
+ * lock|service [megabytes]`. The tap's lines fill their limit, and the other writers go on until
+ * the history has this size. The default is an hour of a busy lock.
  * - `lock`: contenders take turns at one key, and each hold has a refused rival and a snapshot.
  * - `service`: each hold has a new key.
  */
@@ -24,14 +25,29 @@ const hold = (number: number): void => {
   const value = number.toString(16).padStart(32, '0');
   const [set, del] = [{ text: `SET ${key} ${value} PX 1000 NX` }, { text: `DEL ${key}` }];
   if (kind === 'service') {
-    send(holder, 'SET', 'OK', { ...CREATED, key, value }, set).line(`${holder}/1`, { type: 'enter', op: number, key });
-    send(rival, 'SET', 'nil', undefined, set).line(`${holder}/1`, { type: 'exit', op: number, key });
+    send(holder, 'SET', 'OK', { ...CREATED, key, value }, set).line(`${holder}/1`, {
+      type: 'enter',
+      op: number,
+      key,
+    });
+    send(rival, 'SET', 'nil', undefined, set).line(`${holder}/1`, {
+      type: 'exit',
+      op: number,
+      key,
+    });
     send(holder, 'DEL', '1', { ...DELETED, key }, del);
     return;
   }
   const op = talk.invoke(holder, 'acquire');
   send(holder, 'SET', 'OK', { ...CREATED, value }, set);
-  talk.line(holder, { type: 'ok', op, f: 'acquire', key, token: value, answers: [{ node: 'redis-1', said: 'granted', at: talk.now }] });
+  talk.line(holder, {
+    type: 'ok',
+    op,
+    f: 'acquire',
+    key,
+    token: value,
+    answers: [{ node: 'redis-1', said: 'granted', at: talk.now }],
+  });
   talk.line(holder, { type: 'enter', op, key }).observed({ 'redis-1': value });
   send(rival, 'SET', 'nil', undefined, set).refused(rival);
   talk.give(holder, () => send(holder, 'DEL', '1', DELETED, del));

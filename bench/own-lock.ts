@@ -1,7 +1,8 @@
 /**
- * What it costs a lock to be put to the test: grants a second of redis-py's lock and of redis-semaphore's in two bare loops, and under
- * `run`. The same servers behind the same proxies, two processes each, both inside for 10 ms, no faults. `npx tsx bench/own-lock.ts [seconds]`;
- * the locks are those that `./bin/check` has made ready.
+ * What it costs a lock to be put to the test: grants a second of redis-py's lock and of
+ * redis-semaphore's in two bare loops, and under `run`. The same servers behind the same proxies,
+ * two processes each, both inside for 10 ms, no faults. `npx tsx bench/own-lock.ts [seconds]`; the
+ * locks are those that `./bin/check` has made ready.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -67,13 +68,21 @@ lock.close();
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
 const env = { ...process.env, PYTHONPATH: join(ownLocks(), 'python', 'lib') };
 const cli = (...words: readonly string[]): string =>
-  execFileSync(process.execPath, [COMMAND, ...words], { cwd: folder, env, encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+  execFileSync(process.execPath, [COMMAND, ...words], {
+    cwd: folder,
+    env,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'ignore'],
+  });
 
 /** Two at once: what both come to in a second. */
 const bare = async (program: string, file: string, url: string): Promise<number> => {
   const loop = (): Promise<number> =>
     new Promise((resolve) => {
-      const child = spawn(program, [join(folder, file)], { env: { ...env, REDIS_URL: url }, stdio: ['ignore', 'pipe', 'inherit'] });
+      const child = spawn(program, [join(folder, file)], {
+        env: { ...env, REDIS_URL: url },
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
       let told = '';
       child.stdout.on('data', (chunk) => {
         told += String(chunk);
@@ -86,11 +95,15 @@ const bare = async (program: string, file: string, url: string): Promise<number>
 
 /** As the report tells it. */
 const tested = (...words: readonly string[]): number => {
-  const { runs } = JSON.parse(cli('run', './turns.yaml', '--on', 'single', '--infra', 'local', '--json', ...words)) as {
+  const { runs } = JSON.parse(
+    cli('run', './turns.yaml', '--on', 'single', '--infra', 'local', '--json', ...words),
+  ) as {
     runs: RunResult[];
   };
   const [result] = runs;
-  if (result?.verdict !== 'holds') throw new Error(`${result?.verdict}: ${result?.doubts.join(' ')}`);
+  if (result?.verdict !== 'holds') {
+    throw new Error(`${result?.verdict}: ${result?.doubts.join(' ')}`);
+  }
   return Number(result.checks.find(({ name }) => name === 'thresholds')?.values['grantsPerSecond']);
 };
 
@@ -111,7 +124,10 @@ stories:
 `,
   );
   writeFileSync(join(folder, 'bare.py'), PYTHON('time.sleep(0.01)'));
-  writeFileSync(join(folder, 'worker.py'), PYTHON('say("enter orders")', 'say("try orders")').replace('time.time() < end', 'True'));
+  writeFileSync(
+    join(folder, 'worker.py'),
+    PYTHON('say("enter orders")', 'say("try orders")').replace('time.time() < end', 'True'),
+  );
   writeFileSync(join(folder, 'lock.mjs'), MODULE);
   writeFileSync(join(folder, 'bare.mjs'), BARE_MODULE);
   const up = cli('up', '--infra', 'local');
@@ -122,7 +138,9 @@ stories:
       ['redis-semaphore, a module', process.execPath, 'bare.mjs', ['--lock', './lock.mjs']],
     ] as const) {
       const [alone, under] = [await bare(program, file, url), tested(...words)];
-      console.log(`${name}: ${alone.toFixed(1)} grants a second alone, ${under.toFixed(1)} under test: ${(under / alone).toFixed(2)}`);
+      console.log(
+        `${name}: ${alone.toFixed(1)} grants a second alone, ${under.toFixed(1)} under test: ${(under / alone).toFixed(2)}`,
+      );
     }
   } finally {
     cli('down', /down (\S+)/.exec(up)?.[1] ?? '');

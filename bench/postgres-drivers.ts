@@ -1,4 +1,7 @@
-/** `npx tsx bench/postgres-drivers.ts`: compares the statements and errors that the tap reads from four drivers with the log of PostgreSQL 15 or later. */
+/**
+ * `npx tsx bench/postgres-drivers.ts`: compares the statements and errors that the tap reads from
+ * four drivers with the log of PostgreSQL 15 or later.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -36,12 +39,18 @@ const loggedIn = (file: string): string[] => {
     .filter(({ pid }) => pid === session)
     .flatMap(({ message, error_severity: severity, state_code: code = '' }) => {
       const sql = /^(?:statement|execute [^:]+): (.*)/s.exec(message)?.[1];
-      return severity === 'ERROR' ? code : sql === undefined ? [] : shortenedSql(withoutValues(sql));
+      return severity === 'ERROR'
+        ? code
+        : sql === undefined
+          ? []
+          : shortenedSql(withoutValues(sql));
     });
 };
 
 const tappedIn = (lines: readonly HistoryEvent[]): string[] => {
-  const replies = new Map(lines.flatMap((line) => (line.type === 'reply' ? [[line.request, line]] : [])));
+  const replies = new Map(
+    lines.flatMap((line) => (line.type === 'reply' ? [[line.request, line]] : [])),
+  );
   return lines.flatMap((line) => {
     // The steps of the protocol have shapes in lower case.
     if (line.type !== 'request' || /^[a-z]/.test(line.shape)) return [];
@@ -71,7 +80,9 @@ for (const [source, name, version] of DRIVERS) {
       assert.deepEqual(tapped, loggedIn(join(folder, 'server.json')));
       assert.match(history, /"notification".*"DELETE 3"/);
       assert.doesNotMatch(history, /secret|unreadable/);
-      console.log(`${name} ${version}: all ${tapped.length} statements and errors agree with the server's log`);
+      console.log(
+        `${name} ${version}: all ${tapped.length} statements and errors agree with the server's log`,
+      );
     },
   );
 }

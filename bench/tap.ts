@@ -1,9 +1,13 @@
 /**
  * What the tap costs. Build first, and run `./bin/check` once: it prepares redis-py.
- * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap, and of the same loops on their links alone.
- * - `npx tsx bench/tap.ts postgresql [seconds]`: the same for two node-postgres loops, with a lease row and with an advisory lock.
- * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during one long run of a busy lock.
- * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long reply and a busy cache, and for that many times as much.
+ * - `npx tsx bench/tap.ts grants [seconds]`: grants a second of two redis-py loops through the tap,
+ *   and of the same loops on their links alone.
+ * - `npx tsx bench/tap.ts postgresql [seconds]`: the same for two node-postgres loops, with a lease
+ *   row and with an advisory lock.
+ * - `npx tsx bench/tap.ts memory [seconds]`: the command's memory and the history's size, during
+ *   one long run of a busy lock.
+ * - `npx tsx bench/tap.ts growth [factor]`: the tap's processor time for a large value, a long
+ *   reply and a busy cache, and for that many times as much.
  */
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -44,7 +48,8 @@ print(grants)
 
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-bench-'));
 const megabytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MB`;
-const median = (numbers: readonly number[]): number => numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? 0;
+const median = (numbers: readonly number[]): number =>
+  numbers.toSorted((one, other) => one - other)[numbers.length >> 1] ?? 0;
 
 const SQL_LOOP = `
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -78,18 +83,32 @@ interface Loop {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-/** From source, the tap runs in this thread, which has nothing else to do. Each measurement has new servers, so none has an earlier tap's trigger. */
+/**
+ * From source, the tap runs in this thread, which has nothing else to do. Each measurement has new
+ * servers, so none has an earlier tap's trigger.
+ */
 const grantsPerSecond = async (
   { on, key, command: [program, ...words], env }: Loop,
   isTapped: boolean,
   seconds: number,
   hold: number,
 ): Promise<number> => {
-  const plan = planCluster(readComposeFile(composePath()), { topologies: [on], apart: [], outages: false });
+  const plan = planCluster(readComposeFile(composePath()), {
+    topologies: [on],
+    apart: [],
+    outages: false,
+  });
   await using runtime = await openTestRuntime('local');
   await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
-  const options = { history: join(folder, 'history.jsonl'), origin: newOrigin(), contenders: CONTENDERS, keys: { exact: [key] } };
-  await using tap = isTapped ? await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: console.error }) : undefined;
+  const options = {
+    history: join(folder, 'history.jsonl'),
+    origin: newOrigin(),
+    contenders: CONTENDERS,
+    keys: { exact: [key] },
+  };
+  await using tap = isTapped
+    ? await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: console.error })
+    : undefined;
   const loops = CONTENDERS.map((name) => {
     const links = cluster.serversFor(name);
     const { host, port } = (tap?.tapped(name, links) ?? links).nodes[0]?.address ?? {};
@@ -117,42 +136,91 @@ const compareGrants = async (loop: Loop, seconds: number): Promise<void> => {
 
 const grants = (seconds = 10): Promise<void> =>
   compareGrants(
-    { on: 'single', key: 'orders', command: ['python3', '-c', LOOP], env: { PYTHONPATH: join(ownLocks(), 'python', 'lib') } },
+    {
+      on: 'single',
+      key: 'orders',
+      command: ['python3', '-c', LOOP],
+      env: { PYTHONPATH: join(ownLocks(), 'python', 'lib') },
+    },
     seconds,
   );
 
 const postgresql = async (seconds = 10): Promise<void> => {
-  for (const [key, statements] of Object.entries(SQL_LOCKS))
+  for (const [key, statements] of Object.entries(SQL_LOCKS)) {
     await compareGrants(
-      { on: 'postgresql-single', key, command: [process.execPath, '--input-type=module', '--eval', SQL_LOOP, ...statements] },
+      {
+        on: 'postgresql-single',
+        key,
+        command: [process.execPath, '--input-type=module', '--eval', SQL_LOOP, ...statements],
+      },
       seconds,
     );
+  }
 };
 
 const LIST = 'local ids = {} for id = 1, ARGV[1] do ids[id] = tostring(id) end return ids';
 const page = (number: number): Buffer =>
-  encodeCommand(...(number % 2 ? ['GET', `order:${number - 1}:page`] : ['SET', `order:${number}:page`, 'x']));
+  encodeCommand(
+    ...(number % 2 ? ['GET', `order:${number - 1}:page`] : ['SET', `order:${number}:page`, 'x']),
+  );
 
-const TRAFFIC: readonly (readonly [what: string, amount: number, requests: (amount: number) => Buffer[]])[] = [
-  ['MB in one value', 10, (size) => [encodeCommand('SET', 'report', 'x'.repeat(size * 1e6)), encodeCommand('GET', 'report')]],
+const TRAFFIC: readonly (readonly [
+  what: string,
+  amount: number,
+  requests: (amount: number) => Buffer[],
+])[] = [
+  [
+    'MB in one value',
+    10,
+    (size) => [
+      encodeCommand('SET', 'report', 'x'.repeat(size * 1e6)),
+      encodeCommand('GET', 'report'),
+    ],
+  ],
   ['elements in one reply', 100_000, (size) => [encodeCommand('EVAL', LIST, '0', String(size))]],
-  ['requests of a cache', 40_000, (count) => Array.from({ length: count }, (_, number) => page(number))],
+  [
+    'requests of a cache',
+    40_000,
+    (count) => Array.from({ length: count }, (_, number) => page(number)),
+  ],
 ];
 
 const growth = async (factor = 5): Promise<void> => {
-  const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [], outages: false });
+  const plan = planCluster(readComposeFile(composePath()), {
+    topologies: ['single'],
+    apart: [],
+    outages: false,
+  });
   await using runtime = await openTestRuntime('local');
   await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
-  const [history, keys] = [join(folder, 'history.jsonl'), { exact: [], patterns: ['order:*'], acquires: ['SET NX'] }];
+  const [history, keys] = [
+    join(folder, 'history.jsonl'),
+    { exact: [], patterns: ['order:*'], acquires: ['SET NX'] },
+  ];
   let onWrite = (): void => {};
-  const options = { history, keys, origin: newOrigin(), contenders: CONTENDERS, onWrite: () => onWrite(), onFailure: console.error };
+  const options = {
+    history,
+    keys,
+    origin: newOrigin(),
+    contenders: CONTENDERS,
+    onWrite: () => onWrite(),
+    onFailure: console.error,
+  };
   await using tap = await openTap(cluster, plan, options);
-  const { host = '', port = 0 } = tap.tapped('c1', cluster.serversFor('c1')).nodes[0]?.address ?? {};
+  const { host = '', port = 0 } =
+    tap.tapped('c1', cluster.serversFor('c1')).nodes[0]?.address ?? {};
   let locks = 0;
-  /** In milliseconds. A lock follows the traffic, and its change shows that the watch has read everything. */
+  /**
+   * In milliseconds. A lock follows the traffic, and its change shows that the watch has read
+   * everything.
+   */
   const cpuFor = async (requests: readonly Buffer[]): Promise<number> => {
     const key = `order:${++locks}`;
-    const bytes = Buffer.concat([...requests, encodeCommand('SET', key, 'c1', 'NX'), encodeCommand('QUIT')]);
+    const bytes = Buffer.concat([
+      ...requests,
+      encodeCommand('SET', key, 'c1', 'NX'),
+      encodeCommand('QUIT'),
+    ]);
     const [socket, before] = [connect(port, host).resume(), process.cpuUsage()];
     const isWatched = new Promise<void>((resolve) => {
       onWrite = () => void (readFileSync(history, 'utf8').includes(`"key":"${key}"`) && resolve());
@@ -164,8 +232,13 @@ const growth = async (factor = 5): Promise<void> => {
   };
   for (const [what, amount, requests] of TRAFFIC) {
     await cpuFor(requests(amount)); // warms the code up
-    const [small, large] = [await cpuFor(requests(amount)), await cpuFor(requests(factor * amount))];
-    console.log(`${factor * amount} ${what}: ${large} ms, ${(large / small).toFixed(1)} times the time for ${amount}`);
+    const [small, large] = [
+      await cpuFor(requests(amount)),
+      await cpuFor(requests(factor * amount)),
+    ];
+    console.log(
+      `${factor * amount} ${what}: ${large} ms, ${(large / small).toFixed(1)} times the time for ${amount}`,
+    );
   }
   console.log(`history: ${Math.round(statSync(history).size / 1_024)} KB`);
 };
@@ -184,12 +257,29 @@ stories:
     expect: { kind: violations, required: [], allowed: [] }
 `;
   writeFileSync(join(folder, 'busy.yaml'), scenario);
-  const command = [join(ROOT, 'dist/bin/redlock-chaos.js'), 'run', './busy.yaml', '--lock', 'single', '--infra', 'local', '--retries', '0'];
-  const run = spawn(process.execPath, command, { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+  const command = [
+    join(ROOT, 'dist/bin/redlock-chaos.js'),
+    'run',
+    './busy.yaml',
+    '--lock',
+    'single',
+    '--infra',
+    'local',
+    '--retries',
+    '0',
+  ];
+  const run = spawn(process.execPath, command, {
+    cwd: folder,
+    stdio: ['ignore', 'ignore', 'inherit'],
+  });
   const sample = (): void => {
     const resident = 1_024 * Number(execFileSync('ps', ['-o', 'rss=', '-p', String(run.pid)]));
-    const history = readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((file) => file.endsWith('history.jsonl'));
-    console.log(`memory ${megabytes(resident)}, history ${megabytes(history ? statSync(join(folder, history)).size : 0)}`);
+    const history = readdirSync(folder, { recursive: true, encoding: 'utf8' }).find((file) =>
+      file.endsWith('history.jsonl'),
+    );
+    console.log(
+      `memory ${megabytes(resident)}, history ${megabytes(history ? statSync(join(folder, history)).size : 0)}`,
+    );
   };
   const timer = setInterval(sample, (seconds * 1_000) / SAMPLES);
   await once(run, 'exit').finally(() => clearInterval(timer));

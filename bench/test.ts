@@ -1,6 +1,6 @@
 /**
- * The time from `test` to its answer: `npx tsx bench/test.ts [--earlier FOLDER] [NAME...]`.
- * A name is `readme` for the README's worker, `python` for the starter, or a row of `bench/libraries`.
+ * The time from `test` to its answer: `npx tsx bench/test.ts [--earlier FOLDER] [NAME...]`. A name
+ * is `readme` for the README's worker, `python` for the starter, or a row of `bench/libraries`.
  * `--earlier` has another build, which runs each case first. `--install` only installs the cases.
  */
 import { execSync, spawnSync } from 'node:child_process';
@@ -25,20 +25,30 @@ const { values, positionals } = parseArgs({
 const installed = (name: string, command: string): string => {
   const cwd = join(CACHE, 'test', name);
   mkdirSync(cwd, { recursive: true });
-  once(join(cwd, '.installed'), digestOf(command), () => execSync(command, { cwd, stdio: ['ignore', 2, 2] }));
+  once(join(cwd, '.installed'), digestOf(command), () =>
+    execSync(command, { cwd, stdio: ['ignore', 2, 2] }),
+  );
   return cwd;
 };
 
 const readmeWorker = (): string[] => {
-  const file = join(installed('readme', 'npm install --prefix . --no-audit --no-fund bullmq@6.9.0 ioredis@5.11.1'), 'worker.mjs');
-  const [, source] = /```js\n(import [^\n]*'bullmq'.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8')) ?? [];
+  const file = join(
+    installed('readme', 'npm install --prefix . --no-audit --no-fund bullmq@6.9.0 ioredis@5.11.1'),
+    'worker.mjs',
+  );
+  const [, source] =
+    /```js\n(import [^\n]*'bullmq'.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8')) ??
+    [];
   if (source === undefined) throw new Error('README.md has no BullMQ worker');
   writeFileSync(file, source);
   return ['--on', 'sentinel', '--', process.execPath, file];
 };
 
 const pythonStarter = (): string[] => {
-  const python = join(installed('python', 'python3 -m venv . && bin/pip install --quiet redis'), 'bin/python');
+  const python = join(
+    installed('python', 'python3 -m venv . && bin/pip install --quiet redis'),
+    'bin/python',
+  );
   return ['--on', 'single', '--', python, join(ROOT, 'starters/python/worker.py')];
 };
 
@@ -47,18 +57,36 @@ const library = (name: string): string[] =>
     ['--on', on, '--', buildWorker(worker, library.version).path, variant].flat(),
   );
 
-const wordsOf = (name: string): string[] => (name === 'readme' ? readmeWorker() : name === 'python' ? pythonStarter() : library(name));
+const wordsOf = (name: string): string[] =>
+  name === 'readme' ? readmeWorker() : name === 'python' ? pythonStarter() : library(name);
 
-/** Of the whole machine, which must be idle: no parent is told the CPU time of a program that was killed with its contender. */
-const cpuSeconds = (): number => cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0) / 1_000;
+/**
+ * Of the whole machine, which must be idle: no parent is told the CPU time of a program that was
+ * killed with its contender.
+ */
+const cpuSeconds = (): number =>
+  cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0) /
+  1_000;
 
 const timed = (label: string, build: string, name: string, words: readonly string[]) => {
   const cwd = join(ROOT, '.redlock-chaos', 'bench', 'test', name, label);
   rmSync(cwd, { recursive: true, force: true });
   mkdirSync(cwd, { recursive: true });
-  const args = [resolve(build, 'dist/bin/redlock-chaos.js'), 'test', '--infra', 'local', '--json', ...words];
+  const args = [
+    resolve(build, 'dist/bin/redlock-chaos.js'),
+    'test',
+    '--infra',
+    'local',
+    '--json',
+    ...words,
+  ];
   const [began, cpuBefore] = [performance.now(), cpuSeconds()];
-  const { stdout, stderr, status } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+  const { stdout, stderr, status } = spawnSync(process.execPath, args, {
+    cwd,
+    env,
+    encoding: 'utf8',
+    maxBuffer: 2 ** 28,
+  });
   const [wall, cpu] = [(performance.now() - began) / 1_000, cpuSeconds() - cpuBefore];
   if (stdout === '') throw new Error(`${name}: ${stderr}`);
   writeFileSync(join(cwd, 'test.json'), stdout);
@@ -69,13 +97,18 @@ const timed = (label: string, build: string, name: string, words: readonly strin
   return { wall, cpu };
 };
 
-const cases = (positionals.length > 0 ? positionals : USUAL).map((name) => [name, wordsOf(name)] as const);
+const cases = (positionals.length > 0 ? positionals : USUAL).map(
+  (name) => [name, wordsOf(name)] as const,
+);
 if (!values.install) {
   console.log(`at ${identifyBuild()}`);
   for (const [name, words] of cases) {
     const earlier = values.earlier && timed('earlier', values.earlier, name, words);
     const now = timed('now', ROOT, name, words);
-    if (earlier)
-      console.log(`${name}: ${(now.wall / earlier.wall).toFixed(2)} of the time, ${(now.cpu / earlier.cpu).toFixed(2)} of the CPU time`);
+    if (earlier) {
+      console.log(
+        `${name}: ${(now.wall / earlier.wall).toFixed(2)} of the time, ${(now.cpu / earlier.cpu).toFixed(2)} of the CPU time`,
+      );
+    }
   }
 }

@@ -1,4 +1,7 @@
-/** testcontainers 11 from a scratch folder, given the same pods: first their owners, then everything inside them at once. */
+/**
+ * testcontainers 11 from a scratch folder, given the same pods: first their owners, then everything
+ * inside them at once.
+ */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { ServicePlan } from '../src/servers/runtime/plan.ts';
@@ -33,7 +36,10 @@ interface Builder {
   start(): Promise<Started>;
 }
 
-/** Merely started: its own wait for ports would need a shell in Toxiproxy's image, and nobody listens in a pod's owner. */
+/**
+ * Merely started: its own wait for ports would need a shell in Toxiproxy's image, and nobody
+ * listens in a pod's owner.
+ */
 const noWait = {
   waitUntilReady: async (): Promise<void> => {},
   withStartupTimeout: (): object => noWait,
@@ -41,11 +47,20 @@ const noWait = {
   getStartupTimeout: (): number => 60_000,
 };
 
-const builderFor = (library: Library, course: Course, service: ServicePlan, project: string): Builder => {
+const builderFor = (
+  library: Library,
+  course: Course,
+  service: ServicePlan,
+  project: string,
+): Builder => {
   const builder = new library.GenericContainer(imageOf(course, service))
     .withName(`${project}-${service.name}`)
     .withCommand(service.command.map(fill))
-    .withEnvironment(Object.fromEntries(Object.entries(service.environment).map(([name, value]) => [name, fill(value)])))
+    .withEnvironment(
+      Object.fromEntries(
+        Object.entries(service.environment).map(([name, value]) => [name, fill(value)]),
+      ),
+    )
     .withUser(service.user ?? '')
     .withWorkingDir(service.workingDir ?? '')
     .withDroppedCapabilities(...service.capDrop)
@@ -57,7 +72,8 @@ const builderFor = (library: Library, course: Course, service: ServicePlan, proj
 
 /** @param folder where testcontainers is installed */
 export const testcontainers = (folder: string): Contestant => {
-  process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true'; // in its favour: one container less, and its image is not here
+  // in its favour: one container less, and its image is not here
+  process.env['TESTCONTAINERS_RYUK_DISABLED'] = 'true';
   const library = createRequire(join(folder, 'package.json'))('testcontainers') as Library;
   return {
     name: 'testcontainers 11',
@@ -71,7 +87,12 @@ export const testcontainers = (folder: string): Contestant => {
             const owner = await builderFor(library, course, namespace.owner, project)
               .withNetworkMode(network.getName())
               .withNetworkAliases(...namespace.aliases)
-              .withExtraHosts(Object.entries(namespace.hosts).map(([host, to]) => ({ host, ipAddress: fill(to) })))
+              .withExtraHosts(
+                Object.entries(namespace.hosts).map(([host, to]) => ({
+                  host,
+                  ipAddress: fill(to),
+                })),
+              )
               .withExposedPorts(...namespace.ports)
               .start();
             return [namespace.name, owner];
@@ -79,7 +100,10 @@ export const testcontainers = (folder: string): Contestant => {
         ),
       );
       const inside = [
-        ...namespaces.map((namespace) => ({ service: namespace.toxiproxy, namespace: namespace.name })),
+        ...namespaces.map((namespace) => ({
+          service: namespace.toxiproxy,
+          namespace: namespace.name,
+        })),
         ...nodes.map(({ service, namespace }) => ({ service, namespace })),
       ];
       const members = await Promise.all(
@@ -90,7 +114,9 @@ export const testcontainers = (folder: string): Contestant => {
         ),
       );
       return async () => {
-        await Promise.all([...members, ...owners.values()].map((container) => container.stop({ timeout: 0 })));
+        await Promise.all(
+          [...members, ...owners.values()].map((container) => container.stop({ timeout: 0 })),
+        );
         await network.stop();
       };
     },

@@ -7,7 +7,10 @@ try {
   await main(process.argv, SCENARIOS);
   exitAfterLingering();
 } catch (cause) {
-  // Its own modules cannot be read: a broken installation, or no file may be opened any more. Node's exit code would mean a violation.
-  process.stderr.write(`redlock-chaos: cannot be started: ${cause instanceof Error ? cause.message : String(cause)}\n`);
+  // Its own modules cannot be read: a broken installation, or no file may be opened any more.
+  // Node's exit code would mean a violation.
+  process.stderr.write(
+    `redlock-chaos: cannot be started: ${cause instanceof Error ? cause.message : String(cause)}\n`,
+  );
   process.exitCode = 4;
 }

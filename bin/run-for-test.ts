@@ -1,4 +1,7 @@
-/** Makes the runs of `testLock` in a process of its own: a test's fake timers, mocks and time limit do not reach them. */
+/**
+ * Makes the runs of `testLock` in a process of its own: a test's fake timers, mocks and time limit
+ * do not reach them.
+ */
 import { SCENARIOS } from '../chaos/catalogue.ts';
 import type { LockTestRequest } from '../src/cli/api/lock-test.ts';
 import { runForTest } from '../src/cli/test/run-for-test.ts';

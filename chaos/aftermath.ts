@@ -1,21 +1,48 @@
-/** A fault meets a lock in each of its phases. What counts is the state that the fault leaves behind. */
+/**
+ * A fault meets a lock in each of its phases. What counts is the state that the fault leaves
+ * behind.
+ */
 import { defineScenario, mayViolate, type Story, violates } from '../src/index.ts';
 
 const AT_ONCE = { on: 'previous' } as const;
 
 const story = (ttl: number): Story => ({
-  workload: { contenders: 2, ttl, hold: [0, 0], think: [0, 0], retry: [40, 60], waiting: ['c1', 'c2'] },
+  workload: {
+    contenders: 2,
+    ttl,
+    hold: [0, 0],
+    think: [0, 0],
+    retry: [40, 60],
+    waiting: ['c1', 'c2'],
+  },
   options: { timeout: '20000', nodeTimeout: '20000' },
   steps: [
     { name: 'no-fault', when: AT_ONCE, trial: { phase: 'holding' } },
-    { name: 'lost-reply', when: AT_ONCE, trial: { phase: 'acquiring', request: 1, fault: 'close-after' } },
-    { name: 'late-refusal', when: AT_ONCE, trial: { phase: 'waiting', request: 1, fault: 'late-reply', rival: 'gone' } },
-    { name: 'late-release', when: AT_ONCE, trial: { phase: 'releasing', request: 3, fault: 'late-request', lasts: 'lease' } },
+    {
+      name: 'lost-reply',
+      when: AT_ONCE,
+      trial: { phase: 'acquiring', request: 1, fault: 'close-after' },
+    },
+    {
+      name: 'late-refusal',
+      when: AT_ONCE,
+      trial: { phase: 'waiting', request: 1, fault: 'late-reply', rival: 'gone' },
+    },
+    {
+      name: 'late-release',
+      when: AT_ONCE,
+      trial: { phase: 'releasing', request: 3, fault: 'late-request', lasts: 'lease' },
+    },
   ],
   recovery: { grants: 1, within: ttl + 3_000 },
   coverage: { faultsMeetLiveLock: false },
   expect: mayViolate(
-    ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'],
+    [
+      'mutual-exclusion:overrun',
+      'mutual-exclusion:undetermined',
+      'mutual-exclusion:expired-grant',
+      'grant',
+    ],
     'a fault may take the lock from its holder, and no duty may be broken',
   ),
 });
@@ -29,11 +56,19 @@ export default defineScenario({
     '`hunt` does this with every fault at every request.',
   sources: [],
   locks: ['single', 'etcd'],
-  stories: { single: story(1_000), sentinel: story(1_000), 'etcd-single': story(3_000), 'zookeeper-single': story(3_000) },
+  stories: {
+    single: story(1_000),
+    sentinel: story(1_000),
+    'etcd-single': story(3_000),
+    'zookeeper-single': story(3_000),
+  },
   broken: [
     {
       lock: 'single-plain-del',
-      expect: violates('release:foreign-delete', "its late DEL meets the next holder's key", ['mutual-exclusion', 'release']),
+      expect: violates('release:foreign-delete', "its late DEL meets the next holder's key", [
+        'mutual-exclusion',
+        'release',
+      ]),
     },
   ],
 });

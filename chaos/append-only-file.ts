@@ -1,5 +1,15 @@
-/** One Redis with an append-only file, the most common setup. A lock survives a restart if Redis had written it to the file. */
-import { defineScenario, holds, type Scenario, type Step, type Story, violates } from '../src/index.ts';
+/**
+ * One Redis with an append-only file, the most common setup. A lock survives a restart if Redis had
+ * written it to the file.
+ */
+import {
+  defineScenario,
+  holds,
+  type Scenario,
+  type Step,
+  type Story,
+  violates,
+} from '../src/index.ts';
 
 const crash = (atMost: number): Step => ({
   name: 'crash',
@@ -11,7 +21,11 @@ const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 const back: Step = { name: 'back', when: { on: 'previous' }, heal: ['crash'] };
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 /** The other contender makes a few attempts while c1 holds the lock. */
-const tried: Step = { name: 'tried', when: { on: 'event', type: 'invoke', by: 'c2', count: 6 }, let: [] };
+const tried: Step = {
+  name: 'tried',
+  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
+  let: [],
+};
 
 const story = (ttl: number, steps: readonly Step[], expect: Story['expect']): Story => ({
   servers: { redis: { appendonly: 'yes', appendfsync: 'everysec' } },
@@ -30,9 +44,14 @@ const story = (ttl: number, steps: readonly Step[], expect: Story['expect']): St
   expect,
 });
 
-const sources = ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#performance-crash-recovery-and-fsync'];
+const sources = [
+  'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#performance-crash-recovery-and-fsync',
+];
 const broken: Scenario['broken'] = [
-  { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') },
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
 ];
 
 export default [
@@ -44,12 +63,19 @@ export default [
       'Redis writes to the file before it replies, and the kernel keeps the writes of a dead process. So Redis restarts with the key.',
     sources,
     locks: ['single'],
-    stories: { single: story(8_000, [a, crash(4_000), back, b, tried], holds('the server restarted with the key')) },
+    stories: {
+      single: story(
+        8_000,
+        [a, crash(4_000), back, b, tried],
+        holds('the server restarted with the key'),
+      ),
+    },
     broken,
   }),
   defineScenario({
     name: 'aof-slow-disk',
-    sentence: 'One Redis with an append-only file on a slow disk is killed, and comes back without the lock.',
+    sentence:
+      'One Redis with an append-only file on a slow disk is killed, and comes back without the lock.',
     story:
       'As aof-restart, but the disk is slow. ' +
       'While an fdatasync runs, Redis postpones the write to the file, but still grants the lock. ' +
@@ -60,7 +86,11 @@ export default [
       single: story(
         30_000,
         [
-          { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 } },
+          {
+            name: 'slow',
+            when: { on: 'previous' },
+            inject: { kind: 'slow-disk', nodes: 'all', delay: 5_000 },
+          },
           a,
           // Redis postpones a write for one to two seconds.
           { ...crash(29_000), landsWithin: 1_000 },
@@ -68,7 +98,10 @@ export default [
           { ...back, losesKey: true },
           b,
         ],
-        violates('mutual-exclusion:split-brain', 'the server had not written the key to its file yet'),
+        violates(
+          'mutual-exclusion:split-brain',
+          'the server had not written the key to its file yet',
+        ),
       ),
     },
     broken,

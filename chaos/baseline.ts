@@ -9,7 +9,10 @@ const story: Story = {
   expect: holds('there is no fault'),
 };
 
-/** Contenders leave the queue at once, and new ones arrive during each hold. Only that reveals a queue in the wrong order. */
+/**
+ * Contenders leave the queue at once, and new ones arrive during each hold. Only that reveals a
+ * queue in the wrong order.
+ */
 const queued: Story = {
   ...story,
   workload: { ...story.workload, hold: [300, 400] },
@@ -20,7 +23,8 @@ const queued: Story = {
 export default defineScenario({
   name: 'baseline',
   sentence: 'No fault: four contenders take turns.',
-  story: 'Four contenders compete for one lock, without any fault. A lock that fails here has a bug.',
+  story:
+    'Four contenders compete for one lock, without any fault. A lock that fails here has a bug.',
   sources: ['https://github.com/redisson/redisson/issues/2172'],
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
@@ -32,17 +36,48 @@ export default defineScenario({
     'zookeeper-single': queued,
   },
   broken: [
-    { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') },
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
     {
       lock: 'zookeeper-by-name',
-      expect: violates('mutual-exclusion', 'the name of a later contender sorts first', ['ledger', 'release']),
+      expect: violates('mutual-exclusion', 'the name of a later contender sorts first', [
+        'ledger',
+        'release',
+      ]),
     },
-    { lock: 'consul-unread-answer', expect: violates('mutual-exclusion:split-brain', 'it treats a refusal as a grant') },
-    { lock: 'consul-lock-index', expect: violates('fencing', 'the counter restarts with each key') },
-    { lock: 'semaphore-off-by-one', expect: violates('mutual-exclusion:split-brain', 'it admits a fourth holder') },
-    { lock: 'read-write-blind-writer', expect: violates('mutual-exclusion:split-brain', 'a writer enters beside a reader') },
-    { lock: 'once-per-period-released', expect: violates('once-per', 'each late timer finds the lock free', 'mutual-exclusion') },
-    { lock: 'election-in-seconds', expect: violates('mutual-exclusion:split-brain', 'its record looks expired at once', 'release') },
-    { lock: 'reentrant-inner-release', expect: violates('mutual-exclusion:split-brain', 'the inner release frees the lock') },
+    {
+      lock: 'consul-unread-answer',
+      expect: violates('mutual-exclusion:split-brain', 'it treats a refusal as a grant'),
+    },
+    {
+      lock: 'consul-lock-index',
+      expect: violates('fencing', 'the counter restarts with each key'),
+    },
+    {
+      lock: 'semaphore-off-by-one',
+      expect: violates('mutual-exclusion:split-brain', 'it admits a fourth holder'),
+    },
+    {
+      lock: 'read-write-blind-writer',
+      expect: violates('mutual-exclusion:split-brain', 'a writer enters beside a reader'),
+    },
+    {
+      lock: 'once-per-period-released',
+      expect: violates('once-per', 'each late timer finds the lock free', 'mutual-exclusion'),
+    },
+    {
+      lock: 'election-in-seconds',
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'its record looks expired at once',
+        'release',
+      ),
+    },
+    {
+      lock: 'reentrant-inner-release',
+      expect: violates('mutual-exclusion:split-brain', 'the inner release frees the lock'),
+    },
   ],
 });

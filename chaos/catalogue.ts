@@ -1,4 +1,7 @@
-/** The scenarios that come with redlock-chaos, in the order of the list. A file has one scenario, or several variants. */
+/**
+ * The scenarios that come with redlock-chaos, in the order of the list. A file has one scenario, or
+ * several variants.
+ */
 import type { Scenario } from '../src/index.ts';
 import aftermath from './aftermath.ts';
 import appendOnlyFile from './append-only-file.ts';

@@ -1,11 +1,17 @@
-/** A node's wall clock jumps, because of NTP or by hand. Keys expire by the wall clock, so the node forgets a running lease. */
+/**
+ * A node's wall clock jumps, because of NTP or by hand. Keys expire by the wall clock, so the node
+ * forgets a running lease.
+ */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
 import { lostIn } from './crash-restart.ts';
 
 const TTL = 4_000;
 const JUMP = 60_000;
 
-/** c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not answer. */
+/**
+ * c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not
+ * answer.
+ */
 const PATIENT = { nodeTimeout: '2000' } as const;
 
 const workload = {
@@ -31,7 +37,11 @@ const jump = (nodes: string | readonly string[], by = JUMP, atMost = 3_000): Ste
   inject: { kind: 'step-clock', nodes, by },
 });
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
-const tried: Step = { name: 'tried', when: { on: 'event', type: 'invoke', by: 'c2', count: 6 }, let: [] };
+const tried: Step = {
+  name: 'tried',
+  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
+  let: [],
+};
 
 const story = (steps: readonly Step[], expect: Story['expect']): Story => ({
   options: PATIENT,
@@ -49,7 +59,10 @@ const sources = [
 ];
 const forgets = 'the key expires early on the node whose clock jumped';
 const oneVote = [
-  { lock: 'redlock-one-vote', expect: violates('mutual-exclusion:split-brain', 'one node without the key is enough') },
+  {
+    lock: 'redlock-one-vote',
+    expect: violates('mutual-exclusion:split-brain', 'one node without the key is enough'),
+  },
 ] as const;
 
 export default [
@@ -63,19 +76,38 @@ export default [
     sources,
     locks: ['single', 'redlock'],
     stories: {
-      independent: lostIn(story([bareMajority, a, jump(['redis-3']), b], violates('mutual-exclusion:split-brain', forgets))),
-      single: lostIn(story([a, jump(['redis-1']), b], violates('mutual-exclusion:split-brain', forgets))),
+      independent: lostIn(
+        story(
+          [bareMajority, a, jump(['redis-3']), b],
+          violates('mutual-exclusion:split-brain', forgets),
+        ),
+      ),
+      single: lostIn(
+        story([a, jump(['redis-1']), b], violates('mutual-exclusion:split-brain', forgets)),
+      ),
       // Its clock is only known in whole seconds, so the proof takes longer.
       etcd: {
-        ...story([a, jump('primary', JUMP, 9_000), b, tried], holds('leases of etcd expire late rather than early')),
+        ...story(
+          [a, jump('primary', JUMP, 9_000), b, tried],
+          holds('leases of etcd expire late rather than early'),
+        ),
         workload: { ...workload, ttl: 10_000 },
       },
       'postgresql-single': {
-        ...story([a, jump('postgres-1'), b, tried], violates('mutual-exclusion:split-brain', forgets)),
+        ...story(
+          [a, jump('postgres-1'), b, tried],
+          violates('mutual-exclusion:split-brain', forgets),
+        ),
         expectOf: { session: holds('a session does not depend on a clock') },
       },
-      'consul-single': story([a, jump('consul-0'), b, tried], holds('sessions expire by a monotonic clock')),
-      'zookeeper-single': story([a, jump('zookeeper-0'), b, tried], holds('sessions expire by a monotonic clock')),
+      'consul-single': story(
+        [a, jump('consul-0'), b, tried],
+        holds('sessions expire by a monotonic clock'),
+      ),
+      'zookeeper-single': story(
+        [a, jump('zookeeper-0'), b, tried],
+        holds('sessions expire by a monotonic clock'),
+      ),
     },
     broken: oneVote,
   }),
@@ -87,13 +119,19 @@ export default [
       'Three nodes still have it, so B gets no majority. A jump is harmless if the holder has votes to spare.',
     sources,
     locks: ['redlock'],
-    stories: { independent: story([a, jump(['redis-1', 'redis-2']), b, tried], holds('three of five nodes still have the key')) },
+    stories: {
+      independent: story(
+        [a, jump(['redis-1', 'redis-2']), b, tried],
+        holds('three of five nodes still have the key'),
+      ),
+    },
     broken: oneVote,
   }),
   defineScenario({
     name: 'clock-jump-majority',
     sentence: 'The clocks of three nodes jump forward.',
-    story: 'A holds the lock on all five nodes. The clocks of three jump, as when they share a faulty time server. B gets those three.',
+    story:
+      'A holds the lock on all five nodes. The clocks of three jump, as when they share a faulty time server. B gets those three.',
     sources,
     locks: ['redlock'],
     stories: {
@@ -127,7 +165,11 @@ export default [
             inject: { kind: 'step-clock', nodes: 'majority', by: -3_000 },
           },
           b,
-          { name: 'tried', when: { on: 'event', type: 'invoke', by: 'c2', count: 3 }, inject: { kind: 'kill-contender', contender: 'c1' } },
+          {
+            name: 'tried',
+            when: { on: 'event', type: 'invoke', by: 'c2', count: 3 },
+            inject: { kind: 'kill-contender', contender: 'c1' },
+          },
           { name: 'waited', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 15_000, let: [] },
           // Healing makes the clocks jump forward, so no contender may hold the lock then.
           { name: 'right', when: { on: 'gate', gate: 'acquire', after: 0 }, heal: ['jump'] },
@@ -137,6 +179,11 @@ export default [
         expect: holds('a key that expires late only delays the next holder'),
       },
     },
-    broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+    broken: [
+      {
+        lock: 'always-granted',
+        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+      },
+    ],
   }),
 ];

@@ -1,11 +1,21 @@
-/** The contenders' wall clocks disagree. Only a lock that takes the end of a lease from those clocks can fail. */
+/**
+ * The contenders' wall clocks disagree. Only a lock that takes the end of a lease from those clocks
+ * can fail.
+ */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 const SKEW = 600_000;
 
 const story: Story = {
   options: { nodeTimeout: '500' },
-  workload: { contenders: 2, ttl: 3_000, hold: [200, 250], think: [100, 150], retry: [20, 60], waiting: ['c2'] },
+  workload: {
+    contenders: 2,
+    ttl: 3_000,
+    hold: [200, 250],
+    think: [100, 150],
+    retry: [20, 60],
+    waiting: ['c2'],
+  },
   steps: [
     {
       name: 'inside',
@@ -14,7 +24,11 @@ const story: Story = {
       let: ['c2'],
     },
     // Until now the lock keeps c2 out, so the clock is the cause of what follows.
-    { name: 'ahead', when: { on: 'previous', plus: 400 }, inject: { kind: 'step-contender-clock', contender: 'c2', by: SKEW } },
+    {
+      name: 'ahead',
+      when: { on: 'previous', plus: 400 },
+      inject: { kind: 'step-contender-clock', contender: 'c2', by: SKEW },
+    },
     {
       name: 'behind',
       when: { on: 'event', type: 'exit', by: 'c1' },
@@ -33,8 +47,15 @@ export default defineScenario({
   story:
     "A holds the lock, and B waits. B's wall clock jumps ten minutes forward. When A has left, its clock jumps ten minutes back, and both go on. " +
     "A lock that compares a stored time with the client's clock lets B in. A lock that sends an absolute expiry gives A a lease that is already over.",
-  sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#using-time-to-solve-consensus'],
+  sources: [
+    'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#using-time-to-solve-consensus',
+  ],
   locks: ['single'],
   stories: { ...wherever(['sole-server'], story), independent: story },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

@@ -1,7 +1,22 @@
-/** A node that granted the lock dies and restarts without it. It can then grant the lock again, and one vote may complete a second majority. */
-import { defineScenario, holds, type Scenario, type Servers, type Step, type Story, violates, wherever } from '../src/index.ts';
+/**
+ * A node that granted the lock dies and restarts without it. It can then grant the lock again, and
+ * one vote may complete a second majority.
+ */
+import {
+  defineScenario,
+  holds,
+  type Scenario,
+  type Servers,
+  type Step,
+  type Story,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
-/** c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not answer. */
+/**
+ * c1 has one attempt, with a long timeout: a slow machine must not look like a node that does not
+ * answer.
+ */
 const PATIENT = { nodeTimeout: '2000' } as const;
 
 const workload = {
@@ -14,14 +29,25 @@ const workload = {
   roles: { c1: { hold: [0, 0], attempts: 1 } },
 } as const satisfies Story['workload'];
 
-/** c1 reaches only three nodes, so that it has the smallest possible majority: redis-1, redis-2 and redis-3. */
+/**
+ * c1 reaches only three nodes, so that it has the smallest possible majority: redis-1, redis-2 and
+ * redis-3.
+ */
 const bareMajority: readonly Step[] = [
-  { name: 'apart', when: { on: 'previous' }, inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' } },
+  {
+    name: 'apart',
+    when: { on: 'previous' },
+    inject: { kind: 'refuse', nodes: ['redis-4', 'redis-5'], from: 'c1' },
+  },
 ];
 const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 /** The other contender makes a few attempts while c1 holds the lock. */
-const tried: Step = { name: 'tried', when: { on: 'event', type: 'invoke', by: 'c2', count: 6 }, let: [] };
+const tried: Step = {
+  name: 'tried',
+  when: { on: 'event', type: 'invoke', by: 'c2', count: 6 },
+  let: [],
+};
 const entered = { on: 'event', type: 'enter', by: 'c1' } as const;
 /** Shorter than the lease, so that a detained holder does not overrun it. */
 const detain = { gate: 'exit', until: 'another-exit', atMost: 7_000 } as const;
@@ -36,11 +62,16 @@ const story = (steps: readonly Step[], expect: Story['expect'], servers?: Server
   expect,
 });
 
-/** The lock is lost, and another contender enters at once. The lease is long, so that a slow machine has enough time. */
+/**
+ * The lock is lost, and another contender enters at once. The lease is long, so that a slow machine
+ * has enough time.
+ */
 export const lostIn = ({ workload, steps, ...rest }: Story): Story => ({
   ...rest,
   workload: { ...workload, ttl: 30_000 },
-  steps: steps.map((step) => (step.detain ? { ...step, detain: { ...step.detain, atMost: 29_000 } } : step)),
+  steps: steps.map((step) =>
+    step.detain ? { ...step, detain: { ...step.detain, atMost: 29_000 } } : step,
+  ),
 });
 
 const everysec: Servers = { redis: { appendonly: 'yes', appendfsync: 'everysec' } };
@@ -49,20 +80,38 @@ const sources = [
   'https://antirez.com/news/101',
 ];
 const twoVotes: Scenario['broken'] = [
-  { lock: 'redlock-two-votes', expect: violates('mutual-exclusion:split-brain', 'two nodes that never had the key are enough') },
+  {
+    lock: 'redlock-two-votes',
+    expect: violates('mutual-exclusion:split-brain', 'two nodes that never had the key are enough'),
+  },
 ];
 const oneVote: Scenario['broken'] = [
-  { lock: 'redlock-one-vote', expect: violates('mutual-exclusion:split-brain', 'one node that never had the key is enough') },
+  {
+    lock: 'redlock-one-vote',
+    expect: violates('mutual-exclusion:split-brain', 'one node that never had the key is enough'),
+  },
 ];
 
 const forgets = 'a node that granted the lock restarted without the key';
 /** With `appendfsync everysec` a write is on the disk after a second. */
-const settled: Step = { name: 'settled', when: { on: 'previous', plus: 2_000 }, inject: { kind: 'kill', nodes: 'redis-3' } };
+const settled: Step = {
+  name: 'settled',
+  when: { on: 'previous', plus: 2_000 },
+  inject: { kind: 'kill', nodes: 'redis-3' },
+};
 
-const crash: Step = { name: 'crash', when: entered, detain, inject: { kind: 'kill', nodes: 'redis-3' } };
+const crash: Step = {
+  name: 'crash',
+  when: entered,
+  detain,
+  inject: { kind: 'kill', nodes: 'redis-3' },
+};
 const back: Step = { name: 'back', when: { on: 'previous' }, heal: ['crash'] };
 
-/** With an append-only file: the node is killed two seconds after the grant, and restarts at once with its data. */
+/**
+ * With an append-only file: the node is killed two seconds after the grant, and restarts at once
+ * with its data.
+ */
 const afterAWhile = (lose?: 'last set' | 'last byte'): readonly Step[] => [
   ...bareMajority,
   a,
@@ -75,7 +124,13 @@ const afterAWhile = (lose?: 'last set' | 'last byte'): readonly Step[] => [
 /** The only server stores locks on its disk, and starts slowly. */
 const keptOnDisk: Story = {
   ...story(
-    [a, { ...crash, detain: { ...detain, atMost: 9_000 }, inject: { kind: 'kill', nodes: 'all' } }, back, b, tried],
+    [
+      a,
+      { ...crash, detain: { ...detain, atMost: 9_000 }, inject: { kind: 'kill', nodes: 'all' } },
+      back,
+      b,
+      tried,
+    ],
     holds('the server restarted with the session and its keys'),
   ),
   workload: { ...workload, ttl: 20_000 },
@@ -94,22 +149,37 @@ const othersRestart: Story = {
     holds('the server restarted with the data on its disk'),
   ),
   // A holder that watches its connection has left before the server is back.
-  expectOf: { session: { ...violates('mutual-exclusion:split-brain', 'all sessions ended with the server'), avoidable: true } },
+  expectOf: {
+    session: {
+      ...violates('mutual-exclusion:split-brain', 'all sessions ended with the server'),
+      avoidable: true,
+    },
+  },
 };
 
 const othersLoseDisk: Story = {
   ...othersRestart,
   expectOf: {},
   steps: othersRestart.steps.map((step) =>
-    step.name === 'crash' ? { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } } : step,
+    step.name === 'crash'
+      ? { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } }
+      : step,
   ),
-  expect: violates('mutual-exclusion:split-brain', 'the server restarted without the lock', 'fencing'),
+  expect: violates(
+    'mutual-exclusion:split-brain',
+    'the server restarted without the lock',
+    'fencing',
+  ),
 };
 
 const diskLost: Story = lostIn({
   ...story(
     [a, { ...crash, inject: { kind: 'kill', nodes: 'all', lose: 'everything' } }, back, b],
-    violates('mutual-exclusion:split-brain', 'the server restarted without the lock, and its counter was reset', 'fencing'),
+    violates(
+      'mutual-exclusion:split-brain',
+      'the server restarted without the lock, and its counter was reset',
+      'fencing',
+    ),
   ),
   workload: { ...workload, roles: { ...workload.roles, c2: { connects: 'late' } } },
 });
@@ -126,7 +196,12 @@ export default [
     sources,
     locks: ['single', 'redlock'],
     stories: {
-      independent: lostIn(story([...bareMajority, a, crash, back, b], violates('mutual-exclusion:split-brain', forgets))),
+      independent: lostIn(
+        story(
+          [...bareMajority, a, crash, back, b],
+          violates('mutual-exclusion:split-brain', forgets),
+        ),
+      ),
       ...wherever(['sole-server'], keptOnDisk, { except: ['etcd-single'] }),
       single: {
         ...lostIn(
@@ -136,7 +211,11 @@ export default [
           ),
         ),
         expectOf: {
-          fenced: violates('mutual-exclusion:split-brain', 'the server restarted without the key, and its counter was reset', 'fencing'),
+          fenced: violates(
+            'mutual-exclusion:split-brain',
+            'the server restarted without the key, and its counter was reset',
+            'fencing',
+          ),
         },
       },
       'postgresql-single': {
@@ -144,7 +223,9 @@ export default [
           [a, { ...crash, inject: { kind: 'kill', nodes: 'postgres-1' } }, back, b, tried],
           holds('the lease is an ordinary row, which survives the restart'),
         ),
-        expectOf: { session: violates('mutual-exclusion:split-brain', 'all sessions ended with the server') },
+        expectOf: {
+          session: violates('mutual-exclusion:split-brain', 'all sessions ended with the server'),
+        },
       },
       other: othersRestart,
     },
@@ -165,7 +246,12 @@ export default [
       'zookeeper-single': { ...diskLost, options: { lost: 'stay' } },
       other: othersLoseDisk,
     },
-    broken: [{ lock: 'zookeeper-untold', expect: violates('mutual-exclusion:split-brain', 'no lock survives that', 'fencing') }],
+    broken: [
+      {
+        lock: 'zookeeper-untold',
+        expect: violates('mutual-exclusion:split-brain', 'no lock survives that', 'fencing'),
+      },
+    ],
   }),
   defineScenario({
     name: 'crash-restart-delayed',
@@ -201,18 +287,29 @@ export default [
       'A killed process loses none of its writes, so the node restarts with the key.',
     sources,
     locks: ['redlock'],
-    stories: { independent: story([...afterAWhile(), tried], holds('the node restarted with the key'), everysec) },
+    stories: {
+      independent: story(
+        [...afterAWhile(), tried],
+        holds('the node restarted with the key'),
+        everysec,
+      ),
+    },
     broken: twoVotes,
   }),
   defineScenario({
     name: 'crash-restart-truncated',
-    sentence: 'Power loss: the crashed node restarts without the last writes of its append-only file.',
+    sentence:
+      'Power loss: the crashed node restarts without the last writes of its append-only file.',
     story:
       'As crash-restart-aof, but the append-only file of node 3 loses its end, including the lock, as after a power loss. ' +
       'The node starts with a warning, and without the key.',
     sources,
     locks: ['redlock'],
-    stories: { independent: lostIn(story(afterAWhile('last set'), violates('mutual-exclusion:split-brain', forgets), everysec)) },
+    stories: {
+      independent: lostIn(
+        story(afterAWhile('last set'), violates('mutual-exclusion:split-brain', forgets), everysec),
+      ),
+    },
     broken: oneVote,
   }),
   defineScenario({
@@ -223,7 +320,15 @@ export default [
       'Redis discards the torn command, which is the one that set the lock.',
     sources,
     locks: ['redlock'],
-    stories: { independent: lostIn(story(afterAWhile('last byte'), violates('mutual-exclusion:split-brain', forgets), everysec)) },
+    stories: {
+      independent: lostIn(
+        story(
+          afterAWhile('last byte'),
+          violates('mutual-exclusion:split-brain', forgets),
+          everysec,
+        ),
+      ),
+    },
     broken: oneVote,
   }),
   defineScenario({
@@ -239,8 +344,13 @@ export default [
         story(
           [
             ...bareMajority,
-            // The proof takes half of the delay. The rest must outlast the two seconds for which Redis postpones a write.
-            { name: 'slow', when: { on: 'previous' }, inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 } },
+            // The proof takes half of the delay. The rest must outlast the two seconds for which
+            // Redis postpones a write.
+            {
+              name: 'slow',
+              when: { on: 'previous' },
+              inject: { kind: 'slow-disk', nodes: 'redis-3', delay: 5_000 },
+            },
             a,
             // Redis postpones a write for one to two seconds.
             { ...crash, landsWithin: 1_000 },

@@ -1,4 +1,6 @@
-/** A contender dies while it acquires the lock. The keys that it has set must expire by themselves. */
+/**
+ * A contender dies while it acquires the lock. The keys that it has set must expire by themselves.
+ */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
 
 const story: Story = {
@@ -14,9 +16,17 @@ const story: Story = {
   steps: [
     { name: 'turns', when: { on: 'gate', gate: 'acquire', after: 3 }, keep: ['c2', 'c3', 'c4'] },
     // c1 gets no answers, so it stops after its first command.
-    { name: 'hold', when: { on: 'previous' }, inject: { kind: 'hold-replies', nodes: 'all', from: 'c1' } },
+    {
+      name: 'hold',
+      when: { on: 'previous' },
+      inject: { kind: 'hold-replies', nodes: 'all', from: 'c1' },
+    },
     { name: 'a', when: { on: 'previous' }, let: ['c1'] },
-    { name: 'kill', when: { on: 'key', nodes: 'all', state: 'present' }, inject: { kind: 'kill-contender', contender: 'c1' } },
+    {
+      name: 'kill',
+      when: { on: 'key', nodes: 'all', state: 'present' },
+      inject: { kind: 'kill-contender', contender: 'c1' },
+    },
     { name: 'whole', when: { on: 'previous' }, heal: ['hold'] },
   ],
   recovery: { grants: 3, within: 15_000 },
@@ -24,11 +34,16 @@ const story: Story = {
   expect: holds('the key has its TTL from the start'),
 };
 
-/** A lock on PostgreSQL or ZooKeeper may need several replies before its row or node is there, so they are only delayed. */
+/**
+ * A lock on PostgreSQL or ZooKeeper may need several replies before its row or node is there, so
+ * they are only delayed.
+ */
 const withLateReplies: Story = {
   ...story,
   steps: story.steps.map((step) =>
-    step.name === 'hold' ? { ...step, inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 150 } } : step,
+    step.name === 'hold'
+      ? { ...step, inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 150 } }
+      : step,
   ),
 };
 
@@ -52,7 +67,13 @@ export default defineScenario({
     },
   },
   broken: [
-    { lock: 'single-setnx-pexpire', expect: unavailable('an orphaned key without a TTL never expires') },
-    { lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') },
+    {
+      lock: 'single-setnx-pexpire',
+      expect: unavailable('an orphaned key without a TTL never expires'),
+    },
+    {
+      lock: 'postgres-owner',
+      expect: unavailable('the row names a dead owner until an operator clears it'),
+    },
   ],
 });

@@ -1,5 +1,16 @@
-/** The holder is cut off from its servers: for less than its lease, which must be harmless, or for more, which it cannot notice. Or its connection is closed. */
-import { defineScenario, holds, type Step, type Story, unavailable, violates, wherever } from '../src/index.ts';
+/**
+ * The holder is cut off from its servers: for less than its lease, which must be harmless, or for
+ * more, which it cannot notice. Or its connection is closed.
+ */
+import {
+  defineScenario,
+  holds,
+  type Step,
+  type Story,
+  unavailable,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
 /** Holds are longer than the lease, so the lock must renew it. */
 const workload = (ttl: number, holdTime: number): Story['workload'] => ({
@@ -9,7 +20,9 @@ const workload = (ttl: number, holdTime: number): Story['workload'] => ({
   think: [20, 60],
   retry: [20, 60],
   waiting: ['c2'],
-  roles: { c1: { attempts: 1, hold: [holdTime, holdTime], extend: { every: 500, onRefusal: 'stay' } } },
+  roles: {
+    c1: { attempts: 1, hold: [holdTime, holdTime], extend: { every: 500, onRefusal: 'stay' } },
+  },
 });
 
 const cut = (more: Partial<Step> & { readonly for?: number } = {}): Step => ({
@@ -20,7 +33,10 @@ const cut = (more: Partial<Step> & { readonly for?: number } = {}): Step => ({
 });
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 
-/** B waits before the fault lands. Otherwise a holder that has lost the lock could notice that and leave while the fault is still being proved. */
+/**
+ * B waits before the fault lands. Otherwise a holder that has lost the lock could notice that and
+ * leave while the fault is still being proved.
+ */
 const withWaiter = (fault: Step): readonly Step[] => [
   { name: 'inside', when: { on: 'event', type: 'enter', by: 'c1' }, let: [] },
   b,
@@ -39,20 +55,32 @@ const briefly: Story = {
 
 const connectionLost: Story = {
   ...briefly,
-  steps: withWaiter({ ...cut({ for: 600 }), name: 'lost', inject: { kind: 'refuse', nodes: 'all', from: 'c1' } }),
+  steps: withWaiter({
+    ...cut({ for: 600 }),
+    name: 'lost',
+    inject: { kind: 'refuse', nodes: 'all', from: 'c1' },
+  }),
   expect: holds('the lock survives the loss of a connection'),
 };
 
 /** On servers where some locks belong to a connection. */
 const lostConnection: Story = {
   ...connectionLost,
-  // A holder may watch its connection, and leave within milliseconds. B asks as eagerly as a waiter that blocks on the server.
+  // A holder may watch its connection, and leave within milliseconds. B asks as eagerly as a waiter
+  // that blocks on the server.
   workload: { ...connectionLost.workload, retry: [0, 1] },
-  expectOf: { session: violates('mutual-exclusion:overrun', 'a session lock ends with its connection') },
+  expectOf: {
+    session: violates('mutual-exclusion:overrun', 'a session lock ends with its connection'),
+  },
 };
 
 const untilAnother = { gate: 'exit', until: 'exit of c2', atMost: 10_000 } as const;
-const back: Step = { name: 'back', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, heal: ['cut'] };
+const back: Step = {
+  name: 'back',
+  when: { on: 'event', type: 'exit', by: 'c1' },
+  limit: 20_000,
+  heal: ['cut'],
+};
 
 /** The holder stays until another contender has entered and left, and is cut off for that time. */
 const cutOff: Story = {
@@ -61,16 +89,32 @@ const cutOff: Story = {
   steps: [cut({ detain: untilAnother }), b, back],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: { ...violates('mutual-exclusion:overrun', 'a holder that cannot renew its lease must leave by itself'), avoidable: true },
+  expect: {
+    ...violates(
+      'mutual-exclusion:overrun',
+      'a holder that cannot renew its lease must leave by itself',
+    ),
+    avoidable: true,
+  },
 };
 
-/** Some waiters count the lease from when they first see it. So B begins to wait before the cut, however long its proof takes. */
+/**
+ * Some waiters count the lease from when they first see it. So B begins to wait before the cut,
+ * however long its proof takes.
+ */
 const watchedForLong: Story = {
   ...cutOff,
-  steps: [{ ...b, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother }, cut({ when: { on: 'previous' } }), back],
+  steps: [
+    { ...b, when: { on: 'event', type: 'enter', by: 'c1' }, detain: untilAnother },
+    cut({ when: { on: 'previous' } }),
+    back,
+  ],
 };
 
-/** The server keeps the connection of a silent client, and with it the session's lock. So no other contender enters before the link is up again. */
+/**
+ * The server keeps the connection of a silent client, and with it the session's lock. So no other
+ * contender enters before the link is up again.
+ */
 const onPostgresql: Story = {
   ...cutOff,
   workload: workload(1_500, 5_000),
@@ -83,13 +127,23 @@ const onPostgresql: Story = {
   expectOf: { session: holds('the connection stays open, so the server keeps the lock') },
 };
 
-const onOthers: Story = { ...watchedForLong, ...(onPostgresql.expectOf && { expectOf: onPostgresql.expectOf }) };
+const onOthers: Story = {
+  ...watchedForLong,
+  ...(onPostgresql.expectOf && { expectOf: onPostgresql.expectOf }),
+};
 
-/** The client keeps the session alive, knows until when it is certainly valid, and tells its holder to leave then. */
+/**
+ * The client keeps the session alive, knows until when it is certainly valid, and tells its holder
+ * to leave then.
+ */
 const onZookeeper: Story = {
   ...cutOff,
   workload: { ...workload(3_000, 8_000), roles: { c1: { attempts: 1, hold: [8_000, 8_000] } } },
-  steps: [cut(), b, { name: 'back', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, heal: ['cut'] }],
+  steps: [
+    cut(),
+    b,
+    { name: 'back', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, heal: ['cut'] },
+  ],
   expect: holds('the client makes the holder leave before the session can expire'),
 };
 
@@ -97,16 +151,25 @@ const onZookeeper: Story = {
 const refused: Story = {
   ...cutOff,
   needs: ['renewal'],
-  steps: [{ ...cut({ detain: untilAnother }), inject: { kind: 'refuse', nodes: 'all', from: 'c1' } }, b, back],
+  steps: [
+    { ...cut({ detain: untilAnother }), inject: { kind: 'refuse', nodes: 'all', from: 'c1' } },
+    b,
+    back,
+  ],
 };
 
-/** The fault is healed only after the next grant: a machine without power does not close its connections. */
+/**
+ * The fault is healed only after the next grant: a machine without power does not close its
+ * connections.
+ */
 const powerLoss: Story = {
   options: { timeout: '300' },
   // On a busy machine it takes seconds to prove the fault, and the lease must outlast that.
   workload: {
     ...workload(7_000, 6_000),
-    roles: { c1: { attempts: 1, hold: [6_000, 6_000], extend: { every: 1_000, onRefusal: 'stay' } } },
+    roles: {
+      c1: { attempts: 1, hold: [6_000, 6_000], extend: { every: 1_000, onRefusal: 'stay' } },
+    },
   },
   steps: [
     { name: 'b', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
@@ -126,7 +189,10 @@ const lostPower: Story = {
   expectOf: { session: unavailable('the server keeps the lock for a dead connection') },
 };
 
-const sources = ['https://github.com/microsoft/etcd3/issues/155', 'https://github.com/hashicorp/consul/issues/9788'];
+const sources = [
+  'https://github.com/microsoft/etcd3/issues/155',
+  'https://github.com/hashicorp/consul/issues/9788',
+];
 
 export default [
   defineScenario({
@@ -138,7 +204,12 @@ export default [
     sources,
     locks: ['single'],
     stories: { ...wherever(['sole-server'], briefly), etcd: briefly },
-    broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+    broken: [
+      {
+        lock: 'always-granted',
+        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+      },
+    ],
   }),
   defineScenario({
     name: 'lost-connection',
@@ -156,7 +227,10 @@ export default [
       etcd: connectionLost,
     },
     broken: [
-      { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') },
+      {
+        lock: 'always-granted',
+        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+      },
       {
         lock: 'postgres-session-reconnected',
         expect: violates(
@@ -188,24 +262,48 @@ export default [
       other: onOthers,
     },
     broken: [
-      { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
+      {
+        lock: 'always-granted',
+        expect: violates(
+          'mutual-exclusion:split-brain',
+          'it grants every request',
+          'mutual-exclusion:overrun',
+        ),
+      },
       {
         lock: 'zookeeper-untold',
-        expect: violates('mutual-exclusion:overrun', 'it ignores the lost connection, and its session expires'),
+        expect: violates(
+          'mutual-exclusion:overrun',
+          'it ignores the lost connection, and its session expires',
+        ),
       },
     ],
   }),
   defineScenario({
     name: 'refused-holder',
-    sentence: 'A holder cannot connect for longer than its lease, and each renewal fails with an error.',
+    sentence:
+      'A holder cannot connect for longer than its lease, and each renewal fails with an error.',
     story:
       'A holds the lock. Its connections are closed, and new ones are refused. Its lease expires, and B enters. ' +
       'A lock that only logs a failed renewal, or takes it for a success, lets A keep working.',
     sources,
     locks: ['single'],
-    stories: { single: refused, 'etcd-single': refused, 'consul-single': refused, 'postgresql-single': refused, other: refused },
+    stories: {
+      single: refused,
+      'etcd-single': refused,
+      'consul-single': refused,
+      'postgresql-single': refused,
+      other: refused,
+    },
     broken: [
-      { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
+      {
+        lock: 'always-granted',
+        expect: violates(
+          'mutual-exclusion:split-brain',
+          'it grants every request',
+          'mutual-exclusion:overrun',
+        ),
+      },
     ],
   }),
   defineScenario({
@@ -215,13 +313,28 @@ export default [
       'A holds the lock, and its machine loses power. Unlike a crash of the process, this closes no connection. ' +
       "B enters when A's lease or session expires. " +
       'A session lock on PostgreSQL does not expire: it stays blocked until the server drops the connection, which takes two hours by default.',
-    sources: ['https://www.postgresql.org/docs/current/runtime-config-connection.html#GUC-TCP-KEEPALIVES-IDLE'],
+    sources: [
+      'https://www.postgresql.org/docs/current/runtime-config-connection.html#GUC-TCP-KEEPALIVES-IDLE',
+    ],
     locks: ['single', 'postgres-session'],
-    stories: { ...wherever(['sole-server'], powerLoss), ...wherever(['sole-server', 'connection-locks'], lostPower), etcd: powerLoss },
+    stories: {
+      ...wherever(['sole-server'], powerLoss),
+      ...wherever(['sole-server', 'connection-locks'], lostPower),
+      etcd: powerLoss,
+    },
     broken: [
-      { lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') },
-      { lock: 'semaphore-counter', expect: unavailable('nothing returns the permit of the dead holder') },
-      { lock: 'election-for-life', expect: unavailable('the record names the dead leader for ever') },
+      {
+        lock: 'postgres-owner',
+        expect: unavailable('the row names a dead owner until an operator clears it'),
+      },
+      {
+        lock: 'semaphore-counter',
+        expect: unavailable('nothing returns the permit of the dead holder'),
+      },
+      {
+        lock: 'election-for-life',
+        expect: unavailable('the record names the dead leader for ever'),
+      },
     ],
   }),
 ];

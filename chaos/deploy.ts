@@ -1,5 +1,12 @@
 /** A deploy stops a holder at work. The lock must last for as long as that work does. */
-import { defineScenario, holds, type Scenario, type Step, type Story, wherever } from '../src/index.ts';
+import {
+  defineScenario,
+  holds,
+  type Scenario,
+  type Step,
+  type Story,
+  wherever,
+} from '../src/index.ts';
 
 const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
   const story: Story = {
@@ -10,7 +17,9 @@ const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
       think: [20, 60],
       retry: [20, 60],
       waiting: ['c2'],
-      roles: { c1: { attempts: 1, hold: [5_000, 5_000], extend: { every: 1_000, onRefusal: 'stay' } } },
+      roles: {
+        c1: { attempts: 1, hold: [5_000, 5_000], extend: { every: 1_000, onRefusal: 'stay' } },
+      },
     },
     steps: [
       {
@@ -25,10 +34,17 @@ const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
     coverage: { faultsMeetLiveLock: true },
     expect: holds('a holder keeps its lock until its work has ended'),
   };
-  return { ...wherever(['sole-server'], story), sentinel: story, cluster: story, independent: story };
+  return {
+    ...wherever(['sole-server'], story),
+    sentinel: story,
+    cluster: story,
+    independent: story,
+  };
 };
 
-const sources = ['https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination'];
+const sources = [
+  'https://kubernetes.io/docs/concepts/workloads/pods/pod-lifecycle/#pod-termination',
+];
 
 export default [
   defineScenario({
@@ -39,7 +55,14 @@ export default [
       'A may die at once, or finish under its lock. It must not release the lock, or stop renewing it, and work on.',
     sources,
     locks: [],
-    stories: storiesWith([{ name: 'gone', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, heal: ['sigterm'] }]),
+    stories: storiesWith([
+      {
+        name: 'gone',
+        when: { on: 'event', type: 'exit', by: 'c1' },
+        limit: 20_000,
+        heal: ['sigterm'],
+      },
+    ]),
   }),
   defineScenario({
     name: 'deploy-timeout',

@@ -19,12 +19,19 @@ const story: Story = {
       detain: { gate: 'exit', until: 'exit of c2', atMost: 10_000 },
       let: ['c2'],
     },
-    { name: 'block', when: { on: 'previous' }, inject: { kind: 'block-loop', contender: 'c1', for: 2_000 } },
+    {
+      name: 'block',
+      when: { on: 'previous' },
+      inject: { kind: 'block-loop', contender: 'c1', for: 2_000 },
+    },
     { name: 'over', when: { on: 'previous', plus: 300 }, let: [] },
   ],
   recovery: { grants: 2, within: 5_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: violates('mutual-exclusion:overrun', 'a holder with a blocked event loop can neither extend its lease nor notice that'),
+  expect: violates(
+    'mutual-exclusion:overrun',
+    'a holder with a blocked event loop can neither extend its lease nor notice that',
+  ),
 };
 
 export default defineScenario({
@@ -33,10 +40,19 @@ export default defineScenario({
   story:
     'A holds the lock and extends it every 0.2 s, but other work blocks its event loop for two seconds. ' +
     'The lease expires, B enters, and A continues. For the lock, this is the same as a paused process.',
-  sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#protecting-a-resource-with-a-lock'],
+  sources: [
+    'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#protecting-a-resource-with-a-lock',
+  ],
   locks: ['single', 'sentinel', 'redlock'],
   stories: { single: story, sentinel: story, independent: story },
   broken: [
-    { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
+    {
+      lock: 'always-granted',
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'it grants every request',
+        'mutual-exclusion:overrun',
+      ),
+    },
   ],
 });

@@ -3,11 +3,26 @@ import { defineScenario, holds, type Servers, type Story, violates } from '../sr
 import { lostWithPrimary } from './failover.ts';
 
 /** `lag`: for how many seconds the primary still counts a silent replica. */
-const minReplicas = (lag: string): Servers => ({ redis: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': lag } });
+const minReplicas = (lag: string): Servers => ({
+  redis: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': lag },
+});
 /** The lease outlasts the promotion, even on a busy machine. */
-const workload = { contenders: 3, ttl: 60_000, hold: [80, 160], think: [20, 60], retry: [20, 60] } as const;
-const sources = ['https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/#example-2-basic-setup-with-three-boxes'];
-const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }] as const;
+const workload = {
+  contenders: 3,
+  ttl: 60_000,
+  hold: [80, 160],
+  think: [20, 60],
+  retry: [20, 60],
+} as const;
+const sources = [
+  'https://redis.io/docs/latest/operate/oss_and_stack/management/sentinel/#example-2-basic-setup-with-three-boxes',
+];
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
 
 const killed = (direction: 'downstream' | 'both', why: string): Story => ({
   ...lostWithPrimary({ direction }, why),
@@ -18,29 +33,36 @@ const killed = (direction: 'downstream' | 'both', why: string): Story => ({
 export default [
   defineScenario({
     name: 'failover-min-replicas',
-    sentence: 'min-replicas-to-write, with only the direction from the primary to its replicas cut.',
+    sentence:
+      'min-replicas-to-write, with only the direction from the primary to its replicas cut.',
     story:
       'Traffic from the primary to its replicas is dropped, and traffic in the other direction passes. ' +
       'So the replicas look healthy, and the setting rejects no write. The primary dies, and a replica without the key is promoted.',
     sources,
     locks: ['sentinel'],
-    stories: { sentinel: killed('downstream', 'the replicas looked healthy, but did not have the key') },
+    stories: {
+      sentinel: killed('downstream', 'the replicas looked healthy, but did not have the key'),
+    },
     broken,
   }),
   defineScenario({
     name: 'failover-min-replicas-lag',
-    sentence: 'min-replicas-to-write, with both directions cut: the lock is taken before the primary notices.',
+    sentence:
+      'min-replicas-to-write, with both directions cut: the lock is taken before the primary notices.',
     story:
       'The primary is cut off from its replicas, and does not notice for max-lag seconds. ' +
       'A lock that it grants in that time is lost when it dies.',
     sources,
     locks: ['sentinel'],
-    stories: { sentinel: killed('both', 'the primary had not noticed yet that its replicas were gone') },
+    stories: {
+      sentinel: killed('both', 'the primary had not noticed yet that its replicas were gone'),
+    },
     broken,
   }),
   defineScenario({
     name: 'failover-min-replicas-late',
-    sentence: 'min-replicas-to-write, with both directions cut: the lock is requested after the primary has noticed.',
+    sentence:
+      'min-replicas-to-write, with both directions cut: the lock is requested after the primary has noticed.',
     story:
       'As failover-min-replicas-lag, but three seconds later. ' +
       'The primary now rejects every write (NOREPLICAS), so it grants no lock that could be lost. ' +
@@ -52,7 +74,11 @@ export default [
         servers: minReplicas('1'),
         workload: { ...workload, waiting: ['c1', 'c2', 'c3'] },
         steps: [
-          { name: 'cut', when: { on: 'previous' }, inject: { kind: 'cut-replication', direction: 'both' } },
+          {
+            name: 'cut',
+            when: { on: 'previous' },
+            inject: { kind: 'cut-replication', direction: 'both' },
+          },
           { name: 'late', when: { on: 'previous', plus: 3_000 }, let: ['c1', 'c2', 'c3'] },
           { name: 'tried', when: { on: 'event', type: 'invoke', count: 9 }, heal: ['cut'] },
         ],

@@ -3,13 +3,25 @@ import { defineScenario, holds, type Servers, type Story, violates } from '../sr
 import { lostWithPrimary } from './failover.ts';
 
 /** The lease outlasts the promotion, even on a busy machine. */
-const workload = { contenders: 3, ttl: 60_000, hold: [80, 160], think: [20, 60], retry: [20, 60] } as const;
+const workload = {
+  contenders: 3,
+  ttl: 60_000,
+  hold: [80, 160],
+  think: [20, 60],
+  retry: [20, 60],
+} as const;
 /** redis-7 lags behind, but Sentinel prefers it: the priority counts more than the offset. */
 const servers: Servers = { nodes: { 'redis-7': { 'replica-priority': '10' } } };
-const sources = ['https://redis.io/docs/latest/commands/wait/#consistency-and-wait', 'https://github.com/redisson/redisson/issues/5256'];
+const sources = [
+  'https://redis.io/docs/latest/commands/wait/#consistency-and-wait',
+  'https://github.com/redisson/redisson/issues/5256',
+];
 
 const one: Story = {
-  ...lostWithPrimary({ to: ['redis-7'] }, 'WAIT confirmed one replica, and the other one was promoted'),
+  ...lostWithPrimary(
+    { to: ['redis-7'] },
+    'WAIT confirmed one replica, and the other one was promoted',
+  ),
   needs: ['WAIT'],
   servers,
   options: { wait: '1' },
@@ -21,7 +33,12 @@ const all: Story = {
   options: { wait: '2', waitTimeout: '300' },
   workload,
   steps: [
-    { name: 'cut', when: { on: 'gate', gate: 'acquire', after: 2 }, limit: 30_000, inject: { kind: 'cut-replication', to: ['redis-7'] } },
+    {
+      name: 'cut',
+      when: { on: 'gate', gate: 'acquire', after: 2 },
+      limit: 30_000,
+      inject: { kind: 'cut-replication', to: ['redis-7'] },
+    },
     {
       name: 'cut-other',
       when: { on: 'event', type: 'invoke', count: 6 },
@@ -54,7 +71,12 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: { sentinel: one },
-    broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+    broken: [
+      {
+        lock: 'always-granted',
+        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+      },
+    ],
   }),
   defineScenario({
     name: 'failover-wait-all',
@@ -65,6 +87,11 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: { sentinel: all },
-    broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+    broken: [
+      {
+        lock: 'always-granted',
+        expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+      },
+    ],
   }),
 ];

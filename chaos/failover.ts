@@ -1,7 +1,20 @@
-/** The node with the lock dies. Under Sentinel a replica without the key may take over. With Redlock the other nodes still have their keys. */
-import { defineScenario, type FaultSpec, holds, type Story, violates, wherever } from '../src/index.ts';
+/**
+ * The node with the lock dies. Under Sentinel a replica without the key may take over. With Redlock
+ * the other nodes still have their keys.
+ */
+import {
+  defineScenario,
+  type FaultSpec,
+  holds,
+  type Story,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
-/** `holdTime`: how long the holder is detained if no other contender gets the lock. It is long enough for a new leader to refuse another contender. */
+/**
+ * `holdTime`: how long the holder is detained if no other contender gets the lock. It is long
+ * enough for a new leader to refuse another contender.
+ */
 const leaderKilled = (ttl: number, holdTime: number): Story => ({
   workload: { contenders: 3, ttl, hold: [80, 160], think: [20, 60], retry: [20, 60] },
   steps: [
@@ -19,12 +32,20 @@ const leaderKilled = (ttl: number, holdTime: number): Story => ({
   expect: holds('a contender gets the lock only after a majority of the members has stored it'),
 });
 
-/** The lock is taken while replication is cut, and then its server dies. `cut`: the direction and the replicas. */
+/**
+ * The lock is taken while replication is cut, and then its server dies. `cut`: the direction and
+ * the replicas.
+ */
 export const lostWithPrimary = (cut: Omit<FaultSpec, 'kind'>, why: string): Story => ({
   // The lease outlasts the promotion, even on a busy machine.
   workload: { contenders: 3, ttl: 60_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
   steps: [
-    { name: 'cut', when: { on: 'gate', gate: 'acquire', after: 2 }, limit: 30_000, inject: { kind: 'cut-replication', ...cut } },
+    {
+      name: 'cut',
+      when: { on: 'gate', gate: 'acquire', after: 2 },
+      limit: 30_000,
+      inject: { kind: 'cut-replication', ...cut },
+    },
     {
       name: 'kill',
       when: { on: 'event', type: 'enter' },
@@ -41,7 +62,8 @@ export const lostWithPrimary = (cut: Omit<FaultSpec, 'kind'>, why: string): Stor
 
 const notReplicated: Story = {
   ...lostWithPrimary({}, 'replication is asynchronous, so a promoted replica may lack the key'),
-  // For `redlock-on-cluster`. An attempt that times out on a slow machine may leave a key without an owner until the lease ends.
+  // For `redlock-on-cluster`. An attempt that times out on a slow machine may leave a key without
+  // an owner until the lease ends.
   options: { nodeTimeout: '2000' },
 };
 
@@ -87,7 +109,11 @@ export default defineScenario({
     postgresql: {
       workload: { contenders: 3, ttl: 20_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
       steps: [
-        { name: 'cut', when: { on: 'gate', gate: 'acquire', after: 2 }, inject: { kind: 'cut-replication' } },
+        {
+          name: 'cut',
+          when: { on: 'gate', gate: 'acquire', after: 2 },
+          inject: { kind: 'cut-replication' },
+        },
         {
           name: 'kill',
           when: { on: 'event', type: 'enter' },
@@ -117,11 +143,24 @@ export default defineScenario({
     ),
   },
   broken: [
-    { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') },
-    { lock: 'redlock-on-cluster', expect: violates('mutual-exclusion:split-brain', 'its only vote is that of the master that dies') },
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+    {
+      lock: 'redlock-on-cluster',
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'its only vote is that of the master that dies',
+      ),
+    },
     {
       lock: 'redlock-blind-take-back',
-      expect: violates('mutual-exclusion', "undoing a failed attempt deletes the key, even if it is another contender's", 'release'),
+      expect: violates(
+        'mutual-exclusion',
+        "undoing a failed attempt deletes the key, even if it is another contender's",
+        'release',
+      ),
     },
   ],
 });

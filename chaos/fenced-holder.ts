@@ -1,22 +1,31 @@
-/** The purpose of fencing tokens: a holder is stopped beyond its lease, as in pause-holder, and the resource rejects its late write. */
+/**
+ * The purpose of fencing tokens: a holder is stopped beyond its lease, as in pause-holder, and the
+ * resource rejects its late write.
+ */
 import { defineScenario, type Story, violates, wherever } from '../src/index.ts';
 import { stoppedHolder, stoppedOnPostgresql, stoppedOnZookeeper } from './pause-holder.ts';
 
 const fenced = (story: Story): Story => ({
   ...story,
   workload: { ...story.workload, fenced: true },
-  expect: violates('mutual-exclusion:overrun', 'a token does not keep a second holder out, but stops the first from writing'),
+  expect: violates(
+    'mutual-exclusion:overrun',
+    'a token does not keep a second holder out, but stops the first from writing',
+  ),
 });
 const story = fenced(stoppedHolder);
 
 export default defineScenario({
   name: 'fenced-holder',
-  sentence: 'A holder is stopped for longer than its lease, and the resource checks fencing tokens.',
+  sentence:
+    'A holder is stopped for longer than its lease, and the resource checks fencing tokens.',
   story:
     'A enters and is stopped. Its lease expires, and B enters with a higher token and reads. ' +
     'A continues, and writes the value that it computed earlier. ' +
     'There are still two holders, but the resource has seen the higher token and rejects the write. The data is safe.',
-  sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing'],
+  sources: [
+    'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing',
+  ],
   locks: ['single-fenced'],
   stories: {
     ...wherever(['sole-server'], story),
@@ -28,7 +37,10 @@ export default defineScenario({
   broken: [
     {
       lock: 'single-same-token',
-      expect: violates(['mutual-exclusion:overrun', 'fencing', 'ledger'], 'the resource cannot order tokens that do not increase'),
+      expect: violates(
+        ['mutual-exclusion:overrun', 'fencing', 'ledger'],
+        'the resource cannot order tokens that do not increase',
+      ),
     },
   ],
 });

@@ -1,4 +1,7 @@
-/** The primary freezes, and another is promoted. Clients stay connected to the frozen one, which does not answer. */
+/**
+ * The primary freezes, and another is promoted. Clients stay connected to the frozen one, which
+ * does not answer.
+ */
 import { defineScenario, unavailable, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -8,7 +11,10 @@ export default defineScenario({
     'The primary is stopped and a replica is promoted. ' +
     'Connections to the old primary stay open, so clients do not look for the new one. ' +
     'The lock is unavailable while the old primary is frozen, unless the client detects the failover (in ioredis: failoverDetector).',
-  sources: ['https://github.com/redis/ioredis/issues/1314', 'https://github.com/activepieces/activepieces/issues/14619'],
+  sources: [
+    'https://github.com/redis/ioredis/issues/1314',
+    'https://github.com/activepieces/activepieces/issues/14619',
+  ],
   locks: ['sentinel'],
   stories: {
     sentinel: {
@@ -29,5 +35,10 @@ export default defineScenario({
       expect: unavailable('clients stay connected to a primary that does not reply'),
     },
   },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

@@ -1,4 +1,7 @@
-/** The SET was applied, but its answer was lost. The key has no owner, and blocks all contenders until it expires. */
+/**
+ * The SET was applied, but its answer was lost. The key has no owner, and blocks all contenders
+ * until it expires.
+ */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
 
 /** `deaf`: the nodes whose answers do not reach c1. */
@@ -15,7 +18,11 @@ const story = (deaf: readonly string[]): Story => ({
   steps: [
     { name: 'wanted', when: { on: 'event', type: 'enter', by: 'c2' }, let: ['c3'] },
     { name: 'turns', when: { on: 'gate', gate: 'acquire', after: 1 }, keep: ['c2', 'c3'] },
-    { name: 'deaf', when: { on: 'previous' }, inject: { kind: 'cut', nodes: deaf, from: 'c1', direction: 'downstream' } },
+    {
+      name: 'deaf',
+      when: { on: 'previous' },
+      inject: { kind: 'cut', nodes: deaf, from: 'c1', direction: 'downstream' },
+    },
     { name: 'a', when: { on: 'previous' }, let: ['c1'] },
     { name: 'heal', when: { on: 'event', type: 'fail', by: 'c1' }, heal: ['deaf'] },
     { name: 'b', when: { on: 'previous' }, let: ['c2', 'c3'] },
@@ -33,14 +40,20 @@ export default defineScenario({
     'A rollback on all nodes leaves nothing behind. ' +
     'A rollback only on the nodes that replied leaves three orphaned keys, which block the lock for the whole lease. ' +
     'On etcd the lease is revoked, which deletes all keys attached to it.',
-  sources: ['https://github.com/redisson/redisson/issues/1606', 'https://github.com/antirez/redlock-rb/issues/3'],
+  sources: [
+    'https://github.com/redisson/redisson/issues/1606',
+    'https://github.com/antirez/redlock-rb/issues/3',
+  ],
   locks: ['redlock'],
   stories: {
     independent: { ...story(['redis-3', 'redis-4', 'redis-5']), options: { nodeTimeout: '500' } },
     etcd: { ...story(['etcd-1', 'etcd-2']), options: { members: 'rotate', timeout: '300' } },
   },
   broken: [
-    { lock: 'redlock-release-granted', expect: unavailable('orphaned keys stay on the nodes whose reply was lost') },
+    {
+      lock: 'redlock-release-granted',
+      expect: unavailable('orphaned keys stay on the nodes whose reply was lost'),
+    },
     { lock: 'redlock-no-release', expect: unavailable('orphaned keys stay on every node') },
   ],
 });

@@ -1,5 +1,15 @@
-/** A server is restarted while the lock is free. Clients may use outdated connections and cached scripts, and its counters may be reset. */
-import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
+/**
+ * A server is restarted while the lock is free. Clients may use outdated connections and cached
+ * scripts, and its counters may be reset.
+ */
+import {
+  defineScenario,
+  holds,
+  type Story,
+  unavailable,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
 const ALL = ['c1', 'c2', 'c3'] as const;
 
@@ -7,7 +17,11 @@ const story = (ttl: number, within = 8_000): Story => ({
   workload: { contenders: 3, ttl, hold: [60, 120], think: [20, 60], retry: [20, 60] },
   steps: [
     { name: 'idle', when: { on: 'gate', gate: 'acquire', after: 4 }, keep: ALL },
-    { name: 'restart', when: { on: 'previous' }, inject: { kind: 'kill', nodes: 'all', how: 'stop' } },
+    {
+      name: 'restart',
+      when: { on: 'previous' },
+      inject: { kind: 'kill', nodes: 'all', how: 'stop' },
+    },
     { name: 'back', when: { on: 'previous' }, heal: ['restart'] },
     { name: 'on', when: { on: 'previous' }, let: ALL },
   ],
@@ -16,7 +30,9 @@ const story = (ttl: number, within = 8_000): Story => ({
   expect: holds('the lock was free, so nothing is lost'),
 });
 
-const counts: Story['expectOf'] = { fenced: violates('fencing', 'the counter is reset, and a token is issued twice') };
+const counts: Story['expectOf'] = {
+  fenced: violates('fencing', 'the counter is reset, and a token is issued twice'),
+};
 
 export default defineScenario({
   name: 'idle-restart',
@@ -36,7 +52,13 @@ export default defineScenario({
     other: story(3_000, 15_000),
   },
   broken: [
-    { lock: 'single-cached-script', expect: unavailable('the server has lost the script, and the lock does not reload it') },
-    { lock: 'single-one-connection', expect: unavailable('its only connection ended with the server') },
+    {
+      lock: 'single-cached-script',
+      expect: unavailable('the server has lost the script, and the lock does not reload it'),
+    },
+    {
+      lock: 'single-one-connection',
+      expect: unavailable('its only connection ended with the server'),
+    },
   ],
 });

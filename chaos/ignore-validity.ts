@@ -1,4 +1,7 @@
-/** The lock is granted with little validity left, and the holder works longer than that. The mistake is the holder's, not the lock's. */
+/**
+ * The lock is granted with little validity left, and the holder works longer than that. The mistake
+ * is the holder's, not the lock's.
+ */
 import { defineScenario, holds, type Story, violates } from '../src/index.ts';
 
 const story: Story = {
@@ -13,7 +16,12 @@ const story: Story = {
     roles: { c1: { hold: [1_200, 1_200] } },
   },
   steps: [
-    { name: 'slow', when: { on: 'previous' }, inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 1_000 }, limit: 15_000 },
+    {
+      name: 'slow',
+      when: { on: 'previous' },
+      inject: { kind: 'latency', nodes: 'all', from: 'c1', latency: 1_000 },
+      limit: 15_000,
+    },
     { name: 'a', when: { on: 'previous' }, let: ['c1'] },
     {
       name: 'b',
@@ -25,7 +33,10 @@ const story: Story = {
   ],
   recovery: { grants: 2, within: 8_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: violates('mutual-exclusion:overrun', 'the holder works for longer than the rest of its lease'),
+  expect: violates(
+    'mutual-exclusion:overrun',
+    'the holder works for longer than the rest of its lease',
+  ),
 };
 
 export default defineScenario({
@@ -35,14 +46,26 @@ export default defineScenario({
     'Replies take 1 s and the lease is 2 s, so A gets the lock with half of the lease left. ' +
     'A does not check that, and B enters while A is still working. ' +
     'The lock is not at fault: a holder must check that the time left covers its work.',
-  sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm'],
+  sources: [
+    'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm',
+  ],
   locks: ['single', 'redlock'],
   stories: {
     single: story,
     independent: story,
-    'postgresql-single': { ...story, expectOf: { session: holds('a session has no expiry that its holder could miss') } },
+    'postgresql-single': {
+      ...story,
+      expectOf: { session: holds('a session has no expiry that its holder could miss') },
+    },
   },
   broken: [
-    { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
+    {
+      lock: 'always-granted',
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'it grants every request',
+        'mutual-exclusion:overrun',
+      ),
+    },
   ],
 });

@@ -1,4 +1,7 @@
-/** A contender that gives up waiting must leave the queue. Otherwise it gets the lock later, and never releases it. */
+/**
+ * A contender that gives up waiting must leave the queue. Otherwise it gets the lock later, and
+ * never releases it.
+ */
 import { defineScenario, holds, type Story, unavailable } from '../src/index.ts';
 
 const workload: Story['workload'] = {
@@ -17,7 +20,10 @@ export default defineScenario({
   story:
     'A holds the lock. B joins the queue and gives up, and C joins after it. ' +
     "If B has removed its entry, C gets the lock as soon as A leaves. Otherwise B's entry blocks the queue until its lease expires.",
-  sources: ['https://github.com/etcd-io/jetcd/issues/291', 'https://github.com/python-zk/kazoo/issues/732'],
+  sources: [
+    'https://github.com/etcd-io/jetcd/issues/291',
+    'https://github.com/python-zk/kazoo/issues/732',
+  ],
   locks: ['etcd-queue', 'etcd-service', 'zookeeper'],
   stories: {
     etcd: {
@@ -37,10 +43,17 @@ export default defineScenario({
     'zookeeper-single': {
       needs: ['gives-up'],
       options: { timeout: '3000', wait: '3000' },
-      workload: { ...workload, roles: { ...workload.roles, c1: { attempts: 1, hold: [6_000, 6_000] } } },
+      workload: {
+        ...workload,
+        roles: { ...workload.roles, c1: { attempts: 1, hold: [6_000, 6_000] } },
+      },
       steps: [
         { name: 'line', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
-        { name: 'cut', when: { on: 'previous', plus: 500 }, inject: { kind: 'refuse', nodes: 'all', from: 'c2' } },
+        {
+          name: 'cut',
+          when: { on: 'previous', plus: 500 },
+          inject: { kind: 'refuse', nodes: 'all', from: 'c2' },
+        },
         { name: 'given-up', when: { on: 'event', type: 'done', by: 'c2' }, heal: ['cut'] },
         { name: 'next', when: { on: 'previous' }, let: ['c3'] },
         { name: 'left', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] },
@@ -52,6 +65,9 @@ export default defineScenario({
   },
   broken: [
     { lock: 'etcd-stays-in-line', expect: unavailable('an abandoned entry blocks the queue') },
-    { lock: 'zookeeper-stays-in-line', expect: unavailable('an abandoned entry blocks the queue for as long as its session lasts') },
+    {
+      lock: 'zookeeper-stays-in-line',
+      expect: unavailable('an abandoned entry blocks the queue for as long as its session lasts'),
+    },
   ],
 });

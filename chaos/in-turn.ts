@@ -1,10 +1,15 @@
-/** Failovers of servers whose protocol is not known. Nothing shows which server is the primary, so each takes its turn. */
+/**
+ * Failovers of servers whose protocol is not known. Nothing shows which server is the primary, so
+ * each takes its turn.
+ */
 import { defineScenario, holds, type Story } from '../src/index.ts';
 
 const BOTH = ['c1', 'c2'] as const;
 /** Long enough for a restart and an election, and for a lease that was left behind. */
 const limit = 60_000;
-/** A holder that renews its lease stays for longer than one lease, so that a failed renewal shows. */
+/**
+ * A holder that renews its lease stays for longer than one lease, so that a failed renewal shows.
+ */
 const detain = { gate: 'exit', until: 'another-exit', atMost: 24_000 } as const;
 
 const common = {
@@ -19,7 +24,13 @@ const eachInTurn: Story = {
   ...common,
   steps: [
     { name: 'works', when: { on: 'event', type: 'exit', count: 3 }, limit, let: [] },
-    { name: 'crash', when: { on: 'event', type: 'enter' }, limit, detain, inject: { kind: 'kill', nodes: 'this server' } },
+    {
+      name: 'crash',
+      when: { on: 'event', type: 'enter' },
+      limit,
+      detain,
+      inject: { kind: 'kill', nodes: 'this server' },
+    },
     { name: 'back', when: { on: 'event', type: 'exit' }, atLatest: 15_000, heal: ['crash'] },
   ],
   expect: holds('the other servers have the lock too'),
@@ -29,8 +40,13 @@ const lastOneStanding: Story = {
   ...common,
   steps: [
     { name: 'idle', when: { on: 'gate', gate: 'acquire', after: 3 }, limit, keep: BOTH },
-    // The last release must reach all servers. Stopped servers would miss nothing: writes wait in their sockets.
-    { name: 'alone', when: { on: 'previous', plus: 1_500 }, inject: { kind: 'kill', nodes: 'the others' } },
+    // The last release must reach all servers. Stopped servers would miss nothing: writes wait in
+    // their sockets.
+    {
+      name: 'alone',
+      when: { on: 'previous', plus: 1_500 },
+      inject: { kind: 'kill', nodes: 'the others' },
+    },
     { name: 'first', when: { on: 'previous' }, let: ['c1'] },
     {
       name: 'crash',

@@ -36,8 +36,22 @@ export default defineScenario({
   story:
     'A holds the lock, and its process is killed. The system closes its connections. ' +
     "B enters when A's lease expires, or at once if the lock belongs to a connection.",
-  sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#liveness-arguments'],
+  sources: [
+    'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#liveness-arguments',
+  ],
   locks: ['single'],
-  stories: { single: story, sentinel: story, cluster: story, independent: story, 'postgresql-single': story, other: story },
-  broken: [{ lock: 'postgres-owner', expect: unavailable('the row names a dead owner until an operator clears it') }],
+  stories: {
+    single: story,
+    sentinel: story,
+    cluster: story,
+    independent: story,
+    'postgresql-single': story,
+    other: story,
+  },
+  broken: [
+    {
+      lock: 'postgres-owner',
+      expect: unavailable('the row names a dead owner until an operator clears it'),
+    },
+  ],
 });

@@ -1,8 +1,14 @@
-/** All nodes grant the lock, but their answers arrive after the lease has ended. A lock that does not check the time is granted anyway. */
+/**
+ * All nodes grant the lock, but their answers arrive after the lease has ended. A lock that does
+ * not check the time is granted anyway.
+ */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
 
 const unchecked: Story['expect'] = {
-  ...violates('mutual-exclusion:expired-grant', 'the lock does not check the time left when the replies arrive'),
+  ...violates(
+    'mutual-exclusion:expired-grant',
+    'the lock does not check the time left when the replies arrive',
+  ),
   avoidable: true,
 };
 const checked = holds('the lock checks the time left after the quorum');
@@ -17,7 +23,10 @@ interface Variation {
 }
 
 /** A acquires, but gets no answers. Its lease ends, and B enters. Then A gets the answers. */
-const story = (expect: Story['expect'], { nodes = 'all', meanwhile, after = [] }: Variation = {}): Story => {
+const story = (
+  expect: Story['expect'],
+  { nodes = 'all', meanwhile, after = [] }: Variation = {},
+): Story => {
   const there = { on: 'key', nodes, state: 'present' } as const;
   return {
     // The timeout is long, so that the lock itself must check how long the answers took.
@@ -32,7 +41,11 @@ const story = (expect: Story['expect'], { nodes = 'all', meanwhile, after = [] }
       roles: { c1: { attempts: 1 }, c2: { hold: [0, 0], think: [300, 400] } },
     },
     steps: [
-      { name: 'hold', when: { on: 'previous' }, inject: { kind: 'hold-replies', nodes, from: 'c1' } },
+      {
+        name: 'hold',
+        when: { on: 'previous' },
+        inject: { kind: 'hold-replies', nodes, from: 'c1' },
+      },
       { name: 'a', when: { on: 'previous' }, let: ['c1'] },
       meanwhile ? { ...meanwhile, when: there } : { name: 'asked', when: there, let: [] },
       { name: 'b', when: { on: 'key', nodes: 'all', state: 'absent' }, let: ['c2'] },
@@ -56,7 +69,10 @@ const stopped: Variation = {
   after: [{ name: 'go', when: { on: 'previous' }, heal: ['stop'] }],
 };
 const steppedBack: Variation = {
-  meanwhile: { name: 'step', inject: { kind: 'step-contender-clock', contender: 'c1', by: -10_000 } },
+  meanwhile: {
+    name: 'step',
+    inject: { kind: 'step-contender-clock', contender: 'c1', by: -10_000 },
+  },
 };
 
 export default [
@@ -67,7 +83,10 @@ export default [
       'Every node grants A the lock at once, but the replies are delayed. The key expires and B enters. ' +
       'Then A gets its replies, and all of them are grants. Redlock requires that reaching the quorum takes less time than the lease. ' +
       'Not every library checks that.',
-    sources: ['https://github.com/mike-marcacci/node-redlock/pull/369', 'https://github.com/samcook/RedLock.net/issues/78'],
+    sources: [
+      'https://github.com/mike-marcacci/node-redlock/pull/369',
+      'https://github.com/samcook/RedLock.net/issues/78',
+    ],
     locks: ['single', 'redlock'],
     stories: { single: story(unchecked), independent: story(checked) },
     broken: [{ lock: 'redlock-unchecked', expect: unchecked }],
@@ -97,13 +116,20 @@ export default [
       'A asks for the lock, and the replies are delayed. Meanwhile its wall clock steps ten seconds back. ' +
       "A's lease expires, B enters, and A gets its replies. " +
       'By the wall clock, the attempt took a negative time, so the expired lease looks complete.',
-    sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#is-the-algorithm-asynchronous'],
+    sources: [
+      'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#is-the-algorithm-asynchronous',
+    ],
     locks: ['redlock'],
-    stories: { independent: story(holds('elapsed time is measured with the monotonic clock'), steppedBack) },
+    stories: {
+      independent: story(holds('elapsed time is measured with the monotonic clock'), steppedBack),
+    },
     broken: [
       {
         lock: 'redlock-wall-clock',
-        expect: violates('mutual-exclusion:expired-grant', 'by the wall clock, the attempt took a negative time'),
+        expect: violates(
+          'mutual-exclusion:expired-grant',
+          'by the wall clock, the attempt took a negative time',
+        ),
       },
     ],
   }),

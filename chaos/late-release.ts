@@ -1,8 +1,12 @@
-/** A release arrives when another contender has the lock: the holder was late, or the request was delayed. A plain DEL deletes the other's lock. */
+/**
+ * A release arrives when another contender has the lock: the holder was late, or the request was
+ * delayed. A plain DEL deletes the other's lock.
+ */
 import { defineScenario, holds, type Step, type Story, violates, wherever } from '../src/index.ts';
 
 const story: Story = {
-  // One attempt, with a long timeout: a slow machine must not look like a node that does not answer.
+  // One attempt, with a long timeout: a slow machine must not look like a node that does not
+  // answer.
   options: { nodeTimeout: '300' },
   workload: {
     contenders: 3,
@@ -38,13 +42,21 @@ const story: Story = {
   ),
 };
 
-/** On PostgreSQL and on unknown servers, some locks last as long as their connection. There B does not enter before the fault is healed. */
+/**
+ * On PostgreSQL and on unknown servers, some locks last as long as their connection. There B does
+ * not enter before the fault is healed.
+ */
 const ifItExpires = (scenario: string, { steps, ...rest }: Story): Story => {
   const leftOut = `${scenario} needs a lock that expires, and this one lasts until it is released`;
-  return { ...rest, steps: steps.map((step): Step => ('heal' in step ? { ...step, leftOut } : step)) };
+  return {
+    ...rest,
+    steps: steps.map((step): Step => ('heal' in step ? { ...step, leftOut } : step)),
+  };
 };
 
-/** A leaves in time, but its link is down. Its release arrives, or is repeated, when B has the lock. */
+/**
+ * A leaves in time, but its link is down. Its release arrives, or is repeated, when B has the lock.
+ */
 const delayed: Story = {
   // A long timeout, so that the lock waits for the answer.
   options: { timeout: '20000', nodeTimeout: '20000' },
@@ -68,7 +80,9 @@ const delayed: Story = {
   ],
   recovery: { grants: 2, within: 8_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: holds("a release that compares the token and deletes the key in one request cannot free another holder's lock"),
+  expect: holds(
+    "a release that compares the token and deletes the key in one request cannot free another holder's lock",
+  ),
 };
 
 const chained = violates(
@@ -77,10 +91,11 @@ const chained = violates(
   'mutual-exclusion',
 );
 
-const freed = violates('mutual-exclusion:split-brain', "the delayed release frees the second holder's lock, and a third contender enters", [
-  'mutual-exclusion',
-  'release',
-]);
+const freed = violates(
+  'mutual-exclusion:split-brain',
+  "the delayed release frees the second holder's lock, and a third contender enters",
+  ['mutual-exclusion', 'release'],
+);
 
 export default [
   defineScenario({
@@ -114,7 +129,9 @@ export default [
       'On Consul a plain DELETE does the same. ' +
       'ZooKeeper closes the connection with the session, but a client may repeat the release over a new one. ' +
       "That frees B's lock if all contenders use the same name for the node.",
-    sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#correct-implementation-with-a-single-instance'],
+    sources: [
+      'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#correct-implementation-with-a-single-instance',
+    ],
     locks: ['single', 'redlock'],
     stories: {
       ...wherever(['sole-server'], delayed),

@@ -1,4 +1,7 @@
-/** A contender waits in the queue for longer than its lease. Its entry is gone, and it may not notice. */
+/**
+ * A contender waits in the queue for longer than its lease. Its entry is gone, and it may not
+ * notice.
+ */
 import { defineScenario, holds, mayViolate, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -8,7 +11,10 @@ export default defineScenario({
     'A holds the lock for a while, and B and C wait behind it. ' +
     'B is stopped for a while, so its lease expires before its turn, and its queue entry with it. So does that of C, unless C renews it. ' +
     'A waiter that does not check its own entry again enters anyway, beside the next in the queue.',
-  sources: ['https://github.com/etcd-io/etcd/issues/11456', 'https://jepsen.io/analyses/etcd-3.4.3'],
+  sources: [
+    'https://github.com/etcd-io/etcd/issues/11456',
+    'https://jepsen.io/analyses/etcd-3.4.3',
+  ],
   locks: ['etcd-queue', 'etcd-service'],
   stories: {
     etcd: {
@@ -21,12 +27,18 @@ export default defineScenario({
         think: [20, 60],
         retry: [20, 60],
         waiting: ['c2', 'c3'],
-        roles: { c1: { attempts: 1, hold: [6_500, 6_500], extend: { every: 400, onRefusal: 'stay' } } },
+        roles: {
+          c1: { attempts: 1, hold: [6_500, 6_500], extend: { every: 400, onRefusal: 'stay' } },
+        },
       },
       steps: [
         { name: 'line', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2', 'c3'] },
         // A real client renews its lease while it waits, unless it is stopped.
-        { name: 'stop', when: { on: 'previous', plus: 1_000 }, inject: { kind: 'stop-contender', contender: 'c2' } },
+        {
+          name: 'stop',
+          when: { on: 'previous', plus: 1_000 },
+          inject: { kind: 'stop-contender', contender: 'c2' },
+        },
         { name: 'go-on', when: { on: 'previous', plus: 4_500 }, heal: ['stop'] },
         { name: 'turns', when: { on: 'event', type: 'exit', count: 3 }, limit: 30_000, let: [] },
       ],
@@ -37,21 +49,32 @@ export default defineScenario({
   },
   expect: {
     'etcd-service': mayViolate(
-      ['mutual-exclusion:expired-grant', 'grant', 'grant:lost-place', 'ledger', 'continuity', 'release'],
+      [
+        'mutual-exclusion:expired-grant',
+        'grant',
+        'grant:lost-place',
+        'ledger',
+        'continuity',
+        'release',
+      ],
       'before 3.5 the server grants the lock although the lease has expired',
     ),
   },
   broken: [
     {
       lock: 'etcd-one-lease',
-      expect: violates('mutual-exclusion:split-brain', 'etcd identifies the owner of a lock by its lease', [
-        'mutual-exclusion:chained',
-        'mutual-exclusion:overrun',
-        'fencing',
-        'release',
-        'ledger',
-        'continuity',
-      ]),
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'etcd identifies the owner of a lock by its lease',
+        [
+          'mutual-exclusion:chained',
+          'mutual-exclusion:overrun',
+          'fencing',
+          'release',
+          'ledger',
+          'continuity',
+        ],
+      ),
     },
     {
       lock: 'etcd-blind-turn',

@@ -2,7 +2,11 @@
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** The slower the servers, the longer the delay must be to be provable. */
-const story = (latency: number, jitter: number, until: 'done' | 'another-exit' = 'done'): Story => ({
+const story = (
+  latency: number,
+  jitter: number,
+  until: 'done' | 'another-exit' = 'done',
+): Story => ({
   options: { nodeTimeout: '250' },
   workload: { contenders: 4, ttl: 3_000, hold: [20, 60], think: [5, 20], retry: [20, 60] },
   steps: [
@@ -13,7 +17,12 @@ const story = (latency: number, jitter: number, until: 'done' | 'another-exit' =
       detain: { gate: 'exit', until, atMost: 2_000 },
       inject: { kind: 'latency', nodes: 'all', latency, jitter, direction: 'both' },
     },
-    { name: 'enough', when: { on: 'event', type: 'exit', count: 6 }, limit: 20_000, heal: ['slow'] },
+    {
+      name: 'enough',
+      when: { on: 'event', type: 'exit', count: 6 },
+      limit: 20_000,
+      heal: ['slow'],
+    },
   ],
   recovery: { grants: 3, within: 10_000 },
   coverage: { faultsMeetLiveLock: true },
@@ -32,13 +41,21 @@ export default defineScenario({
   sources: ['https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html'],
   locks: ['single', 'sentinel', 'redlock'],
   stories: {
-    ...wherever(['sole-server'], ofSlowServers, { except: ['postgresql-single', 'zookeeper-single', 'consul-single'] }),
+    ...wherever(['sole-server'], ofSlowServers, {
+      except: ['postgresql-single', 'zookeeper-single', 'consul-single'],
+    }),
     single: ofRedis,
     sentinel: ofRedis,
     independent: ofRedis,
     etcd: ofSlowServers,
-    // No key shows a refusal here, so the holder must stay while the others ask over their slow links.
+    // No key shows a refusal here, so the holder must stay while the others ask over their slow
+    // links.
     other: story(60, 20, 'another-exit'),
   },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

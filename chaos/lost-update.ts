@@ -1,4 +1,7 @@
-/** Several contenders change one row of a database. Unless the transaction locks the row, updates are lost. */
+/**
+ * Several contenders change one row of a database. Unless the transaction locks the row, updates
+ * are lost.
+ */
 import { defineScenario, holds, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -20,12 +23,21 @@ export default defineScenario({
       expect: holds('the row stays locked from the read until the commit'),
     },
   },
-  expect: { 'postgres-version': holds('an update is rejected if the row has changed since it was read') },
+  expect: {
+    'postgres-version': holds('an update is rejected if the row has changed since it was read'),
+  },
   broken: [
     {
       lock: 'postgres-row-autocommit',
-      expect: violates(['mutual-exclusion', 'ledger'], 'the row is unlocked before the write', 'release'),
+      expect: violates(
+        ['mutual-exclusion', 'ledger'],
+        'the row is unlocked before the write',
+        'release',
+      ),
     },
-    { lock: 'postgres-version-unchecked', expect: violates('ledger', 'the last write wins, whichever version it has read') },
+    {
+      lock: 'postgres-version-unchecked',
+      expect: violates('ledger', 'the last write wins, whichever version it has read'),
+    },
   ],
 });

@@ -1,4 +1,7 @@
-/** A holder extends its lease on a minority of the servers, while the majority has granted the lock to another contender. */
+/**
+ * A holder extends its lease on a minority of the servers, while the majority has granted the lock
+ * to another contender.
+ */
 import { defineScenario, holds, type Step, violates } from '../src/index.ts';
 
 const apart: Step = {
@@ -14,7 +17,9 @@ export default defineScenario({
     'A holds the lock on all five nodes, and then reaches only nodes 1 and 2. ' +
     'Its extensions succeed there, but its lease expires on the other three, and B gets those. ' +
     'A lock that counts the replies refuses the extension, and A leaves in time.',
-  sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#making-the-algorithm-more-reliable-extending-the-lock'],
+  sources: [
+    'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#making-the-algorithm-more-reliable-extending-the-lock',
+  ],
   locks: ['redlock', 'redlock-reacquire'],
   stories: {
     independent: {
@@ -28,12 +33,19 @@ export default defineScenario({
         think: [20, 60],
         retry: [20, 60],
         waiting: ['c2'],
-        roles: { c1: { attempts: 1, hold: [9_000, 9_000], extend: { every: 800, onRefusal: 'leave' } } },
+        roles: {
+          c1: { attempts: 1, hold: [9_000, 9_000], extend: { every: 800, onRefusal: 'leave' } },
+        },
       },
       steps: [
         apart,
         { name: 'b', when: { on: 'previous' }, let: ['c2'] },
-        { name: 'next', when: { on: 'event', type: 'exit', by: 'c2' }, limit: 20_000, heal: ['apart'] },
+        {
+          name: 'next',
+          when: { on: 'event', type: 'exit', by: 'c2' },
+          limit: 20_000,
+          heal: ['apart'],
+        },
       ],
       recovery: { grants: 2, within: 10_000 },
       coverage: { faultsMeetLiveLock: true },
@@ -43,11 +55,11 @@ export default defineScenario({
   broken: [
     {
       lock: 'redlock-extends-anywhere',
-      expect: violates('mutual-exclusion:split-brain', 'two nodes extended the lease, and it expired on the other three', [
-        'mutual-exclusion:overrun',
-        'ledger',
-        'continuity',
-      ]),
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'two nodes extended the lease, and it expired on the other three',
+        ['mutual-exclusion:overrun', 'ledger', 'continuity'],
+      ),
     },
   ],
 });

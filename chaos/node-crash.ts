@@ -1,9 +1,33 @@
-/** Nodes die during a hold. If they are a minority, the lock keeps working. If they are a majority, it is unavailable, which is safe. */
-import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
+/**
+ * Nodes die during a hold. If they are a minority, the lock keeps working. If they are a majority,
+ * it is unavailable, which is safe.
+ */
+import {
+  defineScenario,
+  holds,
+  type Story,
+  unavailable,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
-const workload = { contenders: 3, ttl: 1_500, hold: [40, 80], think: [20, 60], retry: [20, 60] } as const;
-const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }] as const;
-const sources = ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/', 'https://antirez.com/news/101'];
+const workload = {
+  contenders: 3,
+  ttl: 1_500,
+  hold: [40, 80],
+  think: [20, 60],
+  retry: [20, 60],
+} as const;
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
+const sources = [
+  'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/',
+  'https://antirez.com/news/101',
+];
 
 const minority: Story = {
   workload,
@@ -20,7 +44,9 @@ const minority: Story = {
   ],
   recovery: { grants: 3, within: 5_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: holds('at least one of the three remaining nodes has the key, and two are not a majority'),
+  expect: holds(
+    'at least one of the three remaining nodes has the key, and two are not a majority',
+  ),
 };
 
 /** Members store their data on disk, so a restarted one may answer at once. */
@@ -33,17 +59,27 @@ const oneDies = (nodes: string, atMost: number): Story => ({
       detain: { gate: 'exit', until: 'another-exit', atMost },
       inject: { kind: 'kill', nodes },
     },
-    { name: 'turns', when: { on: 'event', type: 'exit', count: 5 }, limit: 20_000, heal: ['crash'] },
+    {
+      name: 'turns',
+      when: { on: 'event', type: 'exit', count: 5 },
+      limit: 20_000,
+      heal: ['crash'],
+    },
   ],
   recovery: { grants: 3, within: 10_000 },
   coverage: { faultsMeetLiveLock: true },
   expect: holds('the two remaining members are a majority'),
 });
 
-/** A contender in the queue counts as refused when it gives up. That must happen during the hold. */
+/**
+ * A contender in the queue counts as refused when it gives up. That must happen during the hold.
+ */
 const oneInLineDies: Story = { ...oneDies('a replica', 1_500), options: { wait: '100' } };
 
-/** Kills the server that granted the lock, long enough for the others to notice. By default a session of Consul ends with the server on which it was created. */
+/**
+ * Kills the server that granted the lock, long enough for the others to notice. By default a
+ * session of Consul ends with the server on which it was created.
+ */
 const granterDies: Story = {
   ...oneDies('votes', 12_000),
   workload: { ...workload, ttl: 6_000, extend: { every: 500, onRefusal: 'stay' } },
@@ -76,15 +112,24 @@ export default [
       'After that, the three nodes keep granting the lock. On etcd, ZooKeeper and Consul one of three is killed.',
     sources,
     locks: ['redlock'],
-    stories: { independent: minority, ...wherever(['consensus'], oneInLineDies), consul: granterDies },
+    stories: {
+      independent: minority,
+      ...wherever(['consensus'], oneInLineDies),
+      consul: granterDies,
+    },
     broken: [
       ...broken,
-      { lock: 'redlock-all-votes', expect: unavailable('it needs the votes of all nodes, and two are dead') },
+      {
+        lock: 'redlock-all-votes',
+        expect: unavailable('it needs the votes of all nodes, and two are dead'),
+      },
       {
         lock: 'consul-node-checks',
-        expect: violates('mutual-exclusion:split-brain', 'its session has ended with the server that granted it', [
-          'mutual-exclusion:overrun',
-        ]),
+        expect: violates(
+          'mutual-exclusion:split-brain',
+          'its session has ended with the server that granted it',
+          ['mutual-exclusion:overrun'],
+        ),
       },
     ],
   }),
@@ -97,7 +142,9 @@ export default [
     sources,
     locks: ['single', 'redlock'],
     stories: {
-      ...wherever(['sole-server', 'protocol'], majority('all', 3_000), { except: ['zookeeper-single'] }),
+      ...wherever(['sole-server', 'protocol'], majority('all', 3_000), {
+        except: ['zookeeper-single'],
+      }),
       ...wherever(['consensus'], majority('majority', 3_000)),
       single: majority('all'),
       independent: majority('majority'),

@@ -1,4 +1,7 @@
-/** Contenders reach different nodes. Without a majority there must be no grant, even if only one direction is cut. */
+/**
+ * Contenders reach different nodes. Without a majority there must be no grant, even if only one
+ * direction is cut.
+ */
 import { defineScenario, holds, type Step, type Story, violates } from '../src/index.ts';
 
 const ALL = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5'] as const;
@@ -7,7 +10,12 @@ const ALL = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5'] as const;
 const sees = (contender: string, nodes: readonly string[], all: readonly string[] = ALL): Step => ({
   name: `apart-${contender}`,
   when: { on: 'previous' },
-  inject: { kind: 'cut', nodes: all.filter((name) => !nodes.includes(name)), from: contender, direction: 'both' },
+  inject: {
+    kind: 'cut',
+    nodes: all.filter((name) => !nodes.includes(name)),
+    from: contender,
+    direction: 'both',
+  },
 });
 
 const workload = (waiting: readonly string[]): Story['workload'] => ({
@@ -29,7 +37,9 @@ const leaderApart: Story = {
     think: [20, 60],
     retry: [20, 60],
     waiting: ['c2', 'c3'],
-    roles: { c1: { hold: [8_000, 8_000], attempts: 1, extend: { every: 500, onRefusal: 'leave' } } },
+    roles: {
+      c1: { hold: [8_000, 8_000], attempts: 1, extend: { every: 500, onRefusal: 'leave' } },
+    },
   },
   steps: [
     {
@@ -47,8 +57,9 @@ const leaderApart: Story = {
 };
 
 /**
- * The holder's session lasts until the others have a new leader, and have refused a contender. A new leader restarts the timeout of all sessions. A
- * holder that does not learn of its expired session stays until another contender has entered.
+ * The holder's session lasts until the others have a new leader, and have refused a contender. A
+ * new leader restarts the timeout of all sessions. A holder that does not learn of its expired
+ * session stays until another contender has entered.
  */
 const leaderApartInLine: Story = {
   ...leaderApart,
@@ -59,11 +70,15 @@ const leaderApartInLine: Story = {
     roles: { c1: { attempts: 1 } },
   },
   steps: leaderApart.steps.map((step) =>
-    step.name === 'stays' ? { ...step, detain: { gate: 'exit', until: 'another-exit', atMost: 25_000 } } : step,
+    step.name === 'stays'
+      ? { ...step, detain: { gate: 'exit', until: 'another-exit', atMost: 25_000 } }
+      : step,
   ),
 };
 
-const sources = ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure'];
+const sources = [
+  'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure',
+];
 
 export default [
   defineScenario({
@@ -93,8 +108,17 @@ export default [
       zookeeper: leaderApartInLine,
     },
     broken: [
-      { lock: 'zookeeper-untold', expect: violates('mutual-exclusion:overrun', 'its session has expired, and the holder is not notified') },
-      { lock: 'redlock-two-votes', expect: violates('mutual-exclusion:split-brain', 'c1 and c2 have two nodes each') },
+      {
+        lock: 'zookeeper-untold',
+        expect: violates(
+          'mutual-exclusion:overrun',
+          'its session has expired, and the holder is not notified',
+        ),
+      },
+      {
+        lock: 'redlock-two-votes',
+        expect: violates('mutual-exclusion:split-brain', 'c1 and c2 have two nodes each'),
+      },
     ],
   }),
   defineScenario({
@@ -112,7 +136,12 @@ export default [
           {
             name: 'deaf',
             when: { on: 'previous' },
-            inject: { kind: 'cut', nodes: ['redis-3', 'redis-4', 'redis-5'], from: 'c1', direction: 'downstream' },
+            inject: {
+              kind: 'cut',
+              nodes: ['redis-3', 'redis-4', 'redis-5'],
+              from: 'c1',
+              direction: 'downstream',
+            },
           },
           { name: 'all', when: { on: 'previous' }, let: ['c1', 'c2', 'c3'] },
           { name: 'turns', when: { on: 'event', type: 'exit', count: 8 }, limit: 15_000, let: [] },
@@ -125,7 +154,11 @@ export default [
     broken: [
       {
         lock: 'redlock-blind-take-back',
-        expect: violates('mutual-exclusion', "undoing a failed attempt deletes the key, even if it is another contender's", 'release'),
+        expect: violates(
+          'mutual-exclusion',
+          "undoing a failed attempt deletes the key, even if it is another contender's",
+          'release',
+        ),
       },
     ],
   }),
@@ -152,6 +185,14 @@ export default [
         expect: holds('two of four are not a majority'),
       },
     },
-    broken: [{ lock: 'redlock-two-votes', expect: violates('mutual-exclusion:split-brain', 'it accepts half of the nodes as a quorum') }],
+    broken: [
+      {
+        lock: 'redlock-two-votes',
+        expect: violates(
+          'mutual-exclusion:split-brain',
+          'it accepts half of the nodes as a quorum',
+        ),
+      },
+    ],
   }),
 ];

@@ -1,4 +1,7 @@
-/** The main argument against leases: a holder is stopped for longer than its lease, and then continues as if it had the lock. */
+/**
+ * The main argument against leases: a holder is stopped for longer than its lease, and then
+ * continues as if it had the lock.
+ */
 import { defineScenario, holds, type Story, violates, wherever } from '../src/index.ts';
 
 /** The steps are shared with fenced-holder. */
@@ -24,12 +27,15 @@ export const stoppedHolder: Story = {
   ],
   recovery: { grants: 2, within: 5_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: violates('mutual-exclusion:overrun', 'a stopped holder cannot know that its lease has ended'),
+  expect: violates(
+    'mutual-exclusion:overrun',
+    'a stopped holder cannot know that its lease has ended',
+  ),
 };
 
 /**
- * On PostgreSQL some locks last as long as their connection, others as long as a lease. Three answers after the end of every lease, another contender
- * has entered, or never will.
+ * On PostgreSQL some locks last as long as their connection, others as long as a lease. Three
+ * answers after the end of every lease, another contender has entered, or never will.
  */
 export const stoppedOnPostgresql: Story = {
   ...stoppedHolder,
@@ -42,7 +48,10 @@ export const stoppedOnPostgresql: Story = {
 };
 
 /** Sessions last at least a second, and expire a little late. */
-export const stoppedOnZookeeper: Story = { ...stoppedHolder, workload: { ...stoppedHolder.workload, ttl: 3_000 } };
+export const stoppedOnZookeeper: Story = {
+  ...stoppedHolder,
+  workload: { ...stoppedHolder.workload, ttl: 3_000 },
+};
 
 // One attempt, with a long timeout: a slow machine must not look like a node that does not answer.
 const story: Story = { options: { nodeTimeout: '300' }, ...stoppedHolder };
@@ -70,6 +79,13 @@ export default defineScenario({
     'zookeeper-single': stoppedOnZookeeper,
   },
   broken: [
-    { lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request', 'mutual-exclusion:overrun') },
+    {
+      lock: 'always-granted',
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'it grants every request',
+        'mutual-exclusion:overrun',
+      ),
+    },
   ],
 });

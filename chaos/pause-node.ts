@@ -1,9 +1,32 @@
-/** Nodes are stopped, but their connections stay open. A lock must wait for each only until its timeout, and continue with the others. */
-import { defineScenario, holds, type Story, unavailable, violates, wherever } from '../src/index.ts';
+/**
+ * Nodes are stopped, but their connections stay open. A lock must wait for each only until its
+ * timeout, and continue with the others.
+ */
+import {
+  defineScenario,
+  holds,
+  type Story,
+  unavailable,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
-const workload = { contenders: 3, ttl: 1_500, hold: [40, 80], think: [20, 60], retry: [20, 60] } as const;
-const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }] as const;
-const sources = ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm'];
+const workload = {
+  contenders: 3,
+  ttl: 1_500,
+  hold: [40, 80],
+  think: [20, 60],
+  retry: [20, 60],
+} as const;
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
+const sources = [
+  'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm',
+];
 
 const minority: Story = {
   workload: { ...workload, extend: { every: 30, onRefusal: 'leave' } },
@@ -30,14 +53,22 @@ const leaderStops: Story = {
       detain: { gate: 'exit', until: 'done', atMost: 4_500 },
       inject: { kind: 'pause', nodes: 'primary' },
     },
-    { name: 'turns', when: { on: 'event', type: 'exit', count: 5 }, limit: 30_000, heal: ['pause'] },
+    {
+      name: 'turns',
+      when: { on: 'event', type: 'exit', count: 5 },
+      limit: 30_000,
+      heal: ['pause'],
+    },
   ],
   recovery: { grants: 3, within: 10_000 },
   coverage: { faultsMeetLiveLock: true },
   expect: holds('the other members elect a leader that has the lock'),
 };
 
-/** On ZooKeeper contenders wait in a queue. Only one that gives up during the hold shows that the lock was refused. */
+/**
+ * On ZooKeeper contenders wait in a queue. Only one that gives up during the hold shows that the
+ * lock was refused.
+ */
 const leaderStopsInLine: Story = {
   ...leaderStops,
   workload: { ...leaderStops.workload, hold: [200, 300] },
@@ -67,7 +98,13 @@ const onlyOneStops: Story = {
   ],
   recovery: { grants: 2, within: 20_000 },
   coverage: { faultsMeetLiveLock: true },
-  expect: { ...violates('mutual-exclusion:overrun', 'a holder that cannot renew its lease must leave by itself'), avoidable: true },
+  expect: {
+    ...violates(
+      'mutual-exclusion:overrun',
+      'a holder that cannot renew its lease must leave by itself',
+    ),
+    avoidable: true,
+  },
 };
 
 const majority: Story = {
@@ -109,7 +146,8 @@ export default [
   defineScenario({
     name: 'pause-node-majority',
     sentence: 'A majority of nodes stops, and the lock is unavailable.',
-    story: 'Three of five nodes are stopped. No contender gets a majority of replies. The lock is safe, but unavailable.',
+    story:
+      'Three of five nodes are stopped. No contender gets a majority of replies. The lock is safe, but unavailable.',
     sources,
     locks: ['redlock'],
     stories: { independent: majority },

@@ -10,13 +10,21 @@ export default defineScenario({
     'The key has nearly always been replicated by then, but a grant at the moment of the switch may be lost. ' +
     'All contenders must find the new primary. On PostgreSQL the operator stops the old primary first. ' +
     'A lease survives that, and a session lock does not.',
-  sources: ['https://github.com/redis/ioredis/issues/305', 'https://github.com/n8n-io/n8n/pull/25038'],
+  sources: [
+    'https://github.com/redis/ioredis/issues/305',
+    'https://github.com/n8n-io/n8n/pull/25038',
+  ],
   locks: ['sentinel'],
   stories: {
     sentinel: {
       workload: { contenders: 3, ttl: 6_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
       steps: [
-        { name: 'exchange', when: { on: 'event', type: 'exit', count: 2 }, inject: { kind: 'planned-failover' }, limit: 50_000 },
+        {
+          name: 'exchange',
+          when: { on: 'event', type: 'exit', count: 2 },
+          inject: { kind: 'planned-failover' },
+          limit: 50_000,
+        },
         { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 50_000 },
         { name: 'demotion', when: { on: 'previous' }, await: 'demotion', limit: 50_000 },
       ],
@@ -27,7 +35,8 @@ export default defineScenario({
         'a grant of the old primary at the moment of the switch may not have been replicated',
       ),
     },
-    // The old primary would not notice the promotion. So it is shut down first, which waits until the standby has all data.
+    // The old primary would not notice the promotion. So it is shut down first, which waits until
+    // the standby has all data.
     postgresql: {
       workload: { contenders: 3, ttl: 8_000, hold: [80, 160], think: [20, 60], retry: [20, 60] },
       steps: [
@@ -43,8 +52,15 @@ export default defineScenario({
       recovery: { grants: 4, within: 15_000, unhealed: true },
       coverage: { faultsMeetLiveLock: ['stop'] },
       expect: holds('a lease is a row, and every row was replicated'),
-      expectOf: { session: violates('mutual-exclusion:split-brain', 'sessions are not replicated') },
+      expectOf: {
+        session: violates('mutual-exclusion:split-brain', 'sessions are not replicated'),
+      },
     },
   },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

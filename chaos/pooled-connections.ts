@@ -1,4 +1,7 @@
-/** A connection pooler assigns a free connection to each transaction. So a lock that belongs to a connection has no clear owner. */
+/**
+ * A connection pooler assigns a free connection to each transaction. So a lock that belongs to a
+ * connection has no clear owner.
+ */
 import { defineScenario, holds, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -8,7 +11,10 @@ export default defineScenario({
     'PgBouncer lends a connection for one transaction (pool_mode = transaction). ' +
     'A session lock stays with the connection, so the next client of that connection has the lock too. ' +
     'Locks that last for one transaction, and locks stored in a row, are not affected.',
-  sources: ['https://www.pgbouncer.org/features.html', 'https://github.com/pgbouncer/pgbouncer/issues/102'],
+  sources: [
+    'https://www.pgbouncer.org/features.html',
+    'https://github.com/pgbouncer/pgbouncer/issues/102',
+  ],
   locks: ['postgres-session', 'postgres-row'],
   stories: {
     'postgresql-pooled': {
@@ -20,16 +26,20 @@ export default defineScenario({
     },
   },
   expect: {
-    'postgres-session': violates('mutual-exclusion', 'the lock belongs to a connection, which the pool lends to another client', [
-      'ledger',
-      'release',
-      'continuity',
-    ]),
+    'postgres-session': violates(
+      'mutual-exclusion',
+      'the lock belongs to a connection, which the pool lends to another client',
+      ['ledger', 'release', 'continuity'],
+    ),
   },
   broken: [
     {
       lock: 'postgres-row-autocommit',
-      expect: violates(['mutual-exclusion', 'ledger'], 'the row is unlocked before the write', 'release'),
+      expect: violates(
+        ['mutual-exclusion', 'ledger'],
+        'the row is unlocked before the write',
+        'release',
+      ),
     },
   ],
 });

@@ -1,4 +1,7 @@
-/** The primary is cut off from sentinels and replicas, but not from its clients. They keep using a primary that has been replaced. */
+/**
+ * The primary is cut off from sentinels and replicas, but not from its clients. They keep using a
+ * primary that has been replaced.
+ */
 import { defineScenario, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -8,11 +11,15 @@ export default defineScenario({
     'Only clients can still reach the primary, and a replica is promoted. ' +
     'A is connected to the old primary, and B connects to the new one. ' +
     'Both get the lock, because the old primary does not know that it was replaced.',
-  sources: ['https://aphyr.com/posts/283-jepsen-redis', 'https://github.com/mike-marcacci/node-redlock/issues/16'],
+  sources: [
+    'https://aphyr.com/posts/283-jepsen-redis',
+    'https://github.com/mike-marcacci/node-redlock/issues/16',
+  ],
   locks: ['sentinel'],
   stories: {
     sentinel: {
-      // c1 has one attempt, with a long timeout: a slow machine must not look like a primary that does not answer.
+      // c1 has one attempt, with a long timeout: a slow machine must not look like a primary that
+      // does not answer.
       options: { timeout: '20000' },
       workload: {
         contenders: 2,
@@ -24,7 +31,12 @@ export default defineScenario({
         roles: { c1: { hold: [0, 0], attempts: 1 }, c2: { connects: 'late' } },
       },
       steps: [
-        { name: 'isolate', when: { on: 'previous' }, limit: 30_000, inject: { kind: 'isolate-primary' } },
+        {
+          name: 'isolate',
+          when: { on: 'previous' },
+          limit: 30_000,
+          inject: { kind: 'isolate-primary' },
+        },
         { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 50_000 },
         { name: 'a', when: { on: 'previous' }, let: ['c1'] },
         {
@@ -34,12 +46,25 @@ export default defineScenario({
           limit: 30_000,
           let: ['c2'],
         },
-        { name: 'both', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 60_000, heal: ['isolate'] },
+        {
+          name: 'both',
+          when: { on: 'event', type: 'exit', by: 'c1' },
+          limit: 60_000,
+          heal: ['isolate'],
+        },
       ],
       recovery: { grants: 2, within: 30_000 },
       coverage: { faultsMeetLiveLock: true },
-      expect: violates('mutual-exclusion:split-brain', 'two primaries, each with clients of its own'),
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'two primaries, each with clients of its own',
+      ),
     },
   },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

@@ -1,4 +1,7 @@
-/** Random faults that Redlock should survive, chosen by the seed. One at a time: each is healed before the next. */
+/**
+ * Random faults that Redlock should survive, chosen by the seed. One at a time: each is healed
+ * before the next.
+ */
 import { defineScenario, holds, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -7,7 +10,9 @@ export default defineScenario({
   story:
     'While contenders take turns, one node after the other is killed, stopped, cut off, slowed or reset, for longer than a lease. ' +
     'A majority is always left, so no two holds may overlap.',
-  sources: ['https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#safety-arguments'],
+  sources: [
+    'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#safety-arguments',
+  ],
   locks: ['redlock'],
   stories: {
     independent: {
@@ -28,7 +33,8 @@ export default defineScenario({
         ],
         times: 4,
         every: [300, 700],
-        // A killed node restarts empty, so it stays down until all leases that it granted have ended.
+        // A killed node restarts empty, so it stays down until all leases that it granted have
+        // ended.
         for: [1_600, 2_000],
       },
       recovery: { grants: 5, within: 8_000 },
@@ -36,5 +42,10 @@ export default defineScenario({
       expect: holds('a majority is left each time'),
     },
   },
-  broken: [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+    },
+  ],
 });

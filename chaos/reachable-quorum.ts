@@ -1,4 +1,7 @@
-/** A majority of the reachable nodes is not a majority of all nodes: two contenders may each have one. */
+/**
+ * A majority of the reachable nodes is not a majority of all nodes: two contenders may each have
+ * one.
+ */
 import { defineScenario, holds, violates } from '../src/index.ts';
 
 export default defineScenario({
@@ -21,8 +24,16 @@ export default defineScenario({
         roles: { c1: { connects: 'late' } },
       },
       steps: [
-        { name: 'apart', when: { on: 'previous' }, inject: { kind: 'cut', nodes: ['redis-4', 'redis-5'], from: 'c1', direction: 'both' } },
-        { name: 'far', when: { on: 'previous' }, inject: { kind: 'cut', nodes: ['redis-1', 'redis-2'], from: 'c2', direction: 'both' } },
+        {
+          name: 'apart',
+          when: { on: 'previous' },
+          inject: { kind: 'cut', nodes: ['redis-4', 'redis-5'], from: 'c1', direction: 'both' },
+        },
+        {
+          name: 'far',
+          when: { on: 'previous' },
+          inject: { kind: 'cut', nodes: ['redis-1', 'redis-2'], from: 'c2', direction: 'both' },
+        },
         { name: 'start', when: { on: 'previous' }, let: ['c1'] },
         // Between two attempts, so that c1 leaves no key on a node that it can no longer reach.
         {
@@ -41,7 +52,10 @@ export default defineScenario({
   broken: [
     {
       lock: 'redlock-reachable',
-      expect: violates('mutual-exclusion:split-brain', 'it accepts two of three reachable nodes as a majority'),
+      expect: violates(
+        'mutual-exclusion:split-brain',
+        'it accepts two of three reachable nodes as a majority',
+      ),
     },
   ],
 });

@@ -1,4 +1,7 @@
-/** Twenty contenders retry. With a fixed delay they collide again and again, and split the votes each time. */
+/**
+ * Twenty contenders retry. With a fixed delay they collide again and again, and split the votes
+ * each time.
+ */
 import { defineScenario, holds, type Story, unavailable, violates } from '../src/index.ts';
 
 const story = (retry: Story['workload']['retry'], expect: Story['expect']): Story => ({
@@ -22,7 +25,12 @@ const sources = [
   'https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#retry-on-failure',
   'https://github.com/mike-marcacci/node-redlock/issues/168',
 ];
-const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }] as const;
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
 
 export default [
   defineScenario({
@@ -44,7 +52,12 @@ export default [
       'Contenders that collide once collide again. The lock stays safe, but some contenders wait several times as long.',
     sources,
     locks: ['redlock'],
-    stories: { independent: story([500, 500], unavailable('contenders that split the votes retry together, and split them again')) },
+    stories: {
+      independent: story(
+        [500, 500],
+        unavailable('contenders that split the votes retry together, and split them again'),
+      ),
+    },
     broken,
   }),
 ];

@@ -1,8 +1,28 @@
-/** A frozen primary is replaced. When it continues, it still grants locks: there are two primaries with a holder each. */
-import { defineScenario, mayViolate, type Servers, type Step, type Story, violates } from '../src/index.ts';
+/**
+ * A frozen primary is replaced. When it continues, it still grants locks: there are two primaries
+ * with a holder each.
+ */
+import {
+  defineScenario,
+  mayViolate,
+  type Servers,
+  type Step,
+  type Story,
+  violates,
+} from '../src/index.ts';
 
-const freeze: Step = { name: 'freeze', when: { on: 'previous' }, limit: 30_000, inject: { kind: 'pause', nodes: 'primary' } };
-const promotion: Step = { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 50_000 };
+const freeze: Step = {
+  name: 'freeze',
+  when: { on: 'previous' },
+  limit: 30_000,
+  inject: { kind: 'pause', nodes: 'primary' },
+};
+const promotion: Step = {
+  name: 'promotion',
+  when: { on: 'previous' },
+  await: 'promotion',
+  limit: 50_000,
+};
 /** c2 connects late, and so to the new primary. c1 is still connected to the old one. */
 const b: Step = { name: 'b', when: { on: 'previous' }, let: ['c2'] };
 const thaw: Step = {
@@ -14,9 +34,18 @@ const thaw: Step = {
 };
 const a: Step = { name: 'a', when: { on: 'previous' }, let: ['c1'] };
 /** The standby of PostgreSQL must be promoted explicitly. */
-const takeover: Step = { name: 'takeover', when: { on: 'previous' }, inject: { kind: 'planned-failover' } };
+const takeover: Step = {
+  name: 'takeover',
+  when: { on: 'previous' },
+  inject: { kind: 'planned-failover' },
+};
 const both: Step = { name: 'both', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] };
-const demotion: Step = { name: 'demotion', when: { on: 'previous' }, await: 'demotion', limit: 60_000 };
+const demotion: Step = {
+  name: 'demotion',
+  when: { on: 'previous' },
+  await: 'demotion',
+  limit: 60_000,
+};
 
 const story = (steps: readonly Step[], expect: Story['expect'], servers?: Servers): Story => ({
   ...(servers && { servers }),
@@ -37,8 +66,16 @@ const story = (steps: readonly Step[], expect: Story['expect'], servers?: Server
 });
 
 const splitBrain = 'mutual-exclusion:split-brain';
-const sources = ['https://github.com/redis/ioredis/issues/1314', 'https://aphyr.com/posts/283-jepsen-redis'];
-const broken = [{ lock: 'always-granted', expect: violates('mutual-exclusion:split-brain', 'it grants every request') }] as const;
+const sources = [
+  'https://github.com/redis/ioredis/issues/1314',
+  'https://aphyr.com/posts/283-jepsen-redis',
+];
+const broken = [
+  {
+    lock: 'always-granted',
+    expect: violates('mutual-exclusion:split-brain', 'it grants every request'),
+  },
+] as const;
 
 export default [
   defineScenario({
@@ -51,7 +88,10 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: {
-      sentinel: story([freeze, promotion, b, thaw, a, both], violates(splitBrain, 'for some seconds there are two primaries')),
+      sentinel: story(
+        [freeze, promotion, b, thaw, a, both],
+        violates(splitBrain, 'for some seconds there are two primaries'),
+      ),
       postgresql: {
         ...story(
           [freeze, takeover, promotion, b, thaw, a, both],
@@ -72,10 +112,14 @@ export default [
     sources,
     locks: ['sentinel'],
     stories: {
-      // If the primary was stopped while it was busy, it may notice its demotion first, and refuse (about 1 in 10 runs on a busy machine).
+      // If the primary was stopped while it was busy, it may notice its demotion first, and refuse
+      // (about 1 in 10 runs on a busy machine).
       sentinel: story(
         [freeze, a, promotion, b, thaw, demotion],
-        mayViolate(splitBrain, 'the primary usually answers the waiting command before it checks its replicas'),
+        mayViolate(
+          splitBrain,
+          'the primary usually answers the waiting command before it checks its replicas',
+        ),
         {
           redis: { 'min-replicas-to-write': '1', 'min-replicas-max-lag': '1' },
         },

@@ -1,5 +1,16 @@
-/** A contender dies in the queue. The lock is blocked until its entry is gone, and then goes to the next. */
-import { defineScenario, holds, mayViolate, type Story, unavailable, violates, wherever } from '../src/index.ts';
+/**
+ * A contender dies in the queue. The lock is blocked until its entry is gone, and then goes to the
+ * next.
+ */
+import {
+  defineScenario,
+  holds,
+  mayViolate,
+  type Story,
+  unavailable,
+  violates,
+  wherever,
+} from '../src/index.ts';
 
 /** `holdTime`: the length of the first hold, during which the lease is extended. */
 const story = (ttl: number, holdTime: number, waits: number): Story => ({
@@ -13,12 +24,22 @@ const story = (ttl: number, holdTime: number, waits: number): Story => ({
     think: [20, 60],
     retry: [20, 60],
     waiting: ['c2', 'c3'],
-    roles: { c1: { attempts: 1, hold: [holdTime, holdTime], ...(holdTime > ttl && { extend: { every: ttl / 5, onRefusal: 'stay' } }) } },
+    roles: {
+      c1: {
+        attempts: 1,
+        hold: [holdTime, holdTime],
+        ...(holdTime > ttl && { extend: { every: ttl / 5, onRefusal: 'stay' } }),
+      },
+    },
   },
   steps: [
     { name: 'line', when: { on: 'event', type: 'enter', by: 'c1' }, let: ['c2'] },
     { name: 'behind', when: { on: 'previous', plus: 500 }, let: ['c3'] },
-    { name: 'dies', when: { on: 'previous', plus: 500 }, inject: { kind: 'kill-contender', contender: 'c2' } },
+    {
+      name: 'dies',
+      when: { on: 'previous', plus: 500 },
+      inject: { kind: 'kill-contender', contender: 'c2' },
+    },
     { name: 'left', when: { on: 'event', type: 'exit', by: 'c1' }, limit: 20_000, let: [] },
   ],
   recovery: { grants: 2, within: waits },
@@ -26,7 +47,10 @@ const story = (ttl: number, holdTime: number, waits: number): Story => ({
   expect: holds('the entry expires with its lease, and the next waiter checks the queue again'),
 });
 
-const sources = ['https://github.com/redisson/redisson/issues/4595', 'https://github.com/redisson/redisson/issues/2099'];
+const sources = [
+  'https://github.com/redisson/redisson/issues/4595',
+  'https://github.com/redisson/redisson/issues/2099',
+];
 
 export default [
   defineScenario({
@@ -42,7 +66,12 @@ export default [
       etcd: story(4_000, 2_500, 12_000),
       ...wherever(['sole-server', 'queues'], story(4_000, 2_500, 12_000)),
     },
-    broken: [{ lock: 'etcd-long-lease', expect: unavailable('the entry of the dead waiter lasts for an hour') }],
+    broken: [
+      {
+        lock: 'etcd-long-lease',
+        expect: unavailable('the entry of the dead waiter lasts for an hour'),
+      },
+    ],
   }),
   defineScenario({
     name: 'waiter-dies-early',
@@ -58,19 +87,25 @@ export default [
     },
     expect: {
       'etcd-service': mayViolate(
-        ['mutual-exclusion:expired-grant', 'grant', 'grant:lost-place', 'ledger', 'continuity', 'release'],
+        [
+          'mutual-exclusion:expired-grant',
+          'grant',
+          'grant:lost-place',
+          'ledger',
+          'continuity',
+          'release',
+        ],
         "before 3.5 the server grants the lock although the waiter's lease has expired",
       ),
     },
     broken: [
       {
         lock: 'etcd-trusts-the-one-before',
-        expect: violates('mutual-exclusion:split-brain', 'it enters when its predecessor disappears, although that was only a waiter', [
-          'fencing',
-          'ledger',
-          'continuity',
-          'release',
-        ]),
+        expect: violates(
+          'mutual-exclusion:split-brain',
+          'it enters when its predecessor disappears, although that was only a waiter',
+          ['fencing', 'ledger', 'continuity', 'release'],
+        ),
       },
     ],
   }),

@@ -1,9 +1,18 @@
-/** The work under the lock ends with an error. Only an application can be asked this, and its story follows from its preflight. */
+/**
+ * The work under the lock ends with an error. Only an application can be asked this, and its story
+ * follows from its preflight.
+ */
 import { defineScenario, holds, type Story, wherever } from '../src/index.ts';
 
 const story: Story = {
   workload: { contenders: 2, ttl: 3_000, hold: [60, 120], think: [20, 60], retry: [20, 60] },
-  steps: [{ name: 'reset', when: { on: 'event', type: 'enter' }, inject: { kind: 'fail-work', contender: 'the holder' } }],
+  steps: [
+    {
+      name: 'reset',
+      when: { on: 'event', type: 'enter' },
+      inject: { kind: 'fail-work', contender: 'the holder' },
+    },
+  ],
   recovery: { grants: 2, within: 8_000 },
   coverage: { faultsMeetLiveLock: true },
   expect: holds('failed work frees the lock, as successful work does'),
@@ -17,5 +26,10 @@ export default defineScenario({
     'If successful work frees the lock, another copy must get it each time, once any retries have ended.',
   sources: ['https://www.postgresql.org/docs/current/explicit-locking.html#ADVISORY-LOCKS'],
   locks: [],
-  stories: { ...wherever(['sole-server'], story), sentinel: story, cluster: story, independent: story },
+  stories: {
+    ...wherever(['sole-server'], story),
+    sentinel: story,
+    cluster: story,
+    independent: story,
+  },
 });

@@ -36,19 +36,46 @@ const declaredLicence = (licence: unknown, author: unknown): string | undefined 
     : undefined;
 
 const readPackage = (folder: string): BundledPackage => {
-  const { name, version, license: licence, author } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
-  const text = readMatching(folder, /^(licen[cs]e|copying)/i) || licenceInReadme(folder) || declaredLicence(licence, author);
-  if (!text || typeof licence !== 'string')
-    throw new Error(`${name} ${version} cannot be bundled: ${folder} lacks the name or the text of its licence.`);
-  return { name, version, licence, notice: `${text}\n\n${readMatching(folder, /^notice/i)}`.trim() };
+  const {
+    name,
+    version,
+    license: licence,
+    author,
+  } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+  const text =
+    readMatching(folder, /^(licen[cs]e|copying)/i) ||
+    licenceInReadme(folder) ||
+    declaredLicence(licence, author);
+  if (!text || typeof licence !== 'string') {
+    throw new Error(
+      `${name} ${version} cannot be bundled: ${folder} lacks the name or the text of its licence.`,
+    );
+  }
+  return {
+    name,
+    version,
+    licence,
+    notice: `${text}\n\n${readMatching(folder, /^notice/i)}`.trim(),
+  };
 };
 
-/** Sorted by name, and each version once. @throws if a package has no licence to ship */
+/**
+ * Sorted by name, and each version once.
+ * @throws if a package has no licence to ship
+ */
 export const packagesOf = (modulePaths: readonly string[]): BundledPackage[] => {
-  const folders = new Set(modulePaths.flatMap((path) => /^\/.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
-  const byVersion = new Map([...folders].map(readPackage).map((one) => [`${one.name} ${one.version}`, one]));
+  const folders = new Set(
+    modulePaths.flatMap((path) => /^\/.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
+  );
+  const byVersion = new Map(
+    [...folders].map(readPackage).map((one) => [`${one.name} ${one.version}`, one]),
+  );
   return [...byVersion.keys()].sort().flatMap((key) => byVersion.get(key) ?? []);
 };
 
 export const noticesOf = (packages: readonly BundledPackage[]): string =>
-  packages.map(({ name, version, licence, notice }) => `## ${name} ${version} (${licence})\n\n${notice}\n`).join('\n');
+  packages
+    .map(
+      ({ name, version, licence, notice }) => `## ${name} ${version} (${licence})\n\n${notice}\n`,
+    )
+    .join('\n');

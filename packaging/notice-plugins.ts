@@ -11,8 +11,11 @@ const modulesIn = (files: readonly (Rolldown.OutputChunk | Rolldown.OutputAsset)
 export const inlineNotices: Plugin = {
   name: 'inline-notices',
   generateBundle(_, files) {
-    for (const file of Object.values(files))
-      if (file.type === 'chunk') file.code = `/*!\n${noticesOf(packagesOf(file.moduleIds))}*/\n${file.code}`;
+    for (const file of Object.values(files)) {
+      if (file.type === 'chunk') {
+        file.code = `/*!\n${noticesOf(packagesOf(file.moduleIds))}*/\n${file.code}`;
+      }
+    }
   },
 };
 
@@ -20,11 +23,21 @@ export const inlineNotices: Plugin = {
 export const pageAndNotices = (pageConfig: string): Plugin => ({
   name: 'page-and-notices',
   async generateBundle(_, files) {
-    const page = [await build({ configFile: pageConfig, logLevel: 'warn' })].flat().flatMap((one) => ('output' in one ? one.output : []));
+    const page = [await build({ configFile: pageConfig, logLevel: 'warn' })]
+      .flat()
+      .flatMap((one) => ('output' in one ? one.output : []));
     const packages = packagesOf(modulesIn([...Object.values(files), ...page]));
     const { name, version, license: licence } = JSON.parse(readFileSync('package.json', 'utf8'));
     const sbom = sbomOf({ name, version, licence }, packages);
-    this.emitFile({ type: 'asset', fileName: 'licences.md', source: `# Licences of bundled packages\n\n${noticesOf(packages)}` });
-    this.emitFile({ type: 'asset', fileName: 'sbom.cdx.json', source: `${JSON.stringify(sbom, null, 2)}\n` });
+    this.emitFile({
+      type: 'asset',
+      fileName: 'licences.md',
+      source: `# Licences of bundled packages\n\n${noticesOf(packages)}`,
+    });
+    this.emitFile({
+      type: 'asset',
+      fileName: 'sbom.cdx.json',
+      source: `${JSON.stringify(sbom, null, 2)}\n`,
+    });
   },
 });

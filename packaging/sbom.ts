@@ -1,4 +1,7 @@
-/** A CycloneDX bill of materials. Users' audits cannot see bundled packages without one. It has no date, so that builds are reproducible. */
+/**
+ * A CycloneDX bill of materials. Users' audits cannot see bundled packages without one. It has no
+ * date, so that builds are reproducible.
+ */
 import type { BundledPackage } from './bundled-packages.ts';
 
 type Component = Omit<BundledPackage, 'notice'>;

@@ -1,25 +1,57 @@
-/** The public API: what a scenario's or a test's author needs. Every contender loads it, so what starts processes is imported when it is called. */
+/**
+ * The public API: what a scenario's or a test's author needs. Every contender loads it, so what
+ * starts processes is imported when it is called.
+ */
 import type { ConnectOwnLock } from './model/lock-module.ts';
 import type { Scenario } from './model/scenario.ts';
 
 export type { Expectation, Violation } from './model/expectation.ts';
 export { holds, mayViolate, unavailable, violates } from './model/expectation.ts';
 export type { FaultKind } from './model/fault-kinds.ts';
-export type { FaultSpec, Recovery, Role, Scenario, Servers, Step, Story, Trigger, Workload } from './model/scenario.ts';
+export type {
+  FaultSpec,
+  Recovery,
+  Role,
+  Scenario,
+  Servers,
+  Step,
+  Story,
+  Trigger,
+  Workload,
+} from './model/scenario.ts';
 export { wherever } from './model/scenario.ts';
 
 /** A scenario, checked by the compiler. It is plain data: it can be printed, kept and run again. */
 export const defineScenario = (scenario: Scenario): Scenario => scenario;
 
-export type { ConnectOwnLock, GrantDetails as ToldOfGrant, OwnLock, OwnLockContext } from './model/lock-module.ts';
+export type {
+  ConnectOwnLock,
+  GrantDetails as ToldOfGrant,
+  OwnLock,
+  OwnLockContext,
+} from './model/lock-module.ts';
 
-/** A lock of your own, for `run --lock ./lock.mjs`: a function that connects it. What `acquire` returns goes to `release`. */
+/**
+ * A lock of your own, for `run --lock ./lock.mjs`: a function that connects it. What `acquire`
+ * returns goes to `release`.
+ */
 export const defineLock = <Grant>(connect: ConnectOwnLock<Grant>): ConnectOwnLock<Grant> => connect;
 
 export { InconclusiveError, LockFailedError } from './cli/api/errors.ts';
 export type { ScenarioName } from './cli/api/scenario-name.ts';
-export { type ServerSelector, type StartedServers, type StartServersOptions, startServers } from './cli/api/start-servers.ts';
-export { type LockTest, type LockToTest, type SurvivesOptions, type TestOptions, testLock } from './cli/api/test-lock.ts';
+export {
+  type ServerSelector,
+  type StartedServers,
+  type StartServersOptions,
+  startServers,
+} from './cli/api/start-servers.ts';
+export {
+  type LockTest,
+  type LockToTest,
+  type SurvivesOptions,
+  type TestOptions,
+  testLock,
+} from './cli/api/test-lock.ts';
 export type { Ability, NodeRole, TopologyKind } from './model/topology.ts';
 export type { RunResult } from './model/verdict.ts';
 export type { Report, Reported } from './report/report.ts';

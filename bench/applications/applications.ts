@@ -23,21 +23,37 @@ export type Application = z.output<typeof schema> & { readonly name: string };
 export const readApplications = (): Application[] =>
   readdirSync(import.meta.dirname, { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
-    .map(({ name }) => ({ name, ...schema.parse(parse(readFileSync(join(import.meta.dirname, name, 'application.yaml'), 'utf8'))) }));
+    .map(({ name }) => ({
+      name,
+      ...schema.parse(
+        parse(readFileSync(join(import.meta.dirname, name, 'application.yaml'), 'utf8')),
+      ),
+    }));
 
-export const subjectOf = ({ name }: Application, hasMistake: boolean): string => (hasMistake ? `${name}+mistake` : name);
+export const subjectOf = ({ name }: Application, hasMistake: boolean): string =>
+  hasMistake ? `${name}+mistake` : name;
 
 /** @returns the folder in which it runs, and a digest of its sources */
-export const install = ({ name, install: command }: Application): { folder: string; digest: string } => {
+export const install = ({
+  name,
+  install: command,
+}: Application): { folder: string; digest: string } => {
   const [sources, folder] = [join(import.meta.dirname, name), join(CACHE, 'applications', name)];
-  const files = readdirSync(sources, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const digest = digestOf(files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8')));
+  const files = readdirSync(sources, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  const digest = digestOf(
+    files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8')),
+  );
   once(join(folder, '.installed'), digest, () => {
     console.error(`installing ${name}`);
     rmSync(folder, { recursive: true, force: true });
     mkdirSync(folder, { recursive: true });
     cpSync(sources, folder, { recursive: true });
-    execFileSync('nice', ['-n', '15', 'sh', '-c', command], { cwd: folder, stdio: ['ignore', 'ignore', 2] });
+    execFileSync('nice', ['-n', '15', 'sh', '-c', command], {
+      cwd: folder,
+      stdio: ['ignore', 'ignore', 2],
+    });
   });
   return { folder, digest };
 };

@@ -1,6 +1,16 @@
-/** `npm run bench:applications`: tests each application, and writes the results into `docs/applications.md`. */
+/**
+ * `npm run bench:applications`: tests each application, and writes the results into
+ * `docs/applications.md`.
+ */
 import { execFileSync } from 'node:child_process';
-import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import {
+  Benchmark,
+  choose,
+  each,
+  exitOnError,
+  programFor,
+  type SharedFlags,
+} from '../harness/benchmark.ts';
 import { writePage } from '../harness/markdown.ts';
 import { install, readApplications, subjectOf } from './applications.ts';
 import { renderResults } from './page.ts';
@@ -17,13 +27,22 @@ const wordsOf = (line: string): string[] =>
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const { mistakes = false } = flags;
   const applications = readApplications();
-  const chosen = flags.pageOnly ? [] : choose(applications, names, ({ name }) => [name]).filter(({ mistake }) => mistake || !mistakes);
+  const chosen = flags.pageOnly
+    ? []
+    : choose(applications, names, ({ name }) => [name]).filter(
+        ({ mistake }) => mistake || !mistakes,
+      );
   const installed = chosen.map((application) => ({ application, ...install(application) }));
   if (flags.buildOnly) return;
   const benchmark = new Benchmark('applications', flags);
   await each(installed, flags.parallel, async ({ application, folder, digest }) => {
     const args = [...(mistakes ? ['--env', 'MISTAKE=1'] : []), ...wordsOf(application.run)];
-    await benchmark.measure({ subject: subjectOf(application, mistakes), args, digest, cwd: folder });
+    await benchmark.measure({
+      subject: subjectOf(application, mistakes),
+      args,
+      digest,
+      cwd: folder,
+    });
   });
   writePage('applications', renderResults(applications, benchmark.results()), flags.out);
 };

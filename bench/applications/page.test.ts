@@ -14,5 +14,10 @@ it('keeps a planted mistake apart from its application', () => {
 
 it('shows the stored results: else `npm run bench:applications -- --page-only`', () => {
   const page = readPage('applications');
-  expect(page).toBe(withResults(page, renderResults(readApplications(), readResults(`${import.meta.dirname}/results.jsonl`))));
+  expect(page).toBe(
+    withResults(
+      page,
+      renderResults(readApplications(), readResults(`${import.meta.dirname}/results.jsonl`)),
+    ),
+  );
 });

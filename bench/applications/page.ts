@@ -17,7 +17,9 @@ export const renderResults = (applications: readonly Application[], stored: Find
     [false, true].flatMap((hasMistake) => {
       const { title, kind, mistake } = application;
       const result = stored(subjectOf(application, hasMistake));
-      const what = hasMistake ? `planted mistake, which should fail \`${mistake?.question}\`: ${mistake?.what}` : kind;
+      const what = hasMistake
+        ? `planted mistake, which should fail \`${mistake?.question}\`: ${mistake?.what}`
+        : kind;
       return result ? { cells: [title, what, ...cellsOf(result)], result } : [];
     }),
   );
@@ -27,6 +29,10 @@ export const renderResults = (applications: readonly Application[], stored: Find
       rows.map(({ cells }) => cells),
     ),
     methodOf(rows.map(({ result }) => result)),
-    notMeasured(applications.filter((application) => !stored(subjectOf(application, false))).map(({ title }) => title)),
+    notMeasured(
+      applications
+        .filter((application) => !stored(subjectOf(application, false)))
+        .map(({ title }) => title),
+    ),
   );
 };

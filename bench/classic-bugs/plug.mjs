@@ -11,7 +11,9 @@ const KEY = 'invoices';
 const attempt = (work) => withLock(work).catch((error) => console.error(error.message));
 const callWork = (signal) =>
   new Promise((resolve, reject) =>
-    get(`${process.env.WORK_URL}/${KEY}`, { signal }, (reply) => reply.resume().on('end', resolve)).on('error', reject),
+    get(`${process.env.WORK_URL}/${KEY}`, { signal }, (reply) =>
+      reply.resume().on('end', resolve),
+    ).on('error', reject),
   );
 
 const WAYS = {
@@ -37,7 +39,8 @@ const WAYS = {
     for (; ; await sleep(50 + 150 * Math.random())) await attempt(callWork);
   },
   service() {
-    const handle = async (_, response) => response.writeHead((await attempt(callWork)) === false ? 409 : 200).end();
+    const handle = async (_, response) =>
+      response.writeHead((await attempt(callWork)) === false ? 409 : 200).end();
     createServer(handle).listen(process.env.PORT, '127.0.0.1');
   },
 };

@@ -4,12 +4,18 @@ import pg from 'pg';
 
 const ignoreErrors = (emitter) => emitter.on('error', () => {});
 export const newPool = () =>
-  ignoreErrors(new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 })).on('connect', ignoreErrors);
+  ignoreErrors(
+    new pg.Pool({ connectionString: process.env.DATABASE_URL, max: 1, idleTimeoutMillis: 0 }),
+  ).on('connect', ignoreErrors);
 export const pool = newPool();
 
-export const isTrue = async (client, call) => (await client.query(`SELECT ${call} AS result`)).rows[0].result;
+export const isTrue = async (client, call) =>
+  (await client.query(`SELECT ${call} AS result`)).rows[0].result;
 
-/** `use` gets a connection of its own, and a signal of its end. After an error the connection is closed, and its locks go with it. */
+/**
+ * `use` gets a connection of its own, and a signal of its end. After an error the connection is
+ * closed, and its locks go with it.
+ */
 export const withConnection = async (use) => {
   const [client, lost] = [await pool.connect(), new AbortController()];
   const abort = () => lost.abort();

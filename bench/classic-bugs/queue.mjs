@@ -1,4 +1,5 @@
-// node queue.mjs FORM: a job queue on Redis. A request to /JOB adds a job, and a claimed job is due again after its lease.
+// node queue.mjs FORM: a job queue on Redis. A request to /JOB adds a job, and a claimed job is due
+// again after its lease.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -22,7 +23,9 @@ const workOnce = async () => {
   const job = await redis.eval(CLAIM, 1, 'jobs', 2 * LEASE);
   if (!job) return;
   if (acksEarly) await redis.zrem('jobs', job);
-  const { ok } = await fetch(`${process.env.WORK_URL}/${job}`, { headers: keyOf && { 'Idempotency-Key': keyOf(job) } });
+  const { ok } = await fetch(`${process.env.WORK_URL}/${job}`, {
+    headers: keyOf && { 'Idempotency-Key': keyOf(job) },
+  });
   if (ok) await redis.zrem('jobs', job);
 };
 
@@ -31,5 +34,8 @@ const add = (job) =>
     () => 202,
     () => 503,
   );
-createServer(async ({ url }, response) => response.writeHead(await add(url.slice(1))).end()).listen(process.env.PORT, '127.0.0.1');
+createServer(async ({ url }, response) => response.writeHead(await add(url.slice(1))).end()).listen(
+  process.env.PORT,
+  '127.0.0.1',
+);
 for (; ; await sleep(100)) await workOnce().catch((error) => console.error(error.message));

@@ -5,9 +5,11 @@ import { Redis } from 'ioredis';
 export const redis = new Redis(process.env.REDIS_URL).on('error', () => {});
 export const [KEY, LEASE] = ['lock:invoices', 2_000];
 
-const asOwner = (call) => `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(${call}) or 0`;
+const asOwner = (call) =>
+  `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(${call}) or 0`;
 export const take = (token) => redis.set(KEY, token, 'PX', LEASE, 'NX');
-export const extend = (token) => redis.eval(asOwner("'PEXPIRE', KEYS[1], ARGV[2]"), 1, KEY, token, LEASE);
+export const extend = (token) =>
+  redis.eval(asOwner("'PEXPIRE', KEYS[1], ARGV[2]"), 1, KEY, token, LEASE);
 export const giveBack = (token) => redis.eval(asOwner("'DEL', KEYS[1]"), 1, KEY, token);
 
 /** A refused renewal aborts the work. A renewal that fails is tried again. */

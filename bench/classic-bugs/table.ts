@@ -1,4 +1,7 @@
-/** The table of classic bugs. A row is a lock in locks/, and a column is a way to plug it in. All cells of a row must give the row's answer. */
+/**
+ * The table of classic bugs. A row is a lock in locks/, and a column is a way to plug it in. All
+ * cells of a row must give the row's answer.
+ */
 import { join } from 'node:path';
 import { DATA_CELLS } from './data/rows.ts';
 
@@ -22,7 +25,13 @@ const ROWS: readonly Row[] = [
   { lock: 'advisory', on: POSTGRES, exitCode: 0 },
   { lock: 'transaction', on: POSTGRES, exitCode: 0 },
   { lock: 'lease-row', on: POSTGRES, exitCode: 0 },
-  { lock: 'plain-del', on: REDIS, exitCode: 1, cause: 'release:foreign-delete', onOwnServers: true },
+  {
+    lock: 'plain-del',
+    on: REDIS,
+    exitCode: 1,
+    cause: 'release:foreign-delete',
+    onOwnServers: true,
+  },
   { lock: 'get-then-del', on: REDIS, exitCode: 1, cause: 'release:foreign-delete' },
   { lock: 'setnx-then-expire', on: REDIS, exitCode: 2, cause: 'residue:no-expiry' },
   { lock: 'exists-then-set', on: REDIS, exitCode: 1, cause: 'release:foreign-overwrite' },
@@ -35,8 +44,20 @@ const ROWS: readonly Row[] = [
   { lock: 'graceful', on: REDIS, exitCode: 0 },
   { lock: 'release-at-sigterm', on: REDIS, exitCode: 1, cause: 'continuity:dropped-at-shutdown' },
   { lock: 'unrenewed-at-sigterm', on: REDIS, exitCode: 1, cause: 'continuity:dropped-at-shutdown' },
-  { lock: 'no-finally', on: REDIS, exitCode: 2, cause: 'residue:kept-after-failure', needsWorkAddress: true },
-  { lock: 'unlock-in-failed-transaction', on: POSTGRES, exitCode: 2, cause: 'residue:kept-after-failure', needsWorkAddress: true },
+  {
+    lock: 'no-finally',
+    on: REDIS,
+    exitCode: 2,
+    cause: 'residue:kept-after-failure',
+    needsWorkAddress: true,
+  },
+  {
+    lock: 'unlock-in-failed-transaction',
+    on: POSTGRES,
+    exitCode: 2,
+    cause: 'residue:kept-after-failure',
+    needsWorkAddress: true,
+  },
 ];
 
 /** The forms of queue.mjs, with the bugs that each has under `--delivery exactly-once`. */
@@ -78,7 +99,13 @@ const OWN_SERVERS = {
 
 const cellsOf = ({ lock, on, exitCode, cause, onOwnServers, needsWorkAddress }: Row): Cell[] => {
   const command = (way: string): string[] => ['--', 'node', file('plug.mjs'), way, lock];
-  const servers = ['--infra', 'local', '--on', on, ...(on === POSTGRES ? ['--setup', `node '${file('create-table.mjs')}'`] : [])];
+  const servers = [
+    '--infra',
+    'local',
+    '--on',
+    on,
+    ...(on === POSTGRES ? ['--setup', `node '${file('create-table.mjs')}'`] : []),
+  ];
   return [
     ...[...(needsWorkAddress ? [] : ['program']), 'application', 'service'].map((way) => ({
       lock,
@@ -113,11 +140,20 @@ const queueCell = ([form, causes]: readonly [string, readonly string[]]): Cell =
   expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
 });
 
-export const CELLS: readonly Cell[] = [...ROWS.flatMap(cellsOf), ...Object.entries(QUEUES).map(queueCell), ...DATA_CELLS];
+export const CELLS: readonly Cell[] = [
+  ...ROWS.flatMap(cellsOf),
+  ...Object.entries(QUEUES).map(queueCell),
+  ...DATA_CELLS,
+];
 
 /** `report`: the output of `test --json`, which is empty after a usage error. */
 export const answerIn = (report: string, exitCode: number, { expected }: Cell): Answer => {
   const { groups } = JSON.parse(report || '{}');
   const bugs: readonly { name?: string; causeUnknown?: boolean }[] = groups?.bugs ?? [];
-  return { exitCode, causes: expected.causes && bugs.map(({ name, causeUnknown }) => (causeUnknown || !name ? 'cause unknown' : name)) };
+  return {
+    exitCode,
+    causes:
+      expected.causes &&
+      bugs.map(({ name, causeUnknown }) => (causeUnknown || !name ? 'cause unknown' : name)),
+  };
 };

@@ -1,4 +1,7 @@
-/** What the benchmarks share: their options, the choice by name, and measurements that are made once. */
+/**
+ * What the benchmarks share: their options, the choice by name, and measurements that are made
+ * once.
+ */
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -31,7 +34,10 @@ export const programFor = (suite: string): Program =>
     .option('--again', 'repeat what has been measured with the same options')
     .option('--build-only', 'build the workers, and end')
     .option('--page-only', 'write the page from the stored results, and end')
-    .option('--out <folder>', 'keep the results and the page in this folder, and leave the repository unchanged');
+    .option(
+      '--out <folder>',
+      'keep the results and the page in this folder, and leave the repository unchanged',
+    );
 
 /** Prints an error as one line. */
 export const exitOnError = (main: Promise<unknown>): Promise<unknown> =>
@@ -41,10 +47,18 @@ export const exitOnError = (main: Promise<unknown>): Promise<unknown> =>
   });
 
 /** The items that answer to any of the names, in the order of the names. */
-export const choose = <Item>(items: readonly Item[], names: readonly string[], namesOf: (item: Item) => readonly string[]): Item[] => {
+export const choose = <Item>(
+  items: readonly Item[],
+  names: readonly string[],
+  namesOf: (item: Item) => readonly string[],
+): Item[] => {
   const named = names.flatMap((name) => {
     const matches = items.filter((item) => namesOf(item).includes(name));
-    if (matches.length === 0) throw new Error(`${name}: not one of ${[...new Set(items.flatMap(namesOf))].sort().join(', ')}`);
+    if (matches.length === 0) {
+      throw new Error(
+        `${name}: not one of ${[...new Set(items.flatMap(namesOf))].sort().join(', ')}`,
+      );
+    }
     return matches;
   });
   return [...new Set(names.length === 0 ? items : named)];
@@ -52,8 +66,15 @@ export const choose = <Item>(items: readonly Item[], names: readonly string[], n
 
 export const interruption = new AbortController();
 
-/** Works on `parallel` items at once. Ctrl-C aborts `interruption`, ends the work, and keeps what has been measured. */
-export const each = async <Item>(items: readonly Item[], parallel: number, work: (item: Item) => Promise<void>): Promise<void> => {
+/**
+ * Works on `parallel` items at once. Ctrl-C aborts `interruption`, ends the work, and keeps what
+ * has been measured.
+ */
+export const each = async <Item>(
+  items: readonly Item[],
+  parallel: number,
+  work: (item: Item) => Promise<void>,
+): Promise<void> => {
   for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(name, () => interruption.abort());
   const queue = items.values();
   const lanes = Array.from({ length: parallel }, async () => {
@@ -94,12 +115,27 @@ export class Benchmark {
   /** Reuses a stored result with the same options and inputs, even from another build. */
   async measure({ subject, args, digest, cwd, until = [] }: Measurement): Promise<Result> {
     const { again, parallel, for: time, infra, jobs } = this.#flags;
-    const options = ['--for', time, '--seed', '1', '--infra', infra, ...(jobs === undefined ? [] : ['--jobs', String(jobs)])];
+    const options = [
+      '--for',
+      time,
+      '--seed',
+      '1',
+      '--infra',
+      infra,
+      ...(jobs === undefined ? [] : ['--jobs', String(jobs)]),
+    ];
     const inputs = digestOf([args, digest]);
     const stored = again ? undefined : this.results()(subject);
-    if (stored && !stored.error && isDeepStrictEqual([stored.options, stored.inputs], [options, inputs])) return stored;
+    if (
+      stored &&
+      !stored.error &&
+      isDeepStrictEqual([stored.options, stored.inputs], [options, inputs])
+    ) {
+      return stored;
+    }
     const [build, start, folder] = [identifyBuild(), performance.now(), join(this.#runs, subject)];
-    const hasSeenEnough = (progress: string) => announcedIn(progress).some(({ cause }) => until.includes(cause));
+    const hasSeenEnough = (progress: string) =>
+      announcedIn(progress).some(({ cause }) => until.includes(cause));
     const { stdout, stderr, exitCode } = await invoke({
       args: ['test', ...options, '--json', ...args],
       folder,
@@ -108,16 +144,35 @@ export class Benchmark {
       signal: interruption.signal,
     });
     const took = Math.round(performance.now() - start);
-    const method = { options, build, date: new Date().toISOString(), cores: availableParallelism(), parallel };
-    const result: Result = { subject, ...method, inputs, took, exitCode, ...observe(stdout, stderr, hasSeenEnough(stderr)) };
+    const method = {
+      options,
+      build,
+      date: new Date().toISOString(),
+      cores: availableParallelism(),
+      parallel,
+    };
+    const result: Result = {
+      subject,
+      ...method,
+      inputs,
+      took,
+      exitCode,
+      ...observe(stdout, stderr, hasSeenEnough(stderr)),
+    };
     storeResult(this.#file, result);
     const causes = [...new Set(result.finds.map(({ cause }) => cause))].join(', ') || 'no find';
-    console.log(`${subject}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`);
+    console.log(
+      `${subject}, ${Math.round(took / 1000)} s: ${result.error === undefined ? causes : `ERROR ${result.error}`}`,
+    );
     return result;
   }
 }
 
-const observe = (stdout: string, stderr: string, wasStopped: boolean): Observation & Pick<Result, 'error'> => {
+const observe = (
+  stdout: string,
+  stderr: string,
+  wasStopped: boolean,
+): Observation & Pick<Result, 'error'> => {
   if (stdout === '') return { finds: [], error: stderr.trim().split('\n').slice(-3).join(' ') };
   try {
     return observeTest(JSON.parse(stdout), stderr, wasStopped);

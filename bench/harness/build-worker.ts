@@ -1,4 +1,7 @@
-/** Builds a worker of `bench/workers/` against one version of a library, which comes from its registry. */
+/**
+ * Builds a worker of `bench/workers/` against one version of a library, which comes from its
+ * registry.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -53,12 +56,17 @@ interface Language {
 }
 
 const run = (cwd: string, program: string, ...args: string[]): void => {
-  execFileSync('nice', ['-n', '15', program, ...args], { cwd, stdio: ['ignore', 2, 2], env: { ...process.env, GOWORK: 'off' } });
+  execFileSync('nice', ['-n', '15', program, ...args], {
+    cwd,
+    stdio: ['ignore', 2, 2],
+    env: { ...process.env, GOWORK: 'off' },
+  });
 };
 
 /** `python3` may be a version manager's shim, which would slow every start. */
 const pythonOf = ({ ofRuntime }: Build): string =>
-  ofRuntime('python') ?? execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim();
+  ofRuntime('python') ??
+  execFileSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).trim();
 
 const pomOf = ({ packages }: Build): string => {
   const dependencies = packages.map(([name, version]) => {
@@ -75,7 +83,18 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     protocol: ['protocol.py'],
     install: (build) => {
       const pins = build.packages.map((pin) => pin.join('=='));
-      run(build.folder, pythonOf(build), '-m', 'pip', 'install', '--quiet', '--disable-pip-version-check', '--target', '.', ...pins);
+      run(
+        build.folder,
+        pythonOf(build),
+        '-m',
+        'pip',
+        'install',
+        '--quiet',
+        '--disable-pip-version-check',
+        '--target',
+        '.',
+        ...pins,
+      );
     },
     // -S hides the machine's own packages.
     compile: (build) => [pythonOf(build), '-S', join(build.folder, build.sources[0])],
@@ -84,8 +103,19 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     folder: 'node',
     protocol: ['protocol.mjs'],
     install: ({ folder, packages }) => {
-      writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, dependencies: Object.fromEntries(packages) }));
-      run(folder, 'npm', 'install', '--loglevel=error', '--no-audit', '--no-fund', '--ignore-scripts');
+      writeFileSync(
+        join(folder, 'package.json'),
+        JSON.stringify({ private: true, dependencies: Object.fromEntries(packages) }),
+      );
+      run(
+        folder,
+        'npm',
+        'install',
+        '--loglevel=error',
+        '--no-audit',
+        '--no-fund',
+        '--ignore-scripts',
+      );
     },
     compile: ({ folder, sources }) => [process.execPath, join(folder, sources[0])],
   },
@@ -93,7 +123,10 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
     folder: 'go',
     protocol: ['protocol.go'],
     install: ({ folder, packages }) =>
-      writeFileSync(join(folder, 'go.mod'), `module worker\n\ngo 1.26\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`),
+      writeFileSync(
+        join(folder, 'go.mod'),
+        `module worker\n\ngo 1.26\n\n${packages.map((pin) => `require ${pin.join(' ')}\n`).join('')}`,
+      ),
     compile: ({ folder, sources }) => {
       run(folder, 'go', 'build', '-mod=mod', '-buildvcs=false', '-o', 'program', ...sources);
       return [join(folder, 'program')];
@@ -108,9 +141,24 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
       run(build.folder, 'mvn', '--batch-mode', '--quiet', goal, '-DoutputDirectory=lib');
     },
     compile: ({ folder, sources, ofRuntime }) => {
-      run(folder, ofRuntime('javac') ?? 'javac', '-proc:none', '-cp', 'lib/*', '-d', 'classes', ...sources);
+      run(
+        folder,
+        ofRuntime('javac') ?? 'javac',
+        '-proc:none',
+        '-cp',
+        'lib/*',
+        '-d',
+        'classes',
+        ...sources,
+      );
       const quickStart = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-Xmx128m'];
-      return [ofRuntime('java') ?? 'java', ...quickStart, '-cp', `${folder}/classes:${folder}/lib/*`, parse(sources[0]).name];
+      return [
+        ofRuntime('java') ?? 'java',
+        ...quickStart,
+        '-cp',
+        `${folder}/classes:${folder}/lib/*`,
+        parse(sources[0]).name,
+      ];
     },
   },
   '.rs': {
@@ -122,7 +170,10 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
         return `${name} = { version = "=${version}", features = ${JSON.stringify(features)} }\n`;
       });
       const head = `[package]\nname = "program"\nedition = "2021"\n[[bin]]\nname = "program"\npath = "${sources[0]}"\n`;
-      writeFileSync(join(folder, 'Cargo.toml'), `${head}[profile.dev]\ndebug = false\n[dependencies]\n${dependencies.join('')}`);
+      writeFileSync(
+        join(folder, 'Cargo.toml'),
+        `${head}[profile.dev]\ndebug = false\n[dependencies]\n${dependencies.join('')}`,
+      );
     },
     compile: ({ folder }) => {
       run(folder, 'cargo', 'build', '--quiet', '--target-dir', 'target');
@@ -131,7 +182,8 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   },
 };
 
-export const digestOf = (inputs: unknown): string => createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
+export const digestOf = (inputs: unknown): string =>
+  createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 12);
 
 /** Skips a step whose stamp has this digest. An interrupted step leaves no stamp. */
 export const once = (stamp: string, digest: string, step: () => void): void => {
@@ -146,7 +198,19 @@ const installRuntime = (runtime: keyof typeof OLD_RUNTIMES): string => {
   const packages = OLD_RUNTIMES[runtime];
   once(join(prefix, '.installed'), digestOf(packages), () => {
     rmSync(prefix, { recursive: true, force: true });
-    run(CACHE, 'micromamba', 'create', '--quiet', '--yes', '--prefix', prefix, '--override-channels', '-c', 'conda-forge', ...packages);
+    run(
+      CACHE,
+      'micromamba',
+      'create',
+      '--quiet',
+      '--yes',
+      '--prefix',
+      prefix,
+      '--override-channels',
+      '-c',
+      'conda-forge',
+      ...packages,
+    );
   });
   return prefix;
 };
@@ -154,26 +218,39 @@ const installRuntime = (runtime: keyof typeof OLD_RUNTIMES): string => {
 export const buildWorker = (recipe: Recipe, version: string): Worker => {
   const [program] = recipe.sources;
   const language = LANGUAGES[extname(program)];
-  if (!language) throw new Error(`${program}: a worker ends in ${Object.keys(LANGUAGES).join(', ')}`);
+  if (!language) {
+    throw new Error(`${program}: a worker ends in ${Object.keys(LANGUAGES).join(', ')}`);
+  }
   const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
   const originals = sources.map((source) => join(WORKERS, language.folder, source));
   const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];
   const installed = digestOf([packages, recipe.runtime]);
   const digest = digestOf([installed, originals.map((file) => readFileSync(file, 'utf8'))]);
-  const folder = join(CACHE, `${recipe.package.replace(/^@|\+.*/g, '').replace(/[/:]/g, '-')}-${version}`, parse(program).name);
+  const folder = join(
+    CACHE,
+    `${recipe.package.replace(/^@|\+.*/g, '').replace(/[/:]/g, '-')}-${version}`,
+    parse(program).name,
+  );
   const path = join(folder, 'worker');
   once(join(folder, '.compiled'), digest, () => {
     console.error(`building ${program} with ${recipe.package} ${version}`);
     mkdirSync(CACHE, { recursive: true });
     const prefix = recipe.runtime && installRuntime(recipe.runtime);
-    const build = { folder, sources, packages, ofRuntime: (name: string) => prefix && join(prefix, 'bin', name) };
+    const build = {
+      folder,
+      sources,
+      packages,
+      ofRuntime: (name: string) => prefix && join(prefix, 'bin', name),
+    };
     once(join(folder, '.installed'), installed, () => {
       rmSync(folder, { recursive: true, force: true });
       mkdirSync(folder, { recursive: true });
       language.install(build);
     });
     for (const file of originals) copyFileSync(file, join(folder, basename(file)));
-    writeFileSync(path, `#!/bin/sh\nexec ${shellWords(language.compile(build))} "$@"\n`, { mode: 0o755 });
+    writeFileSync(path, `#!/bin/sh\nexec ${shellWords(language.compile(build))} "$@"\n`, {
+      mode: 0o755,
+    });
   });
   return { path, digest };
 };

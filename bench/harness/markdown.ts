@@ -6,18 +6,26 @@ import { ROOT } from './product.ts';
 import type { Method } from './results.ts';
 
 export const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string =>
-  rows.length === 0 ? '' : [headings, headings.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  rows.length === 0
+    ? ''
+    : [headings, headings.map(() => '---'), ...rows]
+        .map((cells) => `| ${cells.join(' | ')} |`)
+        .join('\n');
 
-export const code = (texts: readonly string[]): string => [...new Set(texts)].map((text) => `\`${text}\``).join(', ');
+export const code = (texts: readonly string[]): string =>
+  [...new Set(texts)].map((text) => `\`${text}\``).join(', ');
 
-export const paragraphs = (...texts: readonly string[]): string => texts.filter(Boolean).join('\n\n');
+export const paragraphs = (...texts: readonly string[]): string =>
+  texts.filter(Boolean).join('\n\n');
 
-export const notMeasured = (titles: readonly string[]): string => (titles.length === 0 ? '' : `Not measured: ${titles.join('; ')}.`);
+export const notMeasured = (titles: readonly string[]): string =>
+  titles.length === 0 ? '' : `Not measured: ${titles.join('; ')}.`;
 
 /** Results should share their method. Where they differ, the sentence lists each value. */
 export const methodOf = (results: readonly Method[]): string => {
   if (results.length === 0) return '';
-  const all = (part: (result: Method) => string | number): string => list([...new Set(results.map(part).map(String))]);
+  const all = (part: (result: Method) => string | number): string =>
+    list([...new Set(results.map(part).map(String))]);
   const command = all(({ options }) => `\`test ${options.join(' ')}\``);
   const machine = `${all(({ cores }) => cores)} cores, ${all(({ parallel }) => parallel)} at a time`;
   return `Measured once each with ${command}, at ${all(({ build }) => build)} on ${all(({ date }) => date.slice(0, 10))}: ${machine}.`;
@@ -25,7 +33,8 @@ export const methodOf = (results: readonly Method[]): string => {
 
 const GENERATED = /(?<=^<!-- results: generated .* -->\n)[\s\S]*(?=^<!-- end of results -->)/m;
 
-const pagePath = (suite: string, folder = join(ROOT, 'docs')): string => join(folder, `${suite}.md`);
+const pagePath = (suite: string, folder = join(ROOT, 'docs')): string =>
+  join(folder, `${suite}.md`);
 
 export const readPage = (suite: string): string => readFileSync(pagePath(suite), 'utf8');
 

@@ -22,5 +22,7 @@ it('times a bug by its announcement, and takes no unexplained failure for a caus
 
 it('refuses a test that failed or ran nothing, since it would pass as a clean control', () => {
   expect(() => observeTest(REPORT, '', false)).toThrow('interrupted');
-  expect(() => observeTest({ ...REPORT, failure: undefined, runs: [] }, '', false)).toThrow('no run');
+  expect(() => observeTest({ ...REPORT, failure: undefined, runs: [] }, '', false)).toThrow(
+    'no run',
+  );
 });

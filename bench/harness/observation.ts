@@ -16,10 +16,19 @@ export interface Observation {
   readonly sweep?: z.output<typeof sweepSchema>;
 }
 
-const sweepSchema = z.object({ requests: z.number(), trials: z.number(), tried: z.number(), took: z.number().optional() });
+const sweepSchema = z.object({
+  requests: z.number(),
+  trials: z.number(),
+  tried: z.number(),
+  took: z.number().optional(),
+});
 
 const groupSchema = z.array(
-  z.object({ name: z.string().optional(), causeUnknown: z.boolean().optional(), scenarios: z.array(z.string()) }),
+  z.object({
+    name: z.string().optional(),
+    causeUnknown: z.boolean().optional(),
+    scenarios: z.array(z.string()),
+  }),
 );
 
 export const testSchema = z.object({
@@ -39,15 +48,27 @@ export const announcedIn = (progress: string): Omit<Find, 'scenario'>[] =>
     after: Math.round(Number(time) * (unit === 's' ? 1000 : 1)),
   }));
 
-/** `wasStopped`: the benchmark has interrupted the command, which the report states as a failure. */
-export const observeTest = (document: unknown, progress: string, wasStopped: boolean): Observation => {
+/**
+ * `wasStopped`: the benchmark has interrupted the command, which the report states as a failure.
+ */
+export const observeTest = (
+  document: unknown,
+  progress: string,
+  wasStopped: boolean,
+): Observation => {
   const { failure, runs, groups, questions, test } = testSchema.parse(document);
   if (failure !== undefined && !wasStopped) throw new Error(failure);
   if (runs.length === 0) throw new Error('the test finished no run');
   const announced = announcedIn(progress);
-  const finds = [...groups.bugs, ...groups.precautions].map(({ name, causeUnknown, scenarios: [scenario = ''] }) => {
-    const cause = name === undefined || causeUnknown ? 'cause unknown' : name;
-    return { cause, scenario, after: announced.find((bug) => bug.cause === cause)?.after };
-  });
-  return { finds, answers: Object.fromEntries(questions.map(({ id, outcome }) => [id, outcome])), sweep: test.sweep };
+  const finds = [...groups.bugs, ...groups.precautions].map(
+    ({ name, causeUnknown, scenarios: [scenario = ''] }) => {
+      const cause = name === undefined || causeUnknown ? 'cause unknown' : name;
+      return { cause, scenario, after: announced.find((bug) => bug.cause === cause)?.after };
+    },
+  );
+  return {
+    finds,
+    answers: Object.fromEntries(questions.map(({ id, outcome }) => [id, outcome])),
+    sweep: test.sweep,
+  };
 };

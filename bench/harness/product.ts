@@ -1,4 +1,7 @@
-/** Runs a command of a built redlock-chaos on a worker. `REDLOCK_CHAOS_CLI` names another build than this tree's. */
+/**
+ * Runs a command of a built redlock-chaos on a worker. `REDLOCK_CHAOS_CLI` names another build than
+ * this tree's.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -12,7 +15,10 @@ const SOURCES = ['bin', 'chaos', 'src'];
 const output = (cwd: string, program: string, ...args: string[]): string =>
   execFileSync(program, args, { cwd, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] }).trim();
 
-/** The commit of the build, with `+` if the sources differ from it. An installed package has only its version. */
+/**
+ * The commit of the build, with `+` if the sources differ from it. An installed package has only
+ * its version.
+ */
 export const identifyBuild = (): string => {
   const tree = join(dirname(CLI), '..', '..');
   if (!existsSync(CLI)) throw new Error(`${CLI} is missing: run npm run build`);
@@ -20,7 +26,9 @@ export const identifyBuild = (): string => {
   const builtAt = statSync(CLI).mtimeMs;
   const newer = output(tree, 'git', 'ls-files', ...SOURCES)
     .split('\n')
-    .find((file) => (statSync(join(tree, file), { throwIfNoEntry: false })?.mtimeMs ?? 0) > builtAt);
+    .find(
+      (file) => (statSync(join(tree, file), { throwIfNoEntry: false })?.mtimeMs ?? 0) > builtAt,
+    );
   if (newer) throw new Error(`${newer} is newer than ${CLI}: run npm run build`);
   const isChanged = output(tree, 'git', 'status', '--porcelain', ...SOURCES) !== '';
   return `${output(tree, 'git', 'rev-parse', '--short=8', 'HEAD')}${isChanged ? '+' : ''}`;
@@ -29,7 +37,9 @@ export const identifyBuild = (): string => {
 /** `./bin/check` installs servers in these folders. */
 export const env = {
   ...process.env,
-  PATH: [process.env.PATH, join(homedir(), '.cache', 'redlock-chaos', 'bin'), '/usr/sbin'].join(delimiter),
+  PATH: [process.env.PATH, join(homedir(), '.cache', 'redlock-chaos', 'bin'), '/usr/sbin'].join(
+    delimiter,
+  ),
 };
 
 export interface Invocation {
@@ -53,8 +63,14 @@ export const invoke = async ({
   signal.throwIfAborted();
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
-  // In its own process group, it gets only one SIGINT. A second would skip the removal of its servers.
-  const child = spawn(process.execPath, [CLI, ...args], { cwd, env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+  // In its own process group, it gets only one SIGINT. A second would skip the removal of its
+  // servers.
+  const child = spawn(process.execPath, [CLI, ...args], {
+    cwd,
+    env,
+    detached: true,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   const interrupt = () => child.killed || child.kill('SIGINT');
   const printed = { stdout: '', stderr: '' };
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
@@ -75,6 +91,9 @@ export const invoke = async ({
 
 /** Runs a command with its output in this terminal. Resolves to its exit code. */
 export const show = async (args: readonly string[]): Promise<number> => {
-  const [code] = await once(spawn(process.execPath, [CLI, ...args], { env, stdio: 'inherit' }), 'close');
+  const [code] = await once(
+    spawn(process.execPath, [CLI, ...args], { env, stdio: 'inherit' }),
+    'close',
+  );
   return code ?? 1;
 };

@@ -1,7 +1,11 @@
 /** A stored result, for the tests of the pages. */
 import type { Result } from './results.ts';
 
-export const resultOf = (subject: string, causes: readonly string[], more: Partial<Result> = {}): Result => ({
+export const resultOf = (
+  subject: string,
+  causes: readonly string[],
+  more: Partial<Result> = {},
+): Result => ({
   subject,
   options: ['--for', '5m'],
   inputs: '',

@@ -1,4 +1,7 @@
-/** `results.jsonl`: a line for each `test`, with what produced it. The last line of a subject counts. */
+/**
+ * `results.jsonl`: a line for each `test`, with what produced it. The last line of a subject
+ * counts.
+ */
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Observation } from './observation.ts';

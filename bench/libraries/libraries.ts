@@ -38,7 +38,10 @@ export type Library = Omit<z.output<typeof librarySchema>, 'rows' | 'worker'>;
 
 export interface Row extends Omit<z.output<typeof rowSchema>, 'program'> {
   readonly name: string;
-  /** `readme`: the library's first example. `recommended`: with a further precaution. `threads`: two askers in a process. */
+  /**
+   * `readme`: the library's first example. `recommended`: with a further precaution. `threads`: two
+   * askers in a process.
+   */
   readonly group: 'readme' | 'recommended' | 'threads';
   readonly library: Library;
   readonly worker: Recipe;
@@ -54,8 +57,14 @@ export const readRows = (): Row[] =>
       rows.map(({ program, ...row }) => ({
         ...row,
         name: [library.name, row.on, row.variant].filter(Boolean).join('-'),
-        group: row.variant === undefined ? 'readme' : row.variant === 'threads' ? 'threads' : 'recommended',
+        group:
+          row.variant === undefined
+            ? 'readme'
+            : row.variant === 'threads'
+              ? 'threads'
+              : 'recommended',
         library,
-        worker: program === undefined ? worker : { ...worker, sources: [program, ...worker.sources] },
+        worker:
+          program === undefined ? worker : { ...worker, sources: [program, ...worker.sources] },
       })),
     );

@@ -24,14 +24,28 @@
   rows:
     - { on: single }
     - { on: sentinel }
-    - { on: sentinel, variant: renewing, setting: "`socket_timeout`, and a task that calls `reacquire()` and stops the work if that fails" }
-    - { on: single, variant: threads, program: redis_py_asyncio_tasks.py, setting: two tasks that share one `Lock` }
+    - {
+        on: sentinel,
+        variant: renewing,
+        setting: "`socket_timeout`, and a task that calls `reacquire()` and stops the work if that fails",
+      }
+    - {
+        on: single,
+        variant: threads,
+        program: redis_py_asyncio_tasks.py,
+        setting: two tasks that share one `Lock`,
+      }
 
 - name: python-redis-lock
   title: python-redis-lock
   language: Python
   version: "4.0.1"
-  worker: { sources: [python_redis_lock_worker.py, redis_client.py], package: python-redis-lock, with: { redis: "8.2.1" } }
+  worker:
+    {
+      sources: [python_redis_lock_worker.py, redis_client.py],
+      package: python-redis-lock,
+      with: { redis: "8.2.1" },
+    }
   usage: "`with Lock(client, name, expire=…)`"
   rows:
     - { on: single }
@@ -40,13 +54,15 @@
       variant: renewing
       setting: "`auto_renewal=True`"
       examined:
-        "continuity:abandoned-renewal": { is: bug, section: python-redis-lock-one-error-ends-the-renewal }
+        "continuity:abandoned-renewal":
+          { is: bug, section: python-redis-lock-one-error-ends-the-renewal }
 
 - name: pottery
   title: pottery
   language: Python
   version: "3.0.1"
-  worker: { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: "8.2.1" } }
+  worker:
+    { sources: [pottery_worker.py, redis_client.py], package: pottery, with: { redis: "8.2.1" } }
   usage: "`with Redlock(key=…, masters=…, auto_release_time=…)`"
   # Under Sentinel, the primary is its only master.
   rows:
@@ -70,7 +86,8 @@
   title: redlock
   language: JavaScript
   version: "5.0.0-beta.2"
-  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: "5.11.1" } }
+  worker:
+    { sources: [redlock.mjs, ioredis-clients.mjs], package: redlock, with: { ioredis: "5.11.1" } }
   usage: "`acquire()` and `release()`"
   # Its README describes this beta. The last stable release is 4.2.0.
   rows:
@@ -88,7 +105,12 @@
   title: "@sesamecare-oss/redlock"
   language: JavaScript
   version: "1.4.0"
-  worker: { sources: [redlock.mjs, ioredis-clients.mjs], package: "@sesamecare-oss/redlock", with: { ioredis: "5.11.1" } }
+  worker:
+    {
+      sources: [redlock.mjs, ioredis-clients.mjs],
+      package: "@sesamecare-oss/redlock",
+      with: { ioredis: "5.11.1" },
+    }
   usage: "`acquire()` and `release()`"
   rows:
     - on: independent
@@ -105,7 +127,12 @@
   title: redis-semaphore
   language: JavaScript
   version: "5.8.0"
-  worker: { sources: [redis-semaphore.mjs, ioredis-clients.mjs], package: redis-semaphore, with: { ioredis: "5.11.1" } }
+  worker:
+    {
+      sources: [redis-semaphore.mjs, ioredis-clients.mjs],
+      package: redis-semaphore,
+      with: { ioredis: "5.11.1" },
+    }
   usage: "`Mutex` on one Redis and `RedlockMutex` on several, with `onLockLost`"
   rows:
     - { on: single }
@@ -115,7 +142,12 @@
   title: redlock-universal
   language: JavaScript
   version: "0.8.5"
-  worker: { sources: [redlock-universal.mjs, ioredis-clients.mjs], package: redlock-universal, with: { ioredis: "5.11.1" } }
+  worker:
+    {
+      sources: [redlock-universal.mjs, ioredis-clients.mjs],
+      package: redlock-universal,
+      with: { ioredis: "5.11.1" },
+    }
   usage: "`createRedlock()`, `acquire()` and `release()`"
   rows:
     - { on: independent }
@@ -123,7 +155,8 @@
       variant: using
       setting: "`using()`, and its signal"
       examined:
-        "residue:still-renewed": { is: bug, section: redlock-universal-using-renews-after-it-has-returned }
+        "residue:still-renewed":
+          { is: bug, section: redlock-universal-using-renews-after-it-has-returned }
 
 - name: node-etcd3
   title: etcd3
@@ -152,17 +185,30 @@
   usage: "`Lock()` and `Unlock()`"
   rows:
     - { on: independent }
-    - { on: independent, variant: renewing, setting: a goroutine that calls `Extend()` and stops the work if that fails }
+    - {
+        on: independent,
+        variant: renewing,
+        setting: a goroutine that calls `Extend()` and stops the work if that fails,
+      }
 
 - name: redislock
   title: bsm/redislock
   language: Go
   version: v0.10.0
-  worker: { sources: [redislock.go], package: github.com/bsm/redislock, with: { github.com/redis/go-redis/v9: v9.24.1 } }
+  worker:
+    {
+      sources: [redislock.go],
+      package: github.com/bsm/redislock,
+      with: { github.com/redis/go-redis/v9: v9.24.1 },
+    }
   usage: "`Obtain()` and `Release()`"
   rows:
     - { on: single }
-    - { on: single, variant: renewing, setting: a goroutine that calls `Refresh()` and stops the work if that fails }
+    - {
+        on: single,
+        variant: renewing,
+        setting: a goroutine that calls `Refresh()` and stops the work if that fails,
+      }
 
 - name: rueidislock
   title: rueidislock
@@ -226,14 +272,24 @@
   title: Redisson
   language: Java
   version: "4.8.0"
-  worker: { sources: [RedissonWorker.java], package: "org.redisson:redisson", with: { "org.slf4j:slf4j-simple": "2.0.17" } }
+  worker:
+    {
+      sources: [RedissonWorker.java],
+      package: "org.redisson:redisson",
+      with: { "org.slf4j:slf4j-simple": "2.0.17" },
+    }
   usage: "`RLock.lock()`, with its watchdog"
   rows:
     - { on: single }
     - on: sentinel
       examined:
         "grant:ignored-wait": { is: bug, section: redisson-one-replica-is-enough }
-    - { on: single, variant: fenced, program: RedissonFencedWorker.java, setting: "`RFencedLock`, and a resource that checks its token" }
+    - {
+        on: single,
+        variant: fenced,
+        program: RedissonFencedWorker.java,
+        setting: "`RFencedLock`, and a resource that checks its token",
+      }
     - on: single
       variant: threads
       setting: two threads that may be interrupted
@@ -244,11 +300,20 @@
   title: Curator
   language: Java
   version: "5.9.0"
-  worker: { sources: [CuratorWorker.java], package: "org.apache.curator:curator-recipes", with: { "org.slf4j:slf4j-simple": "1.7.36" } }
+  worker:
+    {
+      sources: [CuratorWorker.java],
+      package: "org.apache.curator:curator-recipes",
+      with: { "org.slf4j:slf4j-simple": "1.7.36" },
+    }
   usage: "`InterProcessMutex`"
   rows:
     - { on: zookeeper-single }
-    - { on: zookeeper-single, variant: listening, setting: a `ConnectionStateListener` that stops the work }
+    - {
+        on: zookeeper-single,
+        variant: listening,
+        setting: a `ConnectionStateListener` that stops the work,
+      }
     - { on: zookeeper-single, variant: threads, setting: two threads that may be interrupted }
 
 - name: shedlock
@@ -280,13 +345,19 @@
       program: SpringRenewingWorker.java
       setting: "`setRenewalTaskScheduler()`"
       examined:
-        "residue:still-renewed": { is: bug, section: spring-integration-renewal-outlives-a-failed-release }
+        "residue:still-renewed":
+          { is: bug, section: spring-integration-renewal-outlives-a-failed-release }
 
 - name: rslock
   title: rslock
   language: Rust
   version: "0.10.0"
-  worker: { sources: [rslock.rs], package: rslock+tokio-comp, with: { tokio+macros+rt-multi-thread: "1.55.0" } }
+  worker:
+    {
+      sources: [rslock.rs],
+      package: rslock+tokio-comp,
+      with: { tokio+macros+rt-multi-thread: "1.55.0" },
+    }
   usage: "`LockManager::lock()` and `unlock()`"
   rows:
     - { on: independent }
@@ -298,7 +369,12 @@
   worker:
     sources: [SpringJdbcWorker.java]
     package: "org.springframework.integration:spring-integration-jdbc"
-    with: { "org.postgresql:postgresql": "42.7.8", "com.zaxxer:HikariCP": "6.3.0", "org.slf4j:slf4j-simple": "2.0.17" }
+    with:
+      {
+        "org.postgresql:postgresql": "42.7.8",
+        "com.zaxxer:HikariCP": "6.3.0",
+        "org.slf4j:slf4j-simple": "2.0.17",
+      }
   usage: "`JdbcLockRegistry` with `lock()` and `unlock()`"
   rows:
     - { on: postgresql-single }
@@ -307,7 +383,12 @@
   title: PALs
   language: Python
   version: "0.4.0"
-  worker: { sources: [pals_worker.py], package: PALs, with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" } }
+  worker:
+    {
+      sources: [pals_worker.py],
+      package: PALs,
+      with: { SQLAlchemy: "2.1.10", "psycopg[binary]": "3.3.11" },
+    }
   usage: "`with locker.lock(name)`"
   rows:
     - { on: postgresql-single }
@@ -316,7 +397,12 @@
   title: sqlalchemy-dlock
   language: Python
   version: "0.9.0"
-  worker: { sources: [sqlalchemy_dlock_worker.py], package: sqlalchemy-dlock, with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" } }
+  worker:
+    {
+      sources: [sqlalchemy_dlock_worker.py],
+      package: sqlalchemy-dlock,
+      with: { SQLAlchemy: "2.1.10", psycopg2-binary: "2.9.10" },
+    }
   usage: "`with engine.connect() as connection, create_sadlock(connection, name)`"
   rows:
     - { on: postgresql-single }
@@ -334,7 +420,12 @@
   title: goose
   language: Go
   version: "v3.30.2"
-  worker: { sources: [goose.go], package: github.com/pressly/goose/v3, with: { github.com/jackc/pgx/v5: v5.13.0 } }
+  worker:
+    {
+      sources: [goose.go],
+      package: github.com/pressly/goose/v3,
+      with: { github.com/jackc/pgx/v5: v5.13.0 },
+    }
   usage: "`NewPostgresSessionLocker`, which tries once a second here"
   rows:
     - { on: postgresql-single }
@@ -342,4 +433,5 @@
       variant: table
       setting: "`NewPostgresTableLocker`, which renews a row, and retries after 100 ms here"
       examined:
-        continuity:ignored-refusal: { is: bug, section: goose-a-migration-goes-on-after-its-lock-is-lost }
+        continuity:ignored-refusal:
+          { is: bug, section: goose-a-migration-goes-on-after-its-lock-is-lost }

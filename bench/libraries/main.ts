@@ -1,5 +1,14 @@
-/** `npm run bench:libraries`: tests each library, and writes the results into `docs/libraries.md`. */
-import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+/**
+ * `npm run bench:libraries`: tests each library, and writes the results into `docs/libraries.md`.
+ */
+import {
+  Benchmark,
+  choose,
+  each,
+  exitOnError,
+  programFor,
+  type SharedFlags,
+} from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { writePage } from '../harness/markdown.ts';
 import { show } from '../harness/product.ts';
@@ -12,20 +21,35 @@ interface Flags extends SharedFlags {
 
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
   const rows = readRows();
-  const chosen = flags.pageOnly ? [] : choose(rows, names, ({ name, group, library }) => [name, group, library.name]);
+  const chosen = flags.pageOnly
+    ? []
+    : choose(rows, names, ({ name, group, library }) => [name, group, library.name]);
   const built = chosen.map((row) => {
     const { path, digest } = buildWorker(row.worker, row.library.version);
-    return { row, digest, args: ['--on', row.on, '--', path, ...(row.variant ? [row.variant] : [])] };
+    return {
+      row,
+      digest,
+      args: ['--on', row.on, '--', path, ...(row.variant ? [row.variant] : [])],
+    };
   });
   if (flags.buildOnly) return;
   if (flags.show !== undefined) {
-    for (const { args } of built) process.exitCode = (await show(['run', flags.show, '--infra', flags.infra, ...args])) || process.exitCode;
+    for (const { args } of built) {
+      process.exitCode =
+        (await show(['run', flags.show, '--infra', flags.infra, ...args])) || process.exitCode;
+    }
     return;
   }
   const benchmark = new Benchmark('libraries', flags);
   await each(built, flags.parallel, async ({ row, digest, args }) => {
-    for (const cause of unexaminedIn(row, await benchmark.measure({ subject: subjectOf(row), digest, args })))
-      console.log(`${row.name}: ${cause} stays off the page until libraries.yaml lists it as examined`);
+    for (const cause of unexaminedIn(
+      row,
+      await benchmark.measure({ subject: subjectOf(row), digest, args }),
+    )) {
+      console.log(
+        `${row.name}: ${cause} stays off the page until libraries.yaml lists it as examined`,
+      );
+    }
   });
   writePage('libraries', renderResults(rows, benchmark.results()), flags.out);
 };

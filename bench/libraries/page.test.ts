@@ -9,9 +9,16 @@ const rows = readRows();
 const CAUSE = 'release:foreign-delete';
 
 /** The results of one row, whose test found these causes. */
-const pageWith = (causes: readonly string[], examined: Row['examined'], more: Partial<Result> = {}): string =>
+const pageWith = (
+  causes: readonly string[],
+  examined: Row['examined'],
+  more: Partial<Result> = {},
+): string =>
   renderResults([{ ...(rows[0] as Row), examined }], () =>
-    resultOf('', ['no-renewal', ...causes], { sweep: { requests: 1, trials: 9, tried: 4 }, ...more }),
+    resultOf('', ['no-renewal', ...causes], {
+      sweep: { requests: 1, trials: 9, tried: 4 },
+      ...more,
+    }),
   );
 
 it('neither names nor denies an unexamined find', () => {
@@ -19,7 +26,9 @@ it('neither names nor denies an unexamined find', () => {
 });
 
 it('names an examined find as a bug only if it is one, and says when the test missed it', () => {
-  expect(pageWith([CAUSE], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain(`| [\`${CAUSE}\`](#a) |`);
+  expect(pageWith([CAUSE], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain(
+    `| [\`${CAUSE}\`](#a) |`,
+  );
   expect(pageWith([], { [CAUSE]: { is: 'bug', section: 'a' } })).toContain('(#a) (missed) |');
   expect(pageWith([CAUSE], { [CAUSE]: { is: 'limit', section: 'a' } })).not.toContain(CAUSE);
 });
@@ -31,7 +40,9 @@ it('shows no unfinished test as a clean one', () => {
 
 it('shows the stored results: else `npm run bench:libraries -- --page-only`', () => {
   const page = readPage('libraries');
-  expect(page).toBe(withResults(page, renderResults(rows, readResults(`${import.meta.dirname}/results.jsonl`))));
+  expect(page).toBe(
+    withResults(page, renderResults(rows, readResults(`${import.meta.dirname}/results.jsonl`))),
+  );
 });
 
 it('has a section in libraries.md for each examined find', () => {
@@ -41,6 +52,8 @@ it('has a section in libraries.md for each examined find', () => {
       .replaceAll(/[^\w -]/g, '')
       .replaceAll(' ', '-'),
   );
-  const sections = rows.flatMap(({ examined }) => Object.values(examined).map(({ section }) => section));
+  const sections = rows.flatMap(({ examined }) =>
+    Object.values(examined).map(({ section }) => section),
+  );
   expect(anchors).toEqual(expect.arrayContaining(sections));
 });

@@ -1,4 +1,7 @@
-/** Renders the results for `docs/libraries.md`. It names only those bugs that were traced to the library's source. */
+/**
+ * Renders the results for `docs/libraries.md`. It names only those bugs that were traced to the
+ * library's source.
+ */
 import { PRECAUTIONS } from '../../src/model/failures.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { code, methodOf, notMeasured, paragraphs, table } from '../harness/markdown.ts';
@@ -17,7 +20,11 @@ const bugsCell = (row: Row, result: Result): string => {
     if (is === 'limit') return isFound ? `[a documented limit](#${section})` : [];
     return `[\`${cause}\`](#${section})${isFound ? '' : ' (missed)'}`;
   });
-  return [...examined, ...(unexaminedIn(row, result).length > 0 ? ['an unexamined finding'] : [])].join(', ') || 'none found';
+  return (
+    [...examined, ...(unexaminedIn(row, result).length > 0 ? ['an unexamined finding'] : [])].join(
+      ', ',
+    ) || 'none found'
+  );
 };
 
 const resultCells = (row: Row, result: Result): string[] => {
@@ -25,14 +32,21 @@ const resultCells = (row: Row, result: Result): string[] => {
   if (error !== undefined || !sweep) return ['no answer', '', '', ''];
   const precautions = code(finds.map(({ cause }) => cause).filter((cause) => cause in PRECAUTIONS));
   const tried = `${sweep.tried} of ${sweep.trials}${exitCode === 3 ? '; no full answer' : ''}`;
-  return [bugsCell(row, result), precautions || 'none found', tried, String(Math.round(took / 1000))];
+  return [
+    bugsCell(row, result),
+    precautions || 'none found',
+    tried,
+    String(Math.round(took / 1000)),
+  ];
 };
 
 export const renderResults = (rows: readonly Row[], stored: FindResult): string => {
   const cells = rows.flatMap((row) => {
     const result = stored(subjectOf(row));
     const usage = `${row.library.usage}${row.setting ? `, with ${row.setting}` : ''}`;
-    return result ? [[titleOf(row), row.library.language, `\`${row.on}\``, usage, ...resultCells(row, result)]] : [];
+    return result
+      ? [[titleOf(row), row.library.language, `\`${row.on}\``, usage, ...resultCells(row, result)]]
+      : [];
   });
   const unmeasured = [...grouped(rows, titleOf)].flatMap(([title, own]) => {
     const left = own.filter((row) => !stored(subjectOf(row)));
@@ -40,7 +54,19 @@ export const renderResults = (rows: readonly Row[], stored: FindResult): string 
     return left.map(({ on, variant }) => `${title} on \`${on}\`${variant ? ` (${variant})` : ''}`);
   });
   return paragraphs(
-    table(['library', 'language', 'servers', 'usage', 'bugs', 'missing precautions', 'faults tried', 'seconds'], cells),
+    table(
+      [
+        'library',
+        'language',
+        'servers',
+        'usage',
+        'bugs',
+        'missing precautions',
+        'faults tried',
+        'seconds',
+      ],
+      cells,
+    ),
     methodOf(rows.flatMap((row) => stored(subjectOf(row)) ?? [])),
     notMeasured(unmeasured),
   );

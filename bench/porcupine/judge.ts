@@ -28,7 +28,10 @@ export class Porcupine implements Disposable {
       });
     } catch (cause) {
       this[Symbol.dispose]();
-      throw new Error('Porcupine was not built; is `go` (1.23 or later) in the PATH, and a module proxy within reach?', { cause });
+      throw new Error(
+        'Porcupine was not built; is `go` (1.23 or later) in the PATH, and a module proxy within reach?',
+        { cause },
+      );
     }
   }
 
@@ -37,7 +40,10 @@ export class Porcupine implements Disposable {
   }
 
   /** A judgement a history. `timeout`: of one check. `spend`: for how long each is repeated. */
-  judge(histories: readonly string[], { timeout, spend = 0 }: { readonly timeout: Millis; readonly spend?: Millis }): Judgement[] {
+  judge(
+    histories: readonly string[],
+    { timeout, spend = 0 }: { readonly timeout: Millis; readonly spend?: Millis },
+  ): Judgement[] {
     const output = execFileSync(this.#program, [`-timeout=${timeout}ms`, `-spend=${spend}ms`], {
       input: histories.join(''),
       encoding: 'utf8',

@@ -14,8 +14,9 @@ const schema = z.strictObject({
   report: z.url().optional(),
   bug: z.string(),
   /**
-   * The names under which the bug counts as found. They follow from the library's source, never from a run.
-   * On a server whose requests cannot be read, they include the behaviour that the cause produces.
+   * The names under which the bug counts as found. They follow from the library's source, never
+   * from a run. On a server whose requests cannot be read, they include the behaviour that the
+   * cause produces.
    */
   causes: z.array(z.enum([BREACHES, VIOLATIONS, PRECAUTIONS].flatMap(Object.keys))).min(1),
   /** A value of `--on`, or a server of `harness/servers.ts`. */
@@ -26,7 +27,10 @@ const schema = z.strictObject({
   fixed: z.string().optional(),
   /** The worker's arguments. */
   variants: z.array(z.string()).default([]),
-  /** The control's arguments, if they differ. Without a fix, they select a workaround in the buggy version. */
+  /**
+   * The control's arguments, if they differ. Without a fix, they select a workaround in the buggy
+   * version.
+   */
   controlVariants: z.array(z.string()).optional(),
   worker: recipeSchema,
   /** Only if the fixed version needs other sources or packages. */
@@ -41,11 +45,14 @@ export interface Bug extends z.output<typeof schema> {
 export const readBugs = (): Bug[] =>
   GROUPS.flatMap((group) =>
     readdirSync(join(import.meta.dirname, group)).map((name) => {
-      const { data, error } = schema.safeParse(parse(readFileSync(join(import.meta.dirname, group, name, 'bug.yaml'), 'utf8')));
+      const { data, error } = schema.safeParse(
+        parse(readFileSync(join(import.meta.dirname, group, name, 'bug.yaml'), 'utf8')),
+      );
       if (error) throw new Error(`${group}/${name}/bug.yaml: ${z.prettifyError(error)}`);
       return { ...data, name, group };
     }),
   );
 
 /** A missing precaution is listed, and does not count. */
-export const counts = ({ causes }: Pick<Bug, 'causes'>): boolean => causes.some((cause) => !(cause in PRECAUTIONS));
+export const counts = ({ causes }: Pick<Bug, 'causes'>): boolean =>
+  causes.some((cause) => !(cause in PRECAUTIONS));

@@ -1,6 +1,16 @@
-/** `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and writes the table of `docs/real-bugs.md`. */
+/**
+ * `npm run bench:real-bugs`: looks for each bug, checks a find against the fixed version, and
+ * writes the table of `docs/real-bugs.md`.
+ */
 import { join } from 'node:path';
-import { Benchmark, choose, each, exitOnError, programFor, type SharedFlags } from '../harness/benchmark.ts';
+import {
+  Benchmark,
+  choose,
+  each,
+  exitOnError,
+  programFor,
+  type SharedFlags,
+} from '../harness/benchmark.ts';
 import { buildWorker } from '../harness/build-worker.ts';
 import { writePage } from '../harness/markdown.ts';
 import { serverArguments } from '../harness/servers.ts';
@@ -31,17 +41,33 @@ const buildControl = (bug: Bug) => {
 };
 
 const main = async (names: readonly string[], flags: Flags): Promise<void> => {
-  if (flags.asApplication && flags.out === undefined) throw new Error('--as-application needs --out: the page has the results of programs');
-  const launcher = flags.asApplication ? ['node', join(import.meta.dirname, 'as-application.mjs')] : [];
+  if (flags.asApplication && flags.out === undefined) {
+    throw new Error('--as-application needs --out: the page has the results of programs');
+  }
+  const launcher = flags.asApplication
+    ? ['node', join(import.meta.dirname, 'as-application.mjs')]
+    : [];
   const bugs = readBugs();
   const benchmark = new Benchmark('real-bugs', flags);
-  const isWanted = (bug: Bug) => !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
+  const isWanted = (bug: Bug) =>
+    !flags.pageOnly && !(flags.missed && outcomeOf(bug, benchmark.results()).status === 'found');
   const chosen = choose(bugs, names, ({ name, group }) => [name, group]).filter(isWanted);
-  const built = chosen.map((bug) => ({ bug, buggy: buildBuggy(bug), control: flags.control && buildControl(bug) }));
+  const built = chosen.map((bug) => ({
+    bug,
+    buggy: buildBuggy(bug),
+    control: flags.control && buildControl(bug),
+  }));
   if (flags.buildOnly) return;
   await each(built, flags.parallel, async ({ bug, buggy, control }) => {
     const measure = ({ subject, worker: { path, digest }, variants }: typeof buggy) => {
-      const args = [...serverArguments(bug.on), ...bug.options, '--', ...launcher, path, ...variants];
+      const args = [
+        ...serverArguments(bug.on),
+        ...bug.options,
+        '--',
+        ...launcher,
+        path,
+        ...variants,
+      ];
       return benchmark.measure({ subject, args, digest, until: bug.causes });
     };
     const result = await measure(buggy);
@@ -56,7 +82,10 @@ await exitOnError(
     .description('A name is a bug, or the group known, unseen or unseen-2.')
     .option('--missed', 'leave out the bugs that have been found, with whatever options')
     .option('--as-application', 'let each worker drive itself, and call the work address')
-    .option('--no-control', 'run only the buggy versions; a later command without it adds the controls')
+    .option(
+      '--no-control',
+      'run only the buggy versions; a later command without it adds the controls',
+    )
     .action(main)
     .parseAsync(),
 );

@@ -7,7 +7,13 @@ import type { Bug } from './bugs.ts';
 type Subject = Pick<Bug, 'name' | 'causes' | 'buggy' | 'fixed' | 'controlVariants'>;
 
 export interface Outcome {
-  readonly status: 'found' | 'control not run' | 'also in the fixed version' | 'error' | 'missed' | 'not measured';
+  readonly status:
+    | 'found'
+    | 'control not run'
+    | 'also in the fixed version'
+    | 'error'
+    | 'missed'
+    | 'not measured';
   /** The results on which the status rests. Those of the buggy version come first. */
   readonly results: readonly Result[];
   readonly find?: Find;
@@ -15,13 +21,18 @@ export interface Outcome {
 
 export const subjectOf = ({ name }: Subject, version: string): string => `${name}@${version}`;
 
-/** The control is the fixed version, or else the buggy one with a workaround. Undefined if there is neither. */
+/**
+ * The control is the fixed version, or else the buggy one with a workaround. Undefined if there is
+ * neither.
+ */
 export const controlOf = (bug: Subject): string | undefined => {
-  const version = bug.fixed ?? (bug.controlVariants && [bug.buggy, ...bug.controlVariants].join('+'));
+  const version =
+    bug.fixed ?? (bug.controlVariants && [bug.buggy, ...bug.controlVariants].join('+'));
   return version && subjectOf(bug, version);
 };
 
-export const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined => finds.find(({ cause }) => causes.includes(cause));
+export const trueCauseIn = ({ causes }: Subject, { finds }: Result): Find | undefined =>
+  finds.find(({ cause }) => causes.includes(cause));
 
 export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
   const buggy = stored(subjectOf(bug, bug.buggy));
@@ -31,7 +42,12 @@ export const outcomeOf = (bug: Subject, stored: FindResult): Outcome => {
   const controlSubject = controlOf(bug);
   if (controlSubject === undefined) return { status: 'found', results: [buggy], find };
   const control = stored(controlSubject);
-  const isComparable = control && control.error === undefined && isDeepStrictEqual(control.options, buggy.options);
+  const isComparable =
+    control && control.error === undefined && isDeepStrictEqual(control.options, buggy.options);
   if (!isComparable) return { status: 'control not run', results: [buggy], find };
-  return { status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found', results: [buggy, control], find };
+  return {
+    status: trueCauseIn(bug, control) ? 'also in the fixed version' : 'found',
+    results: [buggy, control],
+    find,
+  };
 };

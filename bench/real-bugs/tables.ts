@@ -13,7 +13,9 @@ const inWords = (outcome: Outcome): string => {
   if (find) {
     const named = `**named** after ${Math.ceil(timeOf(outcome) / 1000)} s`;
     if (status !== 'found') return `${named}; ${status}`;
-    return control?.sweep ? `${named}; not in its control, which got ${control.sweep.tried} of ${control.sweep.trials} faults` : named;
+    return control?.sweep
+      ? `${named}; not in its control, which got ${control.sweep.tried} of ${control.sweep.trials} faults`
+      : named;
   }
   const { sweep, finds = [] } = buggy ?? {};
   return [
@@ -30,7 +32,9 @@ const summaryOf = (outcomes: readonly Outcome[]): string => {
   const named = measured.filter(({ status }) => status === 'found' || status === 'control not run');
   const tally = `\`test\` named the cause of **${named.length} of ${plural(measured.length, 'measured bug')}**`;
   const times = named.map(timeOf).sort((one, other) => one - other);
-  const [lower, upper] = [Math.floor, Math.ceil].map((round) => times[round((times.length - 1) / 2)]);
+  const [lower, upper] = [Math.floor, Math.ceil].map(
+    (round) => times[round((times.length - 1) / 2)],
+  );
   if (lower === undefined || upper === undefined) return `${tally}.`;
   const controlled = named.filter(({ results }) => results.length > 1).length;
   return `${tally}, after a median of ${Math.ceil((lower + upper) / 2000)} s. A control ran for ${controlled || 'none'} of them.`;

@@ -1,4 +1,7 @@
-/** A browser that opens pages from the disk, and notes every message, error and request to the network. */
+/**
+ * A browser that opens pages from the disk, and notes every message, error and request to the
+ * network.
+ */
 import { pathToFileURL } from 'node:url';
 import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { findProgram } from '../servers/runtime/programs.ts';
@@ -10,7 +13,12 @@ export interface TestBrowser {
 }
 
 /** Chromium itself contacts no server. */
-const OFFLINE = ['--disable-quic', '--disable-background-networking', '--disable-component-update', '--disable-sync'];
+const OFFLINE = [
+  '--disable-quic',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+];
 
 export const startBrowser = async (): Promise<TestBrowser> => {
   const browser = await chromium.launch({ executablePath: findProgram('chromium'), args: OFFLINE });

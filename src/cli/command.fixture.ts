@@ -1,6 +1,14 @@
 /** Runs the built command as a user would, and finds leftovers. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Millis } from '../model/time.ts';
@@ -16,7 +24,9 @@ export interface Finished {
   readonly stderr: string;
 }
 
-/** A command that runs longer hangs, and is killed. Its output explains more than a test timeout. */
+/**
+ * A command that runs longer hangs, and is killed. Its output explains more than a test timeout.
+ */
 const LIMIT: Millis = 420_000;
 
 /** A command in a temporary folder, which is removed on disposal. */
@@ -26,20 +36,30 @@ export class RunningCommand implements Disposable {
   readonly finished: Promise<Finished>;
   #stderr = '';
 
-  /** `files`: what the folder holds before it starts. `under`: a wrapper program, which gets the command as its arguments. */
+  /**
+   * `files`: what the folder holds before it starts. `under`: a wrapper program, which gets the
+   * command as its arguments.
+   */
   constructor(
     words: readonly string[],
     env: Readonly<Record<string, string>> = {},
     files: Readonly<Record<string, string>> = {},
     under: readonly string[] = [],
   ) {
-    for (const [name, content] of Object.entries(files)) writeFileSync(join(this.folder, name), content);
+    for (const [name, content] of Object.entries(files)) {
+      writeFileSync(join(this.folder, name), content);
+    }
     const [program = '', ...rest] = [...under, process.execPath, BIN, ...words];
     // The runs of tests must not appear in the CI job's summary.
     const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
     // `says` waits for steps of the progress.
     const variables = { ...inherited, REDLOCK_CHAOS_PROGRESS: 'steps', ...env };
-    this.child = spawn(program, rest, { cwd: this.folder, env: variables, stdio: 'pipe', detached: true });
+    this.child = spawn(program, rest, {
+      cwd: this.folder,
+      env: variables,
+      stdio: 'pipe',
+      detached: true,
+    });
     let stdout = '';
     this.child.stdout?.on('data', (chunk) => {
       stdout += String(chunk);
@@ -79,7 +99,9 @@ export class RunningCommand implements Disposable {
   /** The run folders that it made. */
   get runs(): string[] {
     const folder = join(this.folder, '.redlock-chaos');
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? [join(folder, entry.name)] : []));
+    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
+      entry.isDirectory() ? [join(folder, entry.name)] : [],
+    );
   }
 
   /** The results of all runs, from their folders. */
@@ -91,7 +113,9 @@ export class RunningCommand implements Disposable {
     // The check looks for repeated runs in them, and keeps them if a test fails.
     const kept = process.env['REDLOCK_CHAOS_TEST_RUNS'];
     const runs = join(this.folder, '.redlock-chaos');
-    if (kept !== undefined && statSync(runs, { throwIfNoEntry: false })?.isDirectory()) cpSync(runs, kept, { recursive: true });
+    if (kept !== undefined && statSync(runs, { throwIfNoEntry: false })?.isDirectory()) {
+      cpSync(runs, kept, { recursive: true });
+    }
     rmSync(this.folder, { recursive: true, force: true });
   }
 }
@@ -113,15 +137,21 @@ export const leftBehind = async (): Promise<string[]> => {
       return [];
     }
   });
-  const folders = readdirSync(tmpdir()).filter((name) => /^redlock-chaos-([0-9a-f]{6}|images)-/.test(name));
+  const folders = readdirSync(tmpdir()).filter((name) =>
+    /^redlock-chaos-([0-9a-f]{6}|images)-/.test(name),
+  );
   if (!(await engineAnswers())) return [...processes, ...folders];
   const docker = await connectEngine();
   const filters = { label: ['redlock-chaos.run'] };
-  const [containers, networks] = await Promise.all([docker.listContainers({ all: true, filters }), docker.listNetworks({ filters })]);
+  const [containers, networks] = await Promise.all([
+    docker.listContainers({ all: true, filters }),
+    docker.listNetworks({ filters }),
+  ]);
   const { Volumes } = await docker.listVolumes({ filters });
   // Projects of the command only: a benchmark may be running beside.
-  const things = [...containers.map(({ Names }) => Names.join(' ')), ...[...networks, ...(Volumes ?? [])].map(({ Name }) => Name)].filter(
-    (name) => OURS.test(name),
-  );
+  const things = [
+    ...containers.map(({ Names }) => Names.join(' ')),
+    ...[...networks, ...(Volumes ?? [])].map(({ Name }) => Name),
+  ].filter((name) => OURS.test(name));
   return [...processes, ...folders, ...things];
 };

@@ -6,7 +6,10 @@ it('takes one permit for a mutex', () => {
 });
 
 it('lets a read-write lock be reentrant', () => {
-  expect(contractIn({ readWrite: true, reentrant: true })).toEqual({ readWrite: true, reentrant: true });
+  expect(contractIn({ readWrite: true, reentrant: true })).toEqual({
+    readWrite: true,
+    reentrant: true,
+  });
 });
 
 it.each([

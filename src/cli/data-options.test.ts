@@ -20,9 +20,14 @@ it.each([
   [{ data: MONGO }, { server: [`data=${MONGO}`] }],
   [
     { on: 'mysql', env: { DATABASE_URL: 'mine' } },
-    { server: ['mysql'], env: expect.objectContaining({ DATABASE_URL: 'mine', MYSQL_HOST: '{host}' }) },
+    {
+      server: ['mysql'],
+      env: expect.objectContaining({ DATABASE_URL: 'mine', MYSQL_HOST: '{host}' }),
+    },
   ],
-])('starts the right servers for %j', (typed, meant) => expect(withImpliedServers(typed)).toEqual(meant));
+])('starts the right servers for %j', (typed, meant) =>
+  expect(withImpliedServers(typed)).toEqual(meant),
+);
 
 it.each([
   [{ on: 'postgresql', data: 'mysql' }, 'would both be DATABASE_URL'],
@@ -30,10 +35,15 @@ it.each([
   [{ verifySql: [' '] }, '--verify-sql: it is empty'],
   [{ settle: 5 }, 'none is given'],
   [{ verify: ['true'], server: ['127.0.0.1:1'] }, 'needs fresh data'],
-])('refuses %j', (flags, words) => expect(() => sourcesOf(withDefaults(flags as never), ['app'])).toThrow(words));
+])('refuses %j', (flags, words) =>
+  expect(() => sourcesOf(withDefaults(flags as never), ['app'])).toThrow(words),
+);
 
 it('takes the usual names of a database', () => {
-  expect(['Postgres', 'MariaDB'].map((name) => dataServerIn(name))).toEqual(['postgresql', 'mysql']);
+  expect(['Postgres', 'MariaDB'].map((name) => dataServerIn(name))).toEqual([
+    'postgresql',
+    'mysql',
+  ]);
   expect(() => dataServerIn('oracle')).toThrow('neither a known database');
 });
 

@@ -18,8 +18,11 @@ const DATABASE_NAMES: Readonly<Record<string, Database>> = {
 
 /** @throws UsageError */
 export const dataServerIn = (text: string, earlier?: string): string => {
-  if (earlier !== undefined)
-    throw new UsageError('--data is given twice', { hint: 'For several servers of your own, use --server or --stack.' });
+  if (earlier !== undefined) {
+    throw new UsageError('--data is given twice', {
+      hint: 'For several servers of your own, use --server or --stack.',
+    });
+  }
   const name = text.trim().toLowerCase();
   if (Object.hasOwn(DATABASE_NAMES, name)) return DATABASE_NAMES[name] as Database;
   if (text.includes('{port}')) return text;
@@ -37,9 +40,21 @@ export const addDataOption = (command: Command): Command =>
 
 export const addDataOptions = (command: Command): Command =>
   addDataOption(command.optionsGroup("An application's data:"))
-    .option('--verify-sql <query>', 'an invariant: a query that returns true while the data is right; may be repeated', repeated)
-    .option('--verify <command>', 'an invariant: a shell command that exits with 0 while the data is right; may be repeated', repeated)
-    .option('--settle <time>', 'how long a false invariant may take to come true; default: 3s', settleTime);
+    .option(
+      '--verify-sql <query>',
+      'an invariant: a query that returns true while the data is right; may be repeated',
+      repeated,
+    )
+    .option(
+      '--verify <command>',
+      'an invariant: a shell command that exits with 0 while the data is right; may be repeated',
+      repeated,
+    )
+    .option(
+      '--settle <time>',
+      'how long a false invariant may take to come true; default: 3s',
+      settleTime,
+    );
 
 interface ServerChoice {
   readonly on?: string;
@@ -51,25 +66,42 @@ interface ServerChoice {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** A database without other servers holds the lock too. MariaDB stands in the place of a user's server. @throws UsageError */
+/**
+ * A database without other servers holds the lock too. MariaDB stands in the place of a user's
+ * server.
+ * @throws UsageError
+ */
 export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
   const hasOwnServers = Boolean(flags.server ?? flags.servers ?? flags.nodes);
   const isDatabase = DATABASES.some((name) => name === data);
   const database = DATABASES.find((name) => on?.startsWith(name));
-  if (isDatabase && database && database !== data)
-    throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, { hint: 'Leave out one of them.' });
+  if (isDatabase && database && database !== data) {
+    throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, {
+      hint: 'Leave out one of them.',
+    });
+  }
   if (data !== undefined && !isDatabase) {
-    if (flags.infra === 'docker' || flags.servers)
-      throw new UsageError('--data: a command starts its server on this machine, and the others are in Docker', {
-        hint: 'Leave out --infra, or make it a service of --stack.',
-      });
-    if (on === undefined && !hasOwnServers) return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
+    if (flags.infra === 'docker' || flags.servers) {
+      throw new UsageError(
+        '--data: a command starts its server on this machine, and the others are in Docker',
+        {
+          hint: 'Leave out --infra, or make it a service of --stack.',
+        },
+      );
+    }
+    if (on === undefined && !hasOwnServers) {
+      return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
+    }
     if ((flags.infra ?? 'auto') === 'auto') return withImpliedServers({ ...flags, infra: 'local' });
   }
   if (hasOwnServers) return flags;
-  if (isDatabase && (on === undefined || database))
-    return withImpliedServers({ ...rest, on: on ?? (data === MYSQL ? MYSQL : 'postgresql-single') } as Flags);
+  if (isDatabase && (on === undefined || database)) {
+    return withImpliedServers({
+      ...rest,
+      on: on ?? (data === MYSQL ? MYSQL : 'postgresql-single'),
+    } as Flags);
+  }
   if (on !== MYSQL) return flags;
   return {
     ...rest,

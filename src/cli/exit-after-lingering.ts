@@ -5,8 +5,8 @@ import type { Millis } from '../model/time.ts';
 const LINGER: Millis = 5_000;
 
 /**
- * A connection to an engine that has died may keep the process alive, and so may a module of the user's, such as a report that leaves a timer.
- * Output that has not been read yet is waited for.
+ * A connection to an engine that has died may keep the process alive, and so may a module of the
+ * user's, such as a report that leaves a timer. Output that has not been read yet is waited for.
  */
 export const exitAfterLingering = (): void => {
   setTimeout(() => {

@@ -13,7 +13,9 @@ it('tells a wrong verdict from an inconclusive run', () => {
 });
 
 it('does not excuse a run that broke down as inconclusive', () => {
-  expect(() => expectRun({ ...inconclusive, failure: 'Redis died' }, HOLDS)).toThrow(expect.objectContaining({ name: 'AssertionError' }));
+  expect(() => expectRun({ ...inconclusive, failure: 'Redis died' }, HOLDS)).toThrow(
+    expect.objectContaining({ name: 'AssertionError' }),
+  );
 });
 
 it('reports a wrong verdict that follows an inconclusive run', () => {

@@ -23,7 +23,10 @@ import { addUpCommand } from './commands/up-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
 
 /** Runs one command, and sets `process.exitCode`. */
-export const main = async (typed: readonly string[], scenarios: readonly Scenario[]): Promise<void> => {
+export const main = async (
+  typed: readonly string[],
+  scenarios: readonly Scenario[],
+): Promise<void> => {
   const { argv, command } = splitProgram(typed, scenarios);
   surviveClosedOutput();
   const program = new Command('redlock-chaos')
@@ -51,13 +54,16 @@ export const main = async (typed: readonly string[], scenarios: readonly Scenari
     await program.parseAsync([...argv]);
   } catch (error) {
     if (error instanceof CommanderError) {
-      process.exitCode = error.exitCode === 0 ? EXIT.asExpected : EXIT.usage; // commander has said why
+      // commander has said why
+      process.exitCode = error.exitCode === 0 ? EXIT.asExpected : EXIT.usage;
     } else if (error instanceof RedlockChaosError) {
       sayError(error);
       process.exitCode = error.exitCode;
     } else {
       const lines = String(error instanceof Error ? error.stack : error).split('\n');
-      process.stderr.write(`redlock-chaos: internal error (please report it): ${lines.map(escapeText).join('\n')}\n`);
+      process.stderr.write(
+        `redlock-chaos: internal error (please report it): ${lines.map(escapeText).join('\n')}\n`,
+      );
       process.exitCode = EXIT.infrastructure;
     }
   }

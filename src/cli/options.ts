@@ -11,28 +11,39 @@ export const wholeNumber =
   (option: string) =>
   (text: string): number => {
     const value = Number(text);
-    if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(value)) throw new UsageError(`${option} ${text}: not a whole number`);
+    if (!/^-?\d+$/.test(text) || !Number.isSafeInteger(value)) {
+      throw new UsageError(`${option} ${text}: not a whole number`);
+    }
     return value;
   };
 
 /** Stands for the folders of runs, in the values that a shell offers. */
 export const RUN_FOLDERS = '.redlock-chaos/*/';
 
-/** Adds the values that a shell offers for an option or argument to its parser. They need not be all that it takes. */
+/**
+ * Adds the values that a shell offers for an option or argument to its parser. They need not be all
+ * that it takes.
+ */
 export const offering = <Parser extends (text: string, before: never) => unknown>(
   values: readonly string[],
   parse: Parser,
-): Parser & { readonly values: readonly string[] } => Object.assign(((text, before) => parse(text, before)) as Parser, { values });
+): Parser & { readonly values: readonly string[] } =>
+  Object.assign(((text, before) => parse(text, before)) as Parser, { values });
 
 /** @throws UsageError unless it is one of the choices. */
 export const oneOf = <T extends string>(option: string, choices: readonly T[]) =>
   offering(choices, (text: string): T => {
     const choice = choices.find((candidate) => candidate === text);
-    if (choice === undefined) throw new UsageError(`${option} ${text}: not known`, { hint: `One of: ${choices.join(', ')}.` });
+    if (choice === undefined) {
+      throw new UsageError(`${option} ${text}: not known`, {
+        hint: `One of: ${choices.join(', ')}.`,
+      });
+    }
     return choice;
   });
 
-export const PUBLISH_ADDRESS = 'with a Docker engine on another machine: its address to publish ports on, instead of its loopback';
+export const PUBLISH_ADDRESS =
+  'with a Docker engine on another machine: its address to publish ports on, instead of its loopback';
 
 /** @throws UsageError unless it is one. */
 export const ipAddress =
@@ -42,7 +53,10 @@ export const ipAddress =
     return text;
   };
 
-/** Collects `name=value` given any number of times. @throws UsageError */
+/**
+ * Collects `name=value` given any number of times.
+ * @throws UsageError
+ */
 export const nameAndValue =
   (option: string) =>
   (text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> => {
@@ -51,32 +65,53 @@ export const nameAndValue =
     return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
   };
 
-/** `NAME` passes on our own variable, `NAME=value` sets another value. @throws UsageError */
-export const variable = (text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> => {
+/**
+ * `NAME` passes on our own variable, `NAME=value` sets another value.
+ * @throws UsageError
+ */
+export const variable = (
+  text: string,
+  before: Readonly<Record<string, string>> = {},
+): Record<string, string> => {
   if (text.includes('=')) return nameAndValue('--env')(text, before);
   const value = process.env[text];
-  if (value === undefined)
-    throw new UsageError(`--env ${text}: there is no such variable`, { hint: `Say --env ${text}=value, or export it.` });
+  if (value === undefined) {
+    throw new UsageError(`--env ${text}: there is no such variable`, {
+      hint: `Say --env ${text}=value, or export it.`,
+    });
+  }
   return { ...before, [text]: value };
 };
 
-/** `pause-holder: jobs are idempotent`: a scenario, and the reason why its failure is accepted. @throws UsageError */
-export const acceptance = (text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> => {
+/**
+ * `pause-holder: jobs are idempotent`: a scenario, and the reason why its failure is accepted.
+ * @throws UsageError
+ */
+export const acceptance = (
+  text: string,
+  before: Readonly<Record<string, string>> = {},
+): Record<string, string> => {
   const [, scenario, reason] = /^\s*([^\s:]+)\s*:\s*(\S.*)$/.exec(text) ?? [];
-  if (scenario === undefined || reason === undefined)
+  if (scenario === undefined || reason === undefined) {
     throw new UsageError(`--accept ${text}: the reason is missing`, {
       hint: "Say the scenario and the reason: --accept 'pause-holder: jobs are idempotent'.",
     });
+  }
   return { ...before, [scenario]: reason };
 };
 
-/** `2/4`: the second of four parts. @throws UsageError */
+/**
+ * `2/4`: the second of four parts.
+ * @throws UsageError
+ */
 export const shard = (text: string): { readonly index: number; readonly total: number } => {
   const [, index = 0, total = 0] = (/^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? []).map(Number);
   if (index >= 1 && index <= total) return { index, total };
   const fromZero = total > 0 && index === 0;
   throw new UsageError(`--shard ${text}: ${fromZero ? 'parts are counted from 1' : 'not a part'}`, {
-    hint: fromZero ? `Add 1 to an index that begins with 0: --shard $((INDEX + 1))/${total}.` : 'Such as --shard 2/4: the second of four.',
+    hint: fromZero
+      ? `Add 1 to an index that begins with 0: --shard $((INDEX + 1))/${total}.`
+      : 'Such as --shard 2/4: the second of four.',
   });
 };
 
@@ -89,30 +124,44 @@ const timeIn = (text: string, ...units: readonly (keyof typeof UNITS)[]): Millis
   return known && Number(count) * UNITS[known];
 };
 
-/** `20m`, `90s`, `1h`. @throws UsageError */
+/**
+ * `20m`, `90s`, `1h`.
+ * @throws UsageError
+ */
 export const lengthOfTime =
   (option: string) =>
   (text: string): Millis => {
     const time = timeIn(text, 's', 'm', 'h');
-    if (!time) throw new UsageError(`${option} ${text}: not a length of time`, { hint: 'Such as 90s, 20m or 1h.' });
+    if (!time) {
+      throw new UsageError(`${option} ${text}: not a length of time`, {
+        hint: 'Such as 90s, 20m or 1h.',
+      });
+    }
     return time;
   };
 
 /** @throws UsageError */
 export const settleTime = (text: string): Millis => {
   const time = timeIn(text, 'ms', 's', 'm');
-  if (time === undefined || time > LONGEST_SETTLE)
-    throw new UsageError(`--settle ${text}: not a time of at most 5m`, { hint: 'Such as 500ms or 10s.' });
+  if (time === undefined || time > LONGEST_SETTLE) {
+    throw new UsageError(`--settle ${text}: not a time of at most 5m`, {
+      hint: 'Such as 500ms or 10s.',
+    });
+  }
   return time;
 };
 
-/** `10ms`, `2s`, and `0ms` for one clock. @throws UsageError */
+/**
+ * `10ms`, `2s`, and `0ms` for one clock.
+ * @throws UsageError
+ */
 export const clockError = (text: string): Nanos => {
   const time = timeIn(text, 'ms', 's', 'm');
-  if (time === undefined)
+  if (time === undefined) {
     throw new UsageError(`--clock-error ${text}: not a length of time`, {
       hint: 'Such as 10ms or 2s; 0ms where all times come from one machine.',
     });
+  }
   return nanos(time);
 };
 
@@ -122,16 +171,18 @@ const LONGEST_WORK: Millis = 10 * UNITS.m;
 /** @throws UsageError if it is not a time, or longer than a test needs. */
 export const workTime = (text: string): Millis => {
   const work = lengthOfTime('--work')(text);
-  if (work > LONGEST_WORK)
+  if (work > LONGEST_WORK) {
     throw new UsageError(`--work ${text}: that is more than ${LONGEST_WORK / UNITS.m} minutes`, {
       hint: 'Longer work shows nothing new. To outlast a long lease, test a shorter lease with shorter work.',
     });
+  }
   return work;
 };
 
 const MODULES = ['.mjs', '.js', '.cjs', '.ts', '.mts', '.cts'];
 /** A path to a module, and not the name of a built-in lock or report. */
-export const isModule = (name: string): boolean => /[/\\]/.test(name) || MODULES.includes(extname(name));
+export const isModule = (name: string): boolean =>
+  /[/\\]/.test(name) || MODULES.includes(extname(name));
 
 /** Collects names given with spaces, with commas, or by repeating the option. */
 export const names = (text: string, before: readonly string[] = []): string[] => [
@@ -140,7 +191,10 @@ export const names = (text: string, before: readonly string[] = []): string[] =>
 ];
 
 /** Collects the values of an option that may be repeated. */
-export const repeated = (text: string, before: readonly string[] = []): string[] => [...before, text];
+export const repeated = (text: string, before: readonly string[] = []): string[] => [
+  ...before,
+  text,
+];
 
 /** Takes any text. */
 export const anyText = (text: string): string => text;

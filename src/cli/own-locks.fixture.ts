@@ -16,7 +16,8 @@ export interface StarterLock {
 /** Without these, the JIT compiler takes most of a short run. */
 const SHORT_LIVED = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
-const placeOf = (language: string, ...path: readonly string[]): string => join(ownLocks(), language, ...path);
+const placeOf = (language: string, ...path: readonly string[]): string =>
+  join(ownLocks(), language, ...path);
 
 export type StarterName =
   | 'python'
@@ -75,8 +76,21 @@ export const ownLock = (language: StarterName): StarterLock => {
     election: ['--', placeOf(language, 'worker')],
     'once-per': ['--once-per', '3s', ...java('Worker')],
   }[language];
-  return { there: existsSync(placeOf(language)), words: command, env: { PYTHONPATH: placeOf(language, 'lib') } };
+  return {
+    there: existsSync(placeOf(language)),
+    words: command,
+    env: { PYTHONPATH: placeOf(language, 'lib') },
+  };
 };
 
-/** They take long to build, and another starter covers their servers. Their tests need the tag `nightly`. */
-export const NIGHTLY_STARTERS: readonly string[] = ['leader-election', 'go', 'java', 'php', 'predis'];
+/**
+ * They take long to build, and another starter covers their servers. Their tests need the tag
+ * `nightly`.
+ */
+export const NIGHTLY_STARTERS: readonly string[] = [
+  'leader-election',
+  'go',
+  'java',
+  'php',
+  'predis',
+];

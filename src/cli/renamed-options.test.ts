@@ -15,7 +15,9 @@ const commandCalled = (name: string): Command => {
   addShrinkCommand(program, run, SCENARIOS);
   addUpCommand(program);
   addImagesCommand(program);
-  return program.commands.flatMap((command) => [command, ...command.commands]).find((command) => command.name() === name) as Command;
+  return program.commands
+    .flatMap((command) => [command, ...command.commands])
+    .find((command) => command.name() === name) as Command;
 };
 
 const parsed = (name: string, ...words: string[]) => {
@@ -45,15 +47,22 @@ describe.each([
 });
 
 it('collects a repeated option across both names', () => {
-  expect(parsed('run', '--servers', 'a.yml', '--stack', 'b.yml').servers).toEqual(['a.yml', 'b.yml']);
+  expect(parsed('run', '--servers', 'a.yml', '--stack', 'b.yml').servers).toEqual([
+    'a.yml',
+    'b.yml',
+  ]);
 });
 
 it('needs no --infra with --own-redis', () => {
   expect(withDefaults(parsed('run', '--own-redis', 'redis://h')).infra).toBe('external');
 });
 
-it.each(['run', 'hunt'])('begins the help of %s with five options, and leaves no option outside a group', (name) => {
-  const [, first = ''] = /Most used:\n(.*?)\n\n/s.exec(commandCalled(name).helpInformation()) ?? [];
-  expect(first.match(/^ {2}-/gm)).toHaveLength(5);
-  expect(commandCalled(name).helpInformation()).not.toMatch(/^Options:/m);
-});
+it.each(['run', 'hunt'])(
+  'begins the help of %s with five options, and leaves no option outside a group',
+  (name) => {
+    const [, first = ''] =
+      /Most used:\n(.*?)\n\n/s.exec(commandCalled(name).helpInformation()) ?? [];
+    expect(first.match(/^ {2}-/gm)).toHaveLength(5);
+    expect(commandCalled(name).helpInformation()).not.toMatch(/^Options:/m);
+  },
+);

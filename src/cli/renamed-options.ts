@@ -1,4 +1,7 @@
-/** Options that had another name in an earlier release. The old name works wherever the new one does, and the help does not show it. */
+/**
+ * Options that had another name in an earlier release. The old name works wherever the new one
+ * does, and the help does not show it.
+ */
 import { type Command, Option } from 'commander';
 
 /** By the key of the value in `RunFlags` and `last.json`, which follows the old name. */
@@ -10,7 +13,9 @@ const RENAMED = {
 
 /** The flag that sets this key of `RunFlags`, for messages. */
 export const flagOf = (key: string): string =>
-  key in RENAMED ? RENAMED[key as keyof typeof RENAMED].flag : `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  key in RENAMED
+    ? RENAMED[key as keyof typeof RENAMED].flag
+    : `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
 class RenamedOption extends Option {
   readonly key: string;
@@ -29,10 +34,21 @@ class RenamedOption extends Option {
 export const addRenamedOption = (
   command: Command,
   key: keyof typeof RENAMED,
-  { value, description, parse }: { value: string; description: string; parse?: (text: string, before?: readonly string[]) => string[] },
+  {
+    value,
+    description,
+    parse,
+  }: {
+    value: string;
+    description: string;
+    parse?: (text: string, before?: readonly string[]) => string[];
+  },
 ): Command => {
   const { flag, oldFlag } = RENAMED[key];
-  const options = [new RenamedOption(key, `${flag} ${value}`, description), new RenamedOption(key, `${oldFlag} ${value}`).hideHelp()];
+  const options = [
+    new RenamedOption(key, `${flag} ${value}`, description),
+    new RenamedOption(key, `${oldFlag} ${value}`).hideHelp(),
+  ];
   for (const option of options) command.addOption(parse ? option.argParser(parse) : option);
   return command;
 };
@@ -40,5 +56,6 @@ export const addRenamedOption = (
 export const addTopologyFileOption = (command: Command): Command =>
   addRenamedOption(command, 'composeFile', {
     value: '<file>',
-    description: 'an edited copy of our docker-compose.yml, to change the versions or settings of the built-in servers',
+    description:
+      'an edited copy of our docker-compose.yml, to change the versions or settings of the built-in servers',
   });

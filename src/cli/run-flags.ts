@@ -67,7 +67,11 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
 export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies RunFlags;
 
 /** The options that name servers of the user. A command has one of them at most. */
-export const SERVER_OPTIONS = ['nodes', 'server', 'servers'] as const satisfies readonly (keyof RunFlags)[];
+export const SERVER_OPTIONS = [
+  'nodes',
+  'server',
+  'servers',
+] as const satisfies readonly (keyof RunFlags)[];
 export type ServerOption = (typeof SERVER_OPTIONS)[number];
 
 /** The option that names servers of any kind, if one is given. */
@@ -76,15 +80,23 @@ export const anyServerOption = (flags: Partial<RunFlags>): ServerOption | undefi
 
 const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
   if (infra === 'auto' || infra === 'docker') return 'docker';
-  throw new UsageError(`--stack starts its services in Docker, and --infra ${infra} does not`, { hint: 'Leave out --infra.' });
+  throw new UsageError(`--stack starts its services in Docker, and --infra ${infra} does not`, {
+    hint: 'Leave out --infra.',
+  });
 };
 
-/** `--server` names external servers, or commands that start some here. @throws UsageError if others are to be started */
+/**
+ * `--server` names external servers, or commands that start some here.
+ * @throws UsageError if others are to be started
+ */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
   if (server.join() === MYSQL) return infra;
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
   if (infra === 'auto' || infra === 'external') return 'external';
-  throw new UsageError(`--server names servers that run already, and --infra ${infra} starts others`, { hint: 'Leave out one of them.' });
+  throw new UsageError(
+    `--server names servers that run already, and --infra ${infra} starts others`,
+    { hint: 'Leave out one of them.' },
+  );
 };
 
 const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
@@ -95,23 +107,39 @@ const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...(flags.servers && { infra: infraOfStack(flags) }),
 });
 
-export const withDefaults = (flags: Partial<RunFlags>): RunFlags => withInfra(withImpliedServers(flags));
+export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
+  withInfra(withImpliedServers(flags));
 
-/** The servers of `--server` run `--setup` themselves, unless it needs the variables of the program to reach the data. */
+/**
+ * The servers of `--server` run `--setup` themselves, unless it needs the variables of the program
+ * to reach the data.
+ */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
-  !anyServerOption(flags) || flags.data !== undefined || flags.server?.join() === MYSQL || hasInvariant(flags);
+  !anyServerOption(flags) ||
+  flags.data !== undefined ||
+  flags.server?.join() === MYSQL ||
+  hasInvariant(flags);
 
 export const ALL = 'all';
 
 export const trialsOf = ({ trials, untilViolation }: RunFlags): number => {
-  if (trials === undefined && untilViolation)
-    throw new UsageError('--until-violation needs --trials', { hint: 'Such as --trials 100 --until-violation.' });
-  if (trials !== undefined && trials < 1) throw new UsageError(`--trials ${trials}: not a number of trials`);
+  if (trials === undefined && untilViolation) {
+    throw new UsageError('--until-violation needs --trials', {
+      hint: 'Such as --trials 100 --until-violation.',
+    });
+  }
+  if (trials !== undefined && trials < 1) {
+    throw new UsageError(`--trials ${trials}: not a number of trials`);
+  }
   return trials ?? 1;
 };
 
 export const retriesOf = ({ retries = 2 }: RunFlags): number => {
-  if (retries < 0) throw new UsageError(`--retries ${retries}: not a number of retries`, { hint: '0 makes each run once.' });
+  if (retries < 0) {
+    throw new UsageError(`--retries ${retries}: not a number of retries`, {
+      hint: '0 makes each run once.',
+    });
+  }
   return retries;
 };
 
@@ -127,7 +155,10 @@ export interface Jobs {
   readonly usual: number;
 }
 
-/** Default jobs for each processor, and their limits. A Docker engine starts containers one by one, and has about 30 networks. */
+/**
+ * Default jobs for each processor, and their limits. A Docker engine starts containers one by one,
+ * and has about 30 networks.
+ */
 const USUAL_JOBS = {
   local: { least: 2, usual: 3, most: 6, limit: 12, whileIdle: 48 },
   docker: { least: 1, usual: 1, most: 1, limit: 4, whileIdle: 12 },
@@ -137,17 +168,30 @@ const USUAL_JOBS = {
 const MOST_WAITING_JOBS = 12;
 
 /**
- * The default depends on the mode, which is chosen later. `waiting`: how many runs wait for a long lease. They wait side by side, and leave a job to
- * the others. External servers are shared, so runs there are made one by one.
+ * The default depends on the mode, which is chosen later. `waiting`: how many runs wait for a long
+ * lease. They wait side by side, and leave a job to the others. External servers are shared, so
+ * runs there are made one by one.
  * @throws UsageError
  */
-export const concurrencyOf = ({ jobs, infra }: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
+export const concurrencyOf = ({
+  jobs,
+  infra,
+}: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
     const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
     const inAll = (each: number): number =>
-      fixed ?? Math.max(Math.min(each * availableParallelism(), limit), Math.min(waiting + 1, MOST_WAITING_JOBS));
-    return { least: inAll(least), usual: inAll(usual), most: inAll(most), whileIdle: fixed ?? whileIdle };
+      fixed ??
+      Math.max(
+        Math.min(each * availableParallelism(), limit),
+        Math.min(waiting + 1, MOST_WAITING_JOBS),
+      );
+    return {
+      least: inAll(least),
+      usual: inAll(usual),
+      most: inAll(most),
+      whileIdle: fixed ?? whileIdle,
+    };
   };
 };

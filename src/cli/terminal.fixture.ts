@@ -18,7 +18,14 @@ export class Terminal implements Disposable {
   constructor(command: string, folder: string) {
     const { CI: _, ...inherited } = process.env;
     const env = { ...inherited, HOME: folder, TERM: 'dumb', LANG: 'C.UTF-8' };
-    const words = ['--quiet', '--flush', '--return', '--command', `stty cols 200; exec ${command}`, '/dev/null'];
+    const words = [
+      '--quiet',
+      '--flush',
+      '--return',
+      '--command',
+      `stty cols 200; exec ${command}`,
+      '/dev/null',
+    ];
     this.#program = spawn('script', words, { cwd: folder, env, stdio: 'pipe' });
     this.ended = new Promise((resolve) => this.#program.once('close', resolve));
     this.#program.stdout?.on('data', (data) => {
@@ -31,10 +38,16 @@ export class Terminal implements Disposable {
     this.#program.stdin?.write(keys);
   }
 
-  /** Resolves to the first group of the pattern. Each output is read once. Rejects with the output if it hangs. */
+  /**
+   * Resolves to the first group of the pattern. Each output is read once. Rejects with the output
+   * if it hangs.
+   */
   async shows(pattern: RegExp): Promise<string> {
     return await new Promise((resolve, reject) => {
-      const hangs = setTimeout(() => reject(new Error(`${pattern} was not shown after ${LIMIT} ms: ${this.#output}`)), LIMIT);
+      const hangs = setTimeout(
+        () => reject(new Error(`${pattern} was not shown after ${LIMIT} ms: ${this.#output}`)),
+        LIMIT,
+      );
       this.#heard = () => {
         const found = pattern.exec(this.#output);
         if (!found) return;

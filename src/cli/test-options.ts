@@ -1,4 +1,7 @@
-/** The options that `test` has beside those of `run`. The configuration and `testLock` have them too. */
+/**
+ * The options that `test` has beside those of `run`. The configuration and `testLock` have them
+ * too.
+ */
 import { Option } from 'commander';
 import { UsageError } from '../model/errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../model/failures.ts';
@@ -16,20 +19,29 @@ export interface TestFlags extends RunFlags {
 const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
 
 /** @throws UsageError */
-export const questionNamed = (name: string): string => oneOf('--require', QUESTION_IDS)(name.trim().toLowerCase());
+export const questionNamed = (name: string): string =>
+  oneOf('--require', QUESTION_IDS)(name.trim().toLowerCase());
 
 /** @throws UsageError */
 export const bugNamed = (typed: string): string => {
   const name = typed.trim().toLowerCase();
   if (BUG_NAMES.includes(name)) return name;
-  throw new UsageError(`--ignore ${typed}: no bug has this name`, { hint: 'The report names each bug, such as release:foreign-delete.' });
+  throw new UsageError(`--ignore ${typed}: no bug has this name`, {
+    hint: 'The report names each bug, such as release:foreign-delete.',
+  });
 };
 
 const eachName = (choices: readonly string[], parse: (name: string) => string) =>
-  offering(choices, (text: string, before: readonly string[] = []) => names(text, before).map(parse));
+  offering(choices, (text: string, before: readonly string[] = []) =>
+    names(text, before).map(parse),
+  );
 
 export const testOptions = (): Option[] => [
-  new Option('--require <questions>', 'the questions that it must survive').argParser(eachName(QUESTION_IDS, questionNamed)),
-  new Option('--ignore <bugs>', 'known bugs, which do not fail the test').argParser(eachName(BUG_NAMES, bugNamed)),
+  new Option('--require <questions>', 'the questions that it must survive').argParser(
+    eachName(QUESTION_IDS, questionNamed),
+  ),
+  new Option('--ignore <bugs>', 'known bugs, which do not fail the test').argParser(
+    eachName(BUG_NAMES, bugNamed),
+  ),
   new Option('--for <time>', 'the time limit; default: 10m').argParser(lengthOfTime('--for')),
 ];

@@ -10,7 +10,10 @@ it('removes the effect of a healed fault, and no other', async () => {
     });
   const [first, second, other] = [step('a', 500), step('a', 500), step('b', -200)];
   for (const one of [first, second, other]) await one.inject();
-  expect([clocks, activeEffects.valuesFor('clock of a')]).toEqual([{ a: 1_000, b: -200 }, [500, 500]]);
+  expect([clocks, activeEffects.valuesFor('clock of a')]).toEqual([
+    { a: 1_000, b: -200 },
+    [500, 500],
+  ]);
   await first.heal();
   await first.heal(); // once more, as after a failure
   expect(clocks).toEqual({ a: 500, b: -200 });

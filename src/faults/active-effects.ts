@@ -1,6 +1,6 @@
 /**
- * Combines the effects of several faults on one target, such as the steps of one node's clock. Each fault adds its own effect, and removes it
- * when it is healed. The effects of the others stay.
+ * Combines the effects of several faults on one target, such as the steps of one node's clock. Each
+ * fault adds its own effect, and removes it when it is healed. The effects of the others stay.
  */
 interface Effect {
   readonly value: number;
@@ -22,8 +22,15 @@ export class ActiveEffects {
     return [...(this.#effects.get(target) ?? [])].map(({ value }) => value);
   }
 
-  /** The effect of one fault. `apply` gets the values of all effects, and sets the target accordingly. */
-  add(target: string, value: number, apply: (all: readonly number[]) => void | Promise<void>): EffectActions {
+  /**
+   * The effect of one fault. `apply` gets the values of all effects, and sets the target
+   * accordingly.
+   */
+  add(
+    target: string,
+    value: number,
+    apply: (all: readonly number[]) => void | Promise<void>,
+  ): EffectActions {
     const own: Effect = { value };
     const change = (effects: ReadonlySet<Effect>): Promise<void> => {
       this.#effects.set(target, effects);
@@ -32,9 +39,14 @@ export class ActiveEffects {
       this.#last.set(target, applied);
       return applied;
     };
-    const otherEffects = (): Effect[] => [...(this.#effects.get(target) ?? [])].filter((one) => one !== own);
-    return { inject: () => change(new Set([...otherEffects(), own])), heal: () => change(new Set(otherEffects())) };
+    const otherEffects = (): Effect[] =>
+      [...(this.#effects.get(target) ?? [])].filter((one) => one !== own);
+    return {
+      inject: () => change(new Set([...otherEffects(), own])),
+      heal: () => change(new Set(otherEffects())),
+    };
   }
 }
 
-export const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+export const sum = (values: readonly number[]): number =>
+  values.reduce((total, value) => total + value, 0);

@@ -1,6 +1,15 @@
-/** The faults of the tap. Each acts on the request that has sprung a trap, and the trap's own report is its proof. */
+/**
+ * The faults of the tap. Each acts on the request that has sprung a trap, and the trap's own report
+ * is its proof.
+ */
 import type { FaultKind } from '../model/fault-kinds.ts';
-import { SERVER_ERRORS, type ServerError, type Trap, type TrappedRequest, type TrapSpec } from '../model/trap.ts';
+import {
+  SERVER_ERRORS,
+  type ServerError,
+  type Trap,
+  type TrappedRequest,
+  type TrapSpec,
+} from '../model/trap.ts';
 import type { RequestFault } from '../model/trial.ts';
 import type { AimedFault } from './fault.ts';
 
@@ -9,12 +18,14 @@ export interface SprungTrap {
   readonly request: TrappedRequest;
 }
 
-export const isServerError = (fault: unknown): fault is ServerError => SERVER_ERRORS.some((error) => error === fault);
+export const isServerError = (fault: unknown): fault is ServerError =>
+  SERVER_ERRORS.some((error) => error === fault);
 
 export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 
-export const kindOfRequestFault = (fault: RequestFault): FaultKind => (isServerError(fault) ? 'server-error' : fault);
+export const kindOfRequestFault = (fault: RequestFault): FaultKind =>
+  isServerError(fault) ? 'server-error' : fault;
 
 const wordsOf = (fault: RequestFault, request: string, isWholeLink: boolean): string => {
   const more = isWholeLink ? ', and all that follows' : '';
@@ -23,7 +34,9 @@ const wordsOf = (fault: RequestFault, request: string, isWholeLink: boolean): st
   if (fault === 'late-reply') return `hold back the reply to ${request}${more}`;
   if (fault === 'close-before') return `close ${connections} before ${request} arrives`;
   if (fault === 'close-after') return `close ${connections} before the reply to ${request}`;
-  return fault === 'NOSCRIPT' ? `empty the cache of scripts before ${request}` : `answer ${request} with ${fault}`;
+  return fault === 'NOSCRIPT'
+    ? `empty the cache of scripts before ${request}`
+    : `answer ${request} with ${fault}`;
 };
 
 /** `nodes`: the servers whose links it hits. */
@@ -32,7 +45,8 @@ export const aimAtRequests = (
   sprung: readonly SprungTrap[],
   { contender, scope, nodes }: Pick<Required<TrapSpec>, 'contender' | 'scope' | 'nodes'>,
 ): AimedFault => {
-  const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> => void (await Promise.all(sprung.map(({ trap }) => act(trap))));
+  const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> =>
+    void (await Promise.all(sprung.map(({ trap }) => act(trap))));
   const requests = sprung.map(({ request }) => request.id).join(', ');
   return {
     targets: nodes.map((node) => `${contender}>${node}`),

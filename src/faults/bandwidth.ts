@@ -33,7 +33,11 @@ export const bandwidth = defineFault({
     aimAtLinks(context, spec, `allow ${rate} KB/s for`, async ({ link, node, probe, floor }) => {
       const { clock } = context;
       const bytes = rate * PAYLOAD;
-      if (!probe.echo) throw new UsageError(`bandwidth: ${node.name} sends nothing back that is large enough to show it`);
+      if (!probe.echo) {
+        throw new UsageError(
+          `bandwidth: ${node.name} sends nothing back that is large enough to show it`,
+        );
+      }
       const carry = probe.echo.bind(probe);
       const send = async (): Promise<Millis> => {
         const sent = clock.now();
@@ -49,6 +53,8 @@ export const bandwidth = defineFault({
       }));
       const slowing = { usual, slow: floor + (ways.length * PAYLOAD) / 2 };
       // The rate of a payload, against the same just before: a PING passes any limit.
-      return withToxics([link], ways, () => proveSlower(clock, `${bytes} bytes over ${link.name}`, slowing, send));
+      return withToxics([link], ways, () =>
+        proveSlower(clock, `${bytes} bytes over ${link.name}`, slowing, send),
+      );
     }),
 });

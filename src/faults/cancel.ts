@@ -1,4 +1,7 @@
-/** Cancels an acquire or a release, as a timeout or a shutdown would: by an interrupt, a context, a task or an AbortSignal. */
+/**
+ * Cancels an acquire or a release, as a timeout or a shutdown would: by an interrupt, a context, a
+ * task or an AbortSignal.
+ */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { processOf } from '../model/life.ts';
@@ -13,26 +16,44 @@ const INTERVAL: Millis = 5;
 
 const parameters = z.strictObject({
   kind: z.literal('cancel'),
-  contender: z.string().regex(ASKER_NAME, 'a contender such as c1, or an asker such as c1/2').describe('Such as c1 or c1/2.'),
-  operation: z.enum(['acquire', 'release']).describe('release: the pending one, or else the one that ends the current hold.'),
+  contender: z
+    .string()
+    .regex(ASKER_NAME, 'a contender such as c1, or an asker such as c1/2')
+    .describe('Such as c1 or c1/2.'),
+  operation: z
+    .enum(['acquire', 'release'])
+    .describe('release: the pending one, or else the one that ends the current hold.'),
 });
 
 export const cancel = defineFault({
   kind: 'cancel',
-  sentence: "Cancel a contender's pending acquire or release. A holder's release is cancelled before it has sent anything.",
+  sentence:
+    "Cancel a contender's pending acquire or release. A holder's release is cancelled before it has sent anything.",
   parameters,
   async aim({ contender: asker, operation }, context) {
     const { contenders, signal } = context;
     const aimed = aimAtContenders(context, processOf(asker), 'cancel', (name) => {
       mustRun(context, name);
       let isCancelled = false;
-      const attempt = async (): Promise<true | undefined> => (await contenders.cancel(asker, operation)) || undefined;
+      const attempt = async (): Promise<true | undefined> =>
+        (await contenders.cancel(asker, operation)) || undefined;
       return {
         async inject() {
-          isCancelled = await until(LIMIT, `${asker}'s ${operation}`, attempt, signal, INTERVAL).catch(() => false);
+          isCancelled = await until(
+            LIMIT,
+            `${asker}'s ${operation}`,
+            attempt,
+            signal,
+            INTERVAL,
+          ).catch(() => false);
         },
         async prove(): Promise<Proof> {
-          return { proved: isCancelled, detail: isCancelled ? `${asker} has the request` : `${asker} had no ${operation} to cancel` };
+          return {
+            proved: isCancelled,
+            detail: isCancelled
+              ? `${asker} has the request`
+              : `${asker} had no ${operation} to cancel`,
+          };
         },
         async heal(): Promise<void> {}, // it ends by itself
         async proveHealed(): Promise<Proof> {

@@ -67,6 +67,10 @@ export const FAULTS: readonly Fault[] = [
 /** @throws UsageError naming the unknown fault or the wrong parameter. */
 export const checkFault = (spec: FaultSpec): CheckedFault => {
   const fault = FAULTS.find(({ kind }) => kind === spec.kind);
-  if (!fault) throw new UsageError(`unknown fault: ${spec.kind}`, { hint: `Known: ${FAULTS.map(({ kind }) => kind).join(', ')}.` });
+  if (!fault) {
+    throw new UsageError(`unknown fault: ${spec.kind}`, {
+      hint: `Known: ${FAULTS.map(({ kind }) => kind).join(', ')}.`,
+    });
+  }
   return fault.check(spec);
 };

@@ -1,5 +1,6 @@
 /**
- * How far one clock is ahead of another. The result is a range: a reading takes time, and the clock may have been read at any moment of it.
+ * How far one clock is ahead of another. The result is a range: a reading takes time, and the clock
+ * may have been read at any moment of it.
  */
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
@@ -29,14 +30,23 @@ interface ClockComparison {
 }
 
 /** @throws TooLateError where no reading is quick enough. */
-export const proveLead = async ({ label, clock, reference, expected, by }: ClockComparison): Promise<Proof> => {
+export const proveLead = async ({
+  label,
+  clock,
+  reference,
+  expected,
+  by,
+}: ClockComparison): Promise<Proof> => {
   const longest = Math.max(QUICK, Math.min(QUICK_ENOUGH, Math.abs(by) / 4));
   const { least, most } = await until(LIMIT, `a quick reading of ${label}`, async () => {
     const [before, there, after] = [await reference(), await clock(), await reference()];
-    return after.to - before.from > longest ? undefined : { least: there.from - after.to, most: there.to - before.from };
+    return after.to - before.from > longest
+      ? undefined
+      : { least: there.from - after.to, most: there.to - before.from };
   });
   return {
-    proved: most - least < Math.abs(by) && least - ROUNDING <= expected && expected <= most + ROUNDING,
+    proved:
+      most - least < Math.abs(by) && least - ROUNDING <= expected && expected <= most + ROUNDING,
     detail: `${label} is ${least.toFixed(0)} to ${most.toFixed(0)} ms off`,
   };
 };

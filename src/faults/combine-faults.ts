@@ -1,12 +1,22 @@
-/** Makes one fault of several: all are injected at once and healed at once, and it is proved if each of them is. */
+/**
+ * Makes one fault of several: all are injected at once and healed at once, and it is proved if each
+ * of them is.
+ */
 import type { AimedFault, Proof } from './fault.ts';
 
-/** If some are not proved, the detail names the first and counts the others: they mostly fail for the same reason. */
+/**
+ * If some are not proved, the detail names the first and counts the others: they mostly fail for
+ * the same reason.
+ */
 export const combineProofs = async (proofs: readonly Promise<Proof>[]): Promise<Proof> => {
   const all = await Promise.all(proofs);
   const [failed, ...more] = all.filter(({ proved }) => !proved);
   if (!failed) return { proved: true, detail: all.map(({ detail }) => detail).join('; ') };
-  return { proved: false, detail: more.length === 0 ? failed.detail : `${failed.detail}; and ${more.length} more like this` };
+  return {
+    proved: false,
+    detail:
+      more.length === 0 ? failed.detail : `${failed.detail}; and ${more.length} more like this`,
+  };
 };
 
 export const combineFaults = (faults: readonly AimedFault[], words: string): AimedFault => ({

@@ -14,14 +14,27 @@ export const aimAtContenders = (
   actions: (contender: string) => FaultActions,
 ): AimedFault => {
   const names = findContenders(context, wanted);
-  const faults = names.map((name): AimedFault => ({ targets: [name], nodes: [], words: `${verb} ${name}`, ...actions(name) }));
+  const faults = names.map(
+    (name): AimedFault => ({
+      targets: [name],
+      nodes: [],
+      words: `${verb} ${name}`,
+      ...actions(name),
+    }),
+  );
   return combineFaults(faults, `${verb} ${list(names)}`);
 };
 
 /** Whether all its processes are stopped, or it has ended. */
-export const isStopped = ({ contenders }: FaultContext, name: string): boolean => contenders.states(name).every((state) => state === 'T');
+export const isStopped = ({ contenders }: FaultContext, name: string): boolean =>
+  contenders.states(name).every((state) => state === 'T');
 
-/** For faults that only a running contender can show. @throws InfrastructureError */
+/**
+ * For faults that only a running contender can show.
+ * @throws InfrastructureError
+ */
 export const mustRun = (context: FaultContext, name: string): void => {
-  if (isStopped(context, name)) throw new InfrastructureError(`${name} stands still: another fault has stopped it`);
+  if (isStopped(context, name)) {
+    throw new InfrastructureError(`${name} stands still: another fault has stopped it`);
+  }
 };

@@ -1,4 +1,6 @@
-/** Drops the data from the primary to its replicas, or in both directions. Connections stay open. */
+/**
+ * Drops the data from the primary to its replicas, or in both directions. Connections stay open.
+ */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
@@ -15,12 +17,17 @@ const parameters = z.strictObject({
     .describe(
       "downstream: the primary's data is dropped, and ACKs arrive. both: ACKs are dropped too, so the primary notices after a while.",
     ),
-  to: z.array(z.string()).min(1).optional().describe('Only these replicas, which then get links of their own. Default: all.'),
+  to: z
+    .array(z.string())
+    .min(1)
+    .optional()
+    .describe('Only these replicas, which then get links of their own. Default: all.'),
 });
 
 export const cutReplication = defineFault({
   kind: 'cut-replication',
-  sentence: 'Black-hole the bytes from the primary to its replicas, or both ways; sentinels and clients go on.',
+  sentence:
+    'Black-hole the bytes from the primary to its replicas, or both ways; sentinels and clients go on.',
   parameters,
   needs: ({ to = [] }) => ({ nodesWithOwnLinks: to, keyServers: true, abilities: ['replication'] }),
   async aim({ direction, to }, context) {
@@ -28,13 +35,22 @@ export const cutReplication = defineFault({
     const primary = await findPrimary(context);
     const replicas = await findNodes(context, to ?? 'replicas');
     const links = cluster.links.filter(
-      (link) => link.to === primary.name && !link.ofContenders && link.from !== 'sentinels' && (!to || to.includes(link.from)),
+      (link) =>
+        link.to === primary.name &&
+        !link.ofContenders &&
+        link.from !== 'sentinels' &&
+        (!to || to.includes(link.from)),
     );
-    if (links.length === 0)
-      throw new UsageError(`there is no replication link to ${primary.name}${to ? ` from ${to.join(', ')} alone` : ''}`);
+    if (links.length === 0) {
+      throw new UsageError(
+        `there is no replication link to ${primary.name}${to ? ` from ${to.join(', ')} alone` : ''}`,
+      );
+    }
     const usual = await awaitReplicas(primary, replicas, context);
     return {
-      ...blackHole(links, 'cut-replication', direction, () => proveReplicationCut(primary, replicas, usual, context)),
+      ...blackHole(links, 'cut-replication', direction, () =>
+        proveReplicationCut(primary, replicas, usual, context),
+      ),
       targets: links.map(({ name }) => name),
       nodes: [primary.name, ...replicas.map(({ name }) => name)],
       words: `cut replication ${to ? `to ${list(to)}` : `from ${primary.name}`}${direction === 'both' ? ', both ways' : ''}`,

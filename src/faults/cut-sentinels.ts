@@ -1,4 +1,7 @@
-/** Cuts sentinels off from healthy nodes. Clients and replicas stay connected, and the sentinels may replace a healthy primary. */
+/**
+ * Cuts sentinels off from healthy nodes. Clients and replicas stay connected, and the sentinels may
+ * replace a healthy primary.
+ */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import type { Node } from '../servers/cluster.ts';
@@ -7,7 +10,10 @@ import { aimAtNodes } from './node-fault.ts';
 import { selector, successionOf } from './target.ts';
 import { blackHole } from './toxics.ts';
 
-const parameters = z.strictObject({ kind: z.literal('cut-sentinels'), nodes: selector.default('primary') });
+const parameters = z.strictObject({
+  kind: z.literal('cut-sentinels'),
+  nodes: selector.default('primary'),
+});
 
 export const cutSentinels = defineFault({
   kind: 'cut-sentinels',
@@ -20,19 +26,28 @@ export const cutSentinels = defineFault({
       nodes,
       (names) => `cut sentinels off from ${names}`,
       async (node: Node) => {
-        const links = context.cluster.links.filter(({ from, to }) => from === 'sentinels' && to === node.name);
-        if (links.length === 0)
+        const links = context.cluster.links.filter(
+          ({ from, to }) => from === 'sentinels' && to === node.name,
+        );
+        if (links.length === 0) {
           throw new UsageError(`cut-sentinels: sentinels have no link to ${node.name}`, {
             hint: 'They watch the primary and its replicas: name one of these.',
           });
+        }
         const prove = async (): Promise<Proof> => {
-          const [silent, answers] = [await successionOf(context).isIsolated(node.name, context.signal), await node.server.answers()];
+          const [silent, answers] = [
+            await successionOf(context).isIsolated(node.name, context.signal),
+            await node.server.answers(),
+          ];
           return {
             proved: silent && answers,
             detail: `sentinels ${silent ? 'hear nothing of' : 'still hear'} ${node.name}; it ${answers ? 'answers' : 'does not answer'} its admin link`,
           };
         };
-        return { ...blackHole(links, 'cut-sentinels', 'both', prove), targets: links.map(({ name }) => name) };
+        return {
+          ...blackHole(links, 'cut-sentinels', 'both', prove),
+          targets: links.map(({ name }) => name),
+        };
       },
     ),
 });

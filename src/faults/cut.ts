@@ -1,4 +1,7 @@
-/** Cuts contenders' links to nodes in one direction or both. Connections stay open, and nothing passes. */
+/**
+ * Cuts contenders' links to nodes in one direction or both. Connections stay open, and nothing
+ * passes.
+ */
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
 import { aimAtLinks, direction, linkNeeds, linkParameters } from './link-fault.ts';
@@ -9,18 +12,29 @@ const parameters = z.strictObject({ kind: z.literal('cut'), ...linkParameters, d
 
 export const cut = defineFault({
   kind: 'cut',
-  sentence: "Black-hole contenders' links to nodes: upstream the command never arrives, downstream it is applied and the answer lost.",
+  sentence:
+    "Black-hole contenders' links to nodes: upstream the command never arrives, downstream it is applied and the answer lost.",
   parameters,
-  needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: spec.direction === 'both' ? [] : ['protocol'] }),
+  needs: (spec) => ({
+    ...linkNeeds(spec),
+    outages: true,
+    abilities: spec.direction === 'both' ? [] : ['protocol'],
+  }),
   aim: async (spec, context) => ({
     direction: spec.direction,
     ...(await aimAtLinks(context, spec, 'cut', async (probed) => {
       const seeArrival = await prepareArrival(probed);
-      /** A command over a connection from before the fault must stay unanswered, and must arrive only if the upstream direction is open. */
+      /**
+       * A command over a connection from before the fault must stay unanswered, and must arrive
+       * only if the upstream direction is open.
+       */
       const prove = async (): Promise<Proof> => {
         const seen = await seeArrival();
         return {
-          proved: seen.stood && !seen.answered && (seen.arrived ?? false) === (spec.direction === 'downstream'),
+          proved:
+            seen.stood &&
+            !seen.answered &&
+            (seen.arrived ?? false) === (spec.direction === 'downstream'),
           detail: `${arrivalInWords(probed, seen)}; ${probed.node.name} answers its admin link`,
         };
       };

@@ -1,4 +1,7 @@
-/** Every fault that ZooKeepers, Consuls and a Redis Cluster can show, on real ones: it is proved, and healed. */
+/**
+ * Every fault that ZooKeepers, Consuls and a Redis Cluster can show, on real ones: it is proved,
+ * and healed.
+ */
 import { it } from 'vitest';
 import { hasServersFor } from '../locks/built-in/has-servers.fixture.ts';
 import type { FaultSpec } from '../model/scenario.ts';
@@ -9,12 +12,24 @@ import { COMMON_FAULTS, expectProvedAndHealed } from './proved-and-healed.fixtur
 const FAULTS = {
   zookeeper: [...COMMON_FAULTS, { kind: 'isolate' }, { kind: 'isolate-primary' }],
   consul: [...COMMON_FAULTS, { kind: 'throttle', share: 0.1 }],
-  cluster: [...COMMON_FAULTS, { kind: 'throttle', share: 0.1 }, { kind: 'cut-replication' }, { kind: 'planned-failover' }],
+  cluster: [
+    ...COMMON_FAULTS,
+    { kind: 'throttle', share: 0.1 },
+    { kind: 'cut-replication' },
+    { kind: 'planned-failover' },
+  ],
 } as const satisfies Readonly<Partial<Record<TopologyKind, readonly FaultSpec[]>>>;
 
-it.for(['zookeeper', 'consul', 'cluster'] as const)('on %s, in local mode', async (kind, { skip }) => {
-  skip(!hasServersFor(kind), 'this machine has no such servers');
-  await withCluster('local', { topologies: [kind], apart: [], processControls: true }, async (cluster) => {
-    await expectProvedAndHealed(cluster, 'a replica', FAULTS[kind]);
-  });
-});
+it.for(['zookeeper', 'consul', 'cluster'] as const)(
+  'on %s, in local mode',
+  async (kind, { skip }) => {
+    skip(!hasServersFor(kind), 'this machine has no such servers');
+    await withCluster(
+      'local',
+      { topologies: [kind], apart: [], processControls: true },
+      async (cluster) => {
+        await expectProvedAndHealed(cluster, 'a replica', FAULTS[kind]);
+      },
+    );
+  },
+);

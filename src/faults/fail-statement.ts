@@ -14,7 +14,8 @@ const parameters = z.strictObject({
 
 export const failStatement = defineFault({
   kind: 'fail-statement',
-  sentence: "Answer a contender's next PostgreSQL statement of this shape with a statement timeout.",
+  sentence:
+    "Answer a contender's next PostgreSQL statement of this shape with a statement timeout.",
   parameters,
   async aim({ contender, shape }, context) {
     return aimAtContenders(context, contender, 'fail a statement of', (name) => {
@@ -34,7 +35,10 @@ export const failStatement = defineFault({
           const request = await trap?.sprung;
           const proved = request?.errors.includes('statement-timeout') === true;
           await (proved ? trap?.fail('statement-timeout') : trap?.lift());
-          return { proved, detail: `${request?.text} ${proved ? 'has timed out' : 'cannot time out'}` };
+          return {
+            proved,
+            detail: `${request?.text} ${proved ? 'has timed out' : 'cannot time out'}`,
+          };
         },
         heal: async () => trap?.lift(),
         proveHealed: async () => ({ proved: true, detail: 'statements pass again' }),

@@ -8,34 +8,43 @@ import { contenderSelector } from './target.ts';
 const parameters = z.strictObject({
   kind: z.literal('fail-work'),
   contender: contenderSelector(),
-  how: z.enum(['status', 'reset']).default('reset').describe('status: the answer is 500. reset: the connection breaks.'),
+  how: z
+    .enum(['status', 'reset'])
+    .default('reset')
+    .describe('status: the answer is 500. reset: the connection breaks.'),
   atMost: z.number().int().positive().default(10_000).describe('Later retries succeed.'),
 });
 
 export const failWork = defineFault({
   kind: 'fail-work',
-  sentence: "Fail a holder's call to the work address, and its further calls for that key until another copy has it.",
+  sentence:
+    "Fail a holder's call to the work address, and its further calls for that key until another copy has it.",
   parameters,
   async aim({ contender, how, atMost }, context) {
-    return aimAtContenders(context, contender, how === 'status' ? 'answer 500 to the work of' : 'break the work call of', (name) => {
-      let failure: Disposable | undefined;
-      let timer: NodeJS.Timeout | undefined;
-      const heal = async (): Promise<void> => {
-        clearTimeout(timer);
-        failure?.[Symbol.dispose]();
-      };
-      return {
-        async inject() {
-          failure = context.failWork?.(name, how);
-          timer = setTimeout(heal, atMost);
-        },
-        prove: async () => ({
-          proved: failure !== undefined,
-          detail: failure ? `the call of ${name} has failed` : `${name} had no open call`,
-        }),
-        heal,
-        proveHealed: async () => ({ proved: true, detail: 'calls succeed again' }),
-      };
-    });
+    return aimAtContenders(
+      context,
+      contender,
+      how === 'status' ? 'answer 500 to the work of' : 'break the work call of',
+      (name) => {
+        let failure: Disposable | undefined;
+        let timer: NodeJS.Timeout | undefined;
+        const heal = async (): Promise<void> => {
+          clearTimeout(timer);
+          failure?.[Symbol.dispose]();
+        };
+        return {
+          async inject() {
+            failure = context.failWork?.(name, how);
+            timer = setTimeout(heal, atMost);
+          },
+          prove: async () => ({
+            proved: failure !== undefined,
+            detail: failure ? `the call of ${name} has failed` : `${name} had no open call`,
+          }),
+          heal,
+          proveHealed: async () => ({ proved: true, detail: 'calls succeed again' }),
+        };
+      },
+    );
   },
 });

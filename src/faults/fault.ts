@@ -1,6 +1,6 @@
 /**
- * What every fault is. When its step is triggered it is aimed at the targets of that moment, injected, and proved. Later it is healed, and
- * the healing is proved.
+ * What every fault is. When its step is triggered it is aimed at the targets of that moment,
+ * injected, and proved. Later it is healed, and the healing is proved.
  */
 import type { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
@@ -15,10 +15,15 @@ import type { Cluster } from '../servers/cluster.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { ActiveEffects } from './active-effects.ts';
 
-/** Fails a copy's open call to the work address, and its retries until the result is disposed of. Undefined if it has no open call. */
+/**
+ * Fails a copy's open call to the work address, and its retries until the result is disposed of.
+ * Undefined if it has no open call.
+ */
 export type FailWork = (copy: string, how: 'status' | 'reset') => Disposable | undefined;
 
-/** What a fault may use: the servers and contenders of the run, and what the nemesis knows of them. */
+/**
+ * What a fault may use: the servers and contenders of the run, and what the nemesis knows of them.
+ */
 export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
@@ -32,23 +37,33 @@ export interface FaultContext {
   readonly signal: AbortSignal;
   /** The contender whose event last triggered a step. */
   readonly holder: string | undefined;
-  /** Nodes that granted the lock to this contender; empty if none did, or the lock does not report them. */
+  /**
+   * Nodes that granted the lock to this contender; empty if none did, or the lock does not report
+   * them.
+   */
   votesOf(contender: string): readonly string[];
   /** The effects of all faults in force, so that faults on one target can be combined. */
   readonly activeEffects: ActiveEffects;
-  /** Resolves with the first such event since the step was armed. It may be older than the fault, so check its time. @throws InfrastructureError after `limit` */
+  /**
+   * Resolves with the first such event since the step was armed. It may be older than the fault, so
+   * check its time.
+   * @throws InfrastructureError after `limit`
+   */
   next(wanted: (event: HistoryEvent) => boolean, limit: Millis): Promise<HistoryEvent>;
 }
 
-/** Whether a fault was seen to take effect. If not, the run is inconclusive. `detail` says what was seen. */
+/**
+ * Whether a fault was seen to take effect. If not, the run is inconclusive. `detail` says what was
+ * seen.
+ */
 export interface Proof {
   readonly proved: boolean;
   readonly detail: string;
 }
 
 /**
- * What a fault does to its targets. Measurements before the injection belong to `aim`: if that fails, the step is missed. If `inject` fails,
- * the infrastructure has failed, and the run with it.
+ * What a fault does to its targets. Measurements before the injection belong to `aim`: if that
+ * fails, the step is missed. If `inject` fails, the infrastructure has failed, and the run with it.
  */
 export interface FaultActions {
   inject(): Promise<void>;
@@ -110,7 +125,10 @@ interface FaultDefinition<P> {
   readonly sentence: string;
   readonly parameters: z.ZodType<P>;
   needs?(parameters: NoInfer<P>): Partial<FaultNeeds>;
-  /** Finds the targets of this moment. @throws UsageError if the topology has no such target */
+  /**
+   * Finds the targets of this moment.
+   * @throws UsageError if the topology has no such target
+   */
   aim(parameters: NoInfer<P>, context: FaultContext): Promise<AimedFault>;
 }
 
@@ -132,13 +150,25 @@ export interface Fault {
   check(spec: FaultSpec): CheckedFault;
 }
 
-export const defineFault = <P>({ kind, sentence, parameters, needs, aim }: FaultDefinition<P>): Fault => ({
+export const defineFault = <P>({
+  kind,
+  sentence,
+  parameters,
+  needs,
+  aim,
+}: FaultDefinition<P>): Fault => ({
   kind,
   sentence,
   parameters: parameters.describe(sentence),
   check(spec) {
     const parsed = parameters.safeParse(spec);
-    if (!parsed.success) throw new UsageError(`fault ${kind}: ${firstIssue(parsed.error, 'parameters')}`);
-    return { kind, needs: { ...NO_NEEDS, ...needs?.(parsed.data) }, aim: (context) => aim(parsed.data, context) };
+    if (!parsed.success) {
+      throw new UsageError(`fault ${kind}: ${firstIssue(parsed.error, 'parameters')}`);
+    }
+    return {
+      kind,
+      needs: { ...NO_NEEDS, ...needs?.(parsed.data) },
+      aim: (context) => aim(parsed.data, context),
+    };
   },
 });

@@ -1,4 +1,7 @@
-/** Each fault on real servers: proved when it landed, not proved when it was made not to, and healed. */
+/**
+ * Each fault on real servers: proved when it landed, not proved when it was made not to, and
+ * healed.
+ */
 // @module-tag long
 
 import { once } from 'node:events';
@@ -20,19 +23,30 @@ import type { AimedFault } from './fault.ts';
 import { faultContextOn } from './fault-context.fixture.ts';
 
 /** Nothing passes that way, and every connection stands. */
-const hole = (name: string, direction: Direction): Toxic => ({ name, type: 'timeout', direction, attributes: { timeout: 0 } });
+const hole = (name: string, direction: Direction): Toxic => ({
+  name,
+  type: 'timeout',
+  direction,
+  attributes: { timeout: 0 },
+});
 
-const aim = (cluster: Cluster, spec: FaultSpec): Promise<AimedFault> => checkFault(spec).aim(faultContextOn(cluster, ['redis-4']));
+const aim = (cluster: Cluster, spec: FaultSpec): Promise<AimedFault> =>
+  checkFault(spec).aim(faultContextOn(cluster, ['redis-4']));
 
 /** A client of redis-1, through the contenders' link. */
 const through = ({ links }: Cluster, name: string): RedisConnection =>
-  new RedisConnection(name, links.find(({ to }) => to === 'redis-1')?.address ?? { host: '', port: 0 });
+  new RedisConnection(
+    name,
+    links.find(({ to }) => to === 'redis-1')?.address ?? { host: '', port: 0 },
+  );
 
 type Sabotage = (cluster: Cluster) => Promise<unknown>;
 
 /** Keeps a fault from landing, by removing its toxics. */
 const removeToxics: Sabotage = async ({ links }) => {
-  for (const link of links) for (const name of await link.toxics()) await link.remove(name);
+  for (const link of links) {
+    for (const name of await link.toxics()) await link.remove(name);
+  }
 };
 const enableLinks: Sabotage = ({ links }) => Promise.all(links.map((link) => link.enable()));
 const turnBack =
@@ -44,7 +58,9 @@ const turnBack =
 const turnBackDisk: Sabotage = async (cluster) => {
   await turnBack('fdatasync')(cluster);
   const { persistence } = cluster.node('redis-3').server;
-  await until(10_000, 'the last slow fdatasync', async () => ((await persistence?.isSyncing()) ? undefined : true));
+  await until(10_000, 'the last slow fdatasync', async () =>
+    (await persistence?.isSyncing()) ? undefined : true,
+  );
 };
 
 /** Every fault of links and nodes that acts on redis-3, and what makes it not land. */
@@ -70,7 +86,8 @@ const ON_REDIS_3: readonly (readonly [FaultSpec, Sabotage])[] = [
   [{ kind: 'slow-disk', delay: 700 }, turnBackDisk],
 ];
 
-const inWords = ({ kind, nodes: _, ...parameters }: FaultSpec): string => [kind, ...Object.values(parameters)].join(' ');
+const inWords = ({ kind, nodes: _, ...parameters }: FaultSpec): string =>
+  [kind, ...Object.values(parameters)].join(' ');
 
 const clusterIn =
   (mode: Runtime['mode']) =>
@@ -80,25 +97,34 @@ const clusterIn =
 describe.each(MODES)('faults in %s mode', (mode) => {
   const on = clusterIn(mode);
 
-  it('each is proved where it landed, not proved where it was made not to, and healed: on one node', { tags: ['quick'] }, async () => {
+  it('each is proved where it landed, not proved where it was made not to, and healed: on one node', {
+    tags: ['quick'],
+  }, async () => {
     const servers = { redis: { appendonly: 'yes', appendfsync: 'everysec' } };
-    await withCluster(mode, { topologies: ['independent'], apart: [], servers, processControls: true }, async (cluster) => {
-      for (const [given, sabotage] of ON_REDIS_3) {
-        const spec = { ...given, nodes: 'redis-3' };
-        const what = inWords(spec);
-        for (const landed of [true, false]) {
-          const fault = await aim(cluster, spec);
-          await fault.inject();
-          if (!landed) await sabotage(cluster);
-          expect([what, (await fault.prove()).proved]).toEqual([what, landed]);
-          // What the sabotage has undone cannot be undone again.
-          await fault.heal().catch((error: unknown) => {
-            if (landed) throw error;
-          });
-          expect([what, (await fault.proveHealed()).proved]).toEqual([what, landed || spec.kind !== 'kill']);
+    await withCluster(
+      mode,
+      { topologies: ['independent'], apart: [], servers, processControls: true },
+      async (cluster) => {
+        for (const [given, sabotage] of ON_REDIS_3) {
+          const spec = { ...given, nodes: 'redis-3' };
+          const what = inWords(spec);
+          for (const landed of [true, false]) {
+            const fault = await aim(cluster, spec);
+            await fault.inject();
+            if (!landed) await sabotage(cluster);
+            expect([what, (await fault.prove()).proved]).toEqual([what, landed]);
+            // What the sabotage has undone cannot be undone again.
+            await fault.heal().catch((error: unknown) => {
+              if (landed) throw error;
+            });
+            expect([what, (await fault.proveHealed()).proved]).toEqual([
+              what,
+              landed || spec.kind !== 'kill',
+            ]);
+          }
         }
-      }
-    });
+      },
+    );
   });
 
   it('kill: proved, healed, and the node comes back empty', async () => {
@@ -127,7 +153,8 @@ describe.each(MODES)('faults in %s mode', (mode) => {
   it('hold-replies: healed where both the node and the contender have gone while answers were held', async () => {
     await on('independent', async (cluster) => {
       const fault = await aim(cluster, { kind: 'hold-replies', nodes: 'redis-1' });
-      const { host = '', port = 0 } = cluster.links.find(({ to }) => to === 'redis-1')?.address ?? {};
+      const { host = '', port = 0 } =
+        cluster.links.find(({ to }) => to === 'redis-1')?.address ?? {};
       const contender = connect(port, host).on('error', () => {});
       await once(contender, 'connect');
       await fault.inject();
@@ -141,7 +168,10 @@ describe.each(MODES)('faults in %s mode', (mode) => {
       await once(contender, 'close');
       await fault.heal();
       await killed.heal();
-      expect([await killed.proveHealed(), await fault.proveHealed()]).toMatchObject([{ proved: true }, { proved: true }]);
+      expect([await killed.proveHealed(), await fault.proveHealed()]).toMatchObject([
+        { proved: true },
+        { proved: true },
+      ]);
     });
   });
 
@@ -155,7 +185,9 @@ describe.each(MODES)('faults in %s mode', (mode) => {
     });
   });
 
-  it('cut-replication: not proved where a replica goes around the proxy', { tags: ['quick'] }, async () => {
+  it('cut-replication: not proved where a replica goes around the proxy', {
+    tags: ['quick'],
+  }, async () => {
     await on('sentinel', async (cluster) => {
       const host = mode === 'local' ? cluster.runtime.address('nodes', 16406).host : '127.0.0.1';
       const replica = cluster.node('redis-7');
@@ -173,7 +205,8 @@ describe.each(MODES)('faults in %s mode', (mode) => {
       const fault = await aim(cluster, { kind: 'isolate-primary' });
       await fault.inject();
       expectProof(await fault.prove());
-      // Another one takes its place and writes more than it has. On a busy machine that is so before the cut is proved.
+      // Another one takes its place and writes more than it has. On a busy machine that is so
+      // before the cut is proved.
       const next = await until(30_000, 'another primary', async () => {
         const name = await cluster.succession?.primary();
         return name === 'redis-6' ? undefined : name;
@@ -203,7 +236,12 @@ describe.each(MODES)('faults in %s mode', (mode) => {
         if (!landed) await removeToxics(cluster);
         // Before they have replaced it.
         await redisOf(cluster.node('redis-6')).call('SET', 'replicated', String(landed));
-        await until(60_000, 'replication', async () => (await redisOf(replica).call('GET', 'replicated')) === String(landed) || undefined);
+        await until(
+          60_000,
+          'replication',
+          async () =>
+            (await redisOf(replica).call('GET', 'replicated')) === String(landed) || undefined,
+        );
         expectProof(await fault.prove(), landed);
         if (!landed) continue;
         await fault.heal();
@@ -231,7 +269,9 @@ describe.each(MODES)('faults in %s mode', (mode) => {
   it('isolate: a replica in a pod of its own is cut off from its primary too', async () => {
     await withCluster(mode, { topologies: ['sentinel'], apart: ['redis-7'] }, async (cluster) => {
       const fault = await aim(cluster, { kind: 'isolate', nodes: 'redis-7' });
-      expect(fault.targets).toEqual(expect.arrayContaining(['contenders>redis-7', 'sentinels>redis-7', 'redis-7>redis-6']));
+      expect(fault.targets).toEqual(
+        expect.arrayContaining(['contenders>redis-7', 'sentinels>redis-7', 'redis-7>redis-6']),
+      );
       await fault.inject();
       expectProof(await fault.prove());
       await fault.heal();
@@ -254,7 +294,10 @@ describe.each(MODES)('faults in %s mode', (mode) => {
       expect(detail).toContain('1 connection of 3 to redis-1 lay idle and was not reset');
       expect((await Promise.all(cluster.links.map((link) => link.toxics()))).flat()).toEqual([]);
       await busy.answered(60_000);
-      expect([idle.connection === idleBefore, busy.connection === busyBefore]).toEqual([true, false]);
+      expect([idle.connection === idleBefore, busy.connection === busyBefore]).toEqual([
+        true,
+        false,
+      ]);
     });
   });
 });
@@ -268,21 +311,28 @@ describe('faults of links, and targets', () => {
       const fault = await aim(cluster, { kind: 'kill', nodes: 'a vote' });
       expect(fault.targets).toEqual(['redis-4']);
       await fault.inject();
-      await expect(aim(cluster, { kind: 'kill', nodes: 'a vote' })).rejects.toThrow(/no running node/);
+      await expect(aim(cluster, { kind: 'kill', nodes: 'a vote' })).rejects.toThrow(
+        /no running node/,
+      );
     });
   });
 
-  it.each(['upstream', 'downstream', 'both'] as const)('cut %s: proved by what the probe did, and healed', async (direction) => {
-    await on('independent', async (cluster) => {
-      const fault = await aim(cluster, { kind: 'cut', nodes: 'redis-3', direction });
-      await fault.inject();
-      const proof = await fault.prove();
-      expectProof(proof);
-      expect(proof.detail).toContain(direction === 'downstream' ? 'its command arrived' : 'did not arrive');
-      await fault.heal();
-      expectProof(await fault.proveHealed());
-    });
-  });
+  it.each(['upstream', 'downstream', 'both'] as const)(
+    'cut %s: proved by what the probe did, and healed',
+    async (direction) => {
+      await on('independent', async (cluster) => {
+        const fault = await aim(cluster, { kind: 'cut', nodes: 'redis-3', direction });
+        await fault.inject();
+        const proof = await fault.prove();
+        expectProof(proof);
+        expect(proof.detail).toContain(
+          direction === 'downstream' ? 'its command arrived' : 'did not arrive',
+        );
+        await fault.heal();
+        expectProof(await fault.proveHealed());
+      });
+    },
+  );
 
   it('cut: not proved where the link was not cut, or in the other direction', async () => {
     await on('independent', async (cluster) => {
@@ -298,8 +348,11 @@ describe('faults of links, and targets', () => {
 
   it('isolate: what shares its own links with others is refused, for they would stay whole', async () => {
     await on('sentinel', async (cluster) => {
-      for (const nodes of ['a replica', 'sentinel-1'])
-        await expect(aim(cluster, { kind: 'isolate', nodes })).rejects.toThrow(/shares its own links with others/);
+      for (const nodes of ['a replica', 'sentinel-1']) {
+        await expect(aim(cluster, { kind: 'isolate', nodes })).rejects.toThrow(
+          /shares its own links with others/,
+        );
+      }
     });
   });
 
@@ -335,7 +388,12 @@ describe('faults of links, and targets', () => {
         while (!isOver) await client.answers();
       });
       for (let turn = 0; turn < 300; turn += 1) {
-        await link?.add({ name: 'slow', type: 'latency', direction: 'downstream', attributes: { latency: 1, jitter: 0 } });
+        await link?.add({
+          name: 'slow',
+          type: 'latency',
+          direction: 'downstream',
+          attributes: { latency: 1, jitter: 0 },
+        });
         await link?.remove('slow');
       }
       isOver = true;
@@ -362,7 +420,9 @@ describe('faults of links, and targets', () => {
   it('refuses a target that the topology does not have, and parameters that it does not know', async () => {
     await on('independent', async (cluster) => {
       await expect(aim(cluster, { kind: 'kill', nodes: 'redis-9' })).rejects.toThrow(UsageError);
-      expect(() => checkFault({ kind: 'kill', nodes: 'redis-1', when: 'now' })).toThrow(/fault kill/);
+      expect(() => checkFault({ kind: 'kill', nodes: 'redis-1', when: 'now' })).toThrow(
+        /fault kill/,
+      );
       // @ts-expect-error a file may name any kind
       expect(() => checkFault({ kind: 'kil' })).toThrow(/unknown fault: kil/);
     });

@@ -1,4 +1,7 @@
-/** Delays every answer of a node to contenders until it is healed. So a fault can come in the middle of a lock's operation. */
+/**
+ * Delays every answer of a node to contenders until it is healed. So a fault can come in the middle
+ * of a lock's operation.
+ */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import type { Toxic } from '../servers/links/links.ts';
@@ -24,7 +27,8 @@ const parameters = z.strictObject({
 
 export const holdReplies = defineFault({
   kind: 'hold-replies',
-  sentence: 'Hold the answers of nodes on their way to contenders; healing lets them all go at once. Commands arrive and are applied.',
+  sentence:
+    'Hold the answers of nodes on their way to contenders; healing lets them all go at once. Commands arrive and are applied.',
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), abilities: ['protocol'] }),
   aim: (spec, context) =>
@@ -38,7 +42,10 @@ export const holdReplies = defineFault({
       };
       return withToxics([probed.link], [toxic], async (): Promise<Proof> => {
         const seen = await seeArrival();
-        return { proved: seen.stood && !seen.answered && seen.arrived === true, detail: arrivalInWords(probed, seen) };
+        return {
+          proved: seen.stood && !seen.answered && seen.arrived === true,
+          detail: arrivalInWords(probed, seen),
+        };
       });
     }),
 });

@@ -1,4 +1,7 @@
-/** Cuts the primary off from all other servers, but not from clients. Another server replaces it, and clients may not notice. */
+/**
+ * Cuts the primary off from all other servers, but not from clients. Another server replaces it,
+ * and clients may not notice.
+ */
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
 import { awaitReplicas, proveReplicationCut } from './replication.ts';
@@ -18,13 +21,17 @@ export const isolatePrimary = defineFault({
     const primary = await findPrimary(context);
     const replicas = await findNodes(context, 'replicas');
     const { replication } = primary.server;
-    // Replicas and sentinels connect to the primary. In a group with a quorum, the leader has links to the others as well.
+    // Replicas and sentinels connect to the primary. In a group with a quorum, the leader has links
+    // to the others as well.
     const links = cluster.links.filter(
-      ({ from, to, ofContenders }) => !ofContenders && (to === primary.name || (!replication && from === primary.name)),
+      ({ from, to, ofContenders }) =>
+        !ofContenders && (to === primary.name || (!replication && from === primary.name)),
     );
     const usual = replication ? await awaitReplicas(primary, replicas, context) : 0;
     const prove = async (): Promise<Proof> => {
-      const cut = replication ? await proveReplicationCut(primary, replicas, usual, context) : undefined;
+      const cut = replication
+        ? await proveReplicationCut(primary, replicas, usual, context)
+        : undefined;
       const silent = await successionOf(context).isIsolated(primary.name, context.signal);
       const answers = await primary.server.answers();
       return {

@@ -12,35 +12,58 @@ import { blackHole } from './toxics.ts';
 
 const parameters = z.strictObject({ kind: z.literal('isolate'), nodes: selector });
 
-/** Sentinels share their links, and so do replicas that no fault names. @throws UsageError if the node has no links of its own to cut */
-const refuseShared = async ({ name, role }: Node, links: readonly Link[], { cluster }: FaultContext): Promise<void> => {
+/**
+ * Sentinels share their links, and so do replicas that no fault names.
+ * @throws UsageError if the node has no links of its own to cut
+ */
+const refuseShared = async (
+  { name, role }: Node,
+  links: readonly Link[],
+  { cluster }: FaultContext,
+): Promise<void> => {
   const ownLinks = links.some(({ from }) => from === name);
-  const asks = role === 'sentinel' || (role === 'replica' && (await cluster.succession?.primary()) !== name);
-  if (asks && !ownLinks)
+  const asks =
+    role === 'sentinel' || (role === 'replica' && (await cluster.succession?.primary()) !== name);
+  if (asks && !ownLinks) {
     throw new UsageError(`isolate: ${name} shares its own links with others`, {
       hint: 'A replica gets links of its own where it is named (nodes: redis-7); a sentinel can be paused or killed.',
     });
+  }
 };
 
 export const isolate = defineFault({
   kind: 'isolate',
-  sentence: 'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
+  sentence:
+    'Cut all links of nodes, both ways: contenders, sentinels, replicas, and their own to others where they are named.',
   parameters,
   // A node that is named gets links of its own.
-  needs: ({ nodes }) => ({ nodesWithOwnLinks: nodeNamesIn(nodes), outages: true, keyServers: true, abilities: ['server-links'] }),
+  needs: ({ nodes }) => ({
+    nodesWithOwnLinks: nodeNamesIn(nodes),
+    outages: true,
+    keyServers: true,
+    abilities: ['server-links'],
+  }),
   aim: ({ nodes }, context) =>
     aimAtNodes(
       context,
       nodes,
       (names) => `isolate ${names}`,
       async (node) => {
-        const links = context.cluster.links.filter(({ to, from }) => to === node.name || from === node.name);
+        const links = context.cluster.links.filter(
+          ({ to, from }) => to === node.name || from === node.name,
+        );
         await refuseShared(node, links, context);
-        const probed = await Promise.all(links.filter(({ ofContenders }) => ofContenders).map((link) => probeLink(context, link, node)));
+        const probed = await Promise.all(
+          links
+            .filter(({ ofContenders }) => ofContenders)
+            .map((link) => probeLink(context, link, node)),
+        );
         const arrivals = await Promise.all(probed.map(prepareArrival));
         const prove = async (): Promise<Proof> => {
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
-          const through = seen.filter(({ stood, answered, arrived }) => !stood || answered || arrived).length;
+          const through = seen.filter(
+            ({ stood, answered, arrived }) => !stood || answered || arrived,
+          ).length;
           const direct = await node.server.answers();
           return {
             proved: through === 0 && direct,

@@ -1,4 +1,7 @@
-/** Kills contenders with all their processes, or their machines with them. Healing starts the next incarnation of each. */
+/**
+ * Kills contenders with all their processes, or their machines with them. Healing starts the next
+ * incarnation of each.
+ */
 import { z } from 'zod';
 import type { NodeSelector } from '../model/scenario.ts';
 import { combineFaults } from './combine-faults.ts';
@@ -11,7 +14,10 @@ import { contenderSelector } from './target.ts';
 const parameters = z.strictObject({
   kind: z.literal('kill-contender'),
   contender: contenderSelector(),
-  unnoticed: z.boolean().default(false).describe('As if its machine had lost power: no server hears of it.'),
+  unnoticed: z
+    .boolean()
+    .default(false)
+    .describe('As if its machine had lost power: no server hears of it.'),
 });
 
 export const killContender = defineFault({
@@ -20,21 +26,29 @@ export const killContender = defineFault({
     'SIGKILL contenders, every process of their group; each starts again as its next incarnation when healed. ' +
     '`unnoticed`: as if their machines had lost power, so that no server hears of it.',
   parameters,
-  needs: ({ contender, unnoticed }) => (unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {}),
+  needs: ({ contender, unnoticed }) =>
+    unnoticed ? { ...linkNeeds({ from: contender }), outages: true } : {},
   async aim({ contender, unnoticed }, context) {
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {
       const effect = `death of ${name}`;
       return {
         ...activeEffects.add(effect, 1, (all) =>
-          all.length > 0 ? contenders.kill(name, 'the nemesis killed it') : contenders.restart(name),
+          all.length > 0
+            ? contenders.kill(name, 'the nemesis killed it')
+            : contenders.restart(name),
         ),
         async prove(): Promise<Proof> {
           const gone = !contenders.alive.includes(name) && contenders.states(name).length === 0;
-          return { proved: gone, detail: `${name} ${gone ? 'has ended, by SIGKILL' : 'still lives'}` };
+          return {
+            proved: gone,
+            detail: `${name} ${gone ? 'has ended, by SIGKILL' : 'still lives'}`,
+          };
         },
         async proveHealed(): Promise<Proof> {
-          if (activeEffects.valuesFor(effect).length > 0) return { proved: true, detail: `another fault has killed ${name} since` };
+          if (activeEffects.valuesFor(effect).length > 0) {
+            return { proved: true, detail: `another fault has killed ${name} since` };
+          }
           const alive = contenders.alive.includes(name);
           return { proved: alive, detail: `${name} ${alive ? 'lives again' : 'does not live'}` };
         },
@@ -44,9 +58,18 @@ export const killContender = defineFault({
   },
 });
 
-/** The links are cut before the death, or the system would close the connections. Its proof would take a while, and the holder might leave meanwhile. */
-const behindCutLinks = async (death: AimedFault, contender: NodeSelector, context: FaultContext): Promise<AimedFault> => {
-  const cutLinks = await cut.check({ kind: 'cut', nodes: 'all', from: contender, direction: 'both' }).aim(context);
+/**
+ * The links are cut before the death, or the system would close the connections. Its proof would
+ * take a while, and the holder might leave meanwhile.
+ */
+const behindCutLinks = async (
+  death: AimedFault,
+  contender: NodeSelector,
+  context: FaultContext,
+): Promise<AimedFault> => {
+  const cutLinks = await cut
+    .check({ kind: 'cut', nodes: 'all', from: contender, direction: 'both' })
+    .aim(context);
   return {
     ...combineFaults([cutLinks, death], `${death.words} behind cut links`),
     async inject() {

@@ -1,4 +1,7 @@
-/** Ends nodes. Healing starts them again, with what they have on disk. Contenders reach an independent node again only after we have counted its keys. */
+/**
+ * Ends nodes. Healing starts them again, with what they have on disk. Contenders reach an
+ * independent node again only after we have counted its keys.
+ */
 import { z } from 'zod';
 import { pause } from '../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
@@ -6,7 +9,13 @@ import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 import { type DiskLoss, LOSSES, type ServerProcess } from '../servers/server.ts';
-import { type AimedFault, defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
+import {
+  type AimedFault,
+  defineFault,
+  type FaultActions,
+  type FaultContext,
+  type Proof,
+} from './fault.ts';
 import { aimAtNodes, mustPersist } from './node-fault.ts';
 import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
@@ -19,13 +28,28 @@ const RESTART_LIMIT: Millis = 30_000;
 const parameters = z.strictObject({
   kind: z.literal('kill'),
   nodes: selector,
-  how: z.enum(['kill', 'stop']).default('kill').describe('kill: SIGKILL. stop: SIGTERM, so that the server shuts down in order.'),
-  lose: z.enum(LOSSES).optional().describe('What power loss takes from its disk while it is dead. Default: nothing.'),
+  how: z
+    .enum(['kill', 'stop'])
+    .default('kill')
+    .describe('kill: SIGKILL. stop: SIGTERM, so that the server shuts down in order.'),
+  lose: z
+    .enum(LOSSES)
+    .optional()
+    .describe('What power loss takes from its disk while it is dead. Default: nothing.'),
 });
 
-/** Keeps contenders out during `work`, if the node is independent. A replica gets its keys from the primary, so counting them proves nothing. */
-const behindClosedLinks = async (context: FaultContext, node: Node, work: () => Promise<void>): Promise<void> => {
-  const ofNode = context.cluster.links.filter(({ to, ofContenders }) => node.role === 'independent' && to === node.name && ofContenders);
+/**
+ * Keeps contenders out during `work`, if the node is independent. A replica gets its keys from the
+ * primary, so counting them proves nothing.
+ */
+const behindClosedLinks = async (
+  context: FaultContext,
+  node: Node,
+  work: () => Promise<void>,
+): Promise<void> => {
+  const ofNode = context.cluster.links.filter(
+    ({ to, ofContenders }) => node.role === 'independent' && to === node.name && ofContenders,
+  );
   const links = ofNode.map((link) => closeLink(context, link));
   await Promise.all(links.map((link) => link.inject()));
   try {
@@ -36,27 +60,47 @@ const behindClosedLinks = async (context: FaultContext, node: Node, work: () => 
 };
 
 const isVolatile = async ({ server, role }: Node): Promise<boolean> =>
-  role === 'independent' && server.persistence !== undefined && !(await server.persistence.isEnabled());
+  role === 'independent' &&
+  server.persistence !== undefined &&
+  !(await server.persistence.isEnabled());
 
-/** @throws InfrastructureError with the last line of its log, within a second if the server has ended again. UsageError for a server of the user's */
+/**
+ * @throws InfrastructureError with the last line of its log, within a second if the server has
+ *   ended again. UsageError for a server of the user's
+ */
 const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Promise<void> => {
   const settled = new AbortController();
   const failure = async (): Promise<never> => {
     do await pause(STATE_INTERVAL, settled.signal);
     while ((await runtime.state(name)) !== 'exited');
     const line = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
-    if (role === 'other')
-      throw new UsageError(`${name} does not start again on the data that it left. The last line of its log: ${line ?? 'none'}`, {
-        hint: 'Let its command prepare its folder as an installation does.',
-      });
-    throw new InfrastructureError(`${name} does not answer: it ended after its restart. The last line of its log: ${line ?? 'none'}`);
+    if (role === 'other') {
+      throw new UsageError(
+        `${name} does not start again on the data that it left. The last line of its log: ${line ?? 'none'}`,
+        {
+          hint: 'Let its command prepare its folder as an installation does.',
+        },
+      );
+    }
+    throw new InfrastructureError(
+      `${name} does not answer: it ended after its restart. The last line of its log: ${line ?? 'none'}`,
+    );
   };
-  await Promise.race([server.answered(RESTART_LIMIT, settled.signal), failure()]).finally(() => settled.abort());
+  await Promise.race([server.answered(RESTART_LIMIT, settled.signal), failure()]).finally(() =>
+    settled.abort(),
+  );
 };
 
-const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefined, context: FaultContext): Promise<FaultActions> => {
+const endNode = async (
+  node: Node,
+  how: 'kill' | 'stop',
+  lose: DiskLoss | undefined,
+  context: FaultContext,
+): Promise<FaultActions> => {
   const { runtime } = context.cluster;
-  if (lose && !node.server.loseData) throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
+  if (lose && !node.server.loseData) {
+    throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
+  }
   if (lose) await mustPersist(node, 'kill with `lose`');
   const before = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
@@ -87,8 +131,12 @@ const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefi
     },
     healLimit: RESTART_LIMIT + 5_000,
     async proveHealed(): Promise<Proof> {
-      if (early)
-        return { proved: false, detail: `${node.name} ran before it was healed: it had not ended, or somebody has started it again` };
+      if (early) {
+        return {
+          proved: false,
+          detail: `${node.name} ran before it was healed: it had not ended, or somebody has started it again`,
+        };
+      }
       const again = after.id !== before.id;
       return {
         proved: again && (!mustBeEmpty || after.keys === 0),
@@ -98,10 +146,20 @@ const endNode = async (node: Node, how: 'kill' | 'stop', lose: DiskLoss | undefi
   };
 };
 
-/** Servers that have all lost their data are set up again. Otherwise the remaining ones know the setup. */
-const withSetup = (fault: AimedFault, { cluster: { setup, lockNodes } }: FaultContext): AimedFault => {
+/**
+ * Servers that have all lost their data are set up again. Otherwise the remaining ones know the
+ * setup.
+ */
+const withSetup = (
+  fault: AimedFault,
+  { cluster: { setup, lockNodes } }: FaultContext,
+): AimedFault => {
   if (!setup || fault.nodes.length < lockNodes.length) return fault;
-  return { ...fault, heal: () => fault.heal().then(setup.run), healLimit: (fault.healLimit ?? 0) + setup.limit };
+  return {
+    ...fault,
+    heal: () => fault.heal().then(setup.run),
+    healLimit: (fault.healLimit ?? 0) + setup.limit,
+  };
 };
 
 export const killFault = defineFault({

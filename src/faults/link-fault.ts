@@ -1,4 +1,7 @@
-/** What all faults on contenders' links share: how they find the links, and a probe over each that proves the fault and its healing. */
+/**
+ * What all faults on contenders' links share: how they find the links, and a probe over each that
+ * proves the fault and its healing.
+ */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
@@ -11,7 +14,10 @@ import { type ProbedLink, probeLink, proveWhole } from './probed-link.ts';
 import { contenderSelector, findContenders, findNodes, selector } from './target.ts';
 
 /** Parameters of every fault on links. `from`: all contenders, or some by name. */
-export const linkParameters = { nodes: selector, from: contenderSelector('contenders').default('contenders') };
+export const linkParameters = {
+  nodes: selector,
+  from: contenderSelector('contenders').default('contenders'),
+};
 export const direction = z
   .enum(['upstream', 'downstream', 'both'])
   .describe('upstream: from contenders to nodes. downstream: back to contenders.');
@@ -45,22 +51,40 @@ const TRAFFIC = {
   downstream: (clients: string, servers: string) => `replies from ${servers} to ${clients}`,
 };
 
-/** @throws UsageError if contenders have no such link, InfrastructureError if one is blocked already */
+/**
+ * @throws UsageError if contenders have no such link, InfrastructureError if one is blocked already
+ */
 export const aimAtLinks = async (
   context: FaultContext,
-  { nodes, from, direction = 'both' }: LinkParameters & { readonly direction?: keyof typeof TRAFFIC },
+  {
+    nodes,
+    from,
+    direction = 'both',
+  }: LinkParameters & { readonly direction?: keyof typeof TRAFFIC },
   verb: string,
   actions: (link: ProbedLink) => LinkFaultActions | Promise<LinkFaultActions>,
 ): Promise<AimedFault> => {
   const found = await findNodes(context, nodes);
   const wanted = linksFrom(context, from);
   const links = found.flatMap((node) =>
-    context.cluster.links.filter((link) => link.to === node.name && wanted(link)).map((link) => ({ link, node })),
+    context.cluster.links
+      .filter((link) => link.to === node.name && wanted(link))
+      .map((link) => ({ link, node })),
   );
-  if (links.length === 0) throw new UsageError(`${String(from)} have no link to ${found.map(({ name }) => name).join(', ')}`);
+  if (links.length === 0) {
+    throw new UsageError(
+      `${String(from)} have no link to ${found.map(({ name }) => name).join(', ')}`,
+    );
+  }
   const faults = links.map(({ link, node }) => linkFault(context, link, node, actions));
-  const sources = from === 'contenders' ? 'contenders' : [...new Set(links.map(({ link }) => link.from))].join(', ');
-  return combineFaults(await Promise.all(faults), `${verb} ${TRAFFIC[direction](sources, list(found.map(({ name }) => name)))}`);
+  const sources =
+    from === 'contenders'
+      ? 'contenders'
+      : [...new Set(links.map(({ link }) => link.from))].join(', ');
+  return combineFaults(
+    await Promise.all(faults),
+    `${verb} ${TRAFFIC[direction](sources, list(found.map(({ name }) => name)))}`,
+  );
 };
 
 const linkFault = async (

@@ -27,10 +27,16 @@ export const aimAtNodes = async (
       ...(await actions(node)),
     };
   };
-  return combineFaults(await Promise.all(found.map(aim)), inWords(list(found.map(({ name }) => name))));
+  return combineFaults(
+    await Promise.all(found.map(aim)),
+    inWords(list(found.map(({ name }) => name))),
+  );
 };
 
-/** `fault`: in words. @throws UsageError for a Redis that keeps its data in memory only */
+/**
+ * `fault`: in words.
+ * @throws UsageError for a Redis that keeps its data in memory only
+ */
 export const mustPersist = async ({ name, server }: Node, fault: string): Promise<void> => {
   if (!server.persistence || (await server.persistence.isEnabled())) return;
   throw new UsageError(`${fault}: ${name} keeps no append-only file`, {
@@ -38,6 +44,9 @@ export const mustPersist = async ({ name, server }: Node, fault: string): Promis
   });
 };
 
-/** Only a running node can show a healing. If another fault has ended or stopped it, the healing counts as proved. */
+/**
+ * Only a running node can show a healing. If another fault has ended or stopped it, the healing
+ * counts as proved.
+ */
 export const provedIfItRuns = async (node: Node, prove: () => Promise<Proof>): Promise<Proof> =>
   (await node.runs()) ? prove() : { proved: true, detail: `${node.name} does not run` };

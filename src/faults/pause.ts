@@ -11,7 +11,10 @@ const THAW_LIMIT: Millis = 5_000;
 const parameters = z.strictObject({
   kind: z.literal('pause'),
   nodes: selector,
-  how: z.enum(['stop', 'freeze']).default('stop').describe("stop: SIGSTOP. freeze: the engine's pause."),
+  how: z
+    .enum(['stop', 'freeze'])
+    .default('stop')
+    .describe("stop: SIGSTOP. freeze: the engine's pause."),
 });
 
 export const pauseFault = defineFault({

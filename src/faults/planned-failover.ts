@@ -14,7 +14,8 @@ const parameters = z.strictObject({ kind: z.literal('planned-failover') });
 
 export const plannedFailover = defineFault({
   kind: 'planned-failover',
-  sentence: 'Have another server made the primary (SENTINEL FAILOVER, pg_promote), also where the old one is gone.',
+  sentence:
+    'Have another server made the primary (SENTINEL FAILOVER, pg_promote), also where the old one is gone.',
   parameters,
   needs: () => ({ abilities: ['succession', 'handover'] }),
   async aim(_, context) {
@@ -39,16 +40,28 @@ export const plannedFailover = defineFault({
           const now = await succession.primary();
           return now === before ? undefined : now;
         };
-        const now = await until(LIMIT, 'the planned failover', moved, signal, SUCCESSION_INTERVAL).catch(() => undefined);
+        const now = await until(
+          LIMIT,
+          'the planned failover',
+          moved,
+          signal,
+          SUCCESSION_INTERVAL,
+        ).catch(() => undefined);
         return {
           proved: now !== undefined,
-          detail: now === undefined ? `${before ?? 'none'} is still the ${succession.title}` : succession.proof(now),
+          detail:
+            now === undefined
+              ? `${before ?? 'none'} is still the ${succession.title}`
+              : succession.proof(now),
         };
       },
       // The new primary stays: an operator would not undo a failover either.
       async heal(): Promise<void> {},
       async proveHealed(): Promise<Proof> {
-        return { proved: true, detail: `${(await succession.primary()) ?? 'no node'} is the ${succession.title}` };
+        return {
+          proved: true,
+          detail: `${(await succession.primary()) ?? 'no node'} is the ${succession.title}`,
+        };
       },
     };
   },

@@ -15,7 +15,11 @@ const FAULTS: readonly FaultSpec[] = [
 ];
 
 it.each(MODES)('in %s mode', async (mode) => {
-  await withCluster(mode, { topologies: ['postgresql'], apart: [], processControls: true }, async (cluster) => {
-    await expectProvedAndHealed(cluster, 'postgres-1', FAULTS);
-  });
+  await withCluster(
+    mode,
+    { topologies: ['postgresql'], apart: [], processControls: true },
+    async (cluster) => {
+      await expectProvedAndHealed(cluster, 'postgres-1', FAULTS);
+    },
+  );
 });

@@ -25,8 +25,15 @@ const OF_THE_PRIMARY = ['cut-replication', 'isolate-primary', 'planned-failover'
 const seenIn = ({ proved, detail }: Proof): true | string => proved || detail;
 
 /** `nodes`: the target of all other faults. */
-export const expectProvedAndHealed = async (cluster: Cluster, nodes: string, kinds: readonly FaultSpec[]): Promise<void> => {
-  const faults = kinds.map((spec) => ({ ...spec, ...(!OF_THE_PRIMARY.includes(spec.kind) && { nodes }) }));
+export const expectProvedAndHealed = async (
+  cluster: Cluster,
+  nodes: string,
+  kinds: readonly FaultSpec[],
+): Promise<void> => {
+  const faults = kinds.map((spec) => ({
+    ...spec,
+    ...(!OF_THE_PRIMARY.includes(spec.kind) && { nodes }),
+  }));
   const seen: (readonly [FaultSpec, true | string, true | string])[] = [];
   for (const spec of faults) {
     const fault = await checkFault(spec).aim(faultContextOn(cluster));

@@ -7,12 +7,18 @@ import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
 const parameters = z.strictObject({ kind: z.literal('refuse'), ...linkParameters });
 
 /** Closes the link until the last fault that closed it is healed. */
-export const closeLink = ({ activeEffects }: FaultContext, link: Link): Pick<FaultActions, 'inject' | 'heal'> =>
-  activeEffects.add(`closed ${link.name}`, 1, (all) => (all.length > 0 ? link.disable() : link.enable()));
+export const closeLink = (
+  { activeEffects }: FaultContext,
+  link: Link,
+): Pick<FaultActions, 'inject' | 'heal'> =>
+  activeEffects.add(`closed ${link.name}`, 1, (all) =>
+    all.length > 0 ? link.disable() : link.enable(),
+  );
 
 export const refuse = defineFault({
   kind: 'refuse',
-  sentence: "Turn contenders' links to nodes off: connections are closed at once, and new ones refused.",
+  sentence:
+    "Turn contenders' links to nodes off: connections are closed at once, and new ones refused.",
   parameters,
   needs: linkNeeds,
   aim: (spec, context) =>

@@ -12,10 +12,19 @@ const ANSWER_LIMIT: Millis = 5_000;
 /** A marker that is on its way arrives within a few milliseconds, and on a busy machine later. */
 const WATCH: Millis = 100;
 
-/** Repeats the question until it is answered: a replica closes its connections when it is made to follow another primary. */
-const ask = async <T>({ name, server }: Node, question: (replication: Replication) => Promise<T>, signal: AbortSignal): Promise<T> => {
+/**
+ * Repeats the question until it is answered: a replica closes its connections when it is made to
+ * follow another primary.
+ */
+const ask = async <T>(
+  { name, server }: Node,
+  question: (replication: Replication) => Promise<T>,
+  signal: AbortSignal,
+): Promise<T> => {
   const { replication } = server;
-  if (!replication) throw new UsageError(`${name} sends nothing to replicas, so that cannot be cut`);
+  if (!replication) {
+    throw new UsageError(`${name} sends nothing to replicas, so that cannot be cut`);
+  }
   const answer = async (): Promise<{ readonly value: T } | undefined> =>
     question(replication).then(
       (value) => ({ value }),
@@ -24,32 +33,50 @@ const ask = async <T>({ name, server }: Node, question: (replication: Replicatio
   return (await until(ANSWER_LIMIT, `the replication of ${name}`, answer, signal)).value;
 };
 
-/** Writes a marker on the primary. @returns the position in its log */
+/**
+ * Writes a marker on the primary.
+ * @returns the position in its log
+ */
 const mark = async (primary: Node, signal: AbortSignal): Promise<string> => {
   await ask(primary, (replication) => replication.writeMarker(), signal);
   return ask(primary, (replication) => replication.position(), signal);
 };
 
 /** The names of the replicas that have everything up to that position. */
-const reached = async (replicas: readonly Node[], written: string, signal: AbortSignal): Promise<readonly string[]> => {
-  const have = await Promise.all(replicas.map((node) => ask(node, (replication) => replication.hasReached(written), signal)));
+const reached = async (
+  replicas: readonly Node[],
+  written: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> => {
+  const have = await Promise.all(
+    replicas.map((node) => ask(node, (replication) => replication.hasReached(written), signal)),
+  );
   return replicas.filter((_, index) => have[index]).map(({ name }) => name);
 };
 
 /**
- * Waits until the replicas have everything. Otherwise a lock that was released just before the cut would stay on the replicas.
+ * Waits until the replicas have everything. Otherwise a lock that was released just before the cut
+ * would stay on the replicas.
  * @returns how long a marker takes to arrive
  * @throws InfrastructureError if one does not arrive
  */
-export const awaitReplicas = async (primary: Node, replicas: readonly Node[], { clock, signal }: FaultContext): Promise<Millis> => {
+export const awaitReplicas = async (
+  primary: Node,
+  replicas: readonly Node[],
+  { clock, signal }: FaultContext,
+): Promise<Millis> => {
   const began = clock.now();
   const written = await mark(primary, signal);
-  const all = async (): Promise<true | undefined> => (await reached(replicas, written, signal)).length === replicas.length || undefined;
+  const all = async (): Promise<true | undefined> =>
+    (await reached(replicas, written, signal)).length === replicas.length || undefined;
   await until(IN_SYNC_LIMIT, 'replicas in sync before the cut', all, signal);
   return millis(clock.now() - began);
 };
 
-/** `lag` and `state` of Redis prove nothing: while ACKs arrive they look healthy. `usual`: how long a marker took before the cut. */
+/**
+ * `lag` and `state` of Redis prove nothing: while ACKs arrive they look healthy. `usual`: how long
+ * a marker took before the cut.
+ */
 export const proveReplicationCut = async (
   primary: Node,
   replicas: readonly Node[],
@@ -59,5 +86,8 @@ export const proveReplicationCut = async (
   const written = await mark(primary, signal);
   await pause(WATCH + 3 * usual, signal);
   const names = await reached(replicas, written, signal);
-  return { proved: names.length === 0, detail: `a marker written on ${primary.name} reached ${list(names) || 'no replica'}` };
+  return {
+    proved: names.length === 0,
+    detail: `a marker written on ${primary.name} reached ${list(names) || 'no replica'}`,
+  };
 };

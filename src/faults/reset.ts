@@ -1,6 +1,6 @@
 /**
- * Ends connections as soon as data moves on them. Toxiproxy closes those from before the fault, and resets new ones. Idle connections stay
- * open, and the proof of the healing counts them.
+ * Ends connections as soon as data moves on them. Toxiproxy closes those from before the fault, and
+ * resets new ones. Idle connections stay open, and the proof of the healing counts them.
  */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
@@ -31,24 +31,39 @@ export const reset = defineFault({
       const { server } = node;
       const probeId = await probe.id?.();
       const before = (await server.connections?.()) ?? [];
-      const toxic: Toxic = { name: 'reset', type: 'reset_peer', direction: spec.direction, attributes: { timeout: 0 } };
+      const toxic: Toxic = {
+        name: 'reset',
+        type: 'reset_peer',
+        direction: spec.direction,
+        attributes: { timeout: 0 },
+      };
       /** Undefined if the node does not answer. */
       let idle: number | undefined;
       const countIdle = async (): Promise<number> => {
-        // The node notices the end of a connection later than the client. The probe's connection was the last to end.
+        // The node notices the end of a connection later than the client. The probe's connection
+        // was the last to end.
         const settled = async (): Promise<readonly string[] | undefined> => {
           const now = (await server.connections?.()) ?? [];
           return probeId !== undefined && now.includes(probeId) ? undefined : now;
         };
-        const now = await until(GONE_LIMIT, 'the end of the connection', settled).catch(async () => (await server.connections?.()) ?? []);
+        const now = await until(GONE_LIMIT, 'the end of the connection', settled).catch(
+          async () => (await server.connections?.()) ?? [],
+        );
         return before.filter((id) => now.includes(id)).length;
       };
-      /** The probe's own command moves data, so its connection must end before the answer comes. A late answer alone proves nothing. */
+      /**
+       * The probe's own command moves data, so its connection must end before the answer comes. A
+       * late answer alone proves nothing.
+       */
       const actions = withToxics([link], [toxic], async (): Promise<Proof> => {
         const connection = probe.connection;
         const answered = await probe.answers(ANSWER_LIMIT);
         const ended = connection !== undefined && probe.connection !== connection;
-        const seen = answered ? 'was answered' : ended ? 'ended its connection' : 'was not answered, and its connection stands';
+        const seen = answered
+          ? 'was answered'
+          : ended
+            ? 'ended its connection'
+            : 'was not answered, and its connection stands';
         return { proved: !answered && ended, detail: `a probe over ${link.name} ${seen}` };
       });
       return {

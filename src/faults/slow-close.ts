@@ -13,7 +13,11 @@ import { delay, withToxics } from './toxics.ts';
 
 const SLACK: Millis = 3_000;
 
-const parameters = z.strictObject({ kind: z.literal('slow-close'), ...linkParameters, delay: delay.describe('Milliseconds.') });
+const parameters = z.strictObject({
+  kind: z.literal('slow-close'),
+  ...linkParameters,
+  delay: delay.describe('Milliseconds.'),
+});
 
 /** The time from the node's answer to QUIT to the end of the connection. */
 const closing = async (address: Address, clock: Clock, limit: Millis): Promise<Millis> => {
@@ -35,13 +39,23 @@ export const slowClose = defineFault({
   parameters,
   needs: (spec) => ({ ...linkNeeds(spec), outages: true, abilities: ['redis'] }),
   aim: (spec, context) =>
-    aimAtLinks(context, spec, `delay the end of connections by ${spec.delay} ms on`, async ({ link, floor }) => {
-      const { clock } = context;
-      const close = (): Promise<Millis> => closing(link.address, clock, spec.delay + SLACK);
-      const usual = await usualTimes(clock, close);
-      const slowing = { usual, slow: (floor > 0 ? Math.min(...usual) : 0) + spec.delay / 2 };
-      const toxic: Toxic = { name: 'slow-close', type: 'slow_close', direction: 'downstream', attributes: { delay: spec.delay } };
-      const what = `the end of a connection over ${link.name}, after the node's goodbye,`;
-      return withToxics([link], [toxic], () => proveSlower(clock, what, slowing, close));
-    }),
+    aimAtLinks(
+      context,
+      spec,
+      `delay the end of connections by ${spec.delay} ms on`,
+      async ({ link, floor }) => {
+        const { clock } = context;
+        const close = (): Promise<Millis> => closing(link.address, clock, spec.delay + SLACK);
+        const usual = await usualTimes(clock, close);
+        const slowing = { usual, slow: (floor > 0 ? Math.min(...usual) : 0) + spec.delay / 2 };
+        const toxic: Toxic = {
+          name: 'slow-close',
+          type: 'slow_close',
+          direction: 'downstream',
+          attributes: { delay: spec.delay },
+        };
+        const what = `the end of a connection over ${link.name}, after the node's goodbye,`;
+        return withToxics([link], [toxic], () => proveSlower(clock, what, slowing, close));
+      },
+    ),
 });

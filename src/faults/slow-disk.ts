@@ -1,4 +1,7 @@
-/** Delays a node's fdatasync. With `appendfsync everysec` Redis then postpones writes that it has acknowledged. */
+/**
+ * Delays a node's fdatasync. With `appendfsync everysec` Redis then postpones writes that it has
+ * acknowledged.
+ */
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
@@ -27,11 +30,18 @@ const persistenceOf = ({ name, server }: Node): Persistence => {
 };
 
 /** Delays of several faults add up. */
-const slow = async (node: Node, delay: Millis, { cluster, clock, activeEffects }: FaultContext): Promise<FaultActions> => {
+const slow = async (
+  node: Node,
+  delay: Millis,
+  { cluster, clock, activeEffects }: FaultContext,
+): Promise<FaultActions> => {
   await mustPersist(node, 'slow-disk');
   const disk = `disk of ${node.name}`;
   const persistence = persistenceOf(node);
-  /** The longest fdatasync seen so far; stops at `enough`. Writes, so that Redis has something to sync. */
+  /**
+   * The longest fdatasync seen so far; stops at `enough`. Writes, so that Redis has something to
+   * sync.
+   */
   const longest = async (enough: Millis, limit: Millis): Promise<Millis> => {
     // A replica takes writes from its primary only.
     const writes = persistenceOf(cluster.node((await cluster.succession?.primary()) ?? node.name));
@@ -47,14 +57,24 @@ const slow = async (node: Node, delay: Millis, { cluster, clock, activeEffects }
     return most;
   };
   return {
-    ...activeEffects.add(disk, delay, (all) => cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(all))),
-    /** The usual duration is measured after the healing. Before the fault that would take more than a second, and the step would come late. */
+    ...activeEffects.add(disk, delay, (all) =>
+      cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(all)),
+    ),
+    /**
+     * The usual duration is measured after the healing. Before the fault that would take more than
+     * a second, and the step would come late.
+     */
     async prove(): Promise<Proof> {
       const took = await longest(delay / 2, SYNC_LIMIT);
-      return { proved: took >= delay / 2, detail: `an fdatasync of ${node.name} was seen under way for ${took.toFixed(0)} ms` };
+      return {
+        proved: took >= delay / 2,
+        detail: `an fdatasync of ${node.name} was seen under way for ${took.toFixed(0)} ms`,
+      };
     },
     async proveHealed(): Promise<Proof> {
-      if (activeEffects.valuesFor(disk).length > 0) return { proved: true, detail: `other faults still slow the disk of ${node.name}` };
+      if (activeEffects.valuesFor(disk).length > 0) {
+        return { proved: true, detail: `other faults still slow the disk of ${node.name}` };
+      }
       return provedIfItRuns(node, async () => {
         await until(delay + SYNC_LIMIT, `no fdatasync of ${node.name} under way`, async () =>
           (await persistence.isSyncing()) ? undefined : true,

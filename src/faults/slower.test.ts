@@ -5,7 +5,10 @@ import { isSlower } from './slower.ts';
 
 type Draw = () => Millis;
 
-/** Answers over a link as they were measured: on an idle machine, beside two busy loops, and beside twelve. */
+/**
+ * Answers over a link as they were measured: on an idle machine, beside two busy loops, and beside
+ * twelve.
+ */
 const MACHINES: Readonly<Record<string, readonly (readonly [share: number, most: Millis])[]>> = {
   idle: [
     [0.5, 0.5],
@@ -47,8 +50,16 @@ const answersOf =
 const TRIALS = 2_000;
 const MOST_TIMES = 200;
 
-/** How many of a hundred trials come out as slower, where the fault makes each answer later by what `late` draws. */
-const percentSlower = (machine: string, by: Millis, late: (random: Draw) => Millis, percent?: number): number => {
+/**
+ * How many of a hundred trials come out as slower, where the fault makes each answer later by what
+ * `late` draws.
+ */
+const percentSlower = (
+  machine: string,
+  by: Millis,
+  late: (random: Draw) => Millis,
+  percent?: number,
+): number => {
   const random = randomFrom('slower', machine, by);
   const answer = answersOf(machine, random);
   let slower = 0;
@@ -66,9 +77,12 @@ const percentSlower = (machine: string, by: Millis, late: (random: Draw) => Mill
 };
 
 describe.each(Object.keys(MACHINES))('on a machine that is %s', (machine) => {
-  it.each([5, 20, 60])('a fault of %i ms that has not landed is not taken for one by chance', (by) => {
-    expect(percentSlower(machine, by, () => 0)).toBeLessThan(1);
-  });
+  it.each([5, 20, 60])(
+    'a fault of %i ms that has not landed is not taken for one by chance',
+    (by) => {
+      expect(percentSlower(machine, by, () => 0)).toBeLessThan(1);
+    },
+  );
 });
 
 it.each([

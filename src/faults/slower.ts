@@ -1,6 +1,7 @@
 /**
- * Whether something takes longer than before the fault. One slow answer proves nothing, since a busy machine is slow by itself. So we measure
- * until chance is ruled out, with Wald's sequential probability ratio test.
+ * Whether something takes longer than before the fault. One slow answer proves nothing, since a
+ * busy machine is slow by itself. So we measure until chance is ruled out, with Wald's sequential
+ * probability ratio test.
  */
 import { type Clock, type Millis, millis } from '../model/time.ts';
 import type { Proof } from './fault.ts';
@@ -13,7 +14,10 @@ const USUAL_TIMES = 30;
 const LEAST_TIMES = 3;
 const USUAL_LIMIT: Millis = 500;
 
-/** Odds of 100 to 1 prove the fault. To rule it out takes more, since jitter lets some answers through early. */
+/**
+ * Odds of 100 to 1 prove the fault. To rule it out takes more, since jitter lets some answers
+ * through early.
+ */
 const YES = Math.log(100);
 const NO = -Math.log(100_000);
 const LIMIT: Millis = 6_000;
@@ -24,8 +28,12 @@ export type Measure = () => Promise<Millis>;
 export const usualTimes = async (clock: Clock, measure: Measure): Promise<readonly Millis[]> => {
   const began = clock.now();
   const times: Millis[] = [];
-  while (times.length < LEAST_TIMES || (times.length < USUAL_TIMES && millis(clock.now() - began) < USUAL_LIMIT))
+  while (
+    times.length < LEAST_TIMES ||
+    (times.length < USUAL_TIMES && millis(clock.now() - began) < USUAL_LIMIT)
+  ) {
     times.push(await measure());
+  }
   return times;
 };
 
@@ -38,10 +46,14 @@ export interface Slowing {
 }
 
 /**
- * Sums up the log-likelihood ratio of each measurement: under the fault, against no change. The probability of a slow one without the fault is
- * estimated from all measurements so far (rule of succession). Undefined while chance is not ruled out.
+ * Sums up the log-likelihood ratio of each measurement: under the fault, against no change. The
+ * probability of a slow one without the fault is estimated from all measurements so far (rule of
+ * succession). Undefined while chance is not ruled out.
  */
-export const isSlower = (times: readonly Millis[], { usual, slow, percent = 97 }: Slowing): boolean | undefined => {
+export const isSlower = (
+  times: readonly Millis[],
+  { usual, slow, percent = 97 }: Slowing,
+): boolean | undefined => {
   const now = percent / 100;
   let [seen, late] = [usual.length, usual.filter((time) => time >= slow).length];
   let evidence = 0;
@@ -54,10 +66,16 @@ export const isSlower = (times: readonly Millis[], { usual, slow, percent = 97 }
   return evidence >= YES ? true : evidence <= NO ? false : undefined;
 };
 
-const inWords = (times: readonly Millis[]): string => `${Math.min(...times).toFixed(1)} to ${Math.max(...times).toFixed(1)} ms`;
+const inWords = (times: readonly Millis[]): string =>
+  `${Math.min(...times).toFixed(1)} to ${Math.max(...times).toFixed(1)} ms`;
 
 /** Measures until the result is certain, or the limit is reached. `what` is measured, in words. */
-export const proveSlower = async (clock: Clock, what: string, slowing: Slowing, measure: Measure): Promise<Proof> => {
+export const proveSlower = async (
+  clock: Clock,
+  what: string,
+  slowing: Slowing,
+  measure: Measure,
+): Promise<Proof> => {
   const began = clock.now();
   const times: Millis[] = [];
   let slower: boolean | undefined;
@@ -67,5 +85,8 @@ export const proveSlower = async (clock: Clock, what: string, slowing: Slowing, 
   }
   const busy = slower !== true && slowing.usual.some((time) => time >= slowing.slow);
   const why = busy ? 'this machine is too busy to tell (try --jobs 1): ' : '';
-  return { proved: slower === true, detail: `${why}${what} took ${inWords(times)}, and ${inWords(slowing.usual)} before the fault` };
+  return {
+    proved: slower === true,
+    detail: `${why}${what} took ${inWords(times)}, and ${inWords(slowing.usual)} before the fault`,
+  };
 };

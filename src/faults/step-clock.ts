@@ -1,4 +1,7 @@
-/** Steps nodes' wall clocks while they run. Keys expire by the wall clock, so leases end early or late. */
+/**
+ * Steps nodes' wall clocks while they run. Keys expire by the wall clock, so leases end early or
+ * late.
+ */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
@@ -14,7 +17,11 @@ export const clockStep = z
   .refine((by) => Math.abs(by) >= LEAST_STEP, `at least ${LEAST_STEP} ms, or it cannot be proved`)
   .describe('Milliseconds forward, or back if negative.');
 
-const parameters = z.strictObject({ kind: z.literal('step-clock'), nodes: selector, by: clockStep });
+const parameters = z.strictObject({
+  kind: z.literal('step-clock'),
+  nodes: selector,
+  by: clockStep,
+});
 
 /** The steps of several faults add up. */
 const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
@@ -28,7 +35,9 @@ const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext):
       by,
     });
   return {
-    ...activeEffects.add(clock, by, (all) => cluster.runtime.setProcessControl(node.name, 'clock', sum(all))),
+    ...activeEffects.add(clock, by, (all) =>
+      cluster.runtime.setProcessControl(node.name, 'clock', sum(all)),
+    ),
     prove,
     proveHealed: () => provedIfItRuns(node, prove),
   };

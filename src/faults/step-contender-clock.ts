@@ -1,4 +1,7 @@
-/** Steps contenders' wall clocks. A lock that measures its lease with the monotonic clock is not affected. */
+/**
+ * Steps contenders' wall clocks. A lock that measures its lease with the monotonic clock is not
+ * affected.
+ */
 import { z } from 'zod';
 import { exactReading } from '../servers/server.ts';
 import { sum } from './active-effects.ts';
@@ -8,16 +11,23 @@ import { defineFault, type Proof } from './fault.ts';
 import { clockStep, inSeconds } from './step-clock.ts';
 import { contenderSelector, findContenders } from './target.ts';
 
-const parameters = z.strictObject({ kind: z.literal('step-contender-clock'), contender: contenderSelector('its rivals'), by: clockStep });
+const parameters = z.strictObject({
+  kind: z.literal('step-contender-clock'),
+  contender: contenderSelector('its rivals'),
+  by: clockStep,
+});
 
 export const stepContenderClock = defineFault({
   kind: 'step-contender-clock',
-  sentence: "Step contenders' wall clocks forward or back, live; their monotonic clocks are left alone.",
+  sentence:
+    "Step contenders' wall clocks forward or back, live; their monotonic clocks are left alone.",
   parameters,
   needs: () => ({ contenderClocks: true }),
   async aim({ contender, by }, context) {
     const { contenders, clock, activeEffects } = context;
-    await Promise.all(findContenders(context, contender).map((name) => contenders.checkClock(name)));
+    await Promise.all(
+      findContenders(context, contender).map((name) => contenders.checkClock(name)),
+    );
     return aimAtContenders(context, contender, `step the clock (${inSeconds(by)}) of`, (name) => {
       mustRun(context, name);
       const own = `clock of ${name}`;
@@ -32,7 +42,8 @@ export const stepContenderClock = defineFault({
       return {
         ...activeEffects.add(own, by, (all) => contenders.setClock(name, sum(all))),
         prove,
-        proveHealed: async () => (isStopped(context, name) ? { proved: true, detail: `${name} does not run` } : prove()),
+        proveHealed: async () =>
+          isStopped(context, name) ? { proved: true, detail: `${name} does not run` } : prove(),
       };
     });
   },

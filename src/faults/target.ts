@@ -1,4 +1,7 @@
-/** Finds the nodes and contenders that a scenario names directly, or by a word such as `primary` or `the holder`. */
+/**
+ * Finds the nodes and contenders that a scenario names directly, or by a word such as `primary` or
+ * `the holder`.
+ */
 import { z } from 'zod';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
@@ -15,7 +18,9 @@ export const contenderSelector = (...extraWords: readonly string[]) => {
   const words = [...CONTENDER_WORDS, ...extraWords];
   const message = `a contender such as c1, or one of: ${words.join(', ')}`;
   const one = z.union([z.enum(words), z.string().regex(CONTENDER_NAME, message)]);
-  return z.union([one, z.array(one).min(1)], message).describe(`Contenders: names such as c1, or ${words.join(', ')}.`);
+  return z
+    .union([one, z.array(one).min(1)], message)
+    .describe(`Contenders: names such as c1, or ${words.join(', ')}.`);
 };
 
 export const running = async (nodes: readonly Node[]): Promise<Node[]> => {
@@ -48,21 +53,27 @@ const votes = (context: FaultContext, contender: string | undefined): readonly N
   if (contender === undefined) throw new InfrastructureError('nobody has held the lock so far');
   const names = context.votesOf(contender);
   // If the lock does not report its votes, its key may be on any node.
-  return names.length === 0 ? context.cluster.lockNodes : names.map((name) => context.cluster.node(name));
+  return names.length === 0
+    ? context.cluster.lockNodes
+    : names.map((name) => context.cluster.node(name));
 };
 
 /** The largest minority of so many nodes. */
 const sparable = (nodes: number): number => Math.floor((nodes - 1) / 2);
-const spared = ({ cluster: { lockNodes } }: FaultContext, of: readonly Node[]): Node[] => of.slice(0, sparable(lockNodes.length));
+const spared = ({ cluster: { lockNodes } }: FaultContext, of: readonly Node[]): Node[] =>
+  of.slice(0, sparable(lockNodes.length));
 
 const runningVotes = async (context: FaultContext): Promise<Node[]> => {
   const alive = await running(votes(context, context.holder));
-  if (alive.length === 0) throw new InfrastructureError('no running node is known to have granted the holder its lock');
+  if (alive.length === 0) {
+    throw new InfrastructureError('no running node is known to have granted the holder its lock');
+  }
   return alive;
 };
 
 /** One of them at random; empty if there are none. */
-const drawOneOf = ({ random }: FaultContext, all: readonly Node[]): Node[] => (all.length === 0 ? [] : [drawOne(random, all)]);
+const drawOneOf = ({ random }: FaultContext, all: readonly Node[]): Node[] =>
+  all.length === 0 ? [] : [drawOne(random, all)];
 
 interface TargetWord {
   readonly find: (context: FaultContext) => readonly Node[] | Promise<readonly Node[]>;
@@ -76,14 +87,28 @@ interface TargetWord {
 const WORDS: Readonly<Record<string, TargetWord>> = {
   all: { find: ({ cluster }) => cluster.lockNodes },
   minority: { find: (context) => spared(context, context.cluster.lockNodes), needs: 'a minority' },
-  majority: { find: ({ cluster: { lockNodes } }) => lockNodes.slice(0, Math.floor(lockNodes.length / 2) + 1) },
-  'a node': { find: async (context) => drawOneOf(context, await running(context.cluster.lockNodes)) },
+  majority: {
+    find: ({ cluster: { lockNodes } }) => lockNodes.slice(0, Math.floor(lockNodes.length / 2) + 1),
+  },
+  'a node': {
+    find: async (context) => drawOneOf(context, await running(context.cluster.lockNodes)),
+  },
   votes: { find: runningVotes, ofVotes: true },
-  'minority of votes': { find: async (context) => spared(context, await runningVotes(context)), needs: 'a minority', ofVotes: true },
-  'a vote': { find: async (context) => drawOneOf(context, await runningVotes(context)), ofVotes: true },
+  'minority of votes': {
+    find: async (context) => spared(context, await runningVotes(context)),
+    needs: 'a minority',
+    ofVotes: true,
+  },
+  'a vote': {
+    find: async (context) => drawOneOf(context, await runningVotes(context)),
+    ofVotes: true,
+  },
   primary: { find: async (context) => [await findPrimary(context)], needs: 'a primary' },
   replicas: { find: replicas, needs: 'a primary' },
-  'a replica': { find: async (context) => drawOneOf(context, await replicas(context)), needs: 'a primary' },
+  'a replica': {
+    find: async (context) => drawOneOf(context, await replicas(context)),
+    needs: 'a primary',
+  },
   sentinels: { find: ({ cluster }) => cluster.withRole('sentinel'), needs: 'sentinel' },
 };
 
@@ -93,7 +118,10 @@ export const selector = z.union([z.string(), z.array(z.string()).min(1)]).meta({
   examples: [...Object.keys(WORDS), 'votes of c1'],
 });
 
-/** Finds a node by its name. Faults never act on the ledger. @throws UsageError if there is no such node */
+/**
+ * Finds a node by its name. Faults never act on the ledger.
+ * @throws UsageError if there is no such node
+ */
 const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
   const known = [...nodes].filter(({ role }) => role !== 'ledger');
   const node = known.find((one) => one.name === name);
@@ -105,16 +133,25 @@ const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
 
 const votesOf = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
 
-export const isAboutVotes = (word: string): boolean => WORDS[word]?.ofVotes === true || votesOf(word) !== undefined;
+export const isAboutVotes = (word: string): boolean =>
+  WORDS[word]?.ofVotes === true || votesOf(word) !== undefined;
 
 export const needsMinority = (word: string): boolean => WORDS[word]?.needs === 'a minority';
 
 /** The names in a selector, without the words. */
-export const nodeNamesIn = (wanted: NodeSelector): string[] => [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
+export const nodeNamesIn = (wanted: NodeSelector): string[] =>
+  [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
 
-const isThere = (needed: NonNullable<TargetWord['needs']>, nodes: readonly Pick<Node, 'role'>[]): boolean => {
-  if (needed === 'a minority') return sparable(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
-  return nodes.some(({ role }) => (needed === 'a primary' ? roleDefinition(role).canLead : role === needed));
+const isThere = (
+  needed: NonNullable<TargetWord['needs']>,
+  nodes: readonly Pick<Node, 'role'>[],
+): boolean => {
+  if (needed === 'a minority') {
+    return sparable(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
+  }
+  return nodes.some(({ role }) =>
+    needed === 'a primary' ? roleDefinition(role).canLead : role === needed,
+  );
 };
 
 /** False for a word that none of these nodes can match, such as `primary` on one Redis. */
@@ -131,23 +168,42 @@ const findEach = async (context: FaultContext, wanted: string): Promise<readonly
   const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
   const of = votesOf(wanted);
-  return of === undefined ? [nodeNamed(wanted, context.cluster.nodes.values())] : votes(context, of);
+  return of === undefined
+    ? [nodeNamed(wanted, context.cluster.nodes.values())]
+    : votes(context, of);
 };
 
-/** Finds the nodes without duplicates. @throws UsageError for an unknown name, InfrastructureError if a word matches no node now */
+/**
+ * Finds the nodes without duplicates.
+ * @throws UsageError for an unknown name, InfrastructureError if a word matches no node now
+ */
 export const findNodes = async (context: FaultContext, wanted: NodeSelector): Promise<Node[]> => {
   const found = (await Promise.all([wanted].flat().map((one) => findEach(context, one)))).flat();
-  if (found.length === 0) throw new InfrastructureError(`there is no node now that is "${String(wanted)}"`);
+  if (found.length === 0) {
+    throw new InfrastructureError(`there is no node now that is "${String(wanted)}"`);
+  }
   return [...new Set(found)];
 };
 
-/** Finds contenders by name, `the holder`, `its rivals` or `all`, without duplicates. @throws InfrastructureError for one that is not alive now */
-export const findContenders = ({ contenders, holder }: FaultContext, wanted: NodeSelector): string[] => {
+/**
+ * Finds contenders by name, `the holder`, `its rivals` or `all`, without duplicates.
+ * @throws InfrastructureError for one that is not alive now
+ */
+export const findContenders = (
+  { contenders, holder }: FaultContext,
+  wanted: NodeSelector,
+): string[] => {
   const find = (word: string): readonly string[] => {
     if (word === 'all') return contenders.alive;
-    if (word === 'its rivals') return contenders.alive.filter((name) => !find('the holder').includes(name));
+    if (word === 'its rivals') {
+      return contenders.alive.filter((name) => !find('the holder').includes(name));
+    }
     const name = word === 'the holder' ? holder : word;
-    if (name === undefined) throw new InfrastructureError('no contender has triggered a step yet, so nobody is "the holder"');
+    if (name === undefined) {
+      throw new InfrastructureError(
+        'no contender has triggered a step yet, so nobody is "the holder"',
+      );
+    }
     if (contenders.alive.includes(name)) return [name];
     throw new InfrastructureError(`a fault names the contender ${name}, which is not there now`);
   };

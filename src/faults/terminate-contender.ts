@@ -1,4 +1,7 @@
-/** Shuts a contender's program down as Kubernetes does: SIGTERM to its first process, and SIGKILL to all if it does not exit. */
+/**
+ * Shuts a contender's program down as Kubernetes does: SIGTERM to its first process, and SIGKILL to
+ * all if it does not exit.
+ */
 
 import { readFileSync, readlinkSync } from 'node:fs';
 import { constants } from 'node:os';
@@ -18,15 +21,24 @@ const RESTART_LIMIT: Millis = 15_000;
 const parameters = z.strictObject({
   kind: z.literal('terminate-contender'),
   contender: contenderSelector(),
-  exitWithin: z.number().int().nonnegative().default(0).describe('How long the healing waits for the program to exit, before SIGKILL.'),
+  exitWithin: z
+    .number()
+    .int()
+    .nonnegative()
+    .default(0)
+    .describe('How long the healing waits for the program to exit, before SIGKILL.'),
 });
 
 /** The name of the process, if it is a shell without a trap for SIGTERM. */
 export const deafShellAt = (pid: number): string | undefined => {
   try {
-    const caught = BigInt(`0x${/^SigCgt:\s*(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]}`);
+    const caught = BigInt(
+      `0x${/^SigCgt:\s*(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]}`,
+    );
     const hasTrap = (caught >> BigInt(constants.signals.SIGTERM - 1)) & 1n;
-    return hasTrap ? undefined : /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
+    return hasTrap
+      ? undefined
+      : /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
   } catch {
     return undefined; // it has ended, or there is no /proc
   }
@@ -34,7 +46,8 @@ export const deafShellAt = (pid: number): string | undefined => {
 
 export const terminateContender = defineFault({
   kind: 'terminate-contender',
-  sentence: "SIGTERM to the first process of contenders' programs. One that exits starts again; one that has not when healed gets SIGKILL.",
+  sentence:
+    "SIGTERM to the first process of contenders' programs. One that exits starts again; one that has not when healed gets SIGKILL.",
   parameters,
   async aim({ contender, exitWithin }, context) {
     const { contenders, signal } = context;
@@ -44,17 +57,24 @@ export const terminateContender = defineFault({
       const pid = pids[names.indexOf(name)];
       if (pid === undefined) throw new InfrastructureError(`${name} runs no program`);
       const shell = deafShellAt(pid);
-      if (shell !== undefined)
-        throw new UsageError(`the shell ${shell} swallows SIGTERM, so the program behind it cannot shut down in order`, {
-          hint: "Start it with exec: sh -c 'exec ./worker'.",
-        });
-      const hasExited = async (): Promise<true | undefined> => processTable.startOf(pid) === undefined || undefined;
+      if (shell !== undefined) {
+        throw new UsageError(
+          `the shell ${shell} swallows SIGTERM, so the program behind it cannot shut down in order`,
+          {
+            hint: "Start it with exec: sh -c 'exec ./worker'.",
+          },
+        );
+      }
+      const hasExited = async (): Promise<true | undefined> =>
+        processTable.startOf(pid) === undefined || undefined;
       let isKilled = false;
       return {
         inject: async () => kill(pid, 'SIGTERM'),
         prove: async () => ({ proved: true, detail: `process ${pid} has the signal` }),
         async heal() {
-          isKilled = !(await until(exitWithin, name, hasExited, signal, EXIT_INTERVAL).catch(() => false));
+          isKilled = !(await until(exitWithin, name, hasExited, signal, EXIT_INTERVAL).catch(
+            () => false,
+          ));
           if (!isKilled) return;
           await contenders.kill(name, 'its grace period has ended');
           if (!contenders.alive.includes(name)) await contenders.restart(name);

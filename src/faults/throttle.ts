@@ -18,13 +18,24 @@ const parameters = z.strictObject({
 });
 
 /** If several faults throttle a node, the smallest share of CPU applies. */
-const slow = (node: Node, share: number, { cluster: { runtime }, clock, activeEffects }: FaultContext): FaultActions => {
+const slow = (
+  node: Node,
+  share: number,
+  { cluster: { runtime }, clock, activeEffects }: FaultContext,
+): FaultActions => {
   const { server } = node;
-  if (!server.doWork || !server.cpuTime) throw new UsageError(`throttle: ${node.name} does not tell how much it works`);
+  if (!server.doWork || !server.cpuTime) {
+    throw new UsageError(`throttle: ${node.name} does not tell how much it works`);
+  }
   const [effort, cpuTime] = [server.doWork.bind(server), server.cpuTime.bind(server)];
   const cpu = `CPU of ${node.name}`;
-  const effect = activeEffects.add(cpu, share, (all) => runtime.throttle(node.name, Math.min(1, ...all)));
-  /** Makes the node work. `took`: elapsed time, which a loaded machine lengthens. `used`: CPU time, which it does not. */
+  const effect = activeEffects.add(cpu, share, (all) =>
+    runtime.throttle(node.name, Math.min(1, ...all)),
+  );
+  /**
+   * Makes the node work. `took`: elapsed time, which a loaded machine lengthens. `used`: CPU time,
+   * which it does not.
+   */
   const work = async (): Promise<{ readonly took: Millis; readonly used: Millis }> => {
     const [began, before] = [clock.now(), await cpuTime()];
     let used = 0;
@@ -50,7 +61,10 @@ const slow = (node: Node, share: number, { cluster: { runtime }, clock, activeEf
       before = await runtime.throttled(node.name);
       await effect.inject();
     },
-    /** The kernel throttled it, which load alone does not cause, and the work took longer than its CPU time. */
+    /**
+     * The kernel throttled it, which load alone does not cause, and the work took longer than its
+     * CPU time.
+     */
     prove: () =>
       shown('throttling', async () => {
         const { took, used } = await work();
@@ -62,13 +76,18 @@ const slow = (node: Node, share: number, { cluster: { runtime }, clock, activeEf
       }),
     heal: effect.heal,
     async proveHealed(): Promise<Proof> {
-      if (activeEffects.valuesFor(cpu).length > 0) return { proved: true, detail: `other faults still hold ${node.name} back` };
+      if (activeEffects.valuesFor(cpu).length > 0) {
+        return { proved: true, detail: `other faults still hold ${node.name} back` };
+      }
       return provedIfItRuns(node, () =>
         shown('no throttling', async () => {
           const earlier = await runtime.throttled(node.name);
           const { took } = await work();
           const times = (await runtime.throttled(node.name)) - earlier;
-          return { proved: times === 0, detail: `${node.name} was throttled in ${times} periods during ${took.toFixed(0)} ms of work` };
+          return {
+            proved: times === 0,
+            detail: `${node.name} was throttled in ${times} periods during ${took.toFixed(0)} ms of work`,
+          };
         }),
       );
     },

@@ -1,4 +1,7 @@
-/** Makes a fault of toxics. Injecting adds them to links, healing removes them, and the proof requires that they are still there. */
+/**
+ * Makes a fault of toxics. Injecting adds them to links, healing removes them, and the proof
+ * requires that they are still there.
+ */
 import { z } from 'zod';
 import type { Direction, Link, Toxic } from '../servers/links/links.ts';
 import type { FaultActions, Proof } from './fault.ts';
@@ -6,7 +9,10 @@ import { LEAST_DELAY } from './slower.ts';
 
 /** Toxiproxy takes no fractions. */
 export const wholeMillis = z.number().int('whole milliseconds only').nonnegative();
-export const delay = wholeMillis.min(LEAST_DELAY, `at least ${LEAST_DELAY} ms, or it cannot be proved`);
+export const delay = wholeMillis.min(
+  LEAST_DELAY,
+  `at least ${LEAST_DELAY} ms, or it cannot be proved`,
+);
 
 /** `toxics`: the same for every link, or a function of the link. `prove`: shows their effect. */
 export const withToxics = (
@@ -29,10 +35,14 @@ export const withToxics = (
       const gone: string[] = [];
       const listed = everywhere(async (link, names) => {
         const there = await link.toxics();
-        gone.push(...names.filter((name) => !there.includes(name)).map((name) => `${name} on ${link.name}`));
+        gone.push(
+          ...names.filter((name) => !there.includes(name)).map((name) => `${name} on ${link.name}`),
+        );
       });
       const [proof] = await Promise.all([prove(), listed]);
-      return gone.length === 0 ? proof : { proved: false, detail: `${proof.detail}; Toxiproxy no longer has ${gone.join(', ')}` };
+      return gone.length === 0
+        ? proof
+        : { proved: false, detail: `${proof.detail}; Toxiproxy no longer has ${gone.join(', ')}` };
     },
     // Toxics that could not be removed stay in the list, for another try.
     heal: () =>
@@ -53,10 +63,16 @@ export const eachWay = (way: Direction | 'both', toxic: (stream: Direction) => T
   (way === 'both' ? (['upstream', 'downstream'] as const) : [way]).map(toxic);
 
 /**
- * Nothing passes, and connections stay open. Data between contenders and nodes arrives after the healing. Data between servers is lost:
- * otherwise a replica would receive the very key that the fault was to keep from it.
+ * Nothing passes, and connections stay open. Data between contenders and nodes arrives after the
+ * healing. Data between servers is lost: otherwise a replica would receive the very key that the
+ * fault was to keep from it.
  */
-export const blackHole = (links: readonly Link[], name: string, way: Direction | 'both', prove: () => Promise<Proof>): FaultActions =>
+export const blackHole = (
+  links: readonly Link[],
+  name: string,
+  way: Direction | 'both',
+  prove: () => Promise<Proof>,
+): FaultActions =>
   withToxics(
     links,
     ({ ofContenders }) =>

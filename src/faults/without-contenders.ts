@@ -29,7 +29,11 @@ const NO_CONTENDERS: ContenderControl = {
 };
 
 /** `seed`: for targets that are drawn, such as `a replica`. */
-export const withoutContenders = (cluster: Cluster, seed: string, signal: AbortSignal): FaultContext => ({
+export const withoutContenders = (
+  cluster: Cluster,
+  seed: string,
+  signal: AbortSignal,
+): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
   tap: { setTrap: nobody },

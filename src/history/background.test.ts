@@ -6,14 +6,19 @@ const CALL = { from: 10, returnedAt: 20, settledAt: 50 };
 
 const keysOfCall = (times: Record<string, number[]>): unknown[] => {
   const requests = Object.entries(times).flatMap(([key, all]) =>
-    all.map((at) => ({ at, node: 'redis-1', shape: 'SET', keys: [key], reply: {} }) as unknown as Exchange),
+    all.map(
+      (at) =>
+        ({ at, node: 'redis-1', shape: 'SET', keys: [key], reply: {} }) as unknown as Exchange,
+    ),
   );
   const sinceCall = requests.filter(({ at }) => at >= CALL.from);
   return withoutBackground(sinceCall, backgroundOf(requests, CALL)).flatMap(({ keys }) => keys);
 };
 
 it("keeps a call's write beside a heartbeat with the same command", () => {
-  expect(keysOfCall({ stock: [12], 'alive:4711': [13, 60], 'alive:9c0ffee1-77': [61] })).toEqual(['stock']);
+  expect(keysOfCall({ stock: [12], 'alive:4711': [13, 60], 'alive:9c0ffee1-77': [61] })).toEqual([
+    'stock',
+  ]);
 });
 
 it('knows a slow heartbeat by its first beat', () => {
@@ -21,5 +26,10 @@ it('knows a slow heartbeat by its first beat', () => {
 });
 
 it('keeps work that follows the reply, even if the copies did the same at their start', () => {
-  expect(keysOfCall({ 'job:1': [30], 'job:2': [31], cache: [1, 2, 32], mail: [70] })).toEqual(['job:1', 'job:2', 'cache', 'mail']);
+  expect(keysOfCall({ 'job:1': [30], 'job:2': [31], cache: [1, 2, 32], mail: [70] })).toEqual([
+    'job:1',
+    'job:2',
+    'cache',
+    'mail',
+  ]);
 });

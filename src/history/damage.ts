@@ -23,7 +23,10 @@ export interface Damage {
 
 const MOST_LISTED = 100;
 
-/** Lists the first hundred pieces and counts the rest, since a file that is no history has one in every line. */
+/**
+ * Lists the first hundred pieces and counts the rest, since a file that is no history has one in
+ * every line.
+ */
 export class DamageLog {
   readonly #listed: Damage[] = [];
   #unlisted = 0;
@@ -36,6 +39,9 @@ export class DamageLog {
   get all(): readonly Damage[] {
     return this.#unlisted === 0
       ? this.#listed
-      : [...this.#listed, { kind: 'more', line: 0, text: `and ${this.#unlisted} more pieces of damage` }];
+      : [
+          ...this.#listed,
+          { kind: 'more', line: 0, text: `and ${this.#unlisted} more pieces of damage` },
+        ];
   }
 }

@@ -3,7 +3,10 @@ import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { encodingOf } from '../model/text-encoding.ts';
 
-/** Chunks of a file, in UTF-8 and without a byte-order mark. Bytes in an unknown encoding pass unchanged. */
+/**
+ * Chunks of a file, in UTF-8 and without a byte-order mark. Bytes in an unknown encoding pass
+ * unchanged.
+ */
 export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let decoder: TextDecoder | undefined;
   let head = Buffer.alloc(0);
@@ -27,7 +30,9 @@ export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
 const REPLACEMENT = '\ufffd';
 const oneByteEach = new TextDecoder('windows-1252');
 
-/** Decodes invalid UTF-8 with one character for each byte, so that different names stay different. */
+/**
+ * Decodes invalid UTF-8 with one character for each byte, so that different names stay different.
+ */
 export const textOf = (line: Buffer): string => {
   const text = line.toString('utf8');
   return text.includes(REPLACEMENT) && !isUtf8(line) ? oneByteEach.decode(line) : text;

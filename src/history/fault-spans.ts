@@ -40,7 +40,9 @@ export const sourceOf = (target: string): string => target.split('>')[0] ?? targ
 
 /** Empty unless the fault hits nothing but links of single contenders. */
 export const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
-  const areOwnLinks = targets.every((target) => target.includes('>') && isContenderName(sourceOf(target)));
+  const areOwnLinks = targets.every(
+    (target) => target.includes('>') && isContenderName(sourceOf(target)),
+  );
   return areOwnLinks ? [...new Set(targets.map(sourceOf))] : [];
 };
 
@@ -57,7 +59,8 @@ export const longestOf = (faults: readonly FaultSpan[], from: Nanos, to: Nanos):
   );
 
 /**
- * How far from a process a fault may be to count as its disturbance. Each reach includes the ones before it.
+ * How far from a process a fault may be to count as its disturbance. Each reach includes the ones
+ * before it.
  * - `process`: the process itself, with all its askers.
  * - `links`: its links to the lock's servers.
  * - `servers`: everything but other contenders and their links.
@@ -87,19 +90,30 @@ export class FaultSpans {
 
   /** The faults that may have acted between these lines. */
   between(fromLine: number, toLine: number): readonly FaultSpan[] {
-    return this.all.filter(({ injectLine, healedLine }) => injectLine <= toLine && healedLine >= fromLine);
+    return this.all.filter(
+      ({ injectLine, healedLine }) => injectLine <= toLine && healedLine >= fromLine,
+    );
   }
 
   /** The faults that may have disturbed this contender between `from` and `to`. */
-  disturbing(contender: string, reach: Reach, from: Nanos = -NEVER, to: Nanos = NEVER): readonly FaultSpan[] {
+  disturbing(
+    contender: string,
+    reach: Reach,
+    from: Nanos = -NEVER,
+    to: Nanos = NEVER,
+  ): readonly FaultSpan[] {
     const process = processOf(contender);
     const isWithinReach = (target: string): boolean =>
       reach === 'servers'
         ? sourceOf(target) === process || !isContenderName(sourceOf(target))
-        : target === process || (reach === 'links' && linksOf(process, this.#nodes).includes(target));
+        : target === process ||
+          (reach === 'links' && linksOf(process, this.#nodes).includes(target));
     return this.all.filter(
       ({ kind, targets, injectAt, healedAt }) =>
-        injectAt <= to && healedAt >= from && targets.some(isWithinReach) && !effectsOf(kind).sparesLock,
+        injectAt <= to &&
+        healedAt >= from &&
+        targets.some(isWithinReach) &&
+        !effectsOf(kind).sparesLock,
     );
   }
 
@@ -111,7 +125,10 @@ export class FaultSpans {
     );
   }
 
-  /** Whether a fault moved the clock of a server, or of this contender. A time in a key's value then does not say when its lease ended. */
+  /**
+   * Whether a fault moved the clock of a server, or of this contender. A time in a key's value then
+   * does not say when its lease ended.
+   */
   movedClockFor(contender: string, from: Nanos, to: Nanos): boolean {
     return this.disturbing(contender, 'servers', from, to).some(
       ({ kind }) => effectsOf(kind).movesNodeClock || effectsOf(kind).movesContenderClock,
@@ -137,9 +154,29 @@ export class FaultSpans {
     return fault;
   }
 
-  #inject({ step, fault: kind, detail: words, nodes, targets, at, meantFor, direction }: EventOf<'fault'>, line: number): void {
-    const injected = { step, kind, words, nodes, targets, meantFor, direction, injectAt: at, injectLine: line, judged: false };
-    const fault: FaultSpan = { ...injected, provedAt: NEVER, healAt: NEVER, healedAt: NEVER, healedLine: NEVER };
+  #inject(
+    { step, fault: kind, detail: words, nodes, targets, at, meantFor, direction }: EventOf<'fault'>,
+    line: number,
+  ): void {
+    const injected = {
+      step,
+      kind,
+      words,
+      nodes,
+      targets,
+      meantFor,
+      direction,
+      injectAt: at,
+      injectLine: line,
+      judged: false,
+    };
+    const fault: FaultSpan = {
+      ...injected,
+      provedAt: NEVER,
+      healAt: NEVER,
+      healedAt: NEVER,
+      healedLine: NEVER,
+    };
     this.all.push(fault);
     this.#lasting.set(step, fault);
   }

@@ -1,4 +1,7 @@
-/** The key on which a hold rests: its entries where the servers are watched, and its sightings in snapshots. */
+/**
+ * The key on which a hold rests: its entries where the servers are watched, and its sightings in
+ * snapshots.
+ */
 
 import type { Begin } from '../model/event.ts';
 import { type Nanos, nanos } from '../model/time.ts';
@@ -18,17 +21,24 @@ interface KeyRecord {
   readonly servers: ServerState;
 }
 
-/** The entries with which the servers granted this hold, even if they had ended before its `enter`. Empty without a watch. */
+/**
+ * The entries with which the servers granted this hold, even if they had ended before its `enter`.
+ * Empty without a watch.
+ */
 export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
-  // A change may be written late, and the request behind it never is. So a grant is an entry whose request was sent before the `enter`.
+  // A change may be written late, and the request behind it never is. So a grant is an entry whose
+  // request was sent before the `enter`.
   const sentBy = (moment: Nanos): Entry[] => {
     const until = Math.max(moment, turn.to);
     const ofKey = entries.ofKey(key, earliestGrant, until).filter(({ owner }) => owner === process);
-    const own = (ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until)).filter(
+    const own = (
+      ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until)
+    ).filter(
       ({ created, ended, to }) =>
-        created.earliestAt <= moment && (created.earliestAt >= earliestGrant || (ended?.earliestAt ?? to) >= entered.at),
+        created.earliestAt <= moment &&
+        (created.earliestAt >= earliestGrant || (ended?.earliestAt ?? to) >= entered.at),
     );
     const lastCreation = new Map(own.map(({ node, created }) => [node, created.line]));
     // An attempt may try several times. Only its last try on each server counts.
@@ -36,7 +46,9 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
   };
   const granted = sentBy(entered.at);
   // A log dates its lines by the wall clock.
-  return begin.witness === 'log' && granted.every(({ to }) => to < entered.at) ? sentBy(entered.at + CLOCK_ERROR) : granted;
+  return begin.witness === 'log' && granted.every(({ to }) => to < entered.at)
+    ? sentBy(entered.at + CLOCK_ERROR)
+    : granted;
 };
 
 /** A hold's lease as the watches show it. */
@@ -50,7 +62,9 @@ export interface WatchedLease {
 
 /** An expiry that the server has reported is more exact than the time at which a write was seen. */
 const endOfLease = (entry: Entry): Nanos =>
-  entry.ended?.what === 'expired' && entry.to >= earliestExpiryOf(entry) ? Math.min(entry.to, expiryOf(entry)) : expiryOf(entry);
+  entry.ended?.what === 'expired' && entry.to >= earliestExpiryOf(entry)
+    ? Math.min(entry.to, expiryOf(entry))
+    : expiryOf(entry);
 
 /** Undefined if no watch saw the grant. */
 export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined => {
@@ -59,7 +73,9 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
   const renewals = granted.flatMap((entry) => {
     // The second request of a grant may give the key its first expiry.
     const firstExpiry = [entry.created, ...entry.updates].find(({ ttl }) => ttl !== undefined);
-    return renewalsOf(entry).flatMap((change) => (change !== firstExpiry && change.earliestAt > hold.enterAt ? change.at : []));
+    return renewalsOf(entry).flatMap((change) =>
+      change !== firstExpiry && change.earliestAt > hold.enterAt ? change.at : [],
+    );
   });
   return {
     grantedAt: Math.min(...granted.map(({ from }) => from)),
@@ -69,29 +85,39 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
 };
 
 /**
- * The end of a lease whose holder has given its key a new value; otherwise undefined. A contender follows its lease by the value of its grant, so
- * only the watches see these renewals.
+ * The end of a lease whose holder has given its key a new value; otherwise undefined. A contender
+ * follows its lease by the value of its grant, so only the watches see these renewals.
  */
 export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
   const kept = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
   if (!kept.some(({ isRewritten }) => isRewritten)) return undefined;
   const ends = new Map(kept.map((entry) => [entry.node, expiryOf(entry)]));
-  const end = [...ends.values()].toSorted((one, other) => other - one)[run.servers.grantsNeeded - 1];
+  const end = [...ends.values()].toSorted((one, other) => other - one)[
+    run.servers.grantsNeeded - 1
+  ];
   return end === NEVER ? undefined : end;
 };
 
 /** The last renewal before this time that the lock confirmed, or a watch saw. */
 export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos | undefined =>
-  hold.grant?.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < before)?.sentAt ??
-  leaseOf(hold, run)?.renewals.findLast((at) => at < before);
+  hold.grant?.extensions.findLast(({ confirmed, sentAt }) => confirmed && sentAt < before)
+    ?.sentAt ?? leaseOf(hold, run)?.renewals.findLast((at) => at < before);
 
-/** The value of the holder's key. A self-driven program reports none, so the first value that a snapshot shows is taken for its own. */
+/**
+ * The value of the holder's key. A self-driven program reports none, so the first value that a
+ * snapshot shows is taken for its own.
+ */
 export const tokenOf = ({ grant, snapshots }: Hold): string | undefined =>
-  grant ? grant.token || undefined : snapshots.flatMap(({ nodes }) => Object.values(nodes)).find(isStored)?.value;
+  grant
+    ? grant.token || undefined
+    : snapshots.flatMap(({ nodes }) => Object.values(nodes)).find(isStored)?.value;
 
 export interface KeySighting {
   readonly at: Nanos;
-  /** When the key was due to expire. Undefined for the key of a session, whose end no server predicts. */
+  /**
+   * When the key was due to expire. Undefined for the key of a session, whose end no server
+   * predicts.
+   */
   readonly expiry: Nanos | undefined;
 }
 
@@ -101,5 +127,8 @@ export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const snapshot = hold.snapshots.findLast((one) => keysWith(one, token).length > 0);
   if (!snapshot) return undefined;
   const pttl = keysWith(snapshot, token).findLast((key) => key.pttl !== undefined)?.pttl;
-  return { at: snapshot.from, expiry: pttl === undefined ? undefined : pttl < 0 ? NEVER : snapshot.from + nanos(pttl) };
+  return {
+    at: snapshot.from,
+    expiry: pttl === undefined ? undefined : pttl < 0 ? NEVER : snapshot.from + nanos(pttl),
+  };
 };

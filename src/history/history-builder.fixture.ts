@@ -1,4 +1,7 @@
-/** Builds a history for a test, line by line in file order. It fills in numbers, times and the `end` line. */
+/**
+ * Builds a history for a test, line by line in file order. It fills in numbers, times and the `end`
+ * line.
+ */
 import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
@@ -117,7 +120,11 @@ export class HistoryBuilder {
     return op;
   }
 
-  invoke(writer: string, f: OperationKind, more: { token?: string; value?: string; basis?: string; key?: string } = {}): number {
+  invoke(
+    writer: string,
+    f: OperationKind,
+    more: { token?: string; value?: string; basis?: string; key?: string } = {},
+  ): number {
     const { key = KEY, ...rest } = more;
     const op = this.#op(writer);
     this.line(writer, { type: 'invoke', op, f, key, ...rest });
@@ -127,24 +134,50 @@ export class HistoryBuilder {
   /** `invoke` and `ok` of an acquire. The token defaults to the contender's name. */
   acquire(
     writer: string,
-    more: { token?: string; until?: Nanos; start?: Nanos; fencing?: string; nodes?: readonly string[]; key?: string; took?: Millis } = {},
+    more: {
+      token?: string;
+      until?: Nanos;
+      start?: Nanos;
+      fencing?: string;
+      nodes?: readonly string[];
+      key?: string;
+      took?: Millis;
+    } = {},
   ): this {
     const { key = KEY, nodes = [], took = 0, token = writer, ...rest } = more;
     const op = this.invoke(writer, 'acquire', { key });
     this.wait(took);
     const answers: NodeAnswer[] = nodes.map((node) => ({ node, said: 'granted', at: this.#now }));
-    return this.line(writer, { type: 'ok', op, f: 'acquire', key, token, ...rest, ...(nodes.length > 0 && { answers }) });
+    return this.line(writer, {
+      type: 'ok',
+      op,
+      f: 'acquire',
+      key,
+      token,
+      ...rest,
+      ...(nodes.length > 0 && { answers }),
+    });
   }
 
   refused(writer: string): this {
     const op = this.invoke(writer, 'acquire');
-    return this.line(writer, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another' });
+    return this.line(writer, {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'held by another',
+    });
   }
 
   #acquireOf(writer: string): number {
     const incarnation = this.#incarnations.get(writer) ?? 1;
     const ok = this.events.findLast(
-      (event) => event.type === 'ok' && event.f === 'acquire' && event.writer === writer && event.incarnation === incarnation,
+      (event) =>
+        event.type === 'ok' &&
+        event.f === 'acquire' &&
+        event.writer === writer &&
+        event.incarnation === incarnation,
     );
     return ok?.type === 'ok' ? ok.op : 0;
   }
@@ -170,15 +203,27 @@ export class HistoryBuilder {
   }
 
   /** An extension with this outcome. */
-  extend(writer: string, outcome: 'ok' | 'fail' | 'info' = 'ok', more: { readonly reported?: true } = {}): this {
+  extend(
+    writer: string,
+    outcome: 'ok' | 'fail' | 'info' = 'ok',
+    more: { readonly reported?: true } = {},
+  ): this {
     const op = this.invoke(writer, 'extend', { token: writer, ...more });
     if (outcome === 'ok') return this.line(writer, { type: 'ok', op, f: 'extend', key: KEY });
     return this.line(writer, { type: outcome, op, f: 'extend', key: KEY, reason: 'test' });
   }
 
-  /** What the servers had for the lock's key: its value by node, or `null`. Its time to live defaults to one second. */
-  observed(nodes: Readonly<Record<string, string | null | { readonly error: string }>>, pttl = 1_000): this {
-    const looks = Object.entries(nodes).map(([node, look]) => [node, typeof look === 'string' ? { value: look, pttl } : look] as const);
+  /**
+   * What the servers had for the lock's key: its value by node, or `null`. Its time to live
+   * defaults to one second.
+   */
+  observed(
+    nodes: Readonly<Record<string, string | null | { readonly error: string }>>,
+    pttl = 1_000,
+  ): this {
+    const looks = Object.entries(nodes).map(
+      ([node, look]) => [node, typeof look === 'string' ? { value: look, pttl } : look] as const,
+    );
     const from = this.#now + nanos(1);
     return this.line('conductor', {
       type: 'observed',
@@ -192,7 +237,14 @@ export class HistoryBuilder {
   /** The lock is free, but its queue still has an entry of this dead contender. */
   leftInQueue(contender: string, entry: string): this {
     const deadInQueue = [{ contender, node: 'redis-1', entry }];
-    return this.line('conductor', { type: 'observed', on: 'test', key: KEY, from: this.#now, nodes: { 'redis-1': null }, deadInQueue });
+    return this.line('conductor', {
+      type: 'observed',
+      on: 'test',
+      key: KEY,
+      from: this.#now,
+      nodes: { 'redis-1': null },
+      deadInQueue,
+    });
   }
 
   /** Acquire, enter, exit and release, so that the history has contention and grants. */
@@ -213,29 +265,61 @@ export class HistoryBuilder {
   fault(
     step: string,
     phase: 'inject' | 'proved' | 'unproved' | 'heal' | 'healed' | 'unhealed',
-    more: { fault?: string; nodes?: readonly string[]; targets?: readonly string[]; detail?: string } = {},
+    more: {
+      fault?: string;
+      nodes?: readonly string[];
+      targets?: readonly string[];
+      detail?: string;
+    } = {},
   ): this {
-    const { fault = 'kill', nodes = ['redis-1'], targets = nodes, detail = `${fault} ${targets.join(', ')}` } = more;
+    const {
+      fault = 'kill',
+      nodes = ['redis-1'],
+      targets = nodes,
+      detail = `${fault} ${targets.join(', ')}`,
+    } = more;
     return this.line('nemesis', { type: 'fault', step, phase, fault, targets, nodes, detail });
   }
 
   kill(contender: string): this {
-    return this.line('nemesis', { type: 'kill', contender, of: this.#incarnations.get(contender) ?? 1, reason: 'test' });
+    return this.line('nemesis', {
+      type: 'kill',
+      contender,
+      of: this.#incarnations.get(contender) ?? 1,
+      reason: 'test',
+    });
   }
 
   death(contender: string): this {
-    return this.line('conductor', { type: 'death', contender, of: this.#incarnations.get(contender) ?? 1, code: null, signal: 'SIGKILL' });
+    return this.line('conductor', {
+      type: 'death',
+      contender,
+      of: this.#incarnations.get(contender) ?? 1,
+      code: null,
+      signal: 'SIGKILL',
+    });
   }
 
-  /** Appends `end`. @returns all lines */
+  /**
+   * Appends `end`.
+   * @returns all lines
+   */
   finish(): HistoryEvent[] {
-    const counts = { ...Object.fromEntries(this.#seqs), 'conductor#1': (this.#seqs.get('conductor#1') ?? 0) + 1 };
+    const counts = {
+      ...Object.fromEntries(this.#seqs),
+      'conductor#1': (this.#seqs.get('conductor#1') ?? 0) + 1,
+    };
     this.line('conductor', { type: 'end', counts });
     return this.events;
   }
 }
 
 /** The bytes of a history file with these lines. */
-export async function* bytesOf(lines: readonly (HistoryEvent | string)[], tail = '\n'): AsyncGenerator<Uint8Array> {
-  yield Buffer.from(lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line))).join('\n') + tail);
+export async function* bytesOf(
+  lines: readonly (HistoryEvent | string)[],
+  tail = '\n',
+): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(
+    lines.map((line) => (typeof line === 'string' ? line : JSON.stringify(line))).join('\n') + tail,
+  );
 }

@@ -7,9 +7,17 @@ import { RunState } from './run-state.ts';
 
 const NODES = ['redis-1'];
 
-const changes = (story: HistoryBuilder, ttl: number | undefined = 10_000): readonly HoldChange[] => {
+const changes = (
+  story: HistoryBuilder,
+  ttl: number | undefined = 10_000,
+): readonly HoldChange[] => {
   const events = story.finish();
-  const run = new RunState({ ...(events[0] as Begin), topology: 'single', ttl, nodes: ['redis-1'] });
+  const run = new RunState({
+    ...(events[0] as Begin),
+    topology: 'single',
+    ttl,
+    nodes: ['redis-1'],
+  });
   return events.flatMap((event, index) => run.observe(event, index + 1) ?? []);
 };
 const thefts = (story: HistoryBuilder): readonly string[] =>
@@ -18,7 +26,12 @@ const thefts = (story: HistoryBuilder): readonly string[] =>
     .map(({ owner, thief, node }) => `${thief} took ${owner.contender}'s on ${node}`);
 
 /** A release with this answer from each node. */
-const releases = (story: HistoryBuilder, who: string, said: NodeAnswer['said'], nodes: readonly string[] = NODES): HistoryBuilder => {
+const releases = (
+  story: HistoryBuilder,
+  who: string,
+  said: NodeAnswer['said'],
+  nodes: readonly string[] = NODES,
+): HistoryBuilder => {
   const op = story.invoke(who, 'release', { token: who });
   const answers = nodes.map((node) => ({ node, said, at: story.now }));
   return story.line(who, { type: 'ok', op, f: 'release', key: KEY, answers });
@@ -43,8 +56,18 @@ describe('the owner of a key on a node', () => {
   it('changes when a failed attempt was granted there', () => {
     const story = new HistoryBuilder({ nodes: TWO }).acquireAndEnter('c1', { nodes: TWO });
     const op = story.invoke('c2', 'acquire');
-    const answers = [...saying(story, 'granted', ['redis-1']), ...saying(story, 'refused', ['redis-2'])];
-    story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another', answers });
+    const answers = [
+      ...saying(story, 'granted', ['redis-1']),
+      ...saying(story, 'refused', ['redis-2']),
+    ];
+    story.line('c2', {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'held by another',
+      answers,
+    });
     expect(thefts(releases(story, 'c2', '1', TWO))).toEqual(["c2 took c1's on redis-2"]);
   });
 
@@ -52,12 +75,16 @@ describe('the owner of a key on a node', () => {
     const story = new HistoryBuilder();
     const late = story.invoke('c2', 'acquire');
     const answers = saying(story, 'granted', NODES);
-    story.acquireAndEnter('c1', { nodes: NODES }).line('c2', { type: 'ok', op: late, f: 'acquire', key: KEY, token: 'c2', answers });
+    story
+      .acquireAndEnter('c1', { nodes: NODES })
+      .line('c2', { type: 'ok', op: late, f: 'acquire', key: KEY, token: 'c2', answers });
     expect(thefts(releases(story, 'c1', '1'))).toEqual([]);
   });
 
   it('ends with the lease there, which an extension may not have reached', () => {
-    const story = new HistoryBuilder({ nodes: TWO }).acquireAndEnter('c1', { nodes: TWO }).wait(9_000);
+    const story = new HistoryBuilder({ nodes: TWO })
+      .acquireAndEnter('c1', { nodes: TWO })
+      .wait(9_000);
     const op = story.invoke('c1', 'extend');
     const answers = [...saying(story, '1', ['redis-1']), ...saying(story, 'timeout', ['redis-2'])];
     story.line('c1', { type: 'ok', op, f: 'extend', key: KEY, answers }).wait(5_000);
@@ -66,7 +93,8 @@ describe('the owner of a key on a node', () => {
 });
 
 describe('a lease', () => {
-  const granted = (story: HistoryBuilder) => changes(story, 1_000).flatMap((change) => change.granted ?? []);
+  const granted = (story: HistoryBuilder) =>
+    changes(story, 1_000).flatMap((change) => change.granted ?? []);
 
   it('runs from the request, even if its answer came after a timeout', () => {
     const story = new HistoryBuilder();
@@ -89,14 +117,20 @@ describe('a lease', () => {
 
 describe('a hold', () => {
   it('ends with an exit of any number', () => {
-    const story = new HistoryBuilder().acquireAndEnter('c1').line('c1', { type: 'exit', op: 2, key: KEY });
-    expect(changes(story).at(-1)?.closed).toMatchObject([{ contender: 'c1', end: 'exit', endLine: 5 }]);
+    const story = new HistoryBuilder()
+      .acquireAndEnter('c1')
+      .line('c1', { type: 'exit', op: 2, key: KEY });
+    expect(changes(story).at(-1)?.closed).toMatchObject([
+      { contender: 'c1', end: 'exit', endLine: 5 },
+    ]);
   });
 
   it('does not end with the exit of an earlier hold', () => {
     const story = new HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c1');
     for (const op of [1, 2]) story.line('c1', { type: 'exit', op, key: KEY });
-    const ends = changes(story).flatMap(({ closed = [] }) => closed.map(({ op, end, endLine }) => `${op} ${end} ${endLine}`));
+    const ends = changes(story).flatMap(({ closed = [] }) =>
+      closed.map(({ op, end, endLine }) => `${op} ${end} ${endLine}`),
+    );
     expect(ends).toEqual(['1 death 6', '2 exit 9']);
   });
 });

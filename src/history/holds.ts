@@ -1,5 +1,6 @@
 /**
- * Follows grants and holds line by line: who was granted which key, until when, and how long each holder was certainly in the critical section.
+ * Follows grants and holds line by line: who was granted which key, until when, and how long each
+ * holder was certainly in the critical section.
  *
  * An `enter` opens a hold. It is closed in one of four ways:
  * - `#exit`: its contender writes `exit`. This is the only regular end.
@@ -15,7 +16,15 @@ import { endedIncarnation, incarnationName } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpans } from './fault-spans.ts';
-import { type Grant, type Hold, isPausedBy, type LeaseExtension, possibleLeaseEnd, replies, type Theft } from './grant.ts';
+import {
+  type Grant,
+  type Hold,
+  isPausedBy,
+  type LeaseExtension,
+  possibleLeaseEnd,
+  replies,
+  type Theft,
+} from './grant.ts';
 import { lockModelOf } from './lock-model.ts';
 import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
@@ -54,7 +63,10 @@ interface ContenderState {
   readonly latestGrants: Map<string, Grant>;
   /** Its open holds by key. A second `enter` of a key ends the first hold. */
   readonly holds: Map<string, OpenHold>;
-  /** The last hold that a second `enter` ended. A late `exit` with its number must not end the new hold. */
+  /**
+   * The last hold that a second `enter` ended. A late `exit` with its number must not end the new
+   * hold.
+   */
   supersededHold: OpenHold | undefined;
   /** Shared by its open holds, of which it may have thousands. */
   readonly sign: LastSign;
@@ -113,7 +125,8 @@ export class Holds {
   readonly #callsUnderConnectionLock: boolean;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
-    this.#callsUnderConnectionLock = begin.witness === 'work' && lockModelOf(begin).mayEndWithConnection;
+    this.#callsUnderConnectionLock =
+      begin.witness === 'work' && lockModelOf(begin).mayEndWithConnection;
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
@@ -141,7 +154,13 @@ export class Holds {
   isFree(key: string, { shared }: Pick<Claim, 'shared'> = {}): boolean {
     const open = this.open(key);
     if (open.length === 0) return true;
-    return blockersOf(this.#contract, { shared, permits: open[0]?.permits, period: this.periods?.numberAt(this.#now) }, open).length === 0;
+    return (
+      blockersOf(
+        this.#contract,
+        { shared, permits: open[0]?.permits, period: this.periods?.numberAt(this.#now) },
+        open,
+      ).length === 0
+    );
   }
 
   /** Whether another contender was granted this value of the hold's key. */
@@ -150,7 +169,10 @@ export class Holds {
   }
 
   /** Adds a renewal that a watch saw, unless the lock has reported it. */
-  renewed(grant: Grant, renewal: Required<Pick<LeaseExtension, 'sentAt' | 'answeredAt' | 'end'>>): void {
+  renewed(
+    grant: Grant,
+    renewal: Required<Pick<LeaseExtension, 'sentAt' | 'answeredAt' | 'end'>>,
+  ): void {
     const end = Math.min(renewal.end, this.#leaseEndFrom(renewal.sentAt));
     if (end <= possibleLeaseEnd(grant, NEVER) + CLOCK_ERROR) return;
     grant.extensions.push({ ...renewal, end, confirmed: true, answers: [] });
@@ -158,9 +180,15 @@ export class Holds {
   }
 
   /** Holds without an end and operations without an outcome, as of the last line. */
-  unfinished(): { readonly holds: readonly Hold[]; readonly operations: readonly InvokedOperation[] } {
+  unfinished(): {
+    readonly holds: readonly Hold[];
+    readonly operations: readonly InvokedOperation[];
+  } {
     const contenders = [...this.#contenders.values()];
-    return { holds: contenders.flatMap(({ holds }) => [...holds.values()]), operations: contenders.flatMap(({ pending }) => pending.all) };
+    return {
+      holds: contenders.flatMap(({ holds }) => [...holds.values()]),
+      operations: contenders.flatMap(({ pending }) => pending.all),
+    };
   }
 
   /** @returns what this line changed, if anything. */
@@ -175,7 +203,9 @@ export class Holds {
     // Without sequence numbers, a missing line cannot be noticed.
     const isNext = state.lastSeq === undefined || seq === 0 || seq === state.lastSeq + 1;
     state.lastSeq = seq;
-    const closed = isNext ? this.#closeSuperseded(state, event) : this.#closeAfterMissingLine(state);
+    const closed = isNext
+      ? this.#closeSuperseded(state, event)
+      : this.#closeAfterMissingLine(state);
     state.sign.markAlive(line, at);
     if (type !== 'gap' && type !== 'gate' && type !== 'exit') state.sign.markInside(line, at);
     const change = this.#change(state, event, line);
@@ -226,8 +256,9 @@ export class Holds {
         this.#keys.get(event.key)?.owners.changed(event);
         return undefined;
       case 'milestone':
-        if (event.what === 'promoted' && event.node !== undefined)
+        if (event.what === 'promoted' && event.node !== undefined) {
           for (const { owners } of this.#keys.values()) owners.promoted(event.node, event.at);
+        }
         return undefined;
       default:
         return undefined;
@@ -274,9 +305,17 @@ export class Holds {
     const grant = state.latestGrants.get(event.key);
     if (!grant) return;
     if (event.f === 'release') grant.releaseInvokedAt ??= event.at;
-    // An extension may have been applied unless it was refused, even if its sender dies before the answer.
-    if (event.f === 'extend' && !event.reported)
-      grant.extensions.push({ op: event.op, sentAt: event.at, end: this.#leaseEndFrom(event.at), confirmed: false, answers: [] });
+    // An extension may have been applied unless it was refused, even if its sender dies before the
+    // answer.
+    if (event.f === 'extend' && !event.reported) {
+      grant.extensions.push({
+        op: event.op,
+        sentAt: event.at,
+        end: this.#leaseEndFrom(event.at),
+        confirmed: false,
+        answers: [],
+      });
+    }
   }
 
   #outcome(state: ContenderState, event: Outcome, line: number): HoldChange | undefined {
@@ -299,7 +338,12 @@ export class Holds {
     return undefined;
   }
 
-  #granted(state: ContenderState, event: EventOf<'ok'>, invoked: InvokedOperation | undefined, line: number): Grant {
+  #granted(
+    state: ContenderState,
+    event: EventOf<'ok'>,
+    invoked: InvokedOperation | undefined,
+    line: number,
+  ): Grant {
     const start = event.start ?? invoked?.event.at ?? event.at;
     const firstLeaseEnd = Math.min(this.#leaseEndFrom(start), event.until ?? NEVER);
     const grant: Grant = {
@@ -329,7 +373,9 @@ export class Holds {
       releaseConfirmedAt: NEVER,
       releasedAt: undefined,
     };
-    grant.pausedInAcquire = endingAfter(state.gaps, grant.invokedAt, ({ at }) => at).some((gap) => isPausedBy(grant, gap));
+    grant.pausedInAcquire = endingAfter(state.gaps, grant.invokedAt, ({ at }) => at).some((gap) =>
+      isPausedBy(grant, gap),
+    );
     this.grants.push(grant);
     state.grants.push(grant);
     state.latestGrants.set(grant.key, grant);
@@ -370,11 +416,18 @@ export class Holds {
     if (state.holds.has(key)) grant.leaseEnd = Math.min(grant.leaseEnd, at);
   }
 
-  #findThefts(state: ContenderState, event: Outcome, invoked: InvokedOperation | undefined, line: number): void {
+  #findThefts(
+    state: ContenderState,
+    event: Outcome,
+    invoked: InvokedOperation | undefined,
+    line: number,
+  ): void {
     // A key with several holders has no one owner to steal it from.
     const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
     const stolen =
-      invoked && event.answers && owners && event.key !== state.unownedKey ? owners.stolenBy(event, invoked.event.at, line) : [];
+      invoked && event.answers && owners && event.key !== state.unownedKey
+        ? owners.stolenBy(event, invoked.event.at, line)
+        : [];
     for (const theft of stolen) theft.owner.thefts.push(theft);
     this.thefts.push(...stolen);
   }
@@ -387,7 +440,9 @@ export class Holds {
   /** When it began to acquire, if too few servers have run since then to grant anything. */
   #acquiringWithoutServers({ acquiringSince }: ContenderState): Nanos | undefined {
     const since = this.#servers.tooFewSince;
-    return acquiringSince !== undefined && since !== undefined && acquiringSince > since ? acquiringSince : undefined;
+    return acquiringSince !== undefined && since !== undefined && acquiringSince > since
+      ? acquiringSince
+      : undefined;
   }
 
   #enter(state: ContenderState, event: EventOf<'enter'>, line: number): Hold {
@@ -403,7 +458,8 @@ export class Holds {
       selfReported: this.#isSelfReported,
       period: this.periods?.numberOf(event),
     };
-    // `selfReported`: such a program may fail in the middle of its work unnoticed, so only its `exit` proves that it was inside until then.
+    // `selfReported`: such a program may fail in the middle of its work unnoticed, so only its
+    // `exit` proves that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);
@@ -418,32 +474,44 @@ export class Holds {
   }
 
   /**
-   * Ends the contender's hold of this key. The line's `op` need not match, since logs in the style of Jepsen number each `exit` by itself. Only
-   * the `op` of a superseded hold matters.
+   * Ends the contender's hold of this key. The line's `op` need not match, since logs in the style
+   * of Jepsen number each `exit` by itself. Only the `op` of a superseded hold matters.
    */
   #exit(state: ContenderState, event: EventOf<'exit'>, line: number): HoldChange | undefined {
     const hold = state.holds.get(event.key);
     if (!hold) return undefined;
     const { supersededHold } = state;
-    if (supersededHold?.key === event.key && supersededHold.op === event.op && hold.op !== event.op) return undefined;
+    if (
+      supersededHold?.key === event.key &&
+      supersededHold.op === event.op &&
+      hold.op !== event.op
+    ) {
+      return undefined;
+    }
     hold.lossReported = event.lost === true;
     // The contender does not know of renewals that only a watch saw.
     if (!hold.grant?.extensions.some(({ op }) => op === undefined)) hold.leaseEnd = event.leaseEnd;
     if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
-    if (!event.left || this.#hungUpAfterItsLock(hold, event))
-      hold.provenUntil(this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign);
+    if (!event.left || this.#hungUpAfterItsLock(hold, event)) {
+      hold.provenUntil(
+        this.#isSelfReported ? { insideLine: line, insideAt: event.at } : state.sign,
+      );
+    }
     this.#close(state, hold, 'exit', { at: event.at, line });
     return { closed: [hold] };
   }
 
   /**
-   * A hang-up may be seen after the release that followed it, so it usually proves nothing. But a lock that ends with its connection is free before
-   * its holder can know. The work address then has both calls open, as a real API would.
+   * A hang-up may be seen after the release that followed it, so it usually proves nothing. But a
+   * lock that ends with its connection is free before its holder can know. The work address then
+   * has both calls open, as a real API would.
    */
   #hungUpAfterItsLock({ enterAt }: OpenHold, { writer, at }: EventOf<'exit'>): boolean {
     return (
       this.#callsUnderConnectionLock &&
-      this.#faults.disturbing(writer, 'links', enterAt, at).some(({ kind }) => effectsOf(kind).closesConnections)
+      this.#faults
+        .disturbing(writer, 'links', enterAt, at)
+        .some(({ kind }) => effectsOf(kind).closesConnections)
     );
   }
 
@@ -461,7 +529,10 @@ export class Holds {
     keyState.open.splice(keyState.open.lastIndexOf(hold), 1);
   }
 
-  /** A killed contender was certainly alive until this line, which is written before the signal is sent. */
+  /**
+   * A killed contender was certainly alive until this line, which is written before the signal is
+   * sent.
+   */
   #kill(event: EventOf<'kill'>, line: number): HoldChange | undefined {
     this.#contenders.get(endedIncarnation(event))?.sign.markAlive(line, event.at);
     return undefined;
@@ -474,7 +545,10 @@ export class Holds {
     return state && { closed: this.#closeAll(state, { at: event.at, line }) };
   }
 
-  /** Gives a snapshot to the holds that it may show. The last grant is included, since its holder may have left before the snapshot was written. */
+  /**
+   * Gives a snapshot to the holds that it may show. The last grant is included, since its holder
+   * may have left before the snapshot was written.
+   */
   attach(snapshot: Snapshot): void {
     const { open = [], lastGrant } = this.#keys.get(snapshot.key) ?? {};
     for (const grant of new Set([lastGrant, ...open.map((hold) => hold.grant)])) {
@@ -482,16 +556,31 @@ export class Holds {
       grant.snapshots.push(snapshot);
       const own = grant.token === '' ? [] : keysWith(snapshot, grant.token);
       if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, snapshot.line);
-      this.#dateByExpiry(grant, snapshot.from + nanos(Math.min(...own.flatMap(({ pttl }) => pttl ?? []))));
+      this.#dateByExpiry(
+        grant,
+        snapshot.from + nanos(Math.min(...own.flatMap(({ pttl }) => pttl ?? []))),
+      );
     }
     // A self-driven program has no grants. The key is that of its latest hold, if any.
     const latest = open.at(-1);
-    if (this.#selfDriven && latest && snapshot.from >= latest.enterAt) latest.snapshots.push(snapshot);
+    if (this.#selfDriven && latest && snapshot.from >= latest.enterAt) {
+      latest.snapshots.push(snapshot);
+    }
   }
 
-  /** A lock that retries internally may not report which attempt won. Unless its key was extended, it was set one ttl before it expires. */
+  /**
+   * A lock that retries internally may not report which attempt won. Unless its key was extended,
+   * it was set one ttl before it expires.
+   */
   #dateByExpiry(grant: Grant, expiry: Nanos): void {
-    if (this.#ttl === undefined || grant.startReported || grant.extensions.length > 0 || expiry === NEVER) return;
+    if (
+      this.#ttl === undefined ||
+      grant.startReported ||
+      grant.extensions.length > 0 ||
+      expiry === NEVER
+    ) {
+      return;
+    }
     grant.start = Math.max(grant.start, Math.min(expiry - nanos(this.#ttl), replies(grant).first));
     grant.firstLeaseEnd = Math.min(this.#leaseEndFrom(grant.start), grant.until ?? NEVER);
     grant.leaseEnd = Math.min(grant.firstLeaseEnd, grant.releaseConfirmedAt);
@@ -499,6 +588,8 @@ export class Holds {
 
   #gap(state: ContenderState, gap: EventOf<'gap'>): void {
     state.gaps.push(gap);
-    for (const grant of endingAfter(state.grants, gap.from, ({ okAt }) => okAt)) if (isPausedBy(grant, gap)) grant.pausedInAcquire = true;
+    for (const grant of endingAfter(state.grants, gap.from, ({ okAt }) => okAt)) {
+      if (isPausedBy(grant, gap)) grant.pausedInAcquire = true;
+    }
   }
 }

@@ -1,6 +1,12 @@
-/** Remembers where lines are missing or damaged. A finding that may depend on such a line does not count. */
+/**
+ * Remembers where lines are missing or damaged. A finding that may depend on such a line does not
+ * count.
+ */
 
-/** A missing line between these two. `writer` is undefined in logs without sequence numbers, where it may be anybody's line. */
+/**
+ * A missing line between these two. `writer` is undefined in logs without sequence numbers, where
+ * it may be anybody's line.
+ */
 export interface Hole {
   readonly writer: string | undefined;
   readonly from: number;
@@ -31,7 +37,11 @@ export class Holes {
       last.to = Math.max(last.to, to);
       return last;
     }
-    const hole: Hole = { writer, from, to: CONCERN_ALL.includes(writer ?? '') ? Number.POSITIVE_INFINITY : to };
+    const hole: Hole = {
+      writer,
+      from,
+      to: CONCERN_ALL.includes(writer ?? '') ? Number.POSITIVE_INFINITY : to,
+    };
     holes.push(hole);
     return hole;
   }
@@ -39,7 +49,10 @@ export class Holes {
   /** Whether a missing line may refute the finding. */
   mayRefute({ writers, lines }: Basis): boolean {
     const [first, last] = [Math.min(...lines), Math.max(...lines)];
-    const relevant = writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...CONCERN_ALL, ...writers];
-    return relevant.some((writer) => this.#byWriter.get(writer)?.some(({ from, to }) => from <= last && to >= first));
+    const relevant =
+      writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...CONCERN_ALL, ...writers];
+    return relevant.some((writer) =>
+      this.#byWriter.get(writer)?.some(({ from, to }) => from <= last && to >= first),
+    );
   }
 }

@@ -1,16 +1,29 @@
-/** Detects an ignored handshake: a starting ZooKeeper may accept a connection, and neither answer nor close it. */
+/**
+ * Detects an ignored handshake: a starting ZooKeeper may accept a connection, and neither answer
+ * nor close it.
+ */
 
 import { effectsOf } from '../model/fault-kinds.ts';
 import type { Nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 import type { RunState } from './run-state.ts';
 
-/** Whether the process spent this time waiting for a session, on an open connection that no fault had cut. */
-export const awaitsHandshake = (process: string, from: Nanos, to: Nanos, { traffic, faults }: RunState): boolean => {
+/**
+ * Whether the process spent this time waiting for a session, on an open connection that no fault
+ * had cut.
+ */
+export const awaitsHandshake = (
+  process: string,
+  from: Nanos,
+  to: Nanos,
+  { traffic, faults }: RunState,
+): boolean => {
   // The end of a run closes every connection.
   const end = to - BUSY_DELAY;
   const last = traffic.sentBy(process, 0, end).at(-1);
   if (last?.shape !== 'connect' || last.reply || last.at > from) return false;
-  const wasCut = faults.all.some(({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= last.at);
+  const wasCut = faults.all.some(
+    ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= last.at,
+  );
   return !wasCut && traffic.disconnectsOf(process, last.at, end).length === 0;
 };

@@ -3,11 +3,17 @@
 /** `cut`: the last line, without a newline. `too-long`: the bytes were dropped. */
 export type LineEnd = 'whole' | 'cut' | 'too-long';
 
-/** Called for each line, whose bytes lie between `from` and `to`. The buffer is only valid during the call. */
+/**
+ * Called for each line, whose bytes lie between `from` and `to`. The buffer is only valid during
+ * the call.
+ */
 export type EachLine = (bytes: Buffer, from: number, to: number, end: LineEnd) => void;
 
 const NEWLINE = 0x0a;
-/** Far longer than any line of a history. Longer lines are dropped, so that they cannot fill the memory. */
+/**
+ * Far longer than any line of a history. Longer lines are dropped, so that they cannot fill the
+ * memory.
+ */
 const LONGEST_LINE = 16 << 20;
 
 /** Resolves after the last line. */
@@ -29,8 +35,9 @@ export class LineSplitter {
     const data = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength);
     let from = 0;
     for (let to = data.indexOf(NEWLINE); to !== -1; to = data.indexOf(NEWLINE, from)) {
-      if (this.#partial.length === 0) this.#see(data, from, to, 'whole');
-      else {
+      if (this.#partial.length === 0) {
+        this.#see(data, from, to, 'whole');
+      } else {
         this.#partial.add(data.subarray(from, to));
         this.#partial.end(this.#see, 'whole');
       }

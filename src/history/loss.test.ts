@@ -26,20 +26,32 @@ const losses = (story: HistoryBuilder): readonly string[] => {
 };
 
 const promoted = (story: HistoryBuilder, node: string): HistoryBuilder =>
-  story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node, detail: '' });
+  story.line('nemesis', {
+    type: 'milestone',
+    step: 'promotion',
+    what: 'promoted',
+    node,
+    detail: '',
+  });
 const SILENT = { error: 'no answer' };
 
 describe('a lock on one server', () => {
   const held = (ttl: number | null = 10_000): HistoryBuilder =>
-    new HistoryBuilder({ ttl, topology: 'single' }).acquireAndEnter('c1', { nodes: ['redis-1'] }).observed({ 'redis-1': 'c1' });
+    new HistoryBuilder({ ttl, topology: 'single' })
+      .acquireAndEnter('c1', { nodes: ['redis-1'] })
+      .observed({ 'redis-1': 'c1' });
 
   it('is lost once its key is gone, and that is told once', () => {
-    expect(losses(held().observed({ 'redis-1': null }).observed({ 'redis-1': null }))).toEqual(['c1: redis-1']);
+    expect(losses(held().observed({ 'redis-1': null }).observed({ 'redis-1': null }))).toEqual([
+      'c1: redis-1',
+    ]);
   });
 
   it('is not lost where its lease has ended, or may have by the clock of the server', () => {
     expect(losses(held(1_000).wait(980).observed({ 'redis-1': null }))).toEqual([]);
-    expect(losses(held(1_000).wait(500).extend('c1').wait(600).observed({ 'redis-1': null }))).toEqual(['c1: redis-1']);
+    expect(
+      losses(held(1_000).wait(500).extend('c1').wait(600).observed({ 'redis-1': null })),
+    ).toEqual(['c1: redis-1']);
   });
 
   it('is not lost where its holder has left, or gives it back inside', () => {
@@ -60,16 +72,30 @@ describe('a lock on one server', () => {
   });
 
   it('is not judged by a look that began before the grant, nor where keys do not hold the tokens that the lock tells', () => {
-    const early = new HistoryBuilder({ ttl: 10_000, topology: 'single' }).turn('c2').observed({ 'redis-1': null });
+    const early = new HistoryBuilder({ ttl: 10_000, topology: 'single' })
+      .turn('c2')
+      .observed({ 'redis-1': null });
     const from = early.now;
-    early.acquireAndEnter('c1').line('conductor', { type: 'observed', on: 'told', key: KEY, from, nodes: { 'redis-1': null } });
+    early.acquireAndEnter('c1').line('conductor', {
+      type: 'observed',
+      on: 'told',
+      key: KEY,
+      from,
+      nodes: { 'redis-1': null },
+    });
     expect(losses(early)).toEqual([]);
-    const hidden = new HistoryBuilder({ ttl: 10_000, topology: 'single' }).acquireAndEnter('c1').observed({ 'redis-1': 'a hash' });
+    const hidden = new HistoryBuilder({ ttl: 10_000, topology: 'single' })
+      .acquireAndEnter('c1')
+      .observed({ 'redis-1': 'a hash' });
     expect(losses(hidden.observed({ 'redis-1': null }))).toEqual([]);
   });
 
   it('without a ttl is lost with its server, and not with the connection of its holder', () => {
-    expect(losses(held(null).fault('kill', 'inject').fault('kill', 'healed').observed({ 'redis-1': null }))).toEqual(['c1: redis-1']);
+    expect(
+      losses(
+        held(null).fault('kill', 'inject').fault('kill', 'healed').observed({ 'redis-1': null }),
+      ),
+    ).toEqual(['c1: redis-1']);
     const cutOff = held(null).fault('cut', 'inject', { fault: 'cut', targets: ['c1>redis-1'] });
     expect(losses(cutOff.observed({ 'redis-1': null }))).toEqual([]);
   });
@@ -77,30 +103,56 @@ describe('a lock on one server', () => {
 
 describe('a lock under Sentinel', () => {
   const held = (copied: boolean): HistoryBuilder =>
-    new HistoryBuilder({ ttl: 10_000, topology: 'sentinel', nodes: ['redis-6', 'redis-7', 'redis-8'] })
+    new HistoryBuilder({
+      ttl: 10_000,
+      topology: 'sentinel',
+      nodes: ['redis-6', 'redis-7', 'redis-8'],
+    })
       .acquireAndEnter('c1', { nodes: ['redis-6'] })
-      .observed({ 'redis-6': 'c1', 'redis-7': copied ? 'c1' : null, 'redis-8': copied ? 'c1' : null });
-  const killed = (copied: boolean): HistoryBuilder => held(copied).fault('kill', 'inject', { nodes: ['redis-6'] });
+      .observed({
+        'redis-6': 'c1',
+        'redis-7': copied ? 'c1' : null,
+        'redis-8': copied ? 'c1' : null,
+      });
+  const killed = (copied: boolean): HistoryBuilder =>
+    held(copied).fault('kill', 'inject', { nodes: ['redis-6'] });
 
   it('is lost where the new primary does not have the key, or has that of somebody else', () => {
     const looks = { 'redis-6': SILENT, 'redis-7': null, 'redis-8': null };
     expect(losses(promoted(killed(false), 'redis-8').observed(looks))).toEqual(['c1: redis-8']);
-    expect(losses(promoted(killed(false), 'redis-8').observed({ ...looks, 'redis-8': 'a stray' }))).toEqual(['c1: redis-8']);
+    expect(
+      losses(promoted(killed(false), 'redis-8').observed({ ...looks, 'redis-8': 'a stray' })),
+    ).toEqual(['c1: redis-8']);
   });
 
   it('is not lost as long as no other primary is known, whatever the replicas lack', () => {
-    expect(losses(killed(false).observed({ 'redis-6': SILENT, 'redis-7': null, 'redis-8': null }))).toEqual([]);
+    expect(
+      losses(killed(false).observed({ 'redis-6': SILENT, 'redis-7': null, 'redis-8': null })),
+    ).toEqual([]);
   });
 
   it('is not lost where the new primary has the key', () => {
-    expect(losses(promoted(killed(true), 'redis-8').observed({ 'redis-6': SILENT, 'redis-7': null, 'redis-8': 'c1' }))).toEqual([]);
+    expect(
+      losses(
+        promoted(killed(true), 'redis-8').observed({
+          'redis-6': SILENT,
+          'redis-7': null,
+          'redis-8': 'c1',
+        }),
+      ),
+    ).toEqual([]);
   });
 
   it('is kept by the old primary until that hears of its successor, unless it is cut off', () => {
     const looks = { 'redis-6': 'c1', 'redis-7': null, 'redis-8': null };
     expect(losses(promoted(held(false), 'redis-8').observed(looks))).toEqual([]);
-    expect(losses(promoted(held(false), 'redis-8').observed({ ...looks, 'redis-6': null }))).toEqual(['c1: redis-8']);
-    const isolated = held(false).fault('isolate', 'inject', { fault: 'isolate-primary', nodes: ['redis-6'] });
+    expect(
+      losses(promoted(held(false), 'redis-8').observed({ ...looks, 'redis-6': null })),
+    ).toEqual(['c1: redis-8']);
+    const isolated = held(false).fault('isolate', 'inject', {
+      fault: 'isolate-primary',
+      nodes: ['redis-6'],
+    });
     expect(losses(promoted(isolated, 'redis-8').observed(looks))).toEqual(['c1: redis-8']);
   });
 });
@@ -110,12 +162,18 @@ describe('a lock that servers vote on', () => {
   const looks = (...having: readonly string[]): Record<string, string | null> =>
     Object.fromEntries(NODES.map((node) => [node, having.includes(node) ? 'c1' : null]));
   const held = (): HistoryBuilder =>
-    new HistoryBuilder({ ttl: 10_000, nodes: NODES }).acquireAndEnter('c1', { nodes: NODES }).observed(looks(...NODES));
+    new HistoryBuilder({ ttl: 10_000, nodes: NODES })
+      .acquireAndEnter('c1', { nodes: NODES })
+      .observed(looks(...NODES));
 
   it('is lost where the others could grant it again, and not before', () => {
     expect(losses(held().observed(looks('redis-1', 'redis-2', 'redis-3')))).toEqual([]);
-    expect(losses(held().observed(looks('redis-1', 'redis-2')))).toEqual(['c1: redis-3 redis-4 redis-5']);
-    expect(losses(held().observed({ ...looks('redis-1', 'redis-2'), 'redis-3': SILENT }))).toEqual([]);
+    expect(losses(held().observed(looks('redis-1', 'redis-2')))).toEqual([
+      'c1: redis-3 redis-4 redis-5',
+    ]);
+    expect(losses(held().observed({ ...looks('redis-1', 'redis-2'), 'redis-3': SILENT }))).toEqual(
+      [],
+    );
   });
 });
 
@@ -124,7 +182,9 @@ describe('a lock on servers that decide together', () => {
   const held = (...having: readonly string[]): HistoryBuilder =>
     new HistoryBuilder({ ttl: 10_000, topology: 'etcd', nodes: NODES })
       .acquireAndEnter('c1', { nodes: ['etcd-1'] })
-      .observed(Object.fromEntries(NODES.map((node) => [node, having.includes(node) ? 'c1' : null])));
+      .observed(
+        Object.fromEntries(NODES.map((node) => [node, having.includes(node) ? 'c1' : null])),
+      );
   const none = { 'etcd-1': SILENT, 'etcd-2': null, 'etcd-3': null };
 
   it('is lost where most of them had the key and lack it, and not where they may be late', () => {
@@ -141,7 +201,9 @@ describe('a lock on a watched server', () => {
 
     constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] = {}) {
       super({ ttl: 60_000, topology: 'single', nodes: ['redis-1'], ...options });
-      for (const node of options.nodes ?? ['redis-1']) this.line(TAP, { type: 'watch', node, state: 'on' });
+      for (const node of options.nodes ?? ['redis-1']) {
+        this.line(TAP, { type: 'watch', node, state: 'on' });
+      }
     }
 
     /** The Unix time that many milliseconds from now. */
@@ -151,8 +213,20 @@ describe('a lock on a watched server', () => {
 
     writes(by: string, ...writes: Write[]): this {
       const id = ++this.#requests;
-      this.line(TAP, { type: 'request', by, node: 'redis-1', connection: 1, id, topic: 'lock', text: '', shape: 'script', keys: [KEY] });
-      for (const write of writes) this.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by, request: id, ...write });
+      this.line(TAP, {
+        type: 'request',
+        by,
+        node: 'redis-1',
+        connection: 1,
+        id,
+        topic: 'lock',
+        text: '',
+        shape: 'script',
+        keys: [KEY],
+      });
+      for (const write of writes) {
+        this.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by, request: id, ...write });
+      }
       return this;
     }
 
@@ -173,7 +247,8 @@ describe('a lock on a watched server', () => {
     JSON.stringify({ locked_by: owner, lock_until: new Date(until).toISOString() });
 
   it('is lost when a request removes its key, or when its time to live has run out unreported', () => {
-    const held = (): Watched => new Watched().takes('c1', { what: 'created', ttl: 1_000 }).wait(500);
+    const held = (): Watched =>
+      new Watched().takes('c1', { what: 'created', ttl: 1_000 }).wait(500);
     expect(held().loss).toBeUndefined();
     expect(held().writes('c2', { what: 'deleted' }).loss).toBe('removed 5');
     expect(held().wait(2_000).loss).toBe('expired 10');
@@ -182,7 +257,9 @@ describe('a lock on a watched server', () => {
 
   it('is not lost while the watch is off', () => {
     const story = new Watched().takes('c1', { what: 'created', ttl: 1_000 });
-    expect(story.line(TAP, { type: 'watch', node: 'redis-1', state: 'off' }).wait(2_000).loss).toBeUndefined();
+    expect(
+      story.line(TAP, { type: 'watch', node: 'redis-1', state: 'off' }).wait(2_000).loss,
+    ).toBeUndefined();
   });
 
   it.each<[string, (end: number) => Write[]]>([
@@ -204,7 +281,10 @@ describe('a lock on a watched server', () => {
   it('does not lapse at a time that only repeats its first time to live', () => {
     const story = new Watched();
     const value = `c1 ${story.in(2_000)}`;
-    story.takes('c1', { what: 'created', value, ttl: 2_000 }).wait(400).writes('c1', { what: 'renewed', value, ttl: 2_000 });
+    story
+      .takes('c1', { what: 'created', value, ttl: 2_000 })
+      .wait(400)
+      .writes('c1', { what: 'renewed', value, ttl: 2_000 });
     expect(story.wait(1_800).loss).toBeUndefined();
   });
 
@@ -212,18 +292,34 @@ describe('a lock on a watched server', () => {
     const story = new Watched();
     const end = story.in(5_000);
     story.takes('c1', { what: 'overwritten', value: row('c1', end) }).wait(300);
-    expect(story.writes('c2', { what: 'overwritten', value: row(null, end) }).loss).toBe('removed 3');
+    expect(story.writes('c2', { what: 'overwritten', value: row(null, end) }).loss).toBe(
+      'removed 3',
+    );
   });
 
   it('rests on the last try of its attempt, even if that change is written after the entry', () => {
-    const story = new Watched().writes('c1', { what: 'created' }).writes('c1', { what: 'deleted' }).takes('c1');
-    story.line(TAP, { type: 'change', node: 'redis-1', key: KEY, by: 'c1', request: 3, what: 'created', ttl: 1_000 });
+    const story = new Watched()
+      .writes('c1', { what: 'created' })
+      .writes('c1', { what: 'deleted' })
+      .takes('c1');
+    story.line(TAP, {
+      type: 'change',
+      node: 'redis-1',
+      key: KEY,
+      by: 'c1',
+      request: 3,
+      what: 'created',
+      ttl: 1_000,
+    });
     expect(story.wait(2_000).loss).toBe('expired 10');
   });
 
   it('survives on a new primary that has a copy of its key', () => {
     const failover = (copies: Write[]): Watched => {
-      const story = new Watched({ topology: 'sentinel', nodes: ['redis-1', 'redis-2'] }).takes('c1', { what: 'created', ttl: 1_000 });
+      const story = new Watched({ topology: 'sentinel', nodes: ['redis-1', 'redis-2'] }).takes(
+        'c1',
+        { what: 'created', ttl: 1_000 },
+      );
       for (const copy of copies) story.line(TAP, { type: 'change', key: KEY, ...copy });
       promoted(story, 'redis-2');
       return story.wait(2_000);

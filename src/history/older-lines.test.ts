@@ -8,9 +8,21 @@ const conversation = (text: string, answer: string, more = {}): HistoryEvent[] =
   const bodies: Body[] = [
     { type: 'request', ...ON, id: 1, topic: 'lock', text, shape: '', ...more },
     { type: 'change', key: 'orders', what: 'overwritten', request: 1 },
-    { type: 'reply', ...ON, request: 1, text: answer, ...(answer.includes(' ') && { error: true }) },
+    {
+      type: 'reply',
+      ...ON,
+      request: 1,
+      text: answer,
+      ...(answer.includes(' ') && { error: true }),
+    },
   ];
-  return bodies.map((body, index) => ({ writer: 'tap', incarnation: 1, seq: index + 1, at: 0, ...body }));
+  return bodies.map((body, index) => ({
+    writer: 'tap',
+    incarnation: 1,
+    seq: index + 1,
+    at: 0,
+    ...body,
+  }));
 };
 
 it.each([

@@ -1,4 +1,7 @@
-/** A hold that is being read from the history: certain up to the last line that proves its contender alive. */
+/**
+ * A hold that is being read from the history: certain up to the last line that proves its contender
+ * alive.
+ */
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Hold } from './grant.ts';
@@ -9,7 +12,10 @@ import type { Moment } from './time-span.ts';
 export class LastSign implements Moment {
   line = 0;
   at: Nanos = 0;
-  /** Only for a contender that runs a program: the last line that proves the program inside. `gap`, `gate` and `exit` lines do not, since the program may have left by then. */
+  /**
+   * Only for a contender that runs a program: the last line that proves the program inside. `gap`,
+   * `gate` and `exit` lines do not, since the program may have left by then.
+   */
   insideLine = 0;
   insideAt: Nanos = 0;
 
@@ -54,7 +60,10 @@ export class OpenHold implements Hold {
   endLine: number;
   /** While the hold is open, the sign of its contender, which moves on with every line. */
   #sign: Moment;
-  /** The contender runs a program and checks on it now and then. Only those checks prove that the program was still inside. */
+  /**
+   * The contender runs a program and checks on it now and then. Only those checks prove that the
+   * program was still inside.
+   */
   readonly #isProgram: boolean;
 
   constructor(
@@ -91,7 +100,12 @@ export class OpenHold implements Hold {
 
   /** The program was inside when this was written. */
   provenUntil({ insideLine, insideAt }: Pick<LastSign, 'insideLine' | 'insideAt'>): void {
-    if (this.#isProgram) this.#sign = { line: Math.max(insideLine, this.enterLine), at: Math.max(insideAt, this.enterAt) };
+    if (this.#isProgram) {
+      this.#sign = {
+        line: Math.max(insideLine, this.enterLine),
+        at: Math.max(insideAt, this.enterAt),
+      };
+    }
   }
 
   close(end: 'exit' | 'death', { line, at }: Moment): void {

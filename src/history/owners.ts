@@ -1,4 +1,7 @@
-/** Finds contenders that removed or extended another's key, from the nodes' answers alone. So it also works where nothing watches the servers. */
+/**
+ * Finds contenders that removed or extended another's key, from the nodes' answers alone. So it
+ * also works where nothing watches the servers.
+ */
 import type { EventOf, Outcome } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
@@ -30,12 +33,21 @@ export class Owners {
   /** The primary, and when it became one. */
   #promoted: { readonly node: string; readonly at: Nanos } | undefined;
 
-  /** While another server was the primary, this one had its keys from there. So what it had granted before is over. */
+  /**
+   * While another server was the primary, this one had its keys from there. So what it had granted
+   * before is over.
+   */
   promoted(node: string, at: Nanos): void {
     const since = this.#promoted;
     const before = this.#byNode.get(this.#slotOf(node));
-    if (since && since.node !== node && before && answeredAt(before, node, this.#sharesKey) < since.at)
+    if (
+      since &&
+      since.node !== node &&
+      before &&
+      answeredAt(before, node, this.#sharesKey) < since.at
+    ) {
       this.#byNode.delete(this.#slotOf(node));
+    }
     this.#promoted = { node, at };
   }
 
@@ -43,12 +55,17 @@ export class Owners {
     return this.#isReplicatedQuorum ? '' : node;
   }
 
-  /** Two contenders may write their lines in either order, so the later answer decides who owns the key. */
+  /**
+   * Two contenders may write their lines in either order, so the later answer decides who owns the
+   * key.
+   */
   attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {
       if (said !== 'granted') continue;
       const before = this.#byNode.get(this.#slotOf(node));
-      if (!before || answeredAt(before, node, this.#sharesKey) <= at) this.#byNode.set(this.#slotOf(node), attempt);
+      if (!before || answeredAt(before, node, this.#sharesKey) <= at) {
+        this.#byNode.set(this.#slotOf(node), attempt);
+      }
     }
   }
 
@@ -56,25 +73,38 @@ export class Owners {
     if (what === 'deleted' && by !== undefined) this.#deletions.set(by, at);
   }
 
-  /** The answer to a custom lock's release only says that the key went meanwhile. The tap may have seen another contender delete it. */
+  /**
+   * The answer to a custom lock's release only says that the key went meanwhile. The tap may have
+   * seen another contender delete it.
+   */
   #wasDeletedByOthers({ f, writer }: Outcome, since: Nanos): boolean {
     const deleters = [...this.#deletions].flatMap(([by, at]) => (at >= since ? by : []));
     return f === 'release' && deleters.length > 0 && !deleters.includes(processOf(writer));
   }
 
   /**
-   * Finds stolen keys: the nodes that answered 1 to a release or extension while they had another contender's key. That is certain only if the
-   * owner had the node's grant before the request was sent, and if the owner's lease was running and not being released when the answer came.
+   * Finds stolen keys: the nodes that answered 1 to a release or extension while they had another
+   * contender's key. That is certain only if the owner had the node's grant before the request was
+   * sent, and if the owner's lease was running and not being released when the answer came.
    */
   stolenBy(event: Outcome, sentAt: Nanos, line: number): readonly Theft[] {
     const stolen: Theft[] = [];
     for (const { node, said, at } of event.answers ?? []) {
       const owner = this.#byNode.get(this.#slotOf(node));
-      if (said !== '1' || !owner || !isGrant(owner) || (owner.contender === event.writer && owner.incarnation === event.incarnation))
+      if (
+        said !== '1' ||
+        !owner ||
+        !isGrant(owner) ||
+        (owner.contender === event.writer && owner.incarnation === event.incarnation)
+      ) {
         continue;
+      }
       const grantedAt = answeredAt(owner, node, this.#sharesKey);
       const leaseEnd = leaseEndOn(node, owner, this.#sharesKey);
-      const heldThroughout = grantedAt < sentAt && leaseEnd > at && (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
+      const heldThroughout =
+        grantedAt < sentAt &&
+        leaseEnd > at &&
+        (owner.releaseInvokedAt ?? Number.POSITIVE_INFINITY) > at;
       if (!heldThroughout || this.#wasDeletedByOthers(event, sentAt)) continue;
       stolen.push({ owner, node, thief: event.writer, extended: event.f === 'extend', at, line });
     }
@@ -83,7 +113,13 @@ export class Owners {
 }
 
 /** An extension counts only on the nodes that confirmed it. */
-const leaseEndOn = (node: string, { extensions, firstLeaseEnd }: Grant, sharesKey: SharesKey): Nanos =>
+const leaseEndOn = (
+  node: string,
+  { extensions, firstLeaseEnd }: Grant,
+  sharesKey: SharesKey,
+): Nanos =>
   extensions.findLast(({ confirmed, answers }) =>
-    answers.length > 0 ? answers.some((answer) => sharesKey(answer.node, node) && answer.said === '1') : confirmed,
+    answers.length > 0
+      ? answers.some((answer) => sharesKey(answer.node, node) && answer.said === '1')
+      : confirmed,
   )?.end ?? firstLeaseEnd;

@@ -31,18 +31,30 @@ export class Pauses {
     return longestWithin(this.of(contender).filter(isIdle), from, to);
   }
 
-  /** For how long the machine, or a fault, kept the process, its program or the tap from running. Pauses that overlap count twice. */
+  /**
+   * For how long the machine, or a fault, kept the process, its program or the tap from running.
+   * Pauses that overlap count twice.
+   */
   withTap(process: string, from: Nanos, to: Nanos): Nanos {
-    return [...this.of(process), ...this.of(TAP)].reduce((sum, gap) => sum + lengthWithin(gap, from, to), 0);
+    return [...this.of(process), ...this.of(TAP)].reduce(
+      (sum, gap) => sum + lengthWithin(gap, from, to),
+      0,
+    );
   }
 
-  /** Whether the machine kept the tap from running for much of this time. All requests of the contenders pass it. */
+  /**
+   * Whether the machine kept the tap from running for much of this time. All requests of the
+   * contenders pass it.
+   */
   starvedTap(from: Nanos, to: Nanos): boolean {
     return this.total(TAP, from, to) > STARVED * (to - from);
   }
 
   /** The total time in which the contender's own process did not run. */
   total(contender: string, from: Nanos, to: Nanos): Nanos {
-    return this.of(contender).reduce((sum, gap) => (gap.program ? sum : sum + lengthWithin(gap, from, to)), 0);
+    return this.of(contender).reduce(
+      (sum, gap) => (gap.program ? sum : sum + lengthWithin(gap, from, to)),
+      0,
+    );
   }
 }

@@ -14,23 +14,42 @@ describe('a pending acquire', () => {
   it('lasts from the first attempt to the grant', () => {
     const history = new HistoryBuilder().refused('c1').wait(500).refused('c1').refused('c2');
     const [first] = pendingAfter(history.events).all;
-    expect(first).toMatchObject({ contender: 'c1', key: KEY, from: history.events[1]?.at, answeredAt: history.events[4]?.at });
-    expect(pendingAfter(history.turn('c1').events).all.map(({ contender }) => contender)).toEqual(['c2']);
-    const granted = history.events.find(({ type, writer }) => type === 'ok' && writer === 'c1') as EventOf<'ok'>;
+    expect(first).toMatchObject({
+      contender: 'c1',
+      key: KEY,
+      from: history.events[1]?.at,
+      answeredAt: history.events[4]?.at,
+    });
+    expect(pendingAfter(history.turn('c1').events).all.map(({ contender }) => contender)).toEqual([
+      'c2',
+    ]);
+    const granted = history.events.find(
+      ({ type, writer }) => type === 'ok' && writer === 'c1',
+    ) as EventOf<'ok'>;
     const pending = pendingAfter(history.events.slice(0, 5));
-    expect(pending.observe(granted)).toMatchObject({ from: history.events[1]?.at, to: granted.at, granted: true });
+    expect(pending.observe(granted)).toMatchObject({
+      from: history.events[1]?.at,
+      to: granted.at,
+      granted: true,
+    });
   });
 
   it('ends when the contender waits at a gate, stops or dies', () => {
     const history = new HistoryBuilder().refused('c1').refused('c2').refused('c3');
     expect(pendingAfter(history.events).any).toBe(true);
-    history.line('c1', { type: 'gate', gate: 'acquire', state: 'waiting' }).line('c2', { type: 'stopped', pid: 2 }).death('c3');
+    history
+      .line('c1', { type: 'gate', gate: 'acquire', state: 'waiting' })
+      .line('c2', { type: 'stopped', pid: 2 })
+      .death('c3');
     expect(pendingAfter(history.events)).toMatchObject({ any: false, all: [] });
   });
 
   it('leaves out the time of a stopped process, and starts anew after a long pause', () => {
     const history = new HistoryBuilder().refused('c1');
-    const [from, since] = [history.events[1]?.at ?? 0, (): number => pendingAfter(history.events).all[0]?.since ?? 0];
+    const [from, since] = [
+      history.events[1]?.at ?? 0,
+      (): number => pendingAfter(history.events).all[0]?.since ?? 0,
+    ];
     expect(since()).toBe(from);
     history.line('c1', { type: 'gap', from: history.now, to: history.now + nanos(700), cpu: 0 });
     expect(since()).toBe(from + nanos(700));

@@ -1,4 +1,7 @@
-/** Tracks which contenders are asking for a lock, and since when: from the first attempt until a grant, a pause or the end of the contender. */
+/**
+ * Tracks which contenders are asking for a lock, and since when: from the first attempt until a
+ * grant, a pause or the end of the contender.
+ */
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
@@ -8,14 +11,20 @@ import { BUSY_DELAY } from '../model/tolerances.ts';
 const longestPause = (ttl: Millis | undefined): Nanos =>
   ttl === undefined ? Number.POSITIVE_INFINITY : Math.max(nanos(ttl), BUSY_DELAY) + BUSY_DELAY;
 
-/** A contender wants one lock at a time. If it tries several keys in turn, it has waited since the first attempt. */
+/**
+ * A contender wants one lock at a time. If it tries several keys in turn, it has waited since the
+ * first attempt.
+ */
 export interface PendingAcquire {
   readonly contender: string;
   /** The key of its last attempt. */
   readonly key: string;
   /** Its first attempt since its last grant. */
   readonly from: Nanos;
-  /** Since when it has kept asking for this key, moved forward by the time in which its process did not run. */
+  /**
+   * Since when it has kept asking for this key, moved forward by the time in which its process did
+   * not run.
+   */
   readonly since: Nanos;
   /** The end of its last attempt; undefined while one is in progress. */
   readonly answeredAt: Nanos | undefined;
@@ -28,7 +37,10 @@ export interface AcquireWait extends PendingAcquire {
   readonly granted: boolean;
 }
 
-/** One for each contender, reused for every attempt: allocating a new one each time would dominate the cost of this class. */
+/**
+ * One for each contender, reused for every attempt: allocating a new one each time would dominate
+ * the cost of this class.
+ */
 interface Slot {
   readonly contender: string;
   isPending: boolean;
@@ -50,7 +62,13 @@ export class PendingAcquires {
   /** @returns the wait that this line ends, if any */
   observe(event: HistoryEvent): AcquireWait | undefined {
     if ('f' in event && event.f !== 'acquire') return undefined;
-    if (event.type === 'ok' || event.type === 'stopped' || (event.type === 'gate' && event.gate === 'acquire')) return this.#ended(event);
+    if (
+      event.type === 'ok' ||
+      event.type === 'stopped' ||
+      (event.type === 'gate' && event.gate === 'acquire')
+    ) {
+      return this.#ended(event);
+    }
     if (event.type === 'invoke') this.#invoked(event);
     else if (event.type === 'fail' || event.type === 'info') this.#failed(event);
     else if (event.type === 'gap' && !event.program) this.#paused(event);
@@ -67,7 +85,10 @@ export class PendingAcquires {
     return [...this.#slots.values()].filter(({ isPending }) => isPending);
   }
 
-  of(writer: { readonly writer: string; readonly incarnation: number }): PendingAcquire | undefined {
+  of(writer: {
+    readonly writer: string;
+    readonly incarnation: number;
+  }): PendingAcquire | undefined {
     const slot = this.#slots.get(incarnationOf(writer));
     return slot?.isPending ? slot : undefined;
   }
@@ -78,7 +99,14 @@ export class PendingAcquires {
     const slot = this.#slots.get(life);
     if (!slot) {
       this.#count += 1;
-      this.#slots.set(life, { contender: writer, isPending: true, key, from: at, since: at, answeredAt: undefined });
+      this.#slots.set(life, {
+        contender: writer,
+        isPending: true,
+        key,
+        from: at,
+        since: at,
+        answeredAt: undefined,
+      });
       return;
     }
     const startsAnew = slot.answeredAt !== undefined && at - slot.answeredAt > this.#longestPause;
@@ -98,7 +126,10 @@ export class PendingAcquires {
     if (slot) slot.answeredAt = event.at;
   }
 
-  /** The contender was granted the lock, waits at a gate, or has stopped. @returns its wait, if it wanted a lock */
+  /**
+   * The contender was granted the lock, waits at a gate, or has stopped.
+   * @returns its wait, if it wanted a lock
+   */
   #ended(event: EventOf<'ok' | 'gate' | 'stopped'>): AcquireWait | undefined {
     const slot = this.#slots.get(incarnationOf(event));
     if (!slot?.isPending) return undefined;
@@ -126,7 +157,11 @@ export class PendingAcquires {
   }
 }
 
-const waitOf = ({ contender, key, from, since, answeredAt }: PendingAcquire, to: Nanos, granted: boolean): AcquireWait => ({
+const waitOf = (
+  { contender, key, from, since, answeredAt }: PendingAcquire,
+  to: Nanos,
+  granted: boolean,
+): AcquireWait => ({
   contender,
   key,
   from,

@@ -1,4 +1,7 @@
-/** The operations of one contender that have no outcome yet: usually one, and two during an extension. */
+/**
+ * The operations of one contender that have no outcome yet: usually one, and two during an
+ * extension.
+ */
 import type { EventOf, Outcome } from '../model/event.ts';
 
 /** The `invoke` line of an operation. */
@@ -8,7 +11,9 @@ export interface InvokedOperation {
 }
 
 export class PendingOperations {
-  /** Kept outside the list: filling and emptying a list for each operation costs more than the rest. */
+  /**
+   * Kept outside the list: filling and emptying a list for each operation costs more than the rest.
+   */
   #latest: InvokedOperation | undefined;
   readonly #earlier: InvokedOperation[] = [];
   /** The last operation with an unknown outcome (`info`). Its outcome may still follow. */

@@ -1,4 +1,7 @@
-/** Reads a line that a program with work of its own has written: `{"who":"c1/job-7","type":"enter","key":"orders"}`. */
+/**
+ * Reads a line that a program with work of its own has written:
+ * `{"who":"c1/job-7","type":"enter","key":"orders"}`.
+ */
 
 import { type StatedClaim, statedClaim } from '../model/contract.ts';
 import type { Safeguards } from '../model/delivery.ts';
@@ -17,7 +20,9 @@ export const readProgramLine = (line: string): ProgramLine | undefined => {
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
   const [worker, change, name] = [nameIn(who), String(type).trim().toLowerCase(), nameIn(key)];
-  if (worker === undefined || name === undefined || (change !== 'enter' && change !== 'exit')) return undefined;
+  if (worker === undefined || name === undefined || (change !== 'enter' && change !== 'exit')) {
+    return undefined;
+  }
   return { who: worker, type: change, key: name, ...(change === 'enter' && claim) };
 };
 

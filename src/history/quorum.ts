@@ -1,25 +1,36 @@
-/** How many servers must agree to grant a lock. Old histories lack the field `deciding`; there it follows from `topology`. */
+/**
+ * How many servers must agree to grant a lock. Old histories lack the field `deciding`; there it
+ * follows from `topology`.
+ */
 import type { Begin } from '../model/event.ts';
 import { ARRANGEMENTS, type Arrangement, type QuorumRule } from '../model/topology.ts';
 
 export type ServersOfHistory = Pick<Begin, 'topology' | 'deciding'>;
 
 export const arrangementOf = (topology: string): Arrangement | undefined =>
-  Object.hasOwn(ARRANGEMENTS, topology) ? ARRANGEMENTS[topology as keyof typeof ARRANGEMENTS] : undefined;
+  Object.hasOwn(ARRANGEMENTS, topology)
+    ? ARRANGEMENTS[topology as keyof typeof ARRANGEMENTS]
+    : undefined;
 
 /** Undefined if the history is damaged. */
-export const decidingOf = ({ topology, deciding }: ServersOfHistory): QuorumRule | undefined => deciding ?? arrangementOf(topology);
+export const decidingOf = ({ topology, deciding }: ServersOfHistory): QuorumRule | undefined =>
+  deciding ?? arrangementOf(topology);
 
 /** How many nodes must grant the lock. */
 export const grantsNeeded = (begin: ServersOfHistory & Pick<Begin, 'nodes'>): number =>
   decidingOf(begin)?.grants === 'majority' ? Math.floor(begin.nodes.length / 2) + 1 : 1;
 
-/** Whether the servers replicate by majority, as etcd or ZooKeeper do: what one of them grants, most of them know. */
+/**
+ * Whether the servers replicate by majority, as etcd or ZooKeeper do: what one of them grants, most
+ * of them know.
+ */
 export const isReplicatedQuorum = (begin: ServersOfHistory): boolean => {
   const { grants, needs } = decidingOf(begin) ?? {};
   return grants === 'one' && needs === 'majority';
 };
 
-export const isPostgres = ({ topology }: ServersOfHistory): boolean => topology.startsWith('postgresql');
+export const isPostgres = ({ topology }: ServersOfHistory): boolean =>
+  topology.startsWith('postgresql');
 
-export const isRedis = ({ topology }: ServersOfHistory): boolean => arrangementOf(topology)?.abilities.includes('redis') === true;
+export const isRedis = ({ topology }: ServersOfHistory): boolean =>
+  arrangementOf(topology)?.abilities.includes('redis') === true;

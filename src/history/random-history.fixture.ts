@@ -1,4 +1,6 @@
-/** Generates a random history from a seed, with interleaved contenders, failures, pauses and deaths. */
+/**
+ * Generates a random history from a seed, with interleaved contenders, failures, pauses and deaths.
+ */
 import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
 import { type Nanos, nanos } from '../model/time.ts';
@@ -15,7 +17,10 @@ interface RandomHistoryOptions {
   readonly early: number;
   /** Whether contenders die and restart. */
   readonly deaths: boolean;
-  /** Whether contenders also behave as our own never do: release before `exit`, number each `exit` by itself, or fail although nodes have granted. */
+  /**
+   * Whether contenders also behave as our own never do: release before `exit`, number each `exit`
+   * by itself, or fail although nodes have granted.
+   */
   readonly unusual?: boolean;
 }
 
@@ -37,7 +42,10 @@ const STOCK = 'lock:stock';
 const TTLS = [null, 20, 100, 10_000];
 const ANYTHING: NextLine = { line: 'other', key: '' };
 
-export const randomHistory = (seed: string | number, { early, deaths, unusual = false }: RandomHistoryOptions): RandomHistory => {
+export const randomHistory = (
+  seed: string | number,
+  { early, deaths, unusual = false }: RandomHistoryOptions,
+): RandomHistory => {
   const random = randomFrom('story', seed);
   const chance = (likely: number): boolean => random() < likely;
   const story = new HistoryBuilder({ ttl: drawOne(random, TTLS), nodes: NODES });
@@ -45,9 +53,14 @@ export const randomHistory = (seed: string | number, { early, deaths, unusual = 
 
   /** The answers of some nodes, at random times since the request. */
   const answers = (said: NodeAnswer['said'], since: Nanos): NodeAnswer[] =>
-    NODES.filter(() => chance(0.7)).map((node) => ({ node, said, at: since + random() * (story.now - since) }));
+    NODES.filter(() => chance(0.7)).map((node) => ({
+      node,
+      said,
+      at: since + random() * (story.now - since),
+    }));
   /** The lease end that some locks report. */
-  const claim = (): { readonly until?: Nanos } => (chance(0.2) ? { until: story.now + nanos(100 * random()) } : {});
+  const claim = (): { readonly until?: Nanos } =>
+    chance(0.2) ? { until: story.now + nanos(100 * random()) } : {};
   const stops = (name: string): void => {
     const from = story.now;
     story.wait(60 + 60 * random()).line(name, { type: 'gap', from, to: story.now, cpu: 0 });
@@ -59,8 +72,18 @@ export const randomHistory = (seed: string | number, { early, deaths, unusual = 
     const sent = story.now;
     yield ANYTHING;
     if (chance(0.1)) return;
-    if (chance(0.7)) story.line(name, { type: 'ok', op, f, key, ...claim(), answers: answers('1', sent) });
-    else story.line(name, { type: chance(0.5) ? 'fail' : 'info', op, f, key, reason: 'test', answers: answers('0', sent) });
+    if (chance(0.7)) {
+      story.line(name, { type: 'ok', op, f, key, ...claim(), answers: answers('1', sent) });
+    } else {
+      story.line(name, {
+        type: chance(0.5) ? 'fail' : 'info',
+        op,
+        f,
+        key,
+        reason: 'test',
+        answers: answers('0', sent),
+      });
+    }
     yield ANYTHING;
   }
 
@@ -83,11 +106,22 @@ export const randomHistory = (seed: string | number, { early, deaths, unusual = 
       yield ANYTHING;
       return;
     }
-    story.line(name, { type: 'ok', op, f: 'acquire', key, token: name, ...start, ...claim(), answers: granted });
+    story.line(name, {
+      type: 'ok',
+      op,
+      f: 'acquire',
+      key,
+      token: name,
+      ...start,
+      ...claim(),
+      answers: granted,
+    });
     yield { line: 'enter', key };
     story.line(name, { type: 'enter', op, key });
     yield ANYTHING;
-    for (const f of ['read', 'extend'] as const) if (chance(0.3)) yield* operation(name, f, key);
+    for (const f of ['read', 'extend'] as const) {
+      if (chance(0.3)) yield* operation(name, f, key);
+    }
     if (key === KEY && chance(0.1)) yield* turn(name, STOCK);
     if (unusual && chance(0.1)) yield* operation(name, 'release', key);
     yield { line: 'exit', key };
@@ -100,7 +134,9 @@ export const randomHistory = (seed: string | number, { early, deaths, unusual = 
   }
 
   const names = ['c1', 'c2', 'c3', 'c4', 'c5'].slice(0, 2 + Math.floor(random() * 4));
-  const alive = new Set(names.map((name): RandomContender => ({ name, lines: life(name), next: ANYTHING })));
+  const alive = new Set(
+    names.map((name): RandomContender => ({ name, lines: life(name), next: ANYTHING })),
+  );
   const dying: RandomContender[] = [];
   const inside = new Map([KEY, STOCK].map((key) => [key, new Set<RandomContender>()]));
   const insideOf = ({ next }: RandomContender): number => inside.get(next.key)?.size ?? 0;
@@ -130,7 +166,9 @@ export const randomHistory = (seed: string | number, { early, deaths, unusual = 
   };
 
   while (alive.size + dying.length > 0) {
-    const able = [...alive].filter((one) => one.next.line !== 'enter' || insideOf(one) === 0 || chance(early));
+    const able = [...alive].filter(
+      (one) => one.next.line !== 'enter' || insideOf(one) === 0 || chance(early),
+    );
     const [dead] = dying;
     if (dead && (able.length === 0 || chance(0.2))) livesAgain(dying.shift() as RandomContender);
     else if (able.length === 0) continue;

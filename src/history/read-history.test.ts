@@ -10,7 +10,9 @@ const read = async (lines: readonly string[], tail = '\n') => {
 };
 
 it('a line that has lost its number is damage', async () => {
-  const { damage } = await read(['{"writer":"c1","incarnation":1,"seq":0,"at":1,"type":"enter","op":1,"key":"k"}']);
+  const { damage } = await read([
+    '{"writer":"c1","incarnation":1,"seq":0,"at":1,"type":"enter","op":1,"key":"k"}',
+  ]);
   expect(damage.map(({ kind }) => kind)).toEqual(['doubled', 'no-begin', 'no-end']);
 });
 

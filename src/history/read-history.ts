@@ -1,4 +1,7 @@
-/** Reads a history line by line and records its damage. It never throws for damaged bytes, and never drops a line silently. */
+/**
+ * Reads a history line by line and records its damage. It never throws for damaged bytes, and never
+ * drops a line silently.
+ */
 import { createReadStream } from 'node:fs';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
 import { type Damage, DamageLog } from './damage.ts';
@@ -28,9 +31,15 @@ export class HistoryReader {
     this.#source = source;
   }
 
-  /** Calls `see` for every undamaged line in file order, with its number from 1. Resolves at the end of the file. */
+  /**
+   * Calls `see` for every undamaged line in file order, with its number from 1. Resolves at the end
+   * of the file.
+   */
   async read(see: (event: HistoryEvent, line: number) => void): Promise<void> {
-    const chunks = typeof this.#source === 'string' ? createReadStream(this.#source, { highWaterMark: CHUNK }) : this.#source;
+    const chunks =
+      typeof this.#source === 'string'
+        ? createReadStream(this.#source, { highWaterMark: CHUNK })
+        : this.#source;
     const upgrade = upgradeOfLines();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
@@ -40,25 +49,37 @@ export class HistoryReader {
       this.#begun = true;
       if (this.#isInPlace(event, isFirst)) see(upgrade(event), this.#line);
     });
-    if (!this.#begun && this.#damage.all.length === 0) this.#note('empty', 'the history is empty');
-    else if (this.#begun && !this.#end) this.#note('no-end', 'the history has no `end`: the run was interrupted, or the file was cut off');
+    if (!this.#begun && this.#damage.all.length === 0) {
+      this.#note('empty', 'the history is empty');
+    } else if (this.#begun && !this.#end) {
+      this.#note(
+        'no-end',
+        'the history has no `end`: the run was interrupted, or the file was cut off',
+      );
+    }
     for (const damage of this.#sequenceNumbers.conclude(this.#end)) this.#damage.add(damage);
   }
 
-  /** Records duplicated and moved lines, a missing `begin`, and lines after `end`. @returns false if the line must be ignored */
+  /**
+   * Records duplicated and moved lines, a missing `begin`, and lines after `end`.
+   * @returns false if the line must be ignored
+   */
   #isInPlace(event: HistoryEvent, isFirst: boolean): boolean {
     const misplaced = this.#sequenceNumbers.check(event, this.#line);
     if (misplaced) this.#damage.add(misplaced);
     const { type } = event;
-    if (isFirst || this.#end || type === 'begin' || type === 'end') this.#examineFrame(event, isFirst);
+    if (isFirst || this.#end || type === 'begin' || type === 'end') {
+      this.#examineFrame(event, isFirst);
+    }
     return misplaced === undefined;
   }
 
   #examineFrame(event: HistoryEvent, isFirst: boolean): void {
     if (isFirst && event.type !== 'begin') this.#note('no-begin', 'the first line is not `begin`');
     if (event.type === 'begin' && !isFirst) this.#note('moved', '`begin` is not the first line');
-    if (event.type === 'begin' && event.version !== HISTORY_VERSION)
+    if (event.type === 'begin' && event.version !== HISTORY_VERSION) {
       this.#note('version', `version ${event.version}; this program reads ${HISTORY_VERSION}`);
+    }
     if (this.#end) this.#note('after-end', 'a line after `end`');
     if (event.type === 'end') this.#end = { event, line: this.#line };
   }
@@ -82,7 +103,9 @@ export class HistoryReader {
       value = JSON.parse(text);
     } catch {
       if (end === 'cut') return this.#unreadable('the last line is cut off', 'torn');
-      return this.#unreadable(/\}\s*\{"\w+"/.test(text) ? 'two lines have run together' : 'not JSON');
+      return this.#unreadable(
+        /\}\s*\{"\w+"/.test(text) ? 'two lines have run together' : 'not JSON',
+      );
     }
     return isHistoryEvent(value) ? value : this.#unreadable('not a line of a history');
   }

@@ -1,7 +1,9 @@
 /**
- * The record of a run, as far as its history has been read. Every rule asks it, and it answers three questions:
+ * The record of a run, as far as its history has been read. Every rule asks it, and it answers
+ * three questions:
  * - Who asked, and who was inside? `turns`, and `holds` for the proof of each hold.
- * - Which entry was on which server, whose was it, and until when? `entries` where the servers are watched, and else `snapshots`. loss.ts reads both.
+ * - Which entry was on which server, whose was it, and until when? `entries` where the servers are
+ *   watched, and else `snapshots`. loss.ts reads both.
  * - What disturbed a process? `faults.disturbing` and `pauses`.
  */
 
@@ -66,7 +68,10 @@ export class RunState {
   readonly killedAtEnd = new Set<string>();
   /** When the copies of an application had all started. */
   readyAt: Nanos = 0;
-  /** For each hold of an application: when a server had last answered its copy. It was granted its lock no later. */
+  /**
+   * For each hold of an application: when a server had last answered its copy. It was granted its
+   * lock no later.
+   */
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
   readonly #answeredAt = new Map<string, Nanos>();
 
@@ -84,11 +89,17 @@ export class RunState {
 
   /** Applies the next line. `line`: its number, from 1. */
   observe(event: HistoryEvent, line: number): StateChange | undefined {
-    if (event.type === 'fault') this.servers.fault(event, this.faults.see(event, line));
-    else if (event.type === 'milestone') this.servers.milestone(event, line);
-    else if (event.type === 'gap') this.pauses.add(event);
-    else if (event.type === 'observed') this.holds.attach(this.snapshots.add(event, line));
-    else if (event.type === 'kill' && this.#isFinalKill(event)) this.killedAtEnd.add(event.contender);
+    if (event.type === 'fault') {
+      this.servers.fault(event, this.faults.see(event, line));
+    } else if (event.type === 'milestone') {
+      this.servers.milestone(event, line);
+    } else if (event.type === 'gap') {
+      this.pauses.add(event);
+    } else if (event.type === 'observed') {
+      this.holds.attach(this.snapshots.add(event, line));
+    } else if (event.type === 'kill' && this.#isFinalKill(event)) {
+      this.killedAtEnd.add(event.contender);
+    }
     if (event.type === 'milestone' && event.what === 'ready') this.readyAt = event.at;
     if (event.type === 'milestone') this.rounds.see(event);
     this.turns.see(event, line);
@@ -113,16 +124,30 @@ export class RunState {
     for (const hold of this.holds.open(key)) {
       if (!hold.grant || processOf(hold.contender) !== by) continue;
       const end = rewrittenLeaseEndOf(hold, this);
-      if (end !== undefined) this.holds.renewed(hold.grant, { sentAt: this.traffic.exchange(request)?.at ?? at, answeredAt: at, end });
+      if (end !== undefined) {
+        this.holds.renewed(hold.grant, {
+          sentAt: this.traffic.exchange(request)?.at ?? at,
+          answeredAt: at,
+          end,
+        });
+      }
     }
   }
 
   #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {
     if (event.type === 'reply') this.#answeredAt.set(event.by, event.at);
-    if (opened) this.answeredBefore.set(opened, this.#answeredAt.get(processOf(opened.contender)) ?? opened.enterAt);
+    if (opened) {
+      this.answeredBefore.set(
+        opened,
+        this.#answeredAt.get(processOf(opened.contender)) ?? opened.enterAt,
+      );
+    }
   }
 
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {
-    return writer === 'conductor' && !this.faults.lasting.some(({ targets }) => targets.includes(processOf(contender)));
+    return (
+      writer === 'conductor' &&
+      !this.faults.lasting.some(({ targets }) => targets.includes(processOf(contender)))
+    );
   }
 }

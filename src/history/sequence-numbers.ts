@@ -5,7 +5,10 @@ import { incarnationName } from '../model/life.ts';
 import type { Damage } from './damage.ts';
 import type { Hole, Holes } from './holes.ts';
 
-/** Beyond this number, missing lines are only counted: if one of them turns up later, it passes for a duplicate. */
+/**
+ * Beyond this number, missing lines are only counted: if one of them turns up later, it passes for
+ * a duplicate.
+ */
 const MISSING_KEPT = 1_000;
 
 interface WriterState {
@@ -18,7 +21,10 @@ interface WriterState {
   /** Skipped numbers, each with the line that revealed it. */
   readonly missing: Map<number, number>;
   missingDropped: number;
-  /** Set from a missing line until the next acquire: its current operation may have begun in the missing line. */
+  /**
+   * Set from a missing line until the next acquire: its current operation may have begun in the
+   * missing line.
+   */
   hole: Hole | undefined;
 }
 
@@ -36,11 +42,20 @@ export class SequenceNumbers {
   check(event: HistoryEvent, line: number): Damage | undefined {
     const { writer, incarnation, seq } = event;
     const name = incarnationName(writer, incarnation);
-    const state = this.#latest?.name === name ? this.#latest : (this.#writers.get(name) ?? this.#begin(writer, name));
+    const state =
+      this.#latest?.name === name
+        ? this.#latest
+        : (this.#writers.get(name) ?? this.#begin(writer, name));
     this.#latest = state;
     state.lines += 1;
     if (seq <= state.last) {
-      if (state.missing.delete(seq)) return { kind: 'moved', line, text: `line ${seq} of ${name} stands after later lines of it` };
+      if (state.missing.delete(seq)) {
+        return {
+          kind: 'moved',
+          line,
+          text: `line ${seq} of ${name} stands after later lines of it`,
+        };
+      }
       return { kind: 'doubled', line, text: `line ${seq} of ${name} stands here again` };
     }
     if (seq > state.last + 1) this.#skip(state, seq, line);
@@ -54,7 +69,9 @@ export class SequenceNumbers {
     state.hole = this.#holes.add({ writer: state.writer, from: state.lastLine, to: line });
     const first = state.last + 1;
     const remembered = Math.min(seq - first, MISSING_KEPT - state.missing.size);
-    for (let number = first; number < first + remembered; number += 1) state.missing.set(number, line);
+    for (let number = first; number < first + remembered; number += 1) {
+      state.missing.set(number, line);
+    }
     state.missingDropped += seq - first - remembered;
   }
 
@@ -64,17 +81,41 @@ export class SequenceNumbers {
   }
 
   #begin(writer: string, name: string): WriterState {
-    const state: WriterState = { writer, name, last: 0, lastLine: 0, lines: 0, missing: new Map(), missingDropped: 0, hole: undefined };
+    const state: WriterState = {
+      writer,
+      name,
+      last: 0,
+      lastLine: 0,
+      lines: 0,
+      missing: new Map(),
+      missingDropped: 0,
+      hole: undefined,
+    };
     this.#writers.set(name, state);
     return state;
   }
 
-  /** Call it after the last line. @returns the lines that stayed missing, and counts that differ from those in `end` */
+  /**
+   * Call it after the last line.
+   * @returns the lines that stayed missing, and counts that differ from those in `end`
+   */
   conclude(end: { readonly event: EventOf<'end'>; readonly line: number } | undefined): Damage[] {
     const damage: Damage[] = [];
     for (const [name, { missing, missingDropped }] of this.#writers) {
-      for (const [seq, line] of missing) damage.push({ kind: 'lost', line, text: `line ${seq} of ${name} is missing before this line` });
-      if (missingDropped > 0) damage.push({ kind: 'lost', line: 0, text: `${missingDropped} more lines of ${name} are missing` });
+      for (const [seq, line] of missing) {
+        damage.push({
+          kind: 'lost',
+          line,
+          text: `line ${seq} of ${name} is missing before this line`,
+        });
+      }
+      if (missingDropped > 0) {
+        damage.push({
+          kind: 'lost',
+          line: 0,
+          text: `${missingDropped} more lines of ${name} are missing`,
+        });
+      }
     }
     if (!end) return damage;
     const { counts } = end.event;
@@ -83,9 +124,18 @@ export class SequenceNumbers {
       const state = this.#writers.get(name);
       const found = state?.lines ?? 0;
       if (counted === found) continue;
-      damage.push({ kind: 'count', line: end.line, text: `${name} wrote ${counted} lines, and ${found} are here` });
-      if (counted > (state?.last ?? 0))
-        this.#holes.add({ writer: name.slice(0, name.lastIndexOf('#')), from: state?.lastLine ?? 0, to: end.line });
+      damage.push({
+        kind: 'count',
+        line: end.line,
+        text: `${name} wrote ${counted} lines, and ${found} are here`,
+      });
+      if (counted > (state?.last ?? 0)) {
+        this.#holes.add({
+          writer: name.slice(0, name.lastIndexOf('#')),
+          from: state?.lastLine ?? 0,
+          to: end.line,
+        });
+      }
     }
     return damage;
   }

@@ -1,6 +1,7 @@
 /**
- * The servers as the faults leave them. Two rules say whether they can grant a lock. A stall needs `enoughSince`: no fault can have been in the way.
- * An entry without a grant needs `tooFewSince`: the servers were certainly down. Between the two, the history does not know.
+ * The servers as the faults leave them. Two rules say whether they can grant a lock. A stall needs
+ * `enoughSince`: no fault can have been in the way. An entry without a grant needs `tooFewSince`:
+ * the servers were certainly down. Between the two, the history does not know.
  */
 import type { Begin, EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -27,9 +28,15 @@ export class ServerState {
   /** Each server grants independently. */
   readonly areIndependent: boolean;
   readonly promotions: Promotion[] = [];
-  /** The node promoted last. Undefined while any node may be the primary: before the first promotion, and after a fault has hit that node. */
+  /**
+   * The node promoted last. Undefined while any node may be the primary: before the first
+   * promotion, and after a fault has hit that node.
+   */
   primary: string | undefined;
-  /** Since when no fault of any kind has touched the servers that the lock needs; undefined while one does. */
+  /**
+   * Since when no fault of any kind has touched the servers that the lock needs; undefined while
+   * one does.
+   */
   enoughSince: Nanos | undefined = 0;
   /** Since when proved faults have stopped too many servers; undefined while enough may run. */
   tooFewSince: Nanos | undefined;
@@ -58,21 +65,34 @@ export class ServerState {
     return this.needs === 'majority' ? Math.ceil(this.nodes.length / 2) : undefined;
   }
 
-  /** Whether contenders can use the node promoted last. It grants locks while its replicas are cut off. */
+  /**
+   * Whether contenders can use the node promoted last. It grants locks while its replicas are cut
+   * off.
+   */
   get primaryServes(): boolean {
     const { primary } = this;
     const faults = this.#faults.lasting.filter(({ kind }) => !effectsOf(kind).cutsReplication);
     return primary !== undefined && !faults.some((fault) => this.hitBy(fault).includes(primary));
   }
 
-  /** A fault of the sentinels concerns every node, since clients cannot find the primary without them. */
+  /**
+   * A fault of the sentinels concerns every node, since clients cannot find the primary without
+   * them.
+   */
   hitBy({ nodes, targets }: FaultSpan): readonly string[] {
     return nodes.length === 0 && !targets.every(isContenderName) ? this.nodes : nodes;
   }
 
   fault({ phase, at }: EventOf<'fault'>, fault: FaultSpan | undefined): void {
     // Another node may be promoted without a `milestone` line.
-    if (fault && phase === 'inject' && this.primary !== undefined && this.hitBy(fault).includes(this.primary)) this.primary = undefined;
+    if (
+      fault &&
+      phase === 'inject' &&
+      this.primary !== undefined &&
+      this.hitBy(fault).includes(this.primary)
+    ) {
+      this.primary = undefined;
+    }
     this.#update(at);
   }
 
@@ -98,7 +118,10 @@ export class ServerState {
     const isStopping = ({ kind, provedAt, healAt }: FaultSpan): boolean =>
       effectsOf(kind).stopsNode === true && Number.isFinite(provedAt) && !Number.isFinite(healAt);
     const stopped = this.#faults.lasting.filter(isStopping).flatMap(({ nodes }) => nodes);
-    return stopped.length > 0 && this.#countExcept(stopped) <= (this.needs === 'majority' ? this.nodes.length / 2 : 0);
+    return (
+      stopped.length > 0 &&
+      this.#countExcept(stopped) <= (this.needs === 'majority' ? this.nodes.length / 2 : 0)
+    );
   }
 
   #countExcept(nodes: readonly string[]): number {

@@ -1,4 +1,7 @@
-/** The lock's keys as the conductor read them from all servers. They stand in for entries.ts where nothing watches, and show what a restart or a failover left. */
+/**
+ * The lock's keys as the conductor read them from all servers. They stand in for entries.ts where
+ * nothing watches, and show what a restart or a failover left.
+ */
 import type { EventOf, ObservedKey } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
@@ -9,7 +12,8 @@ export interface Snapshot extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, Ti
 
 export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 
-export const isStored = (key: ObservedKey | undefined): key is StoredKey => key !== null && key !== undefined && 'value' in key;
+export const isStored = (key: ObservedKey | undefined): key is StoredKey =>
+  key !== null && key !== undefined && 'value' in key;
 
 export const hasKey = ({ nodes }: Snapshot, node: string, token: string | undefined): boolean => {
   const key = nodes[node];
@@ -23,7 +27,8 @@ export const keysWith = ({ nodes }: Snapshot, token: string | undefined): Stored
     .filter(({ value }) => value === token);
 
 /** Every server answered, and none has the key. */
-export const isEmpty = ({ nodes }: Snapshot): boolean => Object.values(nodes).every((key) => key === null);
+export const isEmpty = ({ nodes }: Snapshot): boolean =>
+  Object.values(nodes).every((key) => key === null);
 
 export class Snapshots {
   readonly #byKey = new SpanIndex<Snapshot>();
@@ -34,8 +39,13 @@ export class Snapshots {
     return snapshot;
   }
 
-  /** The snapshots that began and ended in this time. One that began earlier may have read a server before the key was set there. */
+  /**
+   * The snapshots that began and ended in this time. One that began earlier may have read a server
+   * before the key was set there.
+   */
   within(key: string, from: Nanos, to: Nanos): Snapshot[] {
-    return this.#byKey.touching(key, from, to).filter((snapshot) => snapshot.from >= from && snapshot.to <= to);
+    return this.#byKey
+      .touching(key, from, to)
+      .filter((snapshot) => snapshot.from >= from && snapshot.to <= to);
   }
 }

@@ -13,7 +13,9 @@ it('finds what a scan finds, while spans arrive out of order and end later', () 
     if (ending && now % 50 !== 0) ending.to = now;
     const from = (now * 13) % (now + 1);
     const touching = spans.filter((one) => one.to >= from && one.from <= from + 5);
-    expect(index.touching('a', from, from + 5)).toEqual(touching.toSorted((one, other) => one.from - other.from));
+    expect(index.touching('a', from, from + 5)).toEqual(
+      touching.toSorted((one, other) => one.from - other.from),
+    );
   }
   expect(index.touching('b', 0, NEVER)).toEqual([]);
 });

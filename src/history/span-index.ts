@@ -1,4 +1,7 @@
-/** Finds the spans of one name that touch a window of time, without a look at all of them. A span may be added while its end is still `NEVER`. */
+/**
+ * Finds the spans of one name that touch a window of time, without a look at all of them. A span
+ * may be added while its end is still `NEVER`.
+ */
 import type { Nanos } from '../model/time.ts';
 import type { TimeSpan } from './time-span.ts';
 
@@ -7,7 +10,10 @@ const BLOCK = 32;
 interface Spans<T> {
   /** In the order of their beginnings. */
   readonly all: T[];
-  /** For each block of `all`: the earlier spans that reach into it. So one span without an end does not make every search begin there. */
+  /**
+   * For each block of `all`: the earlier spans that reach into it. So one span without an end does
+   * not make every search begin there.
+   */
   readonly reaching: T[][];
 }
 
@@ -28,8 +34,13 @@ export class SpanIndex<T extends TimeSpan> {
     if (!spans) return [];
     const block = Math.floor(Math.max(0, countBefore(spans.all, from) - 1) / BLOCK);
     const found = reachingInto(block, spans).filter((span) => span.to >= from && span.from <= to);
-    for (let position = block * BLOCK, span = spans.all[position]; span && span.from <= to; span = spans.all[++position])
+    for (
+      let position = block * BLOCK, span = spans.all[position];
+      span && span.from <= to;
+      span = spans.all[++position]
+    ) {
       if (span.to >= from) found.push(span);
+    }
     return found;
   }
 }
@@ -45,9 +56,15 @@ export const countBefore = (spans: readonly TimeSpan[], moment: Nanos): number =
   return low;
 };
 
-const reachingInto = <T extends TimeSpan>(block: number, { all, reaching }: Spans<T>): readonly T[] => {
+const reachingInto = <T extends TimeSpan>(
+  block: number,
+  { all, reaching }: Spans<T>,
+): readonly T[] => {
   for (let next = reaching.length; next <= block; next += 1) {
-    const earlier = next === 0 ? [] : [...(reaching[next - 1] ?? []), ...all.slice((next - 1) * BLOCK, next * BLOCK)];
+    const earlier =
+      next === 0
+        ? []
+        : [...(reaching[next - 1] ?? []), ...all.slice((next - 1) * BLOCK, next * BLOCK)];
     reaching.push(earlier.filter(({ to }) => to >= (all[next * BLOCK] as T).from));
   }
   return reaching[block] ?? [];

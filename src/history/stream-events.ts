@@ -1,4 +1,7 @@
-/** Streams a history with backpressure: the next chunk of the file is read once the consumer has taken the events of the last one. */
+/**
+ * Streams a history with backpressure: the next chunk of the file is read once the consumer has
+ * taken the events of the last one.
+ */
 import type { HistoryEvent } from '../model/event.ts';
 import { HistoryReader } from './read-history.ts';
 

@@ -12,7 +12,10 @@ it('returns a line that spans many reads and several calls', () => {
   using tail = new Tail(file);
   expect(tail.lines()).toEqual(['first']);
   appendFileSync(file, `${long}\n\nlast\nunfinished`);
-  expect(tail.lines().map((line) => (line === long + long ? 'long' : line))).toEqual(['long', 'last']);
+  expect(tail.lines().map((line) => (line === long + long ? 'long' : line))).toEqual([
+    'long',
+    'last',
+  ]);
 });
 
 it('takes no lines from the next file that gets its descriptor', () => {

@@ -20,7 +20,10 @@ export class Tail implements Disposable {
     this.#fd = openSync(file, 'r');
   }
 
-  /** The new lines of a history. Unreadable ones are skipped here; they are reported when the history is judged. */
+  /**
+   * The new lines of a history. Unreadable ones are skipped here; they are reported when the
+   * history is judged.
+   */
   read(): HistoryEvent[] {
     return this.lines().flatMap(parse);
   }
@@ -30,7 +33,10 @@ export class Tail implements Disposable {
     return this.lines().flatMap((line) => (isTapLine(line) ? [] : parse(line)));
   }
 
-  /** A timer may outlive its run. By then the number of the descriptor may belong to another file or a socket. */
+  /**
+   * A timer may outlive its run. By then the number of the descriptor may belong to another file or
+   * a socket.
+   */
   lines(): string[] {
     if (this.#isClosed) return [];
     const lines: string[] = [];
@@ -39,8 +45,11 @@ export class Tail implements Disposable {
       if (length === 0) return lines;
       const data = this.#buffer.subarray(0, length);
       const end = data.lastIndexOf(0x0a) + 1;
-      const complete = end === 0 ? '' : Buffer.concat([...this.#rest.splice(0), data.subarray(0, end)]).toString();
-      for (const line of complete.split('\n')) if (line !== '') lines.push(line);
+      const complete =
+        end === 0 ? '' : Buffer.concat([...this.#rest.splice(0), data.subarray(0, end)]).toString();
+      for (const line of complete.split('\n')) {
+        if (line !== '') lines.push(line);
+      }
       if (end < length) this.#rest.push(Buffer.from(data.subarray(end)));
     }
   }

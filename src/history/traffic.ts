@@ -1,4 +1,7 @@
-/** What each process sent through the tap: its requests with their replies and effects, and its connections. */
+/**
+ * What each process sent through the tap: its requests with their replies and effects, and its
+ * connections.
+ */
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
@@ -20,8 +23,15 @@ export interface Change extends EventOf<'change'> {
 }
 
 /** The shapes of the requests that made these changes. */
-export const shapesOf = (changes: readonly (Change | undefined)[], except: readonly string[] = []): ReadonlySet<string> =>
-  new Set(changes.flatMap((change) => change?.exchange?.shape ?? []).filter((shape) => !except.includes(shape)));
+export const shapesOf = (
+  changes: readonly (Change | undefined)[],
+  except: readonly string[] = [],
+): ReadonlySet<string> =>
+  new Set(
+    changes
+      .flatMap((change) => change?.exchange?.shape ?? [])
+      .filter((shape) => !except.includes(shape)),
+  );
 
 type Connection = EventOf<'connection'> & TimeSpan;
 
@@ -32,8 +42,9 @@ export class Traffic {
 
   see(event: HistoryEvent, line: number): void {
     const { at } = event;
-    if (event.type === 'connection') this.#connections.add(event.by, { ...event, from: at, to: at });
-    else if (event.type === 'request') {
+    if (event.type === 'connection') {
+      this.#connections.add(event.by, { ...event, from: at, to: at });
+    } else if (event.type === 'request') {
       const exchange: Exchange = { ...event, line, from: at, to: at, changes: [] };
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);
@@ -62,6 +73,8 @@ export class Traffic {
 
   /** When connections of the process ended in this time. */
   disconnectsOf(process: string, from: Nanos, to: Nanos): Nanos[] {
-    return this.connectionsOf(process, from, to).flatMap(({ state, at }) => (state === 'closed' ? at : []));
+    return this.connectionsOf(process, from, to).flatMap(({ state, at }) =>
+      state === 'closed' ? at : [],
+    );
   }
 }

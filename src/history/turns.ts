@@ -1,4 +1,7 @@
-/** Who asked for the lock, and who was inside. In one turn an asker asks, may hold the lock, and releases it. */
+/**
+ * Who asked for the lock, and who was inside. In one turn an asker asks, may hold the lock, and
+ * releases it.
+ */
 
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
 import type { EventOf, HistoryEvent, Outcome } from '../model/event.ts';
@@ -15,23 +18,40 @@ export interface Turn {
   /** The asker's contender, whose connections it uses. */
   readonly process: string;
   readonly key: string;
-  /** Its program has reported only the hold, and inferred/ has supplied the rest. `key` is then the key on the servers. */
+  /**
+   * Its program has reported only the hold, and inferred/ has supplied the rest. `key` is then the
+   * key on the servers.
+   */
   readonly isInferred?: true;
-  /** The earliest time at which the copy may have worked under the lock. Only inferred turns have it. */
+  /**
+   * The earliest time at which the copy may have worked under the lock. Only inferred turns have
+   * it.
+   */
   readonly grantedAt?: Nanos;
   /** The request that released the lock, or tried to. Only inferred turns have it. */
   readonly release?: Exchange;
   /** Absent for a hold whose attempt was neither reported nor inferred. */
   readonly asked?: Moment;
-  /** Its grant cannot be older: the time of its request, or else of its process's previous hold of the key. */
+  /**
+   * Its grant cannot be older: the time of its request, or else of its process's previous hold of
+   * the key.
+   */
   readonly earliestGrant: Nanos;
   entered?: Moment;
   /** The holder is a reader. */
   shared?: boolean | undefined;
   /** When the test kept the holder inside, at its exit gate. */
   detained?: TimeSpan;
-  /** The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its line was read late. */
-  exited?: (Moment & { readonly how: 'done' | 'failed' | 'lost' | 'left' | 'died'; readonly since?: Nanos | undefined }) | undefined;
+  /**
+   * The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its
+   * line was read late.
+   */
+  exited?:
+    | (Moment & {
+        readonly how: 'done' | 'failed' | 'lost' | 'left' | 'died';
+        readonly since?: Nanos | undefined;
+      })
+    | undefined;
   /** When a witness last confirmed that the holder was inside. */
   confirmedAt?: Nanos;
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
@@ -54,9 +74,12 @@ export type HeldTurn = Turn & { readonly entered: Moment };
 
 export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefined;
 
-/** A self-driven program has its own word for a key. Older histories do not say which key that is. */
+/**
+ * A self-driven program has its own word for a key. Older histories do not say which key that is.
+ */
 export const isKeyOf = ({ key: word, asker, asked, isInferred }: Turn, key: string): boolean =>
-  word === key || (!asked && !isInferred && namingsIn([key], { writer: asker, key: word }).length > 0);
+  word === key ||
+  (!asked && !isInferred && namingsIn([key], { writer: asker, key: word }).length > 0);
 
 interface AskerLine {
   readonly writer: string;
@@ -87,7 +110,11 @@ export class Turns {
   }
 
   /** The turns of this process for this key on the servers, in a window of time. */
-  ofOwner({ owner = '', key }: { readonly owner: string | undefined; readonly key: string }, from: Nanos, to: Nanos = from): Turn[] {
+  ofOwner(
+    { owner = '', key }: { readonly owner: string | undefined; readonly key: string },
+    from: Nanos,
+    to: Nanos = from,
+  ): Turn[] {
     return this.ofProcess(owner, from, to).filter((turn) => isKeyOf(turn, key));
   }
 
@@ -117,7 +144,10 @@ export class Turns {
     return this.inside.some(({ asker }) => asker === name);
   }
 
-  /** The holders that must keep this asker out now, in a run with one key. Empty if there is room for it. */
+  /**
+   * The holders that must keep this asker out now, in a run with one key. Empty if there is room
+   * for it.
+   */
   blockersOf(name: string, contract: Contract, claim: Claim = {}): readonly Turn[] {
     return blockersOf(
       contract,
@@ -154,8 +184,12 @@ export class Turns {
   #invoked(event: EventOf<'invoke'>, line: number): void {
     const turn = this.#turnOf(event);
     this.hasExtensions ||= event.f === 'extend';
-    if (turn && event.f === 'extend' && !event.seen && !event.reported) turn.isExtendedOnDemand = true;
-    if (event.f === 'acquire' && (!turn || turn.entered)) this.#begin(event, { at: event.at, line });
+    if (turn && event.f === 'extend' && !event.seen && !event.reported) {
+      turn.isExtendedOnDemand = true;
+    }
+    if (event.f === 'acquire' && (!turn || turn.entered)) {
+      this.#begin(event, { at: event.at, line });
+    }
   }
 
   #answered(event: Outcome): void {
@@ -171,7 +205,10 @@ export class Turns {
   #entered(event: EventOf<'enter'>, line: number): void {
     const open = this.#turnOf(event);
     const turn = open && !open.entered ? open : this.#begin(event);
-    this.#byEnterLine.set(line, Object.assign(turn, { entered: { at: event.at, line }, shared: event.shared }));
+    this.#byEnterLine.set(
+      line,
+      Object.assign(turn, { entered: { at: event.at, line }, shared: event.shared }),
+    );
     if (!turn.asked) this.#enteredAt.set(`${turn.process} ${turn.key}`, event.at);
   }
 
@@ -194,7 +231,8 @@ export class Turns {
 
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
     for (const turn of this.#open.get(writer)?.values() ?? []) {
-      // An acquire with an unknown outcome may still lead to an `enter`. The acquire gate shows that it has not.
+      // An acquire with an unknown outcome may still lead to an `enter`. The acquire gate shows
+      // that it has not.
       if (gate === 'acquire') this.#end({ writer, key: turn.key, at });
       else if (state === 'waiting') turn.detained = { from: at, to: NEVER };
       else if (turn.detained) turn.detained = { ...turn.detained, to: at };
@@ -203,7 +241,9 @@ export class Turns {
 
   #died({ contender, at }: EventOf<'kill' | 'death'>, line: number): void {
     this.deaths.push({ contender, at, line });
-    for (const turn of this.open.filter(({ process, asker }) => process === contender || asker === contender)) {
+    for (const turn of this.open.filter(
+      ({ process, asker }) => process === contender || asker === contender,
+    )) {
       turn.died = { at, line };
       if (turn.entered) turn.exited ??= { at, line, how: 'died' };
       this.#end({ writer: turn.asker, key: turn.key, at });
@@ -219,7 +259,15 @@ export class Turns {
     const { writer, key, at } = event;
     const process = processOf(writer);
     const earliestGrant = asked?.at ?? this.#enteredAt.get(`${process} ${key}`) ?? -NEVER;
-    const turn: Turn = { asker: writer, process, key, ...(asked && { asked }), earliestGrant, from: at, to: NEVER };
+    const turn: Turn = {
+      asker: writer,
+      process,
+      key,
+      ...(asked && { asked }),
+      earliestGrant,
+      from: at,
+      to: NEVER,
+    };
     this.#end(event);
     this.all.push(turn);
     this.#byProcess.add(process, turn);

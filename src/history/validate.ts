@@ -22,7 +22,8 @@ const text: FieldTest = (value) => typeof value === 'string';
 const number: FieldTest = (value) => typeof value === 'number' && Number.isFinite(value);
 const count: FieldTest = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isTrue: FieldTest = (value) => value === true;
-const object: FieldTest = (value) => typeof value === 'object' && value !== null && !Array.isArray(value);
+const object: FieldTest = (value) =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
 const list =
   (each: FieldTest): FieldTest =>
   (value) =>
@@ -39,7 +40,9 @@ const fields =
   (tests: FieldTests): FieldTest =>
   (value) => {
     if (!object(value)) return false;
-    for (const name in tests) if (!tests[name]?.((value as Record<string, unknown>)[name])) return false;
+    for (const name in tests) {
+      if (!tests[name]?.((value as Record<string, unknown>)[name])) return false;
+    }
     return true;
   };
 const values =
@@ -48,10 +51,20 @@ const values =
     object(value) && Object.values(value as object).every(each);
 
 const answers = optional(
-  list(fields({ node: text, said: oneOf('granted', 'refused', '1', '0', 'timeout', 'error', 'unsent'), at: number })),
+  list(
+    fields({
+      node: text,
+      said: oneOf('granted', 'refused', '1', '0', 'timeout', 'error', 'unsent'),
+      at: number,
+    }),
+  ),
 );
 const fencing = optional((value) => typeof value === 'string' && /^\d+$/.test(value));
-const operation = { op: count, f: oneOf('acquire', 'extend', 'release', 'read', 'write'), key: text };
+const operation = {
+  op: count,
+  f: oneOf('acquire', 'extend', 'release', 'read', 'write'),
+  key: text,
+};
 
 const onConnection = { by: text, node: text, connection: count };
 
@@ -60,7 +73,9 @@ const begin = z.object({
   scenario: z.string(),
   lock: z.string(),
   topology: z.string(),
-  deciding: z.object({ grants: z.enum(['one', 'majority']), needs: z.enum(['one', 'primary', 'majority']) }).optional(),
+  deciding: z
+    .object({ grants: z.enum(['one', 'majority']), needs: z.enum(['one', 'primary', 'majority']) })
+    .optional(),
   infra: z.string(),
   seed: z.string(),
   asked: z.object({ question: z.enum(QUESTION_IDS), mild: z.literal(true).optional() }).optional(),
@@ -89,9 +104,13 @@ const begin = z.object({
       unkept: z.literal(true).optional(),
     })
     .optional(),
-  jobs: z.object({ promise: z.enum(DELIVERIES).optional(), deadline: z.number().positive() }).optional(),
+  jobs: z
+    .object({ promise: z.enum(DELIVERIES).optional(), deadline: z.number().positive() })
+    .optional(),
   foundLock: foundLockSchema.optional(),
-  data: z.object({ trials: z.literal(true).optional(), isApart: z.literal(true).optional() }).optional(),
+  data: z
+    .object({ trials: z.literal(true).optional(), isApart: z.literal(true).optional() })
+    .optional(),
   unwatched: z.literal(true).optional(),
   allGaps: z.literal(true).optional(),
   longWork: z.literal(true).optional(),
@@ -129,7 +148,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     replaced: optional(text),
   }),
   fail: fields({ ...operation, reason: text, answers, waits: optional(isTrue) }),
-  info: fields({ ...operation, reason: text, since: optional(number), cancelled: optional(isTrue), answers }),
+  info: fields({
+    ...operation,
+    reason: text,
+    since: optional(number),
+    cancelled: optional(isTrue),
+    answers,
+  }),
   enter: fields({
     op: count,
     key: text,
@@ -155,9 +180,17 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   discovery: fields({}),
   submit: fields({ job: text }),
   rerun: fields({ code: optional(count) }),
-  standstill: fields({ from: number, sign: oneOf(...SIGNS_OF_WORK), printed: optional(fields({ line: text, times: count })) }),
+  standstill: fields({
+    from: number,
+    sign: oneOf(...SIGNS_OF_WORK),
+    printed: optional(fields({ line: text, times: count })),
+  }),
   cancel: fields({ f: oneOf('acquire', 'release'), key: text }),
-  gate: fields({ gate: oneOf('acquire', 'exit'), state: oneOf('waiting', 'passed'), early: optional(isTrue) }),
+  gate: fields({
+    gate: oneOf('acquire', 'exit'),
+    state: oneOf('waiting', 'passed'),
+    early: optional(isTrue),
+  }),
   gap: fields({ from: number, to: number, cpu: number, program: optional(isTrue) }),
   started: fields({ pid: count }),
   stopped: fields({ pid: count }),
@@ -185,7 +218,12 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     on: text,
     key: text,
     from: number,
-    nodes: values((value) => value === null || fields({ value: text, pttl: optional(number) })(value) || fields({ error: text })(value)),
+    nodes: values(
+      (value) =>
+        value === null ||
+        fields({ value: text, pttl: optional(number) })(value) ||
+        fields({ error: text })(value),
+    ),
     deadInQueue: optional(list(fields({ contender: text, node: text, entry: text }))),
   }),
   clock: fields({ by: number }),
@@ -249,7 +287,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     barrier: optional(text),
     enteredAfter: optional(number),
   }),
-  verify: fields({ step: text, after: oneOf(...VERIFY_MOMENTS), invariant: text, result: oneOf(...VERIFY_RESULTS), output: text }),
+  verify: fields({
+    step: text,
+    after: oneOf(...VERIFY_MOMENTS),
+    invariant: text,
+    result: oneOf(...VERIFY_RESULTS),
+    output: text,
+  }),
   'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,
   end: fields({ counts: values(count) }),
@@ -260,5 +304,7 @@ const stamp = fields({ writer: text, incarnation: count, seq: count, at: number 
 export const isHistoryEvent = (value: unknown): value is HistoryEvent => {
   if (!stamp(value)) return false;
   const { type } = value as { type: unknown };
-  return typeof type === 'string' && Object.hasOwn(BODIES, type) && BODIES[type as Body['type']](value);
+  return (
+    typeof type === 'string' && Object.hasOwn(BODIES, type) && BODIES[type as Body['type']](value)
+  );
 };

@@ -11,7 +11,12 @@ let work: WorkLog;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   writeFileSync(join(folder, 'history'), '');
-  work = new WorkLog({ file: join(folder, 'work'), history: join(folder, 'history'), clock: clockFrom('0'), onLines: () => {} });
+  work = new WorkLog({
+    file: join(folder, 'work'),
+    history: join(folder, 'history'),
+    clock: clockFrom('0'),
+    onLines: () => {},
+  });
 });
 
 afterEach(() => {
@@ -28,9 +33,12 @@ const says = (...lines: readonly string[]): string[] => {
 const line = (who: string, type: string, key = 'a'): string => JSON.stringify({ who, type, key });
 
 it('makes numbered lines of what programs wrote, in their order', () => {
-  const written = says(line('c1/7', 'enter'), line('c2/8', 'ENTER', 'b'), line('c1/7', 'exit'), line('c1/7', 'enter')).map((text) =>
-    JSON.parse(text),
-  );
+  const written = says(
+    line('c1/7', 'enter'),
+    line('c2/8', 'ENTER', 'b'),
+    line('c1/7', 'exit'),
+    line('c1/7', 'enter'),
+  ).map((text) => JSON.parse(text));
   expect(written).toMatchObject([
     { writer: 'c1/7', incarnation: 1, seq: 1, type: 'enter', op: 1, key: 'a' },
     { writer: 'c2/8', seq: 1, type: 'enter', op: 2, key: 'b' },
@@ -41,7 +49,9 @@ it('makes numbered lines of what programs wrote, in their order', () => {
 });
 
 it('tells two stays apart where a program takes what it is at work on once more', () => {
-  const written = says(line('c1/7', 'enter'), line('c1/7', 'enter'), line('c1/7', 'exit')).map((text) => JSON.parse(text));
+  const written = says(line('c1/7', 'enter'), line('c1/7', 'enter'), line('c1/7', 'exit')).map(
+    (text) => JSON.parse(text),
+  );
   expect(written.map(({ writer, type, op }) => [writer, type, op])).toEqual([
     ['c1/7', 'enter', 1],
     ['c1/7/2', 'enter', 2],
@@ -85,13 +95,21 @@ it('ends what a contender was at work on when that dies, and counts its next lif
     code: null,
     signal: 'SIGKILL',
   } as const;
-  expect(work.died(death)).toEqual([{ type: 'death', contender: 'c1/7', of: 1, code: null, signal: 'SIGKILL' }]);
+  expect(work.died(death)).toEqual([
+    { type: 'death', contender: 'c1/7', of: 1, code: null, signal: 'SIGKILL' },
+  ]);
   expect(work.died(death)).toEqual([]);
-  expect(JSON.parse(says(line('c1/7', 'enter')).at(-1) ?? '')).toMatchObject({ writer: 'c1/7', incarnation: 2, seq: 1 });
+  expect(JSON.parse(says(line('c1/7', 'enter')).at(-1) ?? '')).toMatchObject({
+    writer: 'c1/7',
+    incarnation: 2,
+    seq: 1,
+  });
 });
 
 it('copies what a hold claims', () => {
-  const [written = ''] = says(JSON.stringify({ who: 'c1/a', type: 'enter', key: 'a', permits: 3, shared: true }));
+  const [written = ''] = says(
+    JSON.stringify({ who: 'c1/a', type: 'enter', key: 'a', permits: 3, shared: true }),
+  );
   expect(JSON.parse(written)).toMatchObject({ permits: 3, shared: true });
 });
 
@@ -104,7 +122,10 @@ it('keeps only the outer hold of a reentrant lock', () => {
     onLines: () => {},
     isReentrant: true,
   });
-  const types = (written: readonly string[]): unknown[] => written.map((text) => JSON.parse(text).type);
-  expect(types(says(line('c1/7', 'enter'), line('c1/7', 'enter'), line('c1/7', 'exit')))).toEqual(['enter']);
+  const types = (written: readonly string[]): unknown[] =>
+    written.map((text) => JSON.parse(text).type);
+  expect(types(says(line('c1/7', 'enter'), line('c1/7', 'enter'), line('c1/7', 'exit')))).toEqual([
+    'enter',
+  ]);
   expect(types(says(line('c1/7', 'exit')))).toEqual(['enter', 'exit']);
 });

@@ -1,6 +1,7 @@
 /**
- * Writes the holds of self-driven programs into the history, with sequence numbers and times. They come from the witness of a service, or from the
- * events file, to which all programs append their `enter` and `exit` lines.
+ * Writes the holds of self-driven programs into the history, with sequence numbers and times. They
+ * come from the witness of a service, or from the events file, to which all programs append their
+ * `enter` and `exit` lines.
  */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
@@ -52,7 +53,10 @@ export class WorkLog implements Disposable {
   readonly #history: number;
   /** The number of lines of each writer's process. */
   readonly #counts = new Map<string, number>();
-  /** Open holds by writer, process and key, the latest last. A program may enter the same key more than once. */
+  /**
+   * Open holds by writer, process and key, the latest last. A program may enter the same key more
+   * than once.
+   */
   readonly #holds = new Map<string, ProgramHold[]>();
   /** The current process of each contender; a restart increases the number. */
   readonly #incarnations = new Map<string, number>();
@@ -75,7 +79,10 @@ export class WorkLog implements Disposable {
     });
   }
 
-  /** Copies new lines. @returns whether there were any */
+  /**
+   * Copies new lines.
+   * @returns whether there were any
+   */
   poll(): boolean {
     const since = this.#polledAt;
     this.#polledAt = this.#options.clock.now();
@@ -93,8 +100,14 @@ export class WorkLog implements Disposable {
     writeLine(this.#history, this.#options.history, line);
   }
 
-  /** Writes a line as if a program had reported it. @returns false for an `exit` without its `enter` */
-  record(program: ProgramLine, { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {}): boolean {
+  /**
+   * Writes a line as if a program had reported it.
+   * @returns false for an `exit` without its `enter`
+   */
+  record(
+    program: ProgramLine,
+    { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {},
+  ): boolean {
     const event = this.#eventOf(program, at);
     const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
@@ -104,7 +117,15 @@ export class WorkLog implements Disposable {
     const holds = this.#holds.get(nameOf(event));
     const hold = holds?.pop();
     if (holds?.length === 0) this.#holds.delete(nameOf(event));
-    if (hold && !hold.isInner) this.#write({ ...event, ...hold.line, ...late, ...(left && { left }), ...(rejected && { rejected }) });
+    if (hold && !hold.isInner) {
+      this.#write({
+        ...event,
+        ...hold.line,
+        ...late,
+        ...(left && { left }),
+        ...(rejected && { rejected }),
+      });
+    }
     return hold !== undefined;
   }
 
@@ -121,7 +142,14 @@ export class WorkLog implements Disposable {
     const writer = contender === program.who ? `${contender}/work` : program.who;
     // The program's own time is ignored: the history uses the time of reading.
     const { who: _, ...body } = program;
-    return { writer, incarnation: this.#incarnations.get(contender) ?? 1, seq: 0, at, op: 0, ...body };
+    return {
+      writer,
+      incarnation: this.#incarnations.get(contender) ?? 1,
+      seq: 0,
+      at,
+      op: 0,
+      ...body,
+    };
   }
 
   #enter(event: EventOf<'enter'>): void {
@@ -130,7 +158,11 @@ export class WorkLog implements Disposable {
     this.#ops += 1;
     const { writer, incarnation } = event;
     const isInner = holds.length > 0 && this.#options.isReentrant === true;
-    const line = { writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`, incarnation, op: this.#ops };
+    const line = {
+      writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`,
+      incarnation,
+      op: this.#ops,
+    };
     holds.push({ line, isInner });
     if (!isInner) this.#write({ ...event, ...line });
   }
@@ -148,7 +180,10 @@ export class WorkLog implements Disposable {
     return new Set([...this.#holds.values()].flatMap((holds) => holds.map(({ line }) => line.op)));
   }
 
-  /** Ends all holds of a dead contender. @returns their `death` lines for the history */
+  /**
+   * Ends all holds of a dead contender.
+   * @returns their `death` lines for the history
+   */
   died({ contender, of, code, signal }: EventOf<'death'>): readonly Body[] {
     this.#incarnations.set(contender, of + 1);
     const deaths = new Set<string>();
@@ -163,16 +198,23 @@ export class WorkLog implements Disposable {
     return [...deaths].map((writer) => ({ type: 'death', contender: writer, of, code, signal }));
   }
 
-  /** Copies the last lines and stops. @throws InfrastructureError if a program has overwritten earlier lines */
+  /**
+   * Copies the last lines and stops.
+   * @throws InfrastructureError if a program has overwritten earlier lines
+   */
   finish(): void {
     this.poll();
     this.#isFinished = true;
     using reread = new Tail(this.#options.file);
     const written = reread.lines();
-    if (this.#copied.some((line, index) => written[index] !== line))
-      throw new InfrastructureError('a program wrote over what others had written to REDLOCK_CHAOS_EVENTS', {
-        hint: 'Let it open that file to append.',
-      });
+    if (this.#copied.some((line, index) => written[index] !== line)) {
+      throw new InfrastructureError(
+        'a program wrote over what others had written to REDLOCK_CHAOS_EVENTS',
+        {
+          hint: 'Let it open that file to append.',
+        },
+      );
+    }
   }
 
   [Symbol.dispose](): void {
@@ -182,4 +224,5 @@ export class WorkLog implements Disposable {
   }
 }
 
-const nameOf = ({ writer, incarnation, key }: EventOf<'enter' | 'exit'>): string => `${incarnationName(writer, incarnation)} ${key}`;
+const nameOf = ({ writer, incarnation, key }: EventOf<'enter' | 'exit'>): string =>
+  `${incarnationName(writer, incarnation)} ${key}`;

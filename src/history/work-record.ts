@@ -1,4 +1,7 @@
-/** What became of each piece of an application's work, under the name that the work has for it. Turns are about its lock instead. */
+/**
+ * What became of each piece of an application's work, under the name that the work has for it.
+ * Turns are about its lock instead.
+ */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -45,19 +48,32 @@ export class WorkRecord {
 
   /** The first work of another copy on the key of this failure. */
   successorOf({ copy, key, at }: WorkFailure): Piece | undefined {
-    return this.pieces.find((piece) => piece.began.at > at && piece.copy !== copy && piece.key === (key ?? piece.key));
+    return this.pieces.find(
+      (piece) => piece.began.at > at && piece.copy !== copy && piece.key === (key ?? piece.key),
+    );
   }
 
   see(event: HistoryEvent, line: number): void {
     const moment = { at: event.at, line };
-    if (event.type === 'enter') this.#begin(event, moment);
-    else if (event.type === 'exit') this.#end(event.op, event.rejected ?? (event.left ? 'interrupted' : 'done'), moment);
-    else if (event.type === 'submit') this.submissions.push({ ...moment, job: event.job });
-    else if (event.type === 'milestone' && event.what === 'drained') this.drained = moment;
-    else if (event.type === 'reply' && event.injected && this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork))
+    if (event.type === 'enter') {
+      this.#begin(event, moment);
+    } else if (event.type === 'exit') {
+      this.#end(event.op, event.rejected ?? (event.left ? 'interrupted' : 'done'), moment);
+    } else if (event.type === 'submit') {
+      this.submissions.push({ ...moment, job: event.job });
+    } else if (event.type === 'milestone' && event.what === 'drained') {
+      this.drained = moment;
+    } else if (
+      event.type === 'reply' &&
+      event.injected &&
+      this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork)
+    ) {
       this.failures.push({ ...moment, copy: event.by });
-    else if (event.type === 'death')
-      for (const [op, { copy }] of this.#open) if (copy === event.contender) this.#end(op, 'interrupted', moment);
+    } else if (event.type === 'death') {
+      for (const [op, { copy }] of this.#open) {
+        if (copy === event.contender) this.#end(op, 'interrupted', moment);
+      }
+    }
   }
 
   #begin({ op, key, writer, idempotency, fencing }: EventOf<'enter'>, began: Moment): void {

@@ -8,7 +8,13 @@ import { HistoryWriter } from './writer.ts';
 it("keeps a late line out of the next run's history", () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const open = (name: string) => new HistoryWriter({ file: join(folder, name), writer: 'nemesis', incarnation: 1, clock: {} as Clock });
+  const open = (name: string) =>
+    new HistoryWriter({
+      file: join(folder, name),
+      writer: 'nemesis',
+      incarnation: 1,
+      clock: {} as Clock,
+    });
   const ended = open('ended');
   ended[Symbol.dispose]();
   using next = open('next');

@@ -1,4 +1,7 @@
-/** Appends one writer's lines to a history, with one O_APPEND write for each line and consecutive sequence numbers. */
+/**
+ * Appends one writer's lines to a history, with one O_APPEND write for each line and consecutive
+ * sequence numbers.
+ */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { Body, HistoryEvent } from '../model/event.ts';
@@ -13,13 +16,18 @@ export interface HistoryWriterOptions {
   readonly before?: () => void;
 }
 
-/** @throws InfrastructureError if the line cannot be written completely, for example on a full disk */
+/**
+ * @throws InfrastructureError if the line cannot be written completely, for example on a full disk
+ */
 export const writeLine = (fd: number, file: string, text: string): void => {
   const line = Buffer.from(`${text}\n`);
   try {
     if (writeSync(fd, line) !== line.length) throw new Error('short write');
   } catch (cause) {
-    throw new InfrastructureError(`cannot write the history ${file}: ${messageOf(cause)}`, { hint: 'Is the disk full?', cause });
+    throw new InfrastructureError(`cannot write the history ${file}: ${messageOf(cause)}`, {
+      hint: 'Is the disk full?',
+      cause,
+    });
   }
 };
 

@@ -1,4 +1,6 @@
-/** Judges a history from its lines alone, whether the run has just ended or the file is a year old. */
+/**
+ * Judges a history from its lines alone, whether the run has just ended or the file is a year old.
+ */
 
 import type { Damage } from '../history/damage.ts';
 import { HistoryReader, type HistorySource } from '../history/read-history.ts';
@@ -29,7 +31,11 @@ import { type Judgement, judge } from './verdict/judge.ts';
 import { mistakesAmong } from './verdict/mistakes.ts';
 import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
-export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mistakes'>, Explanation, Remedy {
+export interface Judged
+  extends Omit<Judgement, 'failures'>,
+    Pick<RunResult, 'mistakes'>,
+    Explanation,
+    Remedy {
   /** Undefined if the file does not start with `begin`. */
   readonly begin?: EventOf<'begin'>;
   readonly checks: readonly CheckResult[];
@@ -40,7 +46,9 @@ export interface Judged extends Omit<Judgement, 'failures'>, Pick<RunResult, 'mi
 
 /** A run with trials of the data has no holds. */
 const checkersOf = (run: RunState): Checker[] => [
-  ...(run.begin.data?.trials ? [] : createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)])),
+  ...(run.begin.data?.trials
+    ? []
+    : createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)])),
   ...(run.begin.data ? [new DataCheck(run)] : []),
 ];
 
@@ -52,13 +60,26 @@ const readersOf = (begin: Begin | undefined) => {
   const passFacts = new PassFacts(run);
   const inconclusiveReasons = new InconclusiveReasons(run);
   const blindSpot = new BlindSpot(run);
-  for (const { on } of [blindSpot, facts.ungrantedEntries, passFacts, passFacts.survivedFaults, inconclusiveReasons]) dispatcher.add(on);
-  const checkers = begin ? checkersOf(run).map((checker) => new GuardedChecker(checker, dispatcher)) : [];
+  for (const { on } of [
+    blindSpot,
+    facts.ungrantedEntries,
+    passFacts,
+    passFacts.survivedFaults,
+    inconclusiveReasons,
+  ]) {
+    dispatcher.add(on);
+  }
+  const checkers = begin
+    ? checkersOf(run).map((checker) => new GuardedChecker(checker, dispatcher))
+    : [];
   return { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot };
 };
 
 /** `expectation` overrides the one in the history. The history is read once, line by line. */
-export const checkHistory = async (source: HistorySource, expectation?: Expectation): Promise<Judged> => {
+export const checkHistory = async (
+  source: HistorySource,
+  expectation?: Expectation,
+): Promise<Judged> => {
   const reader = new HistoryReader(source);
   let begin: EventOf<'begin'> | undefined;
   let readers = readersOf(undefined);
@@ -76,26 +97,53 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
   const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
   const observed: CheckResult[] = [];
   for (const checker of checkers) observed.push(checker.conclude(dispatcher.lastAt, observed));
-  // A checker knows nothing of missing lines, duties or causes. They are added here, and the results are final from then on.
+  // A checker knows nothing of missing lines, duties or causes. They are added here, and the
+  // results are final from then on.
   const checks = observed.map((result) => {
-    const check = withBreaches(blindSpot.limit(withoutRefutableFindings(result, reader.holes)), breaches);
-    return { ...check, decides: CHECKS[check.name].decides, findings: check.findings.map((finding) => diagnose(finding, facts)) };
+    const check = withBreaches(
+      blindSpot.limit(withoutRefutableFindings(result, reader.holes)),
+      breaches,
+    );
+    return {
+      ...check,
+      decides: CHECKS[check.name].decides,
+      findings: check.findings.map((finding) => diagnose(finding, facts)),
+    };
   });
   const input = { checks, damage: reader.damage, ...inconclusiveReasons.conclude() };
-  const { failures, ...judgement } = judge(input, expectation ?? begin?.expectation ?? NOTHING_VIOLATED);
-  const mistakes = failures && begin?.reference && { mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts) };
+  const { failures, ...judgement } = judge(
+    input,
+    expectation ?? begin?.expectation ?? NOTHING_VIOLATED,
+  );
+  const mistakes = failures &&
+    begin?.reference && {
+      mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts),
+    };
   const narrator = new Narrator(facts);
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
-  const judged = { ...judgement, ...mistakes, ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts), checks };
-  const explanation = overlap ? explainOverlap(overlap, judged, narrator) : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
+  const judged = {
+    ...judgement,
+    ...mistakes,
+    ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts),
+    checks,
+  };
+  const explanation = overlap
+    ? explainOverlap(overlap, judged, narrator)
+    : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
   return {
     ...(begin && { begin }),
     ...judged,
-    checks: checks.map((check) => ({ ...check, findings: check.findings.map((finding) => published(finding, narrator)) })),
+    checks: checks.map((check) => ({
+      ...check,
+      findings: check.findings.map((finding) => published(finding, narrator)),
+    })),
     unexpected: judgement.unexpected.map((finding) => published(finding, narrator)),
     ...explanation,
-    outcome: [...explanation.outcome, ...caveatsIn(checks).map(({ text, why }) => `${text} That does not count: ${why}.`)],
+    outcome: [
+      ...explanation.outcome,
+      ...caveatsIn(checks).map(({ text, why }) => `${text} That does not count: ${why}.`),
+    ],
     damage: reader.damage,
     events: reader.count,
   };
@@ -103,6 +151,16 @@ export const checkHistory = async (source: HistorySource, expectation?: Expectat
 
 /** A finding without the values that only the judge needs. */
 const published = (
-  { overlap, loss, cause, lasts, hasWorkLeft, ...finding }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
+  {
+    overlap,
+    loss,
+    cause,
+    lasts,
+    hasWorkLeft,
+    ...finding
+  }: StallFinding & Partial<DiagnosedOverlap & LossFinding>,
   { start }: Narrator,
-): Finding => (finding.breach ? { ...finding, breach: { ...finding.breach, zero: finding.breach.zero ?? start } } : finding);
+): Finding =>
+  finding.breach
+    ? { ...finding, breach: { ...finding.breach, zero: finding.breach.zero ?? start } }
+    : finding;

@@ -8,7 +8,8 @@ import { parsePeriod } from '../model/period.ts';
 import type { Millis } from '../model/time.ts';
 import { checkHistory, type Judged } from './check-history.ts';
 
-const newStory = (): HistoryBuilder => new HistoryBuilder({ ttl: null, topology: 'single', allGaps: true });
+const newStory = (): HistoryBuilder =>
+  new HistoryBuilder({ ttl: null, topology: 'single', allGaps: true });
 
 /** `readers`: the contenders whose attempts and holds are shared. */
 const judged = (
@@ -18,7 +19,9 @@ const judged = (
   begin: Partial<Begin> = {},
 ): Promise<Judged> => {
   const lines = story.finish().map((event): HistoryEvent => {
-    if (event.type === 'begin') return { ...event, ...begin, contract, unseen: true, session: 1_000 };
+    if (event.type === 'begin') {
+      return { ...event, ...begin, contract, unseen: true, session: 1_000 };
+    }
     const isClaim = event.type === 'enter' || (event.type === 'invoke' && event.f === 'acquire');
     return isClaim && readers.includes(event.writer) ? { ...event, shared: true } : event;
   });
@@ -34,12 +37,20 @@ describe('a semaphore of two permits', () => {
   const TWO = { permits: 2 };
 
   it('holds if a third contender is kept out', async () => {
-    expect((await judged(TWO, leave(enter(newStory(), 'c1', 'c2').refused('c3'), 'c1', 'c2'))).verdict).toBe('holds');
+    expect(
+      (await judged(TWO, leave(enter(newStory(), 'c1', 'c2').refused('c3'), 'c1', 'c2'))).verdict,
+    ).toBe('holds');
   });
 
   it('proves nothing if it was never full', async () => {
-    const { verdict, doubts } = await judged(TWO, leave(enter(newStory(), 'c1').refused('c2'), 'c1'));
-    expect([verdict, doubts[0]]).toEqual(['inconclusive', expect.stringContaining('never all taken')]);
+    const { verdict, doubts } = await judged(
+      TWO,
+      leave(enter(newStory(), 'c1').refused('c2'), 'c1'),
+    );
+    expect([verdict, doubts[0]]).toEqual([
+      'inconclusive',
+      expect.stringContaining('never all taken'),
+    ]);
   });
 
   it('is violated by a third holder, and the resource sees three users', async () => {
@@ -57,7 +68,10 @@ describe('a semaphore of two permits', () => {
 
   const afterStop = (...names: readonly string[]): HistoryBuilder => {
     const stop = { fault: 'stop-contender', targets: ['c1'], nodes: [] };
-    const story = enter(newStory(), 'c1').fault('stop', 'inject', stop).fault('stop', 'proved', stop).wait(1_200);
+    const story = enter(newStory(), 'c1')
+      .fault('stop', 'inject', stop)
+      .fault('stop', 'proved', stop)
+      .wait(1_200);
     return leave(enter(story, ...names).fault('stop', 'healed', stop), 'c1', ...names);
   };
 
@@ -85,14 +99,28 @@ describe('a semaphore of two permits', () => {
 
 describe('a self-driven semaphore of two permits that does not fill again', () => {
   it.each([
-    ['unavailable', 'repeats its acquire, and each job follows right on the last', 'script take', 10],
+    [
+      'unavailable',
+      'repeats its acquire, and each job follows right on the last',
+      'script take',
+      10,
+    ],
     ['inconclusive', 'only reads the key', 'ZCARD', 10],
     ['inconclusive', 'may be polling for work', 'script take', 400],
   ])('is %s if an idle copy %s', async (verdict, _, idleShape, betweenJobs) => {
     const story = newStory();
     let id = 0;
     const send = (by: string, shape: string): HistoryBuilder =>
-      story.line('tap', { type: 'request', by, node: 'redis-1', connection: 1, id: ++id, topic: 'other', shape, text: shape });
+      story.line('tap', {
+        type: 'request',
+        by,
+        node: 'redis-1',
+        connection: 1,
+        id: ++id,
+        topic: 'other',
+        shape,
+        text: shape,
+      });
     story.line('nemesis', { type: 'milestone', step: ALL_PERMITS, what: 'triggered', detail: '' });
     for (let op = 1; op <= 20; op += 1) {
       const copy = `c${1 + (op % 2)}`;
@@ -118,7 +146,12 @@ describe('a read-write lock', () => {
   });
 
   it('is violated by a writer beside a reader, whose data changes', async () => {
-    const story = enter(newStory(), 'c1').read('c1', '').acquireAndEnter('c2').read('c2', '').write('c2', 'new', '', '').read('c1', 'new');
+    const story = enter(newStory(), 'c1')
+      .read('c1', '')
+      .acquireAndEnter('c2')
+      .read('c2', '')
+      .write('c2', 'new', '', '')
+      .read('c1', 'new');
     const { violations, outcome } = await judged(READ_WRITE, leave(story, 'c2', 'c1'), ['c1']);
     expect(violations).toEqual(['mutual-exclusion:split-brain', 'ledger']);
     expect(outcome[0]).toContain('c1 (reading) and c2 (writing)');
@@ -127,23 +160,32 @@ describe('a read-write lock', () => {
 
 describe('work that is due once a second', () => {
   const EACH_SECOND = { oncePer: parsePeriod('1s') };
-  const until = (story: HistoryBuilder, time: Millis): HistoryBuilder => story.wait(time - story.now / 1e6);
+  const until = (story: HistoryBuilder, time: Millis): HistoryBuilder =>
+    story.wait(time - story.now / 1e6);
   const firstPeriod = (): HistoryBuilder => until(newStory(), 300).turn('c1').refused('c2');
 
   it('holds with one job in each period, also if two of them overlap', async () => {
-    const story = until(until(firstPeriod(), 1_300).acquireAndEnter('c1'), 2_300).turn('c2').exitAndRelease('c1');
+    const story = until(until(firstPeriod(), 1_300).acquireAndEnter('c1'), 2_300)
+      .turn('c2')
+      .exitAndRelease('c1');
     expect((await judged(EACH_SECOND, story)).verdict).toBe('holds');
   });
 
   it('is violated by two jobs that never met', async () => {
     const { violations, outcome } = await judged(EACH_SECOND, until(firstPeriod(), 600).turn('c3'));
-    expect([violations, outcome[0]]).toEqual([['once-per'], expect.stringContaining('done twice in one second, by c1 and c3')]);
+    expect([violations, outcome[0]]).toEqual([
+      ['once-per'],
+      expect.stringContaining('done twice in one second, by c1 and c3'),
+    ]);
   });
 
   it('does not count a job that was killed as done, or its period as left out', async () => {
-    const killed = (): HistoryBuilder => until(firstPeriod(), 1_300).acquireAndEnter('c1').kill('c1').death('c1');
+    const killed = (): HistoryBuilder =>
+      until(firstPeriod(), 1_300).acquireAndEnter('c1').kill('c1').death('c1');
     expect((await judged(EACH_SECOND, until(killed(), 1_600).turn('c2'))).verdict).toBe('holds');
-    expect((await judged(EACH_SECOND, until(killed().refused('c2'), 2_300).turn('c2'))).verdict).toBe('holds');
+    expect(
+      (await judged(EACH_SECOND, until(killed().refused('c2'), 2_300).turn('c2'))).verdict,
+    ).toBe('holds');
   });
 
   it('is violated by a period in which every copy was refused', async () => {
@@ -152,7 +194,9 @@ describe('work that is due once a second', () => {
   });
 
   it('counts a job in the period of its grant, if it began just after that had ended', async () => {
-    const story = until(until(firstPeriod(), 1_950).acquire('c1'), 2_010).enter('c1').exitAndRelease('c1');
+    const story = until(until(firstPeriod(), 1_950).acquire('c1'), 2_010)
+      .enter('c1')
+      .exitAndRelease('c1');
     expect((await judged(EACH_SECOND, until(story, 2_300).turn('c2'))).verdict).toBe('holds');
   });
 
@@ -161,8 +205,11 @@ describe('work that is due once a second', () => {
     ['violated', 4],
   ])('%s if %i jobs of three periods are read at once', async (verdict, jobs) => {
     const story = until(firstPeriod(), 3_500);
-    for (let op = 1; op <= jobs; op += 1)
-      story.line('c3', { type: 'enter', op, key: KEY, since: 1.2e9 }).line('c3', { type: 'exit', op, key: KEY });
+    for (let op = 1; op <= jobs; op += 1) {
+      story
+        .line('c3', { type: 'enter', op, key: KEY, since: 1.2e9 })
+        .line('c3', { type: 'exit', op, key: KEY });
+    }
     expect((await judged(EACH_SECOND, story)).verdict).toBe(verdict);
   });
 
@@ -171,16 +218,30 @@ describe('work that is due once a second', () => {
     ['inconclusive', 'only in the next period', 2_100],
   ])('%s if the new primary is asked %s', async (verdict, _, askedAt) => {
     const cut = { fault: 'cut-replication', targets: ['redis-2'], nodes: [] };
-    const story = until(firstPeriod().fault('cut', 'inject', cut).fault('cut', 'proved', cut), 1_100).turn('c1');
+    const story = until(
+      firstPeriod().fault('cut', 'inject', cut).fault('cut', 'proved', cut),
+      1_100,
+    ).turn('c1');
     story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', detail: '' });
-    until(until(story, askedAt).refused('c2'), 2_300).turn('c1').fault('cut', 'heal', cut).fault('cut', 'healed', cut);
-    expect((await judged(EACH_SECOND, story, [], { coverage: { faultsMeetLiveLock: true } })).verdict).toBe(verdict);
+    until(until(story, askedAt).refused('c2'), 2_300)
+      .turn('c1')
+      .fault('cut', 'heal', cut)
+      .fault('cut', 'healed', cut);
+    expect(
+      (await judged(EACH_SECOND, story, [], { coverage: { faultsMeetLiveLock: true } })).verdict,
+    ).toBe(verdict);
   });
 
   it('proves nothing if the copy that was to die in its job had finished it', async () => {
     const kill = { fault: 'kill-contender', targets: ['c1'], nodes: [] };
-    const story = firstPeriod().fault('dead', 'inject', kill).kill('c1').death('c1').fault('dead', 'proved', kill);
-    const { doubts } = await judged(EACH_SECOND, until(story, 1_300).turn('c2'), [], { coverage: { faultsMeetLiveLock: true } });
+    const story = firstPeriod()
+      .fault('dead', 'inject', kill)
+      .kill('c1')
+      .death('c1')
+      .fault('dead', 'proved', kill);
+    const { doubts } = await judged(EACH_SECOND, until(story, 1_300).turn('c2'), [], {
+      coverage: { faultsMeetLiveLock: true },
+    });
     expect(doubts).toEqual([expect.stringContaining('came while no copy was working')]);
   });
 
@@ -196,6 +257,9 @@ describe('work that is due once a second', () => {
   });
 
   it('proves nothing if only one copy asks', async () => {
-    expect((await judged(EACH_SECOND, until(until(newStory(), 300).turn('c1'), 1_300).turn('c1'))).verdict).toBe('inconclusive');
+    expect(
+      (await judged(EACH_SECOND, until(until(newStory(), 300).turn('c1'), 1_300).turn('c1')))
+        .verdict,
+    ).toBe('inconclusive');
   });
 });

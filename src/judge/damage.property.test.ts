@@ -10,11 +10,18 @@ import { checkHistory } from './check-history.ts';
 /** Each finding without its class, which may depend on another contender's line. */
 const violations = async (lines: readonly string[]): Promise<Set<string>> => {
   const { checks } = await checkHistory(bytesOf(lines));
-  const findings = checks.flatMap(({ verdict, findings }) => (verdict === 'fail' ? findings.filter(({ counts }) => counts) : []));
+  const findings = checks.flatMap(({ verdict, findings }) =>
+    verdict === 'fail' ? findings.filter(({ counts }) => counts) : [],
+  );
   const safety = ['mutual-exclusion', 'ledger', 'fencing', 'grant', 'continuity', 'release'];
   // If several contenders held the lock meanwhile, the finding names the first.
-  const concerned = ({ check, contenders }: (typeof findings)[number]) => (check === 'continuity' ? contenders.slice(0, 1) : contenders);
-  return new Set(findings.filter(({ check }) => safety.includes(check)).map((one) => `${one.check}: ${concerned(one).join()}`));
+  const concerned = ({ check, contenders }: (typeof findings)[number]) =>
+    check === 'continuity' ? contenders.slice(0, 1) : contenders;
+  return new Set(
+    findings
+      .filter(({ check }) => safety.includes(check))
+      .map((one) => `${one.check}: ${concerned(one).join()}`),
+  );
 };
 
 type Mutation = (lines: string[], at: number, below: (most: number) => number) => unknown;
@@ -42,18 +49,31 @@ describe('damage invents nothing', () => {
       'mutual-exclusion: c1,c2',
     ];
     const found = async (gone: (event: HistoryEvent) => boolean): Promise<boolean> =>
-      (await violations(whole.filter((event) => !gone(event)).map((event) => JSON.stringify(event)))).has(without);
+      (
+        await violations(
+          whole.filter((event) => !gone(event)).map((event) => JSON.stringify(event)),
+        )
+      ).has(without);
     expect(await found(() => false)).toBe(true);
     expect(await found(({ writer, type }) => writer === 'c3' && type === 'enter')).toBe(true);
     expect(await found(({ writer, type }) => writer === 'c2' && type === 'invoke')).toBe(false);
   });
 
   it('of somebody else tells of a class that is expected', async () => {
-    const story = new HistoryBuilder({ ttl: 10_000, expectation: parseExpect('violated:mutual-exclusion:chained') })
+    const story = new HistoryBuilder({
+      ttl: 10_000,
+      expectation: parseExpect('violated:mutual-exclusion:chained'),
+    })
       .acquireAndEnter('c1', { nodes: ['redis-1'] })
       .refused('c3');
     const op = story.wait(10).invoke('c3', 'release', { token: 'old' });
-    story.line('c3', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c3', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     const lines = story
       .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .exitAndRelease('c1')
@@ -61,13 +81,18 @@ describe('damage invents nothing', () => {
       .turn('c3')
       .finish();
     expect(await checkHistory(bytesOf(lines))).toMatchObject({ verdict: 'violated', exitCode: 0 });
-    const damaged = lines.filter((event) => !(event.type === 'ok' && event.f === 'release' && event.op === op && event.writer === 'c3'));
+    const damaged = lines.filter(
+      (event) =>
+        !(event.type === 'ok' && event.f === 'release' && event.op === op && event.writer === 'c3'),
+    );
     expect(await checkHistory(bytesOf(damaged))).toMatchObject({ verdict: 'unknown', exitCode: 3 });
   });
 
   itForSeeds('whatever its kind', { quick: 20, full: 150 }, async (seeds) => {
     for (const seed of seeds) {
-      const lines = randomHistory(seed, { early: 0.1, deaths: true }).events.map((event) => JSON.stringify(event));
+      const lines = randomHistory(seed, { early: 0.1, deaths: true }).events.map((event) =>
+        JSON.stringify(event),
+      );
       const whole = await violations(lines);
       for (const [kind, damage] of Object.entries(DAMAGE)) {
         const random = randomFrom('damage', seed);

@@ -6,7 +6,8 @@ import { drawOne, randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
 import { checkHistory, type Judged } from './check-history.ts';
 
-const linesOf = (events: readonly HistoryEvent[]): string[] => events.map((event) => `${JSON.stringify(event)}\n`);
+const linesOf = (events: readonly HistoryEvent[]): string[] =>
+  events.map((event) => `${JSON.stringify(event)}\n`);
 
 /** In pieces, as a file comes. */
 async function* inPieces(bytes: Buffer, length = 1_000): AsyncGenerator<Uint8Array> {
@@ -16,7 +17,9 @@ async function* inPieces(bytes: Buffer, length = 1_000): AsyncGenerator<Uint8Arr
 /** A check that had to be kept from ending the others has a mistake, whatever it was given. */
 const judge = async (bytes: Buffer): Promise<Judged> => {
   const judged = await checkHistory(inPieces(bytes));
-  expect(judged.checks.filter(({ measured }) => measured.what === 'the check itself failed')).toEqual([]);
+  expect(
+    judged.checks.filter(({ measured }) => measured.what === 'the check itself failed'),
+  ).toEqual([]);
   return judged;
 };
 
@@ -39,43 +42,60 @@ const sound = linesOf(
 type Mutation = (lines: string[], at: number, random: () => number) => unknown;
 
 describe('whatever the bytes', () => {
-  itForSeeds('nothing fails where some of them are others, are gone, or stand elsewhere', { quick: 100, full: 300 }, async (turns) => {
-    const random = randomFrom('fuzz', 'bytes');
-    const below = (most: number): number => Math.floor(random() * most);
-    const verdicts = new Set<string>();
-    for (const turn of turns) {
-      const lines = turn % 2 === 0 ? sound : linesOf(randomHistory(turn % 40, { early: 0.2, deaths: true }).events);
-      let bytes = Buffer.from(lines.join(''));
-      for (let times = below(4); times >= 0; times -= 1) {
-        const [from, to] = [below(bytes.length), below(bytes.length)];
-        const piece = bytes.subarray(from, from + below(300));
-        const changes = [
-          () => void bytes.subarray(to, to + 1 + below(3)).fill(below(256)),
-          () => void bytes.copy(bytes, to, from, from + below(40)),
-          () => (bytes = Buffer.concat([bytes.subarray(0, to), piece, bytes.subarray(to)])),
-          () => (bytes = Buffer.concat([bytes.subarray(0, to), bytes.subarray(to + below(300))])),
-          // A digit becomes another: the line stays readable, and says something else.
-          () =>
-            (bytes = Buffer.from(
-              bytes.toString('latin1').replace(/\d/g, (digit) => (random() < 0.01 ? String(below(10)) : digit)),
-              'latin1',
-            )),
-        ];
-        drawOne(random, changes)();
+  itForSeeds(
+    'nothing fails where some of them are others, are gone, or stand elsewhere',
+    { quick: 100, full: 300 },
+    async (turns) => {
+      const random = randomFrom('fuzz', 'bytes');
+      const below = (most: number): number => Math.floor(random() * most);
+      const verdicts = new Set<string>();
+      for (const turn of turns) {
+        const lines =
+          turn % 2 === 0
+            ? sound
+            : linesOf(randomHistory(turn % 40, { early: 0.2, deaths: true }).events);
+        let bytes = Buffer.from(lines.join(''));
+        for (let times = below(4); times >= 0; times -= 1) {
+          const [from, to] = [below(bytes.length), below(bytes.length)];
+          const piece = bytes.subarray(from, from + below(300));
+          const changes = [
+            () => void bytes.subarray(to, to + 1 + below(3)).fill(below(256)),
+            () => void bytes.copy(bytes, to, from, from + below(40)),
+            () => (bytes = Buffer.concat([bytes.subarray(0, to), piece, bytes.subarray(to)])),
+            () => (bytes = Buffer.concat([bytes.subarray(0, to), bytes.subarray(to + below(300))])),
+            // A digit becomes another: the line stays readable, and says something else.
+            () =>
+              (bytes = Buffer.from(
+                bytes
+                  .toString('latin1')
+                  .replace(/\d/g, (digit) => (random() < 0.01 ? String(below(10)) : digit)),
+                'latin1',
+              )),
+          ];
+          drawOne(random, changes)();
+        }
+        verdicts.add((await judge(bytes)).verdict);
       }
-      verdicts.add((await judge(bytes)).verdict);
-    }
-    expect(verdicts).toContain('unknown');
-    expect(verdicts).toContain('violated');
-  });
+      expect(verdicts).toContain('unknown');
+      expect(verdicts).toContain('violated');
+    },
+  );
 
   it.each<[string, Mutation]>([
     ['a line is gone', (lines, at) => lines.splice(at, 1)],
     ['a line stands twice', (lines, at) => lines.splice(at, 0, lines[at] ?? '')],
     ['all are shuffled', (lines, _, random) => lines.sort(() => random() - 0.5)],
-    ['a line is cut', (lines, at, random) => lines.splice(at, 1, `${lines[at]?.slice(0, Math.floor(random() * 60))}\n`)],
+    [
+      'a line is cut',
+      (lines, at, random) =>
+        lines.splice(at, 1, `${lines[at]?.slice(0, Math.floor(random() * 60))}\n`),
+    ],
     ['two lines have run together', (lines, at) => lines.splice(at, 1, lines[at]?.trimEnd() ?? '')],
-    ['the file ends too early', (lines, at, random) => lines.splice(at, Infinity, lines[at]?.slice(0, Math.floor(random() * 60)) ?? '')],
+    [
+      'the file ends too early',
+      (lines, at, random) =>
+        lines.splice(at, Infinity, lines[at]?.slice(0, Math.floor(random() * 60)) ?? ''),
+    ],
     ['there is more than one beginning', (lines) => lines.splice(1, 0, lines[0] ?? '')],
   ])('it does not hold where %s', async (_, damage) => {
     const random = randomFrom('fuzz', 'lines');
@@ -93,16 +113,33 @@ describe('whatever the bytes', () => {
 
   it.each<[string, string | Buffer]>([
     ['bytes that are no UTF-8', Buffer.from([0x7b, 0xff, 0xfe, 0x80, 0x7d, 0x0a])],
-    ['a number beyond all', '{"writer":"c1","incarnation":1,"seq":1e400,"at":1,"type":"enter","op":1,"key":"k"}\n'],
-    ['a number that is no longer exact', `{"writer":"c1","incarnation":${2 ** 60},"seq":1,"at":1,"type":"enter","op":1,"key":"k"}\n`],
-    ['a hole of a billion lines', '{"writer":"c1","incarnation":1,"seq":1000000000,"at":1,"type":"enter","op":1,"key":"k"}\n'],
-    ['a writer named __proto__', '{"writer":"__proto__","incarnation":1,"seq":1,"at":1,"type":"enter","op":1,"key":"__proto__"}\n'],
-    ['a field named __proto__', '{"__proto__":{"type":"enter"},"writer":"c1","incarnation":1,"seq":1,"at":1,"op":1,"key":"k"}\n'],
+    [
+      'a number beyond all',
+      '{"writer":"c1","incarnation":1,"seq":1e400,"at":1,"type":"enter","op":1,"key":"k"}\n',
+    ],
+    [
+      'a number that is no longer exact',
+      `{"writer":"c1","incarnation":${2 ** 60},"seq":1,"at":1,"type":"enter","op":1,"key":"k"}\n`,
+    ],
+    [
+      'a hole of a billion lines',
+      '{"writer":"c1","incarnation":1,"seq":1000000000,"at":1,"type":"enter","op":1,"key":"k"}\n',
+    ],
+    [
+      'a writer named __proto__',
+      '{"writer":"__proto__","incarnation":1,"seq":1,"at":1,"type":"enter","op":1,"key":"__proto__"}\n',
+    ],
+    [
+      'a field named __proto__',
+      '{"__proto__":{"type":"enter"},"writer":"c1","incarnation":1,"seq":1,"at":1,"op":1,"key":"k"}\n',
+    ],
     ['a line that is very long', `{"writer":"${'x'.repeat(20_000_000)}\n`],
     ['brackets without end', `${'['.repeat(1_000_000)}\n`],
   ])('it does not hold where there is %s', async (_, bytes) => {
     const [begin = '', ...lines] = sound;
-    const judged = await judge(Buffer.concat([Buffer.from(begin), Buffer.from(bytes), Buffer.from(lines.join(''))]));
+    const judged = await judge(
+      Buffer.concat([Buffer.from(begin), Buffer.from(bytes), Buffer.from(lines.join(''))]),
+    );
     expect(judged.verdict).toBe('unknown');
   });
 
@@ -112,10 +149,16 @@ describe('whatever the bytes', () => {
   });
 
   it.each<[string, (text: string) => string | Buffer]>([
-    ['carriage returns, and a lost last newline', (text) => text.replaceAll('\n', '\r\n').trimEnd()],
+    [
+      'carriage returns, and a lost last newline',
+      (text) => text.replaceAll('\n', '\r\n').trimEnd(),
+    ],
     ['a byte-order mark', (text) => `\ufeff${text}`],
     ['two bytes for a character', (text) => Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['the same the other way round, without a mark', (text) => Buffer.from(text, 'utf16le').swap16()],
+    [
+      'the same the other way round, without a mark',
+      (text) => Buffer.from(text, 'utf16le').swap16(),
+    ],
   ])('%s change nothing', async (_, saved) => {
     const text = sound.join('');
     expect(await judge(Buffer.from(saved(text)))).toEqual(await judge(Buffer.from(text)));

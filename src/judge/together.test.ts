@@ -7,19 +7,42 @@ import { checkHistory } from './check-history.ts';
 
 const MEMBERS = ['etcd-1', 'etcd-2', 'etcd-3'];
 const judged = (story: HistoryBuilder) => checkHistory(bytesOf(story.finish()));
-const refusedBy = (story: HistoryBuilder, writer: string, ...nodes: readonly string[]): HistoryBuilder => {
+const refusedBy = (
+  story: HistoryBuilder,
+  writer: string,
+  ...nodes: readonly string[]
+): HistoryBuilder => {
   const op = story.invoke(writer, 'acquire');
   const answers = nodes.map((node): NodeAnswer => ({ node, said: 'refused', at: story.now }));
-  return story.line(writer, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another', answers });
+  return story.line(writer, {
+    type: 'fail',
+    op,
+    f: 'acquire',
+    key: KEY,
+    reason: 'held by another',
+    answers,
+  });
 };
 
 describe('a member dies that was not asked', () => {
   const killed = (topology: string): HistoryBuilder => {
-    const story = new HistoryBuilder({ ttl: 10_000, topology, nodes: MEMBERS, faultsMeetLiveLock: true })
+    const story = new HistoryBuilder({
+      ttl: 10_000,
+      topology,
+      nodes: MEMBERS,
+      faultsMeetLiveLock: true,
+    })
       .acquireAndEnter('c1', { nodes: ['etcd-1'] })
       .wait(50);
-    story.fault('kill', 'inject', { nodes: ['etcd-2'] }).fault('kill', 'proved', { nodes: ['etcd-2'] });
-    return refusedBy(story.wait(50), 'c2', 'etcd-3').wait(50).exitAndRelease('c1').turn('c2').fault('kill', 'heal').fault('kill', 'healed');
+    story
+      .fault('kill', 'inject', { nodes: ['etcd-2'] })
+      .fault('kill', 'proved', { nodes: ['etcd-2'] });
+    return refusedBy(story.wait(50), 'c2', 'etcd-3')
+      .wait(50)
+      .exitAndRelease('c1')
+      .turn('c2')
+      .fault('kill', 'heal')
+      .fault('kill', 'healed');
   };
 
   it('and has met the lock, which the others remember', async () => {
@@ -43,7 +66,9 @@ it('who grants the lock to another knows that no renewal has come', async () => 
       .wait(800);
     const op = story.invoke('c1', 'extend', { token: 'c1' });
     const answers = [{ node: 'etcd-3', said: 'timeout', at: story.now }] as const;
-    story.line('c1', { type: 'info', op, f: 'extend', key: KEY, reason: 'no answer', answers }).wait(500);
+    story
+      .line('c1', { type: 'info', op, f: 'extend', key: KEY, reason: 'no answer', answers })
+      .wait(500);
     const { checks } = await judged(
       story
         .acquireAndEnter('c2', { nodes: ['etcd-2'] })
@@ -58,7 +83,12 @@ it('who grants the lock to another knows that no renewal has come', async () => 
 });
 
 it('says where two had one lease between them', async () => {
-  const story = new HistoryBuilder({ ttl: 10_000, topology: 'etcd', nodes: MEMBERS, expectation: parseExpect('violated') });
+  const story = new HistoryBuilder({
+    ttl: 10_000,
+    topology: 'etcd',
+    nodes: MEMBERS,
+    expectation: parseExpect('violated'),
+  });
   story
     .refused('c3')
     .acquireAndEnter('c1', { token: '4711', nodes: ['etcd-1'] })
@@ -78,7 +108,10 @@ describe('a late release takes the lock away from its holder', () => {
       .wait(50);
     const op = story.invoke('c1', 'release', { token: 'c1' });
     const answers = [{ node: 'etcd-1', said: '1', at: story.now }] as const;
-    return story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers }).wait(50).exitAndRelease('c2');
+    return story
+      .line('c1', { type: 'ok', op, f: 'release', key: KEY, answers })
+      .wait(50)
+      .exitAndRelease('c2');
   };
 
   it('whichever member it was sent to', async () => {
@@ -93,11 +126,17 @@ describe('a late release takes the lock away from its holder', () => {
 });
 
 it('what is left behind is seen while a minority is down', async () => {
-  const story = new HistoryBuilder({ topology: 'etcd', nodes: MEMBERS }).refused('c2').acquireAndEnter('c1', { nodes: ['etcd-1'] });
-  story.fault('kill', 'inject', { nodes: ['etcd-3'] }).fault('kill', 'proved', { nodes: ['etcd-3'] });
+  const story = new HistoryBuilder({ topology: 'etcd', nodes: MEMBERS })
+    .refused('c2')
+    .acquireAndEnter('c1', { nodes: ['etcd-1'] });
+  story
+    .fault('kill', 'inject', { nodes: ['etcd-3'] })
+    .fault('kill', 'proved', { nodes: ['etcd-3'] });
   story
     .exitAndRelease('c1')
     .wait(900)
     .observed({ 'etcd-1': 'c1', 'etcd-2': 'c1', 'etcd-3': { error: 'dead' } });
-  expect((await judged(story)).checks.find(({ name }) => name === 'residue')?.values).toMatchObject({ left: 2 });
+  expect((await judged(story)).checks.find(({ name }) => name === 'residue')?.values).toMatchObject(
+    { left: 2 },
+  );
 });

@@ -1,4 +1,7 @@
-/** Logs in the formats that people have, each with what makes it easy to misread. In all of them two were inside at once, and one handover is clean. */
+/**
+ * Logs in the formats that people have, each with what makes it easy to misread. In all of them two
+ * were inside at once, and one handover is clean.
+ */
 import { describe, expect, it } from 'vitest';
 import { asUtf8 } from '../history/encoding.ts';
 import { type Deed, logFile, NOON, verdictOn, verdictOnLines, WRITERS } from './logs.fixture.ts';
@@ -17,12 +20,17 @@ const STORY: readonly Deed[] = [
   { who: 'billing-3', did: 'released', key: 'ledger', at: NOON + 9_700 },
 ];
 
-const MET = 'billing-2 and billing-3 were both in the critical section of ledger for 2.4 s, from 10:15:06.500.';
+const MET =
+  'billing-2 and billing-3 were both in the critical section of ledger for 2.4 s, from 10:15:06.500.';
 
 const found = async (lines: readonly string[], options?: JudgeLogsOptions) => {
   const { exitCode, checks } = await verdictOnLines(lines, options);
   const findings = checks[0]?.findings ?? [];
-  return { exitCode, texts: findings.map(({ text }) => text), lines: findings[0]?.quotes?.map(({ line }) => line) };
+  return {
+    exitCode,
+    texts: findings.map(({ text }) => text),
+    lines: findings[0]?.quotes?.map(({ line }) => line),
+  };
 };
 
 it.each(Object.entries(WRITERS))('reads %s', async (_, write) => {
@@ -43,19 +51,30 @@ describe('is not misled', () => {
     const lines = ['billing-1', 'billing-2', 'billing-3'].flatMap((name) => [
       `This is ${name}:`,
       '',
-      ...STORY.filter(({ who }) => who === name).map((deed) => WRITERS.python({ ...deed, who: 'MainProcess' })),
+      ...STORY.filter(({ who }) => who === name).map((deed) =>
+        WRITERS.python({ ...deed, who: 'MainProcess' }),
+      ),
     ]);
     expect((await found(lines)).texts).toEqual([MET]);
-    expect((await found(lines.map((line) => line.replace(/^This is (.*):$/, '==> $1 <==')))).texts).toEqual([MET]);
+    expect(
+      (await found(lines.map((line) => line.replace(/^This is (.*):$/, '==> $1 <==')))).texts,
+    ).toEqual([MET]);
   });
 
   it('by the newest line at the top', async () => {
-    expect(await found(STORY.map(WRITERS.pino).toReversed())).toEqual({ exitCode: 1, texts: [MET], lines: [6, 5, 2] });
+    expect(await found(STORY.map(WRITERS.pino).toReversed())).toEqual({
+      exitCode: 1,
+      texts: [MET],
+      lines: [6, 5, 2],
+    });
   });
 
   it('by two lines that a collector has swapped', async () => {
     const [first, second, released, acquired, ...rest] = STORY.map(WRITERS.winston);
-    expect((await found([first, second, acquired, released, ...rest].flatMap((line) => line ?? []))).texts).toEqual([MET]);
+    expect(
+      (await found([first, second, acquired, released, ...rest].flatMap((line) => line ?? [])))
+        .texts,
+    ).toEqual([MET]);
   });
 
   it('by whole seconds', async () => {
@@ -73,7 +92,9 @@ describe('is not misled', () => {
   it('by blanks after a heading', async () => {
     const lines = ['billing-1', 'billing-2', 'billing-3'].flatMap((name) => [
       `This is ${name}:  `,
-      ...STORY.filter(({ who }) => who === name).map((deed) => WRITERS.python({ ...deed, who: 'MainProcess' })),
+      ...STORY.filter(({ who }) => who === name).map((deed) =>
+        WRITERS.python({ ...deed, who: 'MainProcess' }),
+      ),
     ]);
     expect((await found(lines)).texts).toEqual([MET]);
   });
@@ -82,7 +103,9 @@ describe('is not misled', () => {
     const lines = ['billing-1', 'billing-2', 'billing-3'].flatMap((name) => [
       `This is ${name}:`,
       'Traceback (most recent call last):',
-      ...STORY.filter(({ who }) => who === name).map((deed) => WRITERS.python({ ...deed, who: 'MainProcess' })),
+      ...STORY.filter(({ who }) => who === name).map((deed) =>
+        WRITERS.python({ ...deed, who: 'MainProcess' }),
+      ),
     ]);
     expect((await found(lines)).texts).toEqual([MET]);
   });
@@ -96,7 +119,9 @@ describe('is not misled', () => {
   });
 
   it('by midnight, where times have no dates', async () => {
-    const lines = STORY.map((deed) => WRITERS.text({ ...deed, at: deed.at + (13 * 60 + 44) * 60_000 + 55_000 }).slice(11));
+    const lines = STORY.map((deed) =>
+      WRITERS.text({ ...deed, at: deed.at + (13 * 60 + 44) * 60_000 + 55_000 }).slice(11),
+    );
     expect((await found(lines)).texts).toEqual([MET.replace('10:15:06.500', '00:00:01.500')]);
   });
 
@@ -109,8 +134,14 @@ describe('is not misled', () => {
       '@timestamp,@message,@logStream',
       '2026-03-04 10:15:09.800,"Error: gave up, at last\n    at run (job.js:1:1)",prod/app/billing-2',
     ];
-    expect(await found([header, error, ...cells.toReversed()])).toEqual({ exitCode: 1, texts: [MET], lines: [9, 8, 5] });
-    const semicolons = [header, ...cells].map((line) => line.replace(/,(?="|@message)/, ';').replace(/,(?=prod|@logStream)/, ';'));
+    expect(await found([header, error, ...cells.toReversed()])).toEqual({
+      exitCode: 1,
+      texts: [MET],
+      lines: [9, 8, 5],
+    });
+    const semicolons = [header, ...cells].map((line) =>
+      line.replace(/,(?="|@message)/, ';').replace(/,(?=prod|@logStream)/, ';'),
+    );
     expect((await found(semicolons)).texts).toEqual([MET]);
   });
 });
@@ -121,11 +152,22 @@ describe('a history of operations', () => {
       const [process, type, f] = row.split(' ');
       return `${process}\t:${type}\t:${f}\tnil`;
     });
-  const turns = ['0 invoke acquire', '0 ok acquire', '1 invoke acquire', '0 invoke release', '1 ok acquire', '0 ok release'];
+  const turns = [
+    '0 invoke acquire',
+    '0 ok acquire',
+    '1 invoke acquire',
+    '0 invoke release',
+    '1 ok acquire',
+    '0 ok release',
+  ];
 
   it('ends a hold when the release is asked for', async () => {
     expect((await found(jepsen([...turns, '1 invoke release', '1 ok release']))).exitCode).toBe(0);
-    expect(await found(jepsen([...turns, '0 invoke acquire', '0 ok acquire', '1 invoke release', '1 ok release']))).toEqual({
+    expect(
+      await found(
+        jepsen([...turns, '0 invoke acquire', '0 ok acquire', '1 invoke release', '1 ok release']),
+      ),
+    ).toEqual({
       exitCode: 1,
       texts: ['1 and 0 were both in the critical section at once.'],
       lines: [5, 8, 9],
@@ -134,22 +176,46 @@ describe('a history of operations', () => {
 
   it('takes no answer for no grant, and a refused release for none', async () => {
     expect(
-      (await found(jepsen([...turns, '0 invoke release', '0 fail release', '2 invoke acquire', '2 info acquire', '1 invoke release'])))
-        .exitCode,
+      (
+        await found(
+          jepsen([
+            ...turns,
+            '0 invoke release',
+            '0 fail release',
+            '2 invoke acquire',
+            '2 info acquire',
+            '1 invoke release',
+          ]),
+        )
+      ).exitCode,
     ).toBe(0);
   });
 
   it('is read as EDN', async () => {
-    const lines = [...turns, '2 invoke acquire', '2 ok acquire', '1 invoke release', '2 invoke release'].map((row, index) => {
+    const lines = [
+      ...turns,
+      '2 invoke acquire',
+      '2 ok acquire',
+      '1 invoke release',
+      '2 invoke release',
+    ].map((row, index) => {
       const [process, type, f] = row.split(' ');
       return `{:index ${index}, :time ${index}000000000, :type :${type}, :process ${process}, :f :${f}, :value nil}`;
     });
-    expect((await found(lines)).texts).toEqual(['1 and 2 were both in the critical section for 1.0 s.']);
+    expect((await found(lines)).texts).toEqual([
+      '1 and 2 were both in the critical section for 1.0 s.',
+    ]);
   });
 
   it('is read as Go writes the operations of Porcupine', async () => {
     const nanos = (millis: number): string => `${NOON + millis}000000`;
-    const operation = (client: number, op: string, call: string, answer: string, error = ''): string =>
+    const operation = (
+      client: number,
+      op: string,
+      call: string,
+      answer: string,
+      error = '',
+    ): string =>
       `{\n  "ClientId": ${client},\n  "Input": { "Op": "${op}", "Key": "ledger" },\n  "Call": ${call},\n  "Output": { "Err": "${error}" },\n  "Return": ${answer}\n}`;
     const NEVER = '9223372036854775807';
     const lines = [
@@ -180,8 +246,16 @@ describe("Redis' MONITOR", () => {
 
   it('shows who got the lock, though it shows no replies', async () => {
     expect(
-      (await found(['OK', take(0, 1, 'a'), take(50, 2, 'b'), ...release(900, 1, 'a'), take(905, 2, 'c'), ...release(1_500, 2, 'c')]))
-        .exitCode,
+      (
+        await found([
+          'OK',
+          take(0, 1, 'a'),
+          take(50, 2, 'b'),
+          ...release(900, 1, 'a'),
+          take(905, 2, 'c'),
+          ...release(1_500, 2, 'c'),
+        ])
+      ).exitCode,
     ).toBe(0);
   });
 
@@ -237,14 +311,20 @@ describe("Redis' MONITOR", () => {
       ...commands.map((command) => `${at(millis)} [0 lua] ${command}`),
     ];
     const enter = (millis: number, port: number, who: string) =>
-      script(millis, port, ['"exists" "lock:ledger"', `"hincrby" "lock:ledger" "${who}" "1"`, '"pexpire" "lock:ledger" "30000"']);
+      script(millis, port, [
+        '"exists" "lock:ledger"',
+        `"hincrby" "lock:ledger" "${who}" "1"`,
+        '"pexpire" "lock:ledger" "30000"',
+      ]);
     const lines = [
       'OK',
       ...enter(0, 1, 'a:1'),
       ...script(900, 1, ['"hexists" "lock:ledger" "a:1"', '"del" "lock:ledger"']),
       ...enter(905, 2, 'b:1'),
     ];
-    expect((await verdictOnLines(lines)).checks[0]).toMatchObject({ values: { holds: 2, 'split-brain': 0 } });
+    expect((await verdictOnLines(lines)).checks[0]).toMatchObject({
+      values: { holds: 2, 'split-brain': 0 },
+    });
   });
 });
 
@@ -318,10 +398,16 @@ describe('sees who was inside', () => {
        4 controller-1 stopped leading
        5 controller-2 stopped leading`,
     ],
-  ] as const)('%s', async (_, text, change: (line: string, index: number) => string = (line) => line) => {
-    const { exitCode, texts } = await found(at(text).map(change));
-    expect({ exitCode, texts }).toEqual({ exitCode: 1, texts: [expect.stringMatching(/ for (1\.0|2\.0|3\.0) s/)] });
-  });
+  ] as const)(
+    '%s',
+    async (_, text, change: (line: string, index: number) => string = (line) => line) => {
+      const { exitCode, texts } = await found(at(text).map(change));
+      expect({ exitCode, texts }).toEqual({
+        exitCode: 1,
+        texts: [expect.stringMatching(/ for (1\.0|2\.0|3\.0) s/)],
+      });
+    },
+  );
 });
 
 describe('invents nothing', () => {
@@ -370,7 +456,9 @@ describe('invents nothing', () => {
        3 {"event":"released","worker":"a","lock":"orders"}
        5 {"event":"acquired","worker":"b","lock":"orders"}
        7 {"event":"released","worker":"b","lock":"orders"}`);
-    const logs = [all, all.slice(0, 2)].map((lines, index) => logFile(`${index}.log`, lines.join('\n')));
+    const logs = [all, all.slice(0, 2)].map((lines, index) =>
+      logFile(`${index}.log`, lines.join('\n')),
+    );
     expect((await verdictOn(logs)).exitCode).toBe(0);
   });
 
@@ -383,10 +471,18 @@ describe('invents nothing', () => {
 });
 
 it('leaves open which of two equal hours a time means', async () => {
-  const local = ['01:50 worker-1 acquired', '02:30 worker-2 acquired', '02:45 worker-2 released', '02:10 worker-1 released'];
+  const local = [
+    '01:50 worker-1 acquired',
+    '02:30 worker-2 acquired',
+    '02:45 worker-2 released',
+    '02:10 worker-1 released',
+  ];
   const lines = local.map((line) => `2026-10-25 ${line.replace(' ', ':00.100 ')} lock orders`);
   const { exitCode, texts } = await found(lines);
-  expect({ exitCode, texts }).toEqual({ exitCode: 3, texts: [expect.stringMatching(/^Summer time ended on 2026-10-25/)] });
+  expect({ exitCode, texts }).toEqual({
+    exitCode: 3,
+    texts: [expect.stringMatching(/^Summer time ended on 2026-10-25/)],
+  });
 });
 
 describe('what the user says', () => {
@@ -398,15 +494,28 @@ describe('what the user says', () => {
   it('names fields and patterns', async () => {
     const asked = { enter: 'BEGIN', exit: 'END', key: 'job', who: '<(.+?)>' };
     expect((await found(odd, asked)).texts).toEqual([MET]);
-    expect((await found(odd, { enter: '<(?<who>.+?)> BEGIN job=(?<key>\\S+)', exit: '<(?<who>.+?)> END job=(?<key>\\S+)' })).texts).toEqual(
-      [MET],
+    expect(
+      (
+        await found(odd, {
+          enter: '<(?<who>.+?)> BEGIN job=(?<key>\\S+)',
+          exit: '<(?<who>.+?)> END job=(?<key>\\S+)',
+        })
+      ).texts,
+    ).toEqual([MET]);
+    const json = STORY.map(({ who, did, key, at }) =>
+      JSON.stringify({ t: at, op: did, host: who, pid: 1, job: key }),
     );
-    const json = STORY.map(({ who, did, key, at }) => JSON.stringify({ t: at, op: did, host: who, pid: 1, job: key }));
-    expect((await found(json, { enter: 'op=acquired', exit: 'op=released', who: 'host', key: 'job' })).texts).toEqual([MET]);
+    expect(
+      (await found(json, { enter: 'op=acquired', exit: 'op=released', who: 'host', key: 'job' }))
+        .texts,
+    ).toEqual([MET]);
   });
 
   it('is asked for where no line speaks of a lock', async () => {
-    expect(await verdictOnLines(odd)).toMatchObject({ exitCode: 3, doubts: [expect.stringMatching(/^No line says plainly/)] });
+    expect(await verdictOnLines(odd)).toMatchObject({
+      exitCode: 3,
+      doubts: [expect.stringMatching(/^No line says plainly/)],
+    });
   });
 
   it.each([
@@ -428,13 +537,18 @@ it('reads files as they are saved', async () => {
 describe('a log of all workers beside their own', () => {
   const logsOf = (write: (deed: Deed) => string, story: readonly Deed[]) =>
     ['billing-1', 'billing-2', 'billing-3', undefined].map((name) => {
-      const lines = story.filter(({ who }) => name === undefined || who === name).map((deed) => `${write(deed)}\n`);
+      const lines = story
+        .filter(({ who }) => name === undefined || who === name)
+        .map((deed) => `${write(deed)}\n`);
       return logFile(`${name ?? 'all'}.log`, lines.join(''));
     });
 
   it.each(Object.entries(WRITERS))('shows as much as without it: %s', async (_, write) => {
     const { exitCode, checks } = await verdictOn(logsOf(write, STORY));
-    expect({ exitCode, texts: checks[0]?.findings.map(({ text }) => text) }).toEqual({ exitCode: 1, texts: [MET] });
+    expect({ exitCode, texts: checks[0]?.findings.map(({ text }) => text) }).toEqual({
+      exitCode: 1,
+      texts: [MET],
+    });
     const calm = STORY.filter(({ who }) => who !== 'billing-3');
     expect((await verdictOn(logsOf(write, calm))).exitCode).toBe(0);
   });

@@ -1,6 +1,6 @@
 /**
- * Logs whose truth is known, as several machines write them: clocks differ, files are put together, lines get lost. What is reported must have happened, and a
- * long overlap must never pass.
+ * Logs whose truth is known, as several machines write them: clocks differ, files are put together,
+ * lines get lost. What is reported must have happened, and a long overlap must never pass.
  */
 import { describe, expect } from 'vitest';
 import { randomFrom } from '../model/random.ts';
@@ -25,7 +25,10 @@ interface TrueDeed extends Deed {
 const story = (writer: string, seed: number) => {
   const random = randomFrom(writer, seed);
   const below = (most: number): number => Math.floor(random() * most);
-  const workers = Array.from({ length: 2 + below(4) }, (_, index) => ({ name: `worker-${index + 1}`, offset: below(CLOCKS_DIFFER + 1) }));
+  const workers = Array.from({ length: 2 + below(4) }, (_, index) => ({
+    name: `worker-${index + 1}`,
+    offset: below(CLOCKS_DIFFER + 1),
+  }));
   const hasOverlap = random() < 0.5;
   const holds: TrueHold[] = [];
   for (const key of ['orders', 'invoices'].slice(0, 1 + below(2))) {
@@ -37,7 +40,9 @@ const story = (writer: string, seed: number) => {
       const enter = intrudes ? free - 1 - below(900) : free + 1 + below(random() < 0.5 ? 5 : 400);
       const exit = Math.max(enter, free) + 1 + below(1_000);
       // Nobody enters twice at once.
-      if (holds.some((hold) => hold.who === name && hold.key === key && hold.exit >= enter)) continue;
+      if (holds.some((hold) => hold.who === name && hold.key === key && hold.exit >= enter)) {
+        continue;
+      }
       holds.push({ who: name, key, enter, exit });
       free = Math.max(free, exit);
     }
@@ -54,11 +59,16 @@ const story = (writer: string, seed: number) => {
   return { below, deeds };
 };
 
-/** The holds that the lines prove: where a release and the next acquisition are lost, two look like one. */
+/**
+ * The holds that the lines prove: where a release and the next acquisition are lost, two look like
+ * one.
+ */
 const holdsIn = (lines: readonly TrueDeed[]): TrueHold[] => {
   const open = new Map<string, TrueHold>();
   const holds: TrueHold[] = [];
-  for (const { who, key, did, really } of lines.toSorted((one, other) => one.really - other.really)) {
+  for (const { who, key, did, really } of lines.toSorted(
+    (one, other) => one.really - other.really,
+  )) {
     const name = `${who} ${key}`;
     const hold = open.get(name);
     if (hold) holds.push(did === 'released' ? { ...hold, exit: really } : hold);
@@ -70,7 +80,9 @@ const holdsIn = (lines: readonly TrueDeed[]): TrueHold[] => {
 };
 
 const overlapOf = (one: TrueHold, other: TrueHold): number =>
-  one.key === other.key && one.who !== other.who ? Math.min(one.exit, other.exit) - Math.max(one.enter, other.enter) : 0;
+  one.key === other.key && one.who !== other.who
+    ? Math.min(one.exit, other.exit) - Math.max(one.enter, other.enter)
+    : 0;
 
 type Lines = readonly (readonly TrueDeed[])[];
 
@@ -91,24 +103,42 @@ const FORMS: readonly ((deeds: Lines, below: (most: number) => number) => Lines)
 ];
 
 describe.each(Object.keys(WRITERS) as WriterName[])('in a log as written by %s', (writer) => {
-  itForSeeds('no overlap is invented or hidden', { quick: 2 * FORMS.length, full: 60 }, async (seeds) => {
-    for (const seed of seeds) {
-      const { below, deeds } = story(writer, seed);
-      const form = FORMS[seed % FORMS.length] ?? ((all: Lines) => all);
-      const files = form(deeds, below).filter((lines) => lines.length > 0);
-      const logs = files.map((lines, index) => logFile(`${index}.log`, lines.map((deed) => `${WRITERS[writer](deed)}\n`).join('')));
-      const { exitCode, checks } = await verdictOn(logs);
-      const holds = holdsIn(files.flat());
-      const which = `seed ${seed}\n${logs.length} files`;
-      for (const { contenders, key, counts } of checks[0]?.findings ?? []) {
-        if (!counts) continue;
-        const [one, other] = contenders;
-        const really = holds.some((a) => a.who === one && a.key === key && holds.some((b) => b.who === other && overlapOf(a, b) >= 0));
-        expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
+  itForSeeds(
+    'no overlap is invented or hidden',
+    { quick: 2 * FORMS.length, full: 60 },
+    async (seeds) => {
+      for (const seed of seeds) {
+        const { below, deeds } = story(writer, seed);
+        const form = FORMS[seed % FORMS.length] ?? ((all: Lines) => all);
+        const files = form(deeds, below).filter((lines) => lines.length > 0);
+        const logs = files.map((lines, index) =>
+          logFile(`${index}.log`, lines.map((deed) => `${WRITERS[writer](deed)}\n`).join('')),
+        );
+        const { exitCode, checks } = await verdictOn(logs);
+        const holds = holdsIn(files.flat());
+        const which = `seed ${seed}\n${logs.length} files`;
+        for (const { contenders, key, counts } of checks[0]?.findings ?? []) {
+          if (!counts) continue;
+          const [one, other] = contenders;
+          const really = holds.some(
+            (a) =>
+              a.who === one &&
+              a.key === key &&
+              holds.some((b) => b.who === other && overlapOf(a, b) >= 0),
+          );
+          expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
+        }
+        const longest = Math.max(
+          0,
+          ...holds.flatMap((one) => holds.map((other) => overlapOf(one, other))),
+        );
+        if (longest > CLOCK_ERROR) {
+          expect(exitCode, `${which}: an overlap of ${longest} ms`).not.toBe(0);
+        }
+        if (longest > 2 * CLOCK_ERROR + CLOCKS_DIFFER) {
+          expect(exitCode, `${which}: an overlap of ${longest} ms`).toBe(1);
+        }
       }
-      const longest = Math.max(0, ...holds.flatMap((one) => holds.map((other) => overlapOf(one, other))));
-      if (longest > CLOCK_ERROR) expect(exitCode, `${which}: an overlap of ${longest} ms`).not.toBe(0);
-      if (longest > 2 * CLOCK_ERROR + CLOCKS_DIFFER) expect(exitCode, `${which}: an overlap of ${longest} ms`).toBe(1);
-    }
-  });
+    },
+  );
 });

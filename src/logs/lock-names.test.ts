@@ -1,4 +1,7 @@
-/** Which lock a line is about. Two locks that are taken for one look like an overlap, and one that is taken for two hides it. */
+/**
+ * Which lock a line is about. Two locks that are taken for one look like an overlap, and one that
+ * is taken for two hides it.
+ */
 import { expect, it } from 'vitest';
 import { isoDate } from '../model/time.ts';
 import { NOON, verdictOnLines } from './logs.fixture.ts';
@@ -26,12 +29,22 @@ it.each<[string, Write]>([
 ])('the number of an order counts %s', async (_, write) => {
   expect(await verdictOnLines(logOf(write))).toMatchObject({ verdict: 'holds', exitCode: 0 });
   const { outcome } = await verdictOnLines(logOf(write, [4_711, 4_712, 4_711, 4_713, 4_713]));
-  expect(outcome[0]).toMatch(/^worker-1 and worker-0 were both in the critical section of order.4713 for 500 ms/);
+  expect(outcome[0]).toMatch(
+    /^worker-1 and worker-0 were both in the critical section of order.4713 for 500 ms/,
+  );
 });
 
 it.each<[string, Write, RegExp]>([
-  ['stands before the sentence', (did, order) => `Order ${order}: lock ${did}`, /the word before its sentence may name it/],
-  ['may be a token', (did, order) => `${did} lock orders ${order}`, /the whole name in its sentence may name it/],
+  [
+    'stands before the sentence',
+    (did, order) => `Order ${order}: lock ${did}`,
+    /the word before its sentence may name it/,
+  ],
+  [
+    'may be a token',
+    (did, order) => `${did} lock orders ${order}`,
+    /the whole name in its sentence may name it/,
+  ],
 ])('asks which lock it was if its number %s', async (_, write, question) => {
   const { verdict, checks } = await verdictOnLines(logOf(write, [11, 12, 13, 14, 15, 16]));
   expect(verdict).toBe('inconclusive');
@@ -39,7 +52,9 @@ it.each<[string, Write, RegExp]>([
 });
 
 it('asks which lock it was if a field tells apart what a vague sentence does not', async () => {
-  const lines = logOf((did, order) => JSON.stringify({ orderId: order, msg: `${did} shipping lock` }));
+  const lines = logOf((did, order) =>
+    JSON.stringify({ orderId: order, msg: `${did} shipping lock` }),
+  );
   const { verdict, checks } = await verdictOnLines(lines);
   expect(verdict).toBe('inconclusive');
   expect(checks[0]?.findings[0]?.text).toMatch(/orderId may name it/);
@@ -63,13 +78,19 @@ it('takes a release that failed for the end of the work', async () => {
     [31_000, 'worker-1 Could not release lock orders: not held by this instance'],
     [32_000, 'worker-2 released lock orders'],
   ] as const;
-  const { outcome } = await verdictOnLines(log.map(([at, text]) => `${isoDate(NOON + at)} INFO ${text}`));
-  expect(outcome[0]).toMatch(/^worker-1 and worker-2 were both in the critical section of orders for 1.0 s/);
+  const { outcome } = await verdictOnLines(
+    log.map(([at, text]) => `${isoDate(NOON + at)} INFO ${text}`),
+  );
+  expect(outcome[0]).toMatch(
+    /^worker-1 and worker-2 were both in the critical section of orders for 1.0 s/,
+  );
 });
 
 /** One line each, a second apart. */
 const judged = async (...lines: readonly string[]) => {
-  const { verdict, exitCode } = await verdictOnLines(lines.map((text, at) => `${isoDate(NOON + 1_000 * at)} ${text}`));
+  const { verdict, exitCode } = await verdictOnLines(
+    lines.map((text, at) => `${isoDate(NOON + 1_000 * at)} ${text}`),
+  );
   return exitCode === 3 ? 'open' : verdict;
 };
 
@@ -119,7 +140,11 @@ it.each([
   [
     'a lock that somebody else has',
     'open',
-    ["w1 Lock 'import' acquired", "w2 Lock 'import' acquired by another instance, skipping...", "w1 Lock 'import' released"],
+    [
+      "w1 Lock 'import' acquired",
+      "w2 Lock 'import' acquired by another instance, skipping...",
+      "w1 Lock 'import' released",
+    ],
   ],
   [
     'a loss after which the work went on',
@@ -178,13 +203,23 @@ it.each([
   expect(await judged(...lines)).toBe(verdict);
 });
 
-it.each(['lock_acquire_error', 'lock_acquire_requested', 'lock.acquire.retry'])('does not take %s for a grant', async (event) => {
-  const write = (worker: string, did: string) => JSON.stringify({ worker, lock: 'orders', event: did });
-  expect(await judged(write('w1', 'lock_acquired'), write('w2', event), write('w1', 'lock_released'))).toBe('open');
-});
+it.each(['lock_acquire_error', 'lock_acquire_requested', 'lock.acquire.retry'])(
+  'does not take %s for a grant',
+  async (event) => {
+    const write = (worker: string, did: string) =>
+      JSON.stringify({ worker, lock: 'orders', event: did });
+    expect(
+      await judged(write('w1', 'lock_acquired'), write('w2', event), write('w1', 'lock_released')),
+    ).toBe('open');
+  },
+);
 
 it('reads a message that says more than the others', async () => {
   const write = (worker: string, msg: string) => JSON.stringify({ worker, lock: 'orders', msg });
-  const lines = [write('w1', 'lock acquired'), write('w2', 'lock acquired (waited 3000 ms)'), write('w1', 'lock released')];
+  const lines = [
+    write('w1', 'lock acquired'),
+    write('w2', 'lock acquired (waited 3000 ms)'),
+    write('w1', 'lock released'),
+  ];
   expect(await judged(...lines, write('w2', 'lock released'))).toBe('violated');
 });

@@ -24,7 +24,8 @@ class SentNames {
 }
 
 const { path, name, reading, options } = workerData as ThreadTask;
-const post = (message: ThreadMessage, moved: ArrayBuffer[] = []): void => parentPort?.postMessage(message, moved);
+const post = (message: ThreadMessage, moved: ArrayBuffer[] = []): void =>
+  parentPort?.postMessage(message, moved);
 
 try {
   const [source] = logFiles([path], process.stdin);
@@ -39,13 +40,25 @@ try {
   };
   const log = new LogEvents({ ...source, name, open }, reading, options);
   const [who, key] = [new SentNames(), new SentNames()];
-  const facts = (): LogFacts => ({ summary: log.summary, offsets: log.offsets, permits: log.permits });
+  const facts = (): LogFacts => ({
+    summary: log.summary,
+    offsets: log.offsets,
+    permits: log.permits,
+  });
   let waiting = 0;
   parentPort?.on('message', () => {
     waiting -= 1;
   });
   for await (const { events, ...names } of log.batches()) {
-    post({ columns: events.columns(), who: who.since(names.who), key: key.since(names.key), facts: facts() }, events.buffers());
+    post(
+      {
+        columns: events.columns(),
+        who: who.since(names.who),
+        key: key.since(names.key),
+        facts: facts(),
+      },
+      events.buffers(),
+    );
     waiting += 1;
     while (waiting > AHEAD && parentPort) await once(parentPort, 'message');
   }

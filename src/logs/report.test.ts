@@ -15,7 +15,9 @@ it('says on what a pass rests', async () => {
 });
 
 it('says that a lease had not run out', async () => {
-  expect(await answerOn([hold('w1', 0, 5), hold('w2', 2, 3)], { ttl: nanos(30_000) })).toMatch(/lease of w1 ran until 10:15:30\.000/);
+  expect(await answerOn([hold('w1', 0, 5), hold('w2', 2, 3)], { ttl: nanos(30_000) })).toMatch(
+    /lease of w1 ran until 10:15:30\.000/,
+  );
 });
 
 it('classifies all overlaps, also beyond the quoted ones', async () => {

@@ -11,7 +11,8 @@ type Time = string | number | undefined;
 /** `a+` enters, `a-` leaves; its time stands behind it. */
 const log = (
   text: string,
-  timeOf: (seconds: number) => Time = (seconds) => new Date((SINCE_1970 + seconds) * 1_000).toISOString(),
+  timeOf: (seconds: number) => Time = (seconds) =>
+    new Date((SINCE_1970 + seconds) * 1_000).toISOString(),
 ): string[] =>
   text.split(' ').map((word) => {
     const [, who, what, seconds] = /^(\w+)([+-])(.*)$/.exec(word) ?? [];
@@ -20,7 +21,10 @@ const log = (
   });
 
 const judged = async (lines: readonly string[], clockError?: number) => {
-  const { exitCode, checks, doubts } = await verdictOnLines(lines, clockError === undefined ? {} : { clockError });
+  const { exitCode, checks, doubts } = await verdictOnLines(
+    lines,
+    clockError === undefined ? {} : { clockError },
+  );
   const [finding] = checks[0]?.findings ?? [];
   return { exitCode, text: finding?.text ?? '', lines: finding?.lines, doubts };
 };
@@ -31,7 +35,9 @@ describe('two logs, one after the other in a file', () => {
   it('overlap by their times', async () => {
     const { exitCode, text, lines } = await judged(log('a+0 a-40 b+5 b-45'));
     expect({ exitCode, lines }).toEqual({ exitCode: 1, lines: [1, 2, 3] });
-    expect(text).toBe('a and b were both in the critical section of k for 35 s, from 20:00:05.000.');
+    expect(text).toBe(
+      'a and b were both in the critical section of k for 35 s, from 20:00:05.000.',
+    );
   });
 
   it('are fine where they took turns', async () => {
@@ -44,10 +50,22 @@ describe('two logs, one after the other in a file', () => {
     ['milliseconds', (seconds: number) => (SINCE_1970 + seconds) * 1e3],
     ['microseconds', (seconds: number) => (SINCE_1970 + seconds) * 1e6],
     ['nanoseconds', (seconds: number) => `${SINCE_1970 + seconds}000000000`],
-    ['local dates', (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')},000`],
-    ['dates with slashes', (seconds: number) => `2026/01/31 12:00:${String(seconds).padStart(2, '0')}`],
-    ['dates with the name of their zone', (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')}.5 +0000 UTC`],
-    ['dates with a zone apart', (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')} +0100`],
+    [
+      'local dates',
+      (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')},000`,
+    ],
+    [
+      'dates with slashes',
+      (seconds: number) => `2026/01/31 12:00:${String(seconds).padStart(2, '0')}`,
+    ],
+    [
+      'dates with the name of their zone',
+      (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')}.5 +0000 UTC`,
+    ],
+    [
+      'dates with a zone apart',
+      (seconds: number) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')} +0100`,
+    ],
   ])('are read in %s', async (_, timeOf) => {
     expect((await judged(log('a+0 a-40 b+5 b-45', timeOf))).text).toMatch(
       /^a and b were both in the critical section of k for (35 s|34 s to 36 s)/,
@@ -56,7 +74,11 @@ describe('two logs, one after the other in a file', () => {
   });
 
   it.each([
-    ['count from the start of each machine', (seconds: number) => seconds * 1e9, /^Line 3 is 35 s older than line 2/],
+    [
+      'count from the start of each machine',
+      (seconds: number) => seconds * 1e9,
+      /^Line 3 is 35 s older than line 2/,
+    ],
     [
       'are milliseconds since the start of each',
       (seconds: number) => seconds * 1e3,
@@ -69,7 +91,10 @@ describe('two logs, one after the other in a file', () => {
 
   it('prove nothing where a line has no time', async () => {
     const { exitCode, doubts } = await judged(log('a+0 a-40 b+ b-45'));
-    expect({ exitCode, doubts }).toEqual({ exitCode: 3, doubts: [expect.stringMatching(/^Line 3 has no time, and line 1 has one/)] });
+    expect({ exitCode, doubts }).toEqual({
+      exitCode: 3,
+      doubts: [expect.stringMatching(/^Line 3 has no time, and line 1 has one/)],
+    });
   });
 });
 
@@ -85,24 +110,43 @@ describe('logs of several machines, sorted by time', () => {
   });
 
   it('are too close to call where whole seconds are', async () => {
-    const seconds = (time: number): string => new Date(time * 1_000).toISOString().replace('.000', '');
+    const seconds = (time: number): string =>
+      new Date(time * 1_000).toISOString().replace('.000', '');
     expect((await judged(log('a+0 b+4 a-5 b-9', seconds))).exitCode).toBe(3);
-    expect((await judged(log('a+0 b+5 a-5 b-9', seconds), 0)).text).toMatch(/by lines 1, 2 and 3, but their times are too coarse/);
+    expect((await judged(log('a+0 b+5 a-5 b-9', seconds), 0)).text).toMatch(
+      /by lines 1, 2 and 3, but their times are too coarse/,
+    );
     expect((await judged(log('a+0 b+3 a-5 b-9', seconds))).exitCode).toBe(1);
   });
 });
 
 describe('lines that are missing', () => {
   it.each([
-    ['one name enters twice, leaves once, and another enters', 'a+ a+ a- b+ b-', /^a entered k \(line 1\) and again \(line 2\)/],
-    ['one name enters twice and leaves twice', 'b+ b- a+ a+ a- a- b+ b-', /^a entered k \(line 3\) and again \(line 4\)/],
+    [
+      'one name enters twice, leaves once, and another enters',
+      'a+ a+ a- b+ b-',
+      /^a entered k \(line 1\) and again \(line 2\)/,
+    ],
+    [
+      'one name enters twice and leaves twice',
+      'b+ b- a+ a+ a- a- b+ b-',
+      /^a entered k \(line 3\) and again \(line 4\)/,
+    ],
     [
       'one never leaves, and another enters',
       'a+ b+ b-',
       /^a entered k \(line 1\), and no line says that it had left when b came \(line 2\)/,
     ],
-    ['one leaves that never entered', 'a+ a- b- b+ b-', /^b left k \(line 3\), and no line says when it had entered/],
-    ['a line comes late', 'a+0 a-5 b+6 a+1 b-9', /^Line 4 is 4\.0 s older than line 2, and both come from a/],
+    [
+      'one leaves that never entered',
+      'a+ a- b- b+ b-',
+      /^b left k \(line 3\), and no line says when it had entered/,
+    ],
+    [
+      'a line comes late',
+      'a+0 a-5 b+6 a+1 b-9',
+      /^Line 4 is 4\.0 s older than line 2, and both come from a/,
+    ],
   ])('leave it open: %s', async (_, text, words) => {
     const { exitCode, doubts } = await judged(log(text));
     expect({ exitCode, doubts }).toEqual({ exitCode: 3, doubts: [expect.stringMatching(words)] });
@@ -122,7 +166,10 @@ describe('lines that are missing', () => {
 describe('a right lock, with machines whose clocks differ by less than the limit', () => {
   const CLOCK_ERROR = 0.1;
 
-  /** What each of three machines writes. `overlap`: for so many seconds two are inside at once, somewhere. */
+  /**
+   * What each of three machines writes. `overlap`: for so many seconds two are inside at once,
+   * somewhere.
+   */
   const logsOf = (seed: number, overlap?: number): string[][] => {
     const random = randomFrom('clocks', seed);
     const offsets = [random() * CLOCK_ERROR, random() * CLOCK_ERROR, random() * CLOCK_ERROR];
@@ -141,23 +188,44 @@ describe('a right lock, with machines whose clocks differ by less than the limit
         .filter(({ who }) => who === machine)
         .flatMap(({ who, enter, exit }) =>
           [enter, exit].map((time, index) =>
-            JSON.stringify({ at: (time + offset).toFixed(6), who: `w${who}`, type: ['enter', 'exit'][index], key: 'k' }),
+            JSON.stringify({
+              at: (time + offset).toFixed(6),
+              who: `w${who}`,
+              type: ['enter', 'exit'][index],
+              key: 'k',
+            }),
           ),
         ),
     );
   };
-  const inFiles = (logs: readonly string[][]) => ({ pasted: logs.flat(), sorted: logs.flat().toSorted() });
+  const inFiles = (logs: readonly string[][]) => ({
+    pasted: logs.flat(),
+    sorted: logs.flat().toSorted(),
+  });
 
-  for (const how of ['pasted', 'sorted'] as const)
-    itForSeeds(`is never violated, and a long overlap always: ${how}`, { quick: 15, full: 60 }, async (seeds) => {
-      for (const seed of seeds) {
-        expect((await judged(inFiles(logsOf(seed))[how], nanos(CLOCK_ERROR * 1_000))).exitCode, `seed ${seed}`).not.toBe(1);
-        expect(
-          (await judged(inFiles(logsOf(seed, 2.1 * CLOCK_ERROR))[how], nanos(CLOCK_ERROR * 1_000))).exitCode,
-          `planted, seed ${seed}`,
-        ).toBe(1);
-      }
-    });
+  for (const how of ['pasted', 'sorted'] as const) {
+    itForSeeds(
+      `is never violated, and a long overlap always: ${how}`,
+      { quick: 15, full: 60 },
+      async (seeds) => {
+        for (const seed of seeds) {
+          expect(
+            (await judged(inFiles(logsOf(seed))[how], nanos(CLOCK_ERROR * 1_000))).exitCode,
+            `seed ${seed}`,
+          ).not.toBe(1);
+          expect(
+            (
+              await judged(
+                inFiles(logsOf(seed, 2.1 * CLOCK_ERROR))[how],
+                nanos(CLOCK_ERROR * 1_000),
+              )
+            ).exitCode,
+            `planted, seed ${seed}`,
+          ).toBe(1);
+        }
+      },
+    );
+  }
 });
 
 it.each([
@@ -201,15 +269,22 @@ describe('a broken line', () => {
 
   it.each([
     ['cut', (lines: string[], at: number) => lines.splice(at, 1, (lines[at] ?? '').slice(0, 17))],
-    ['run together with the next', (lines: string[], at: number) => lines.splice(at, 2, `${lines[at]}${lines[at + 1]}`)],
+    [
+      'run together with the next',
+      (lines: string[], at: number) => lines.splice(at, 2, `${lines[at]}${lines[at + 1]}`),
+    ],
   ] as const)('that is %s is never taken for a pass, and invents nothing', async (_, damage) => {
-    const whole = new Set((await verdictOnLines(turns)).checks[0]?.findings.map(({ contenders }) => contenders.join()));
+    const whole = new Set(
+      (await verdictOnLines(turns)).checks[0]?.findings.map(({ contenders }) => contenders.join()),
+    );
     for (let at = 0; at < turns.length - 1; at += 1) {
       const damaged = [...turns];
       damage(damaged, at);
       const { exitCode, checks, doubts } = await verdictOnLines(damaged);
       expect(exitCode, `line ${at + 1}`).not.toBe(0);
-      for (const { counts, contenders } of checks[0]?.findings ?? []) if (counts) expect(whole).toContain(contenders.join());
+      for (const { counts, contenders } of checks[0]?.findings ?? []) {
+        if (counts) expect(whole).toContain(contenders.join());
+      }
       if (exitCode === 3) expect(doubts[0]).toMatch(/not JSON/);
     }
   });
@@ -221,19 +296,33 @@ describe('several logs', () => {
   it('are merged by their times, and each line keeps its file', async () => {
     const logs = [logFile('a.log', text(log('a+0 a-40'))), logFile('b.log', text(log('b+5 b-45')))];
     const [finding] = (await verdictOn(logs)).checks[0]?.findings ?? [];
-    expect(finding?.quotes?.map(({ file, line }) => `${file}:${line}`)).toEqual(['a.log:1', 'b.log:1', 'a.log:2']);
+    expect(finding?.quotes?.map(({ file, line }) => `${file}:${line}`)).toEqual([
+      'a.log:1',
+      'b.log:1',
+      'a.log:2',
+    ]);
   });
 
   it.each([
     ['one has no times', log('b+ b-'), /^a\.log and b\.log cannot be put in order/],
-    ['only one names its time zone', log('b+5 b-45', (seconds) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')}`), /--zone/],
+    [
+      'only one names its time zone',
+      log('b+5 b-45', (seconds) => `2026-01-31 12:00:${String(seconds).padStart(2, '0')}`),
+      /--zone/,
+    ],
   ])('prove nothing together where %s', async (_, lines, words) => {
-    const { exitCode, doubts } = await verdictOn([logFile('a.log', text(log('a+0 a-40'))), logFile('b.log', text(lines))]);
+    const { exitCode, doubts } = await verdictOn([
+      logFile('a.log', text(log('a+0 a-40'))),
+      logFile('b.log', text(lines)),
+    ]);
     expect({ exitCode, doubts }).toEqual({ exitCode: 3, doubts: [expect.stringMatching(words)] });
   });
 
   it('can be compared once the zone is said', async () => {
-    const local = log('b+5 b-45', (seconds) => `2025-12-23 21:00:${String(seconds).padStart(2, '0')}.000`);
+    const local = log(
+      'b+5 b-45',
+      (seconds) => `2025-12-23 21:00:${String(seconds).padStart(2, '0')}.000`,
+    );
     const logs = [logFile('a.log', text(log('a+0 a-40'))), logFile('b.log', text(local))];
     expect((await verdictOn(logs, { zone: 'Europe/Berlin' })).exitCode).toBe(1);
   });
@@ -241,10 +330,16 @@ describe('several logs', () => {
 
 describe('work that was done twice in one day', () => {
   const once = { oncePer: parsePeriod('1d') };
-  const at = (who: string, type: string, time: string) => JSON.stringify({ who, type, key: 'nightly', at: `2026-03-04T${time}Z` });
+  const at = (who: string, type: string, time: string) =>
+    JSON.stringify({ who, type, key: 'nightly', at: `2026-03-04T${time}Z` });
 
   it('is found where the two never met', async () => {
-    const lines = [at('a', 'enter', '01:00:00'), at('a', 'exit', '01:05:00'), at('b', 'enter', '02:00:00'), at('b', 'exit', '02:05:00')];
+    const lines = [
+      at('a', 'enter', '01:00:00'),
+      at('a', 'exit', '01:05:00'),
+      at('b', 'enter', '02:00:00'),
+      at('b', 'exit', '02:05:00'),
+    ];
     expect((await verdictOnLines(lines, once)).exitCode).toBe(1);
   });
 
@@ -256,7 +351,9 @@ describe('work that was done twice in one day', () => {
 
   it('cannot be looked for without dates', async () => {
     const lines = ['{"who":"a","type":"enter"}', '{"who":"a","type":"exit"}'];
-    await expect(verdictOnLines(lines, once)).rejects.toThrow('--once-per: the lines of service.log have no date');
+    await expect(verdictOnLines(lines, once)).rejects.toThrow(
+      '--once-per: the lines of service.log have no date',
+    );
   });
 });
 
@@ -270,17 +367,32 @@ it.each([
   [0, 'r1+ r2+ r1- r2- w+ w-'],
   [1, 'r1+ w+ r1- w-'],
   [1, 'w+ r1+ r1- w-'],
-])('lets readers be inside together, and a writer only alone: exit %i for %s', async (exitCode, steps) => {
-  const lines = steps.split(' ').map((step) => {
-    const [who, isEnter] = [step.slice(0, -1), step.endsWith('+')];
-    return JSON.stringify({ who, type: isEnter ? 'enter' : 'exit', key: 'orders', ...(isEnter && who !== 'w' && { shared: true }) });
-  });
-  expect((await verdictOnLines(lines)).exitCode).toBe(exitCode);
-});
+])(
+  'lets readers be inside together, and a writer only alone: exit %i for %s',
+  async (exitCode, steps) => {
+    const lines = steps.split(' ').map((step) => {
+      const [who, isEnter] = [step.slice(0, -1), step.endsWith('+')];
+      return JSON.stringify({
+        who,
+        type: isEnter ? 'enter' : 'exit',
+        key: 'orders',
+        ...(isEnter && who !== 'w' && { shared: true }),
+      });
+    });
+    expect((await verdictOnLines(lines)).exitCode).toBe(exitCode);
+  },
+);
 
 it('passes the starts of one worker only if the user says that there is no other', async () => {
-  const log = [0, 1].map((day) => `beat-1 | ${isoDate(NOON + 86_400_000 * day)} Scheduler: Sending due task mail (shop.mail)`);
-  expect(await answerOn([log], { oncePer: parsePeriod('1d') })).toMatch(/^3: These logs show only one process/);
+  const log = [0, 1].map(
+    (day) =>
+      `beat-1 | ${isoDate(NOON + 86_400_000 * day)} Scheduler: Sending due task mail (shop.mail)`,
+  );
+  expect(await answerOn([log], { oncePer: parsePeriod('1d') })).toMatch(
+    /^3: These logs show only one process/,
+  );
   expect(await answerOn([log], { oncePer: parsePeriod('1d'), who: '' })).toMatch(/^0/);
-  expect(await answerOn([log, ['beat: Starting...']], { oncePer: parsePeriod('1d') })).toMatch(/^0/);
+  expect(await answerOn([log, ['beat: Starting...']], { oncePer: parsePeriod('1d') })).toMatch(
+    /^0/,
+  );
 });

@@ -11,7 +11,11 @@ const inject = (fault: FaultSpec, more: Partial<Step> & { for?: number } = {}): 
   inject: fault,
   ...more,
 });
-const heal = (plus: number | 'ttl'): Step => ({ name: 'end', when: { on: 'previous', plus }, heal: ['fault'] });
+const heal = (plus: number | 'ttl'): Step => ({
+  name: 'end',
+  when: { on: 'previous', plus },
+  heal: ['fault'],
+});
 const KILL = { kind: 'kill-contender', contender: 'c1' } as const;
 const STOP = { kind: 'stop-contender', contender: 'c1' } as const;
 const CUT = { kind: 'cut', nodes: 'all', from: 'c1' } as const;
@@ -28,9 +32,22 @@ it.each<[string, string | undefined, Story]>([
   ['short work', undefined, storyOf([])],
   ['long work', 'long-work', storyOf([], 2_000)],
   ['a killed holder', 'holder-dies', storyOf([inject(KILL)])],
-  ['whichever holder', 'holder-dies', storyOf([inject({ ...KILL, contender: 'the holder' }, { when: { on: 'event', type: 'enter' } })])],
+  [
+    'whichever holder',
+    'holder-dies',
+    storyOf([
+      inject({ ...KILL, contender: 'the holder' }, { when: { on: 'event', type: 'enter' } }),
+    ]),
+  ],
   ['a killed waiter', undefined, storyOf([inject({ ...KILL, contender: 'c2' })])],
-  ['a former holder', undefined, storyOf([{ name: 'in', when: enter, let: [] }, inject(KILL, { when: { ...enter, type: 'exit' } })])],
+  [
+    'a former holder',
+    undefined,
+    storyOf([
+      { name: 'in', when: enter, let: [] },
+      inject(KILL, { when: { ...enter, type: 'exit' } }),
+    ]),
+  ],
   ['a long pause', 'holder-paused', storyOf([inject(STOP), heal('ttl')])],
   ['a short pause', 'mild holder-paused', storyOf([inject(STOP), heal(100)])],
   ['a cut while the holder works', 'holder-cut-off', storyOf([inject(CUT, { detain })])],
@@ -41,9 +58,16 @@ it.each<[string, string | undefined, Story]>([
   [
     'a promotion',
     'failover',
-    storyOf([inject({ kind: 'kill', nodes: 'primary' }), { name: 'new', when: { on: 'previous' }, await: 'promotion' }]),
+    storyOf([
+      inject({ kind: 'kill', nodes: 'primary' }),
+      { name: 'new', when: { on: 'previous' }, await: 'promotion' },
+    ]),
   ],
-  ['a clock behind a cut', 'clock-jump', storyOf([inject(CUT), inject({ kind: 'step-clock', nodes: 'all' }, { name: 'clock' })])],
+  [
+    'a clock behind a cut',
+    'clock-jump',
+    storyOf([inject(CUT), inject({ kind: 'step-clock', nodes: 'all' }, { name: 'clock' })]),
+  ],
 ])('%s asks %s', (_, words, story) => {
   const asked = askedBy(story, 'sentinel');
   expect(asked && `${asked.mild ? 'mild ' : ''}${asked.question}`).toBe(words);

@@ -1,4 +1,7 @@
-/** The shape of a contract in outside input. The published types include `contract.ts`, and must not need zod. */
+/**
+ * The shape of a contract in outside input. The published types include `contract.ts`, and must not
+ * need zod.
+ */
 import { z } from 'zod';
 
 export const contractSchema = z.object({

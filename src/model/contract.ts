@@ -5,11 +5,16 @@ import type { Period } from './period.ts';
 export interface Contract {
   /** A semaphore: this many holders may be inside at once. At least 2. */
   readonly permits?: number;
-  /** A read-write lock: shared holds may overlap each other, and an exclusive hold may overlap none. */
+  /**
+   * A read-write lock: shared holds may overlap each other, and an exclusive hold may overlap none.
+   */
   readonly readWrite?: true;
   /** A holder may take the lock again, and keeps it until its outer release. */
   readonly reentrant?: true;
-  /** An election: the record stays while its holder changes, and a leader may leave without releasing it. */
+  /**
+   * An election: the record stays while its holder changes, and a leader may leave without
+   * releasing it.
+   */
   readonly leader?: true;
   /** The work is done once in each period. Holds of different periods may overlap. */
   readonly oncePer?: Period;
@@ -31,18 +36,35 @@ export interface ContractFlags {
 
 export const MUTEX: Contract = {};
 
-export const isMutex = (contract: Contract): boolean => Object.values(contract).every((promise) => promise === undefined);
+export const isMutex = (contract: Contract): boolean =>
+  Object.values(contract).every((promise) => promise === undefined);
 
-/** Whether a second holder is always a violation. Only then does the value of the lock's key identify its holder. */
-export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean => !permits && !readWrite && !oncePer;
+/**
+ * Whether a second holder is always a violation. Only then does the value of the lock's key
+ * identify its holder.
+ */
+export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean =>
+  !permits && !readWrite && !oncePer;
 
-export const CLAIM_FIELDS: readonly string[] = ['permits', 'shared'] satisfies (keyof StatedClaim)[];
+export const CLAIM_FIELDS: readonly string[] = [
+  'permits',
+  'shared',
+] satisfies (keyof StatedClaim)[];
 
-/** The parts of a contract that a program or module states by itself: `permits=3`, `shared`. @returns the invalid detail, if there is one */
-export const statedClaim = ({ permits, shared }: Readonly<Record<string, unknown>>): StatedClaim | string => {
+/**
+ * The parts of a contract that a program or module states by itself: `permits=3`, `shared`.
+ * @returns the invalid detail, if there is one
+ */
+export const statedClaim = ({
+  permits,
+  shared,
+}: Readonly<Record<string, unknown>>): StatedClaim | string => {
   const count = Number(permits ?? 1);
   if (!Number.isSafeInteger(count) || count < 1) return `permits=${String(permits)}`;
-  return { ...(count > 1 && { permits: count }), ...((shared === true || shared === 'true') && { shared: true }) };
+  return {
+    ...(count > 1 && { permits: count }),
+    ...((shared === true || shared === 'true') && { shared: true }),
+  };
 };
 
 export interface StatedClaim {
@@ -56,7 +78,13 @@ export const contractOfClaim = ({ permits, shared }: StatedClaim): Contract => (
 });
 
 /** Such as `a semaphore of 3 permits`. */
-export const contractInWords = ({ permits, readWrite, reentrant, leader, oncePer }: Contract): string => {
+export const contractInWords = ({
+  permits,
+  readWrite,
+  reentrant,
+  leader,
+  oncePer,
+}: Contract): string => {
   if (permits) return `a semaphore of ${permits} permits`;
   if (oncePer) return `a lock for work that is due once in each ${oncePer.words}`;
   if (leader) return 'an election';
@@ -73,12 +101,18 @@ export interface Claim {
 }
 
 /** Whether two claims on one key compete for the same permits. */
-export const conflicts = (one: Claim, other: Claim): boolean => !(one.shared && other.shared) && one.period === other.period;
+export const conflicts = (one: Claim, other: Claim): boolean =>
+  !(one.shared && other.shared) && one.period === other.period;
 
-export const permitsFor = (contract: Contract, claim: Claim): number => claim.permits ?? contract.permits ?? 1;
+export const permitsFor = (contract: Contract, claim: Claim): number =>
+  claim.permits ?? contract.permits ?? 1;
 
 /** The holders that must keep this claim out. Empty if there is room for it. */
-export const blockersOf = <Holder extends Claim>(contract: Contract, claim: Claim, holders: readonly Holder[]): readonly Holder[] => {
+export const blockersOf = <Holder extends Claim>(
+  contract: Contract,
+  claim: Claim,
+  holders: readonly Holder[],
+): readonly Holder[] => {
   const rivals = holders.filter((holder) => holder !== claim && conflicts(holder, claim));
   return rivals.length >= permitsFor(contract, claim) ? rivals : [];
 };

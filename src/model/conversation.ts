@@ -1,6 +1,7 @@
 /**
- * The lines that the tap writes into a history: what contenders say to their servers, and what that does to the lock's keys.
- * `text` and `command` are for reports. Rules read the other fields, so a better wording changes no verdict.
+ * The lines that the tap writes into a history: what contenders say to their servers, and what that
+ * does to the lock's keys. `text` and `command` are for reports. Rules read the other fields, so a
+ * better wording changes no verdict.
  */
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -23,9 +24,11 @@ export interface ConnectionLine extends OnConnection {
 }
 
 /**
- * - `lock`: it names the lock's key, a key or channel that is named after it, or the lock's session. A transaction's MULTI, EXEC and WAIT count too.
+ * - `lock`: it names the lock's key, a key or channel that is named after it, or the lock's
+ *   session. A transaction's MULTI, EXEC and WAIT count too.
  * - `heartbeat`: it keeps a connection or a session alive.
- * - `other`: anything else, such as the set-up of a connection, or another key. Its text is only the command's name.
+ * - `other`: anything else, such as the set-up of a connection, or another key. Its text is only
+ *   the command's name.
  * - `burst`: bytes of a protocol that the tap does not read.
  */
 export const TOPICS = ['lock', 'heartbeat', 'other', 'burst'] as const;
@@ -37,30 +40,50 @@ export interface RequestLine extends OnConnection {
   /** Unique in the run. */
   readonly id: number;
   readonly topic: Topic;
-  /** For people, and bounded: `SET orders c1-7f3a NX PX 3000`, `script 3f2a1b orders`, `create /orders/lock-`, `71 bytes`. */
+  /**
+   * For people, and bounded: `SET orders c1-7f3a NX PX 3000`, `script 3f2a1b orders`,
+   * `create /orders/lock-`, `71 bytes`.
+   */
   readonly text: string;
-  /** The same for each repetition of a request, whatever its key and values: `SET NX`, `script 3f2a1b`, `create`. */
+  /**
+   * The same for each repetition of a request, whatever its key and values: `SET NX`,
+   * `script 3f2a1b`, `create`.
+   */
   readonly shape: string;
-  /** The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of older versions lack this field. */
+  /**
+   * The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of
+   * older versions lack this field.
+   */
   readonly keys?: readonly string[];
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
   /** It lets the `deferred` requests of its connection take effect. */
   readonly commits?: true;
-  /** It is a release that may be refused: `pg_advisory_unlock`, or a script that only compares and deletes. */
+  /**
+   * It is a release that may be refused: `pg_advisory_unlock`, or a script that only compares and
+   * deletes.
+   */
   readonly unlocks?: true;
-  /** It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client tracking. */
+  /**
+   * It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client
+   * tracking.
+   */
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
   readonly setsExpiry?: true;
   /** The errors that PostgreSQL can give to it. Only the first request of each shape lists them. */
   readonly errors?: readonly string[];
-  /** This many requests of its contender and shape came before it, and have no lines. None of them concerned the lock. */
+  /**
+   * This many requests of its contender and shape came before it, and have no lines. None of them
+   * concerned the lock.
+   */
   readonly omitted?: number;
 }
 
 export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string): boolean =>
-  keys.some((named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))));
+  keys.some(
+    (named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))),
+  );
 
 /**
  * - `unready`: the server can grant a lock to nobody, for example while it loads its data.
@@ -72,7 +95,10 @@ export type ErrorKind = (typeof ERROR_KINDS)[number];
 /** Written when the tap passes a reply on to the contender, and before it does. */
 export interface ReplyLine extends OnConnection {
   readonly type: 'reply';
-  /** The `id` of its request. Absent for a message that the server sends by itself, such as a notification. */
+  /**
+   * The `id` of its request. Absent for a message that the server sends by itself, such as a
+   * notification.
+   */
   readonly request?: number;
   /** For people, and bounded: `OK`, `nil`, `0`, `"c1-7f3a"`, `NOSCRIPT`. */
   readonly text: string;
@@ -90,16 +116,27 @@ export interface ReplyLine extends OnConnection {
 }
 
 /**
- * - `created`: the entry did not exist. A write to an entry that exists is `overwritten` if it changes the value, and else `renewed`.
+ * - `created`: the entry did not exist. A write to an entry that exists is `overwritten` if it
+ *   changes the value, and else `renewed`.
  * - `renewed`: only its time to live or its score was set.
  * - `deleted`: a request removed it, or ended its session.
  * - `expired`: its lease or session ran out, or a request removed it by its age.
  * - `dropped`: the server was emptied, or evicted it.
  */
-export const CHANGES = ['created', 'overwritten', 'renewed', 'deleted', 'expired', 'dropped'] as const;
+export const CHANGES = [
+  'created',
+  'overwritten',
+  'renewed',
+  'deleted',
+  'expired',
+  'dropped',
+] as const;
 export type ChangeKind = (typeof CHANGES)[number];
 
-/** The server reports a change of a lock's key. Changes of one server stand in that server's order, and may be written a moment late. */
+/**
+ * The server reports a change of a lock's key. Changes of one server stand in that server's order,
+ * and may be written a moment late.
+ */
 export interface ChangeLine {
   readonly type: 'change';
   /** Absent where the servers keep one store by consensus. */
@@ -108,7 +145,10 @@ export interface ChangeLine {
   readonly db?: number;
   /** One of `begin.keys`, or the key of a self-driven program's hold. */
   readonly key: string;
-  /** Where the key has parts: a field, a member, or a place in a queue. A change of the whole key has a line for each part. */
+  /**
+   * Where the key has parts: a field, a member, or a place in a queue. A change of the whole key
+   * has a line for each part.
+   */
   readonly entry?: string;
   readonly what: ChangeKind;
   /** The contender whose request did it. Absent if none did, or the tap cannot tell. */
@@ -119,7 +159,10 @@ export interface ChangeLine {
   readonly command?: string;
   /** The write adds to the value, such as to a count or a list. The entry stays its creator's. */
   readonly adds?: true;
-  /** The row's lease had run out, and it still named this owner. So nobody else has had the lock meanwhile. */
+  /**
+   * The row's lease had run out, and it still named this owner. So nobody else has had the lock
+   * meanwhile.
+   */
   readonly resumes?: true;
   /** The entry is a member of a sorted set. */
   readonly scored?: true;
@@ -127,7 +170,10 @@ export interface ChangeLine {
   readonly score?: number;
   /** The value after the change, bounded. Absent unless the key is known to be a lock. */
   readonly value?: string;
-  /** The time to live after the change. Absent if the entry does not expire, or the server does not tell. */
+  /**
+   * The time to live after the change. Absent if the entry does not expire, or the server does not
+   * tell.
+   */
   readonly ttl?: Millis;
   /** The entry ends with its owner's session. */
   readonly ephemeral?: true;
@@ -138,8 +184,9 @@ export interface ChangeLine {
 }
 
 /**
- * From `on` to `off`, the history has every change of the lock's keys on this server. Entries that exist at `on` follow as `created`, without `by`.
- * Nothing is concluded from a time without a watch.
+ * From `on` to `off`, the history has every change of the lock's keys on this server. Entries that
+ * exist at `on` follow as `created`, without `by`. Nothing is concluded from a time without a
+ * watch.
  */
 export interface WatchLine {
   readonly type: 'watch';
@@ -147,17 +194,25 @@ export interface WatchLine {
   readonly state: 'on' | 'off';
 }
 
-/** The tap has written as many lines as it may. It still passes all traffic, and records nothing more. */
+/**
+ * The tap has written as many lines as it may. It still passes all traffic, and records nothing
+ * more.
+ */
 export interface TapFull {
   readonly type: 'tap-full';
 }
 
-/** The tap has met data that it cannot parse. It passes the rest of this connection on as bursts. */
+/**
+ * The tap has met data that it cannot parse. It passes the rest of this connection on as bursts.
+ */
 export interface UnreadableLine extends OnConnection {
   readonly type: 'unreadable';
 }
 
-/** Since `from`, the tap has been too busy with requests that do not concern the lock to pass any on in time. Written once. */
+/**
+ * Since `from`, the tap has been too busy with requests that do not concern the lock to pass any on
+ * in time. Written once.
+ */
 export interface TapOverloaded {
   readonly type: 'tap-overloaded';
   readonly from: Nanos;
@@ -168,10 +223,15 @@ export interface TapOverloaded {
 /** From such a line on, requests are missing in the history, or their times mean nothing. */
 export type Blindness = TapFull | TapOverloaded | UnreadableLine;
 
-export const isBlindness = <Line extends { readonly type: string }>(line: Line): line is Line & Blindness =>
+export const isBlindness = <Line extends { readonly type: string }>(
+  line: Line,
+): line is Line & Blindness =>
   line.type === 'tap-full' || line.type === 'tap-overloaded' || line.type === 'unreadable';
 
-/** Whether it spoils the holds of a service. Even a log needs requests to date a release, but a long run may go on when the record is full. */
+/**
+ * Whether it spoils the holds of a service. Even a log needs requests to date a release, but a long
+ * run may go on when the record is full.
+ */
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
   type === 'tap-full' ? witness === 'requests' : witness !== undefined;
 
@@ -179,11 +239,18 @@ export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): b
 export const MOST_TAP_MEGABYTES = 64;
 
 export const blindnessInWords = (line: Blindness): string => {
-  if (line.type === 'unreadable')
+  if (line.type === 'unreadable') {
     return `The test could not read what ${line.by} and ${line.node} sent each other, so later requests on that connection were not seen`;
+  }
   return line.type === 'tap-full'
     ? `The service sent more requests than a history records (${MOST_TAP_MEGABYTES} MB), so its later holds were not seen. Give it less work`
     : `This machine passed on ${line.rate} requests a second for other keys than the lock's, and could not keep up. Turn the cache off, or give it less work`;
 };
 
-export type ConversationLine = ConnectionLine | RequestLine | ReplyLine | ChangeLine | WatchLine | Blindness;
+export type ConversationLine =
+  | ConnectionLine
+  | RequestLine
+  | ReplyLine
+  | ChangeLine
+  | WatchLine
+  | Blindness;

@@ -10,9 +10,16 @@ import type { ServiceOptions, ServiceTraits } from './service.ts';
 import type { Millis } from './time.ts';
 import { can, type Endpoint, type NodeRole, type TopologyKind } from './topology.ts';
 
-/** A program in any language, or a module that a contender loads. `service`: the program is tested as it is. */
+/**
+ * A program in any language, or a module that a contender loads. `service`: the program is tested
+ * as it is.
+ */
 export type Source = (
-  | { readonly kind: 'program'; readonly command: readonly string[]; readonly service?: ServiceOptions }
+  | {
+      readonly kind: 'program';
+      readonly command: readonly string[];
+      readonly service?: ServiceOptions;
+    }
   | { readonly kind: 'module'; readonly file: string }
 ) & {
   /** A shell command that prepares the servers of `--on` for it. */
@@ -21,15 +28,19 @@ export type Source = (
   readonly data?: string;
 };
 
-export const serviceOptionsOf = (source: Source): ServiceOptions => (source.kind === 'program' && source.service) || {};
+export const serviceOptionsOf = (source: Source): ServiceOptions =>
+  (source.kind === 'program' && source.service) || {};
 
 /**
- * The lease that the preflight asks for. It is a whole number of seconds, because some servers count in seconds. And it is unusual: a lock with
- * this lease took it from LOCK_TTL_MS.
+ * The lease that the preflight asks for. It is a whole number of seconds, because some servers
+ * count in seconds. And it is unusual: a lock with this lease took it from LOCK_TTL_MS.
  */
 export const PREFLIGHT_TTL: Millis = 7_000;
 
-/** The shortest lease with which the preflight looks for a renewal. A lock may renew too seldom for a shorter one. */
+/**
+ * The shortest lease with which the preflight looks for a renewal. A lock may renew too seldom for
+ * a shorter one.
+ */
 export const RENEWAL_TTL: Millis = 2_000;
 
 /** The traits that the lock's driver reports. */
@@ -52,7 +63,10 @@ export interface ReportedTraits {
   readonly cancels?: true;
 }
 
-/** The traits that a preflight has found. Run files store them (run/conductor/recipe.ts), and lock-profile.ts draws the conclusions. */
+/**
+ * The traits that a preflight has found. Run files store them (run/conductor/recipe.ts), and
+ * lock-profile.ts draws the conclusions.
+ */
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
   readonly key: string;
@@ -69,9 +83,15 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * - `null`: it has no lease. It ends with its connection, or never.
    */
   readonly ownTtl?: Millis | null;
-  /** Its value has the time at which its lease ends, and the next holder takes the key over. A time to live only cleans up. */
+  /**
+   * Its value has the time at which its lease ends, and the next holder takes the key over. A time
+   * to live only cleans up.
+   */
   readonly leaseInValue?: true;
-  /** LOCK_TTL_MS while the preflight measured its lease. Only for an application, and on servers of an unknown protocol. */
+  /**
+   * LOCK_TTL_MS while the preflight measured its lease. Only for an application, and on servers of
+   * an unknown protocol.
+   */
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */
   readonly serverNames?: readonly string[];
@@ -100,13 +120,18 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   /** It uses exactly the key in LOCK_KEY, and no other. So it may run on external servers. */
   readonly confined?: true;
   /**
-   * How long one job takes. Set only for a self-driven program, such as a job queue. It decides itself when to acquire and release locks, may have
-   * several, and reports them in its work log.
+   * How long one job takes. Set only for a self-driven program, such as a job queue. It decides
+   * itself when to acquire and release locks, may have several, and reports them in its work log.
    */
   readonly jobDuration?: Millis;
-  /** Only in the runs of older versions, in place of `foundLock`: how its keys are named after its jobs. `null`: they are not. */
+  /**
+   * Only in the runs of older versions, in place of `foundLock`: how its keys are named after its
+   * jobs. `null`: they are not.
+   */
   readonly jobLock?: JobLock | null;
-  /** The lock behind the holds of a self-driven program. Absent if the preflight has not found it. */
+  /**
+   * The lock behind the holds of a self-driven program. Absent if the preflight has not found it.
+   */
   readonly foundLock?: FoundLock;
   /** Its servers hand out the jobs, so every copy that takes a job has competed for all of them. */
   readonly isQueue?: true;
@@ -117,7 +142,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
 }
 
 /** Whether the servers show who has the lock. A preflight has no traits yet. */
-export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean => can(on, 'protocol') && !traits?.unseen;
+export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
+  can(on, 'protocol') && !traits?.unseen;
 
 /** Whether its lock ends by itself after some time. */
 export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
@@ -125,13 +151,22 @@ export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
 /** The lease that it has in every run, whatever the story asks for. */
 export const fixedLease = ({ ownTtl }: LockTraits): Millis | undefined => ownTtl ?? undefined;
 
-/** LOCK_TTL_MS in a run. A fixed lease may have been computed from it, so such a lock gets the value that it had in the preflight. */
+/**
+ * LOCK_TTL_MS in a run. A fixed lease may have been computed from it, so such a lock gets the value
+ * that it had in the preflight.
+ */
 export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
   traits.askedTtl ?? (fixedLease(traits) === undefined ? ofStory : PREFLIGHT_TTL);
 
-/** A key that never expires, and belongs to no session, may have a lease in its value, also in a form that the preflight cannot read. */
+/**
+ * A key that never expires, and belongs to no session, may have a lease in its value, also in a
+ * form that the preflight cannot read.
+ */
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
-  traits.leaseInValue === true || ((can(on, 'redis') || lockNameOf(traits.key)?.form === 'record') && !hasLease(traits) && !traits.renews);
+  traits.leaseInValue === true ||
+  ((can(on, 'redis') || lockNameOf(traits.key)?.form === 'record') &&
+    !hasLease(traits) &&
+    !traits.renews);
 
 /** Undefined unless it is judged by its work alone. */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
@@ -141,7 +176,10 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
     ...application,
     callsWork,
     lease: fixedLease(traits),
-    takeoverLimit: Math.max(takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl), application.jobs?.deadline ?? 0),
+    takeoverLimit: Math.max(
+      takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
+      application.jobs?.deadline ?? 0,
+    ),
     handsOver:
       application.takesTurns === true &&
       !application.jobs &&
@@ -170,7 +208,9 @@ export interface OpenServer {
 /** The variables of `--env` that may have placeholders, and the files that others name. */
 export interface Templates {
   readonly variables: Readonly<Record<string, string>>;
-  readonly files: Readonly<Record<string, { readonly name: string; readonly text: string; readonly mode: number }>>;
+  readonly files: Readonly<
+    Record<string, { readonly name: string; readonly text: string; readonly mode: number }>
+  >;
 }
 
 /** What one copy needs to fill in its placeholders, beside the addresses of its servers. */
@@ -194,7 +234,10 @@ export interface CustomLockAssignment {
   readonly copy: CopyAssignment;
   /** The file in REDLOCK_CHAOS_EVENTS. */
   readonly workLog: string;
-  /** The story has only trials. They count no attempts and class no overlaps, so a contender may look less often. */
+  /**
+   * The story has only trials. They count no attempts and class no overlaps, so a contender may
+   * look less often.
+   */
   readonly mayBackOff?: boolean;
   /** How many servers must have its key. */
   readonly quorum: number;

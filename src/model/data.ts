@@ -1,4 +1,7 @@
-/** The test of an application's data. One request of a call is held back while a rival makes the same call, and the user's invariant judges the outcome. */
+/**
+ * The test of an application's data. One request of a call is held back while a rival makes the
+ * same call, and the user's invariant judges the outcome.
+ */
 
 import type { QuestionId } from './question.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -28,7 +31,8 @@ export const DATA_FAULTS = {
 export type DataFault = keyof typeof DATA_FAULTS;
 export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
 
-export const isServerFault = (fault: string): boolean => fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
+export const isServerFault = (fault: string): boolean =>
+  fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
 
 /** A request of a call, described so that a trap finds it in the next call. */
 export interface CallRequest {
@@ -36,7 +40,10 @@ export interface CallRequest {
   readonly shape: string;
   /** Which of the call's requests of this shape it is, from 1. */
   readonly count: number;
-  /** Background work commits too. So a commit is found through the last statement of its transaction, and this is the commit's own shape. */
+  /**
+   * Background work commits too. So a commit is found through the last statement of its
+   * transaction, and this is the commit's own shape.
+   */
   readonly followedBy?: string;
   /** The key families on which idle copies send requests, and this one does not. */
   readonly notOn?: readonly string[];
@@ -48,13 +55,19 @@ export interface CallRequest {
 export interface DataTrial {
   /** `learn`: the calls are made in turn, and show their requests. */
   readonly fault: DataFault | 'learn';
-  /** Without it, the fault comes between two calls. That shows whether the fault itself destroys data. */
+  /**
+   * Without it, the fault comes between two calls. That shows whether the fault itself destroys
+   * data.
+   */
   readonly at?: CallRequest;
   /** How long a rival that is kept out goes on trying. */
   readonly patience?: Millis;
 }
 
-/** What calls in turn have shown. A *signature* stands for a request with its kind of reply: see history/call-requests.ts. */
+/**
+ * What calls in turn have shown. A *signature* stands for a request with its kind of reply: see
+ * history/call-requests.ts.
+ */
 export interface CallProfile {
   /** Empty if the test cannot tell one call from the next. */
   readonly requests: readonly CallRequest[];

@@ -23,30 +23,36 @@ it('asks for no more than half of the time', async () => {
 });
 
 // Node ends a process for a rejection that nobody handles.
-it.each(['before', 'while'])('gives up %s waiting, and whatever the work then comes to', async (when) => {
-  const unhandled: unknown[] = [];
-  const listen = (error: unknown): void => void unhandled.push(error);
-  process.on('unhandledRejection', listen);
-  const stop = new AbortController();
-  const enough = new Error('enough');
-  if (when === 'before') stop.abort(enough);
-  let fail = (_: Error): void => {};
-  const work = new Promise<never>((_, reject) => {
-    fail = reject;
-  });
-  const waiting = within(60_000, 'work', work, stop.signal);
-  stop.abort(enough);
-  await expect(waiting).rejects.toBe(enough);
-  fail(new Error('too late'));
-  await new Promise((resolve) => setTimeout(resolve, 0)); // Node tells of it after all that was due
-  process.off('unhandledRejection', listen);
-  expect(unhandled).toEqual([]);
-});
+it.each(['before', 'while'])(
+  'gives up %s waiting, and whatever the work then comes to',
+  async (when) => {
+    const unhandled: unknown[] = [];
+    const listen = (error: unknown): void => void unhandled.push(error);
+    process.on('unhandledRejection', listen);
+    const stop = new AbortController();
+    const enough = new Error('enough');
+    if (when === 'before') stop.abort(enough);
+    let fail = (_: Error): void => {};
+    const work = new Promise<never>((_, reject) => {
+      fail = reject;
+    });
+    const waiting = within(60_000, 'work', work, stop.signal);
+    stop.abort(enough);
+    await expect(waiting).rejects.toBe(enough);
+    fail(new Error('too late'));
+    // Node tells of it after all that was due
+    await new Promise((resolve) => setTimeout(resolve, 0));
+    process.off('unhandledRejection', listen);
+    expect(unhandled).toEqual([]);
+  },
+);
 
 it('aborts in time, also when the garbage has been collected since', async () => {
   setFlagsFromString('--expose-gc');
   const other = new AbortController();
-  const aborted = new Promise((resolve) => abortedAfter(100, other.signal).addEventListener('abort', resolve, { once: true }));
+  const aborted = new Promise((resolve) =>
+    abortedAfter(100, other.signal).addEventListener('abort', resolve, { once: true }),
+  );
   await pause(10);
   runInNewContext('gc')();
   await expect(within(10_000, 'aborting', aborted)).resolves.toMatchObject({ type: 'abort' });

@@ -19,8 +19,9 @@ export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
   });
 
 /**
- * Aborts after the limit, or with `signal`. `AbortSignal.timeout` would not do: `AbortSignal.any` does not keep its sources alive, so the timeout
- * could be garbage-collected, and the result would never abort.
+ * Aborts after the limit, or with `signal`. `AbortSignal.timeout` would not do: `AbortSignal.any`
+ * does not keep its sources alive, so the timeout could be garbage-collected, and the result would
+ * never abort.
  */
 export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal => {
   const late = new AbortController();
@@ -29,10 +30,15 @@ export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal =
 };
 
 /**
- * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is not stopped. In place of a name, `what`
- * may make that error.
+ * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is
+ * not stopped. In place of a name, `what` may make that error.
  */
-export const within = <T>(limit: Millis, what: string | ((limit: Millis) => Error), work: Promise<T>, signal?: AbortSignal): Promise<T> =>
+export const within = <T>(
+  limit: Millis,
+  what: string | ((limit: Millis) => Error),
+  work: Promise<T>,
+  signal?: AbortSignal,
+): Promise<T> =>
   new Promise((resolve, reject) => {
     const cleanUp = (): void => {
       clearTimeout(timer);
@@ -44,8 +50,13 @@ export const within = <T>(limit: Millis, what: string | ((limit: Millis) => Erro
     };
     const stop = (): void => fail(signal?.reason);
     const expire = (): void =>
-      fail(typeof what === 'string' ? new InfrastructureError(`${what}: no answer within ${limit} ms`) : what(limit));
-    // If this process was stopped for a while, the answer may have arrived unread. `setImmediate` lets it be read first.
+      fail(
+        typeof what === 'string'
+          ? new InfrastructureError(`${what}: no answer within ${limit} ms`)
+          : what(limit),
+      );
+    // If this process was stopped for a while, the answer may have arrived unread. `setImmediate`
+    // lets it be read first.
     const timer = setTimeout(() => setImmediate(expire), limit);
     work.then((result) => {
       cleanUp();
@@ -55,7 +66,9 @@ export const within = <T>(limit: Millis, what: string | ((limit: Millis) => Erro
     else signal?.addEventListener('abort', stop);
   });
 
-/** Like `within`. Any other error of `work` becomes an InfrastructureError that names `what` too. */
+/**
+ * Like `within`. Any other error of `work` becomes an InfrastructureError that names `what` too.
+ */
 export const namedWithin = async <T>(limit: Millis, what: string, work: Promise<T>): Promise<T> => {
   try {
     return await within(limit, what, work);
@@ -69,8 +82,9 @@ const { now } = clockFrom('0');
 const LONGEST_REST: Millis = 500;
 
 /**
- * Asks until the answer is not `undefined`, for states that nothing announces. Between two questions it rests as long as the answer took, so that
- * the questions do not slow down a busy machine.
+ * Asks until the answer is not `undefined`, for states that nothing announces. Between two
+ * questions it rests as long as the answer took, so that the questions do not slow down a busy
+ * machine.
  * @throws TooLateError naming `what` after `limit`.
  */
 export const until = async <T>(

@@ -3,8 +3,10 @@
 export const DELIVERIES = ['at-least-once', 'at-most-once', 'exactly-once'] as const;
 export type Delivery = (typeof DELIVERIES)[number];
 
-export const forbidsLoss = (promise: Delivery | undefined): boolean => promise === 'at-least-once' || promise === 'exactly-once';
-export const forbidsRepeat = (promise: Delivery | undefined): boolean => promise === 'at-most-once' || promise === 'exactly-once';
+export const forbidsLoss = (promise: Delivery | undefined): boolean =>
+  promise === 'at-least-once' || promise === 'exactly-once';
+export const forbidsRepeat = (promise: Delivery | undefined): boolean =>
+  promise === 'at-most-once' || promise === 'exactly-once';
 
 /** Stands for a new job's number in `--load`. */
 export const JOB = '{job}';

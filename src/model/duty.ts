@@ -9,7 +9,10 @@ export interface ProofLine {
   readonly line: number;
   /** A contender, a server, or `test`. */
   readonly actor: string;
-  /** The server to which a request was sent. Absent for an event, such as `enters` or `orders expires`. */
+  /**
+   * The server to which a request was sent. Absent for an event, such as `enters` or
+   * `orders expires`.
+   */
   readonly node?: string;
   /** The request, or the event. */
   readonly text: string;

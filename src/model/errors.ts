@@ -1,4 +1,7 @@
-/** Named errors, each with the exit code it ends the command with. Verdicts are values and never thrown. */
+/**
+ * Named errors, each with the exit code it ends the command with. Verdicts are values and never
+ * thrown.
+ */
 
 export const EXIT = {
   asExpected: 0,
@@ -23,7 +26,10 @@ export abstract class RedlockChaosError extends Error {
   /** What the hint offers, where it is too much for its line. */
   readonly choices: readonly string[];
 
-  constructor(message: string, options: { hint?: string; choices?: readonly string[]; cause?: unknown } = {}) {
+  constructor(
+    message: string,
+    options: { hint?: string; choices?: readonly string[]; cause?: unknown } = {},
+  ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = new.target.name;
     this.hint = options.hint;
@@ -34,16 +40,24 @@ export abstract class RedlockChaosError extends Error {
   get sentence(): string {
     const line = this.message.replace(/\s+/g, ' ');
     const message = line.length > LONGEST_MESSAGE ? `${line.slice(0, LONGEST_MESSAGE)}…` : line;
-    return this.hint === undefined ? message : `${message}${/[.?]$/.test(message) ? '' : '.'} ${this.hint}`;
+    return this.hint === undefined
+      ? message
+      : `${message}${/[.?]$/.test(message) ? '' : '.'} ${this.hint}`;
   }
 }
 
-/** The command can never do what was asked: unknown name, contradictory flags, a mode or topology that does not fit. Exit 64. */
+/**
+ * The command can never do what was asked: unknown name, contradictory flags, a mode or topology
+ * that does not fit. Exit 64.
+ */
 export class UsageError extends RedlockChaosError {
   readonly exitCode = EXIT.usage;
 }
 
-/** The program under test reaches a server past its link, where no fault would hit it. No run of the command can be trusted then. Exit 64. */
+/**
+ * The program under test reaches a server past its link, where no fault would hit it. No run of the
+ * command can be trusted then. Exit 64.
+ */
 export class BypassError extends UsageError {}
 
 /** A server, container engine, port, disk or program failed. Exit 4. */
@@ -51,10 +65,16 @@ export class InfrastructureError extends RedlockChaosError {
   readonly exitCode = EXIT.infrastructure;
 }
 
-/** A contender or its program has ended by itself. Its `choices` are the program's last lines, unless the message has them all. */
+/**
+ * A contender or its program has ended by itself. Its `choices` are the program's last lines,
+ * unless the message has them all.
+ */
 export class CrashError extends InfrastructureError {
   constructor(message: string, lastLines: readonly string[], hint?: string) {
-    super(message, { choices: lastLines.length > 1 ? lastLines : [], ...(hint !== undefined && { hint }) });
+    super(message, {
+      choices: lastLines.length > 1 ? lastLines : [],
+      ...(hint !== undefined && { hint }),
+    });
   }
 }
 
@@ -80,7 +100,10 @@ export const reportingTo =
 /** Something did not happen in time. The caller may handle this; otherwise exit 4. */
 export class TooLateError extends InfrastructureError {}
 
-/** The tap no longer records the requests that show a service's holds, so the run cannot prove anything. Exit 3. */
+/**
+ * The tap no longer records the requests that show a service's holds, so the run cannot prove
+ * anything. Exit 3.
+ */
 export class BlindTapError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;
 }
@@ -99,10 +122,13 @@ export class InterruptedError extends RedlockChaosError {
 }
 
 /** The message of anything that was thrown. */
-export const messageOf = (thrown: unknown): string => (thrown instanceof Error ? thrown.message : String(thrown));
+export const messageOf = (thrown: unknown): string =>
+  thrown instanceof Error ? thrown.message : String(thrown);
 
 /** Only the first line: parsers add lines that show the position. */
-export const firstLineOf = (thrown: unknown): string => (messageOf(thrown).split('\n')[0] ?? '').replace(/:$/, '');
+export const firstLineOf = (thrown: unknown): string =>
+  (messageOf(thrown).split('\n')[0] ?? '').replace(/:$/, '');
 
 /** The error for a file that cannot be parsed. */
-export const unreadable = (file: string, cause: unknown): UsageError => new UsageError(`${file}: ${firstLineOf(cause)}`, { cause });
+export const unreadable = (file: string, cause: unknown): UsageError =>
+  new UsageError(`${file}: ${firstLineOf(cause)}`, { cause });

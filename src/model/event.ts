@@ -1,4 +1,7 @@
-/** The lines of a history, as written and as read. `docs/history-format.md` refers users to these declarations. */
+/**
+ * The lines of a history, as written and as read. `docs/history-format.md` refers users to these
+ * declarations.
+ */
 
 import type { ApplicationTraits } from './application.ts';
 import type { Contract } from './contract.ts';
@@ -15,7 +18,10 @@ import type { RoundKind } from './trial.ts';
 
 export const HISTORY_VERSION = 1;
 
-/** What every line has: its writer, the writer's incarnation, the line's number within that, and the time of the event. */
+/**
+ * What every line has: its writer, the writer's incarnation, the line's number within that, and the
+ * time of the event.
+ */
 export interface Stamp {
   /** `conductor`, `nemesis`, `tap` or a contender's name. */
   readonly writer: string;
@@ -48,35 +54,57 @@ export interface Begin {
   readonly contract?: Contract;
   /** The lease asked for; absent for a lock without one. */
   readonly ttl?: Millis;
-  /** For a lock without a ttl that ends with its owner's session: how long that session lasts without a sign of life. */
+  /**
+   * For a lock without a ttl that ends with its owner's session: how long that session lasts
+   * without a sign of life.
+   */
   readonly session?: Millis;
-  /** How long the servers may keep such a lock after `session` has passed, if the preflight read that from them. */
+  /**
+   * How long the servers may keep such a lock after `session` has passed, if the preflight read
+   * that from them.
+   */
   readonly lockDelay?: Millis;
   /**
-   * No server shows the lock, or its key has several holders, so that only its holders tell who has it. `session` is then the longest time that it lasted in the preflight after its
-   * holder was killed or stopped; absent if it stayed.
+   * No server shows the lock, or its key has several holders, so that only its holders tell who has
+   * it. `session` is then the longest time that it lasted in the preflight after its holder was
+   * killed or stopped; absent if it stayed.
    */
   readonly unseen?: true;
   /** The preflight could read the servers, and did not find the lock there. */
   readonly notFound?: true;
   /** Holders renew the lock or its session by themselves. */
   readonly renewed?: true;
-  /** The resource checked fencing tokens, so that a lost update counts even if two holds overlapped. */
+  /**
+   * The resource checked fencing tokens, so that a lost update counts even if two holds overlapped.
+   */
   readonly fenced?: true;
   /** The lock has the resource in its own database; absent where that is somewhere else. */
   readonly stores?: StorageMode;
   readonly contenders: readonly string[];
-  /** The key stays on the servers when the lock is free, so its presence does not mean that somebody has the lock. */
+  /**
+   * The key stays on the servers when the lock is free, so its presence does not mean that somebody
+   * has the lock.
+   */
   readonly staysWhenFree?: true;
-  /** The contenders are copies of one program with work of its own. Its log tells only who held which lock, and not who asked for it. */
+  /**
+   * The contenders are copies of one program with work of its own. Its log tells only who held
+   * which lock, and not who asked for it.
+   */
   readonly work?: true;
-  /** What such a program locks on Redis, if its locks have a lease. `key`: each copy chooses its keys. `job`: a queue hands out the jobs. */
+  /**
+   * What such a program locks on Redis, if its locks have a lease. `key`: each copy chooses its
+   * keys. `job`: a queue hands out the jobs.
+   */
   readonly lockPer?: 'key' | 'job';
-  /** Such a program is a service, and this shows its holds. The times of their lines then decide whether two overlap. */
+  /**
+   * Such a program is a service, and this shows its holds. The times of their lines then decide
+   * whether two overlap.
+   */
   readonly witness?: Witness;
   /**
-   * The service is judged by its work alone, and `session` is its measured lease.
-   * `leads`: its holder is a leader, and leaves only if it loses its lock. `unkept`: the story keeps no holder inside, as in a hunt.
+   * The service is judged by its work alone, and `session` is its measured lease. `leads`: its
+   * holder is a leader, and leaves only if it loses its lock. `unkept`: the story keeps no holder
+   * inside, as in a hunt.
    */
   readonly application?: Pick<ApplicationTraits, 'interval' | 'backOff' | 'isLeaseSeen'> & {
     readonly leads?: true;
@@ -84,19 +112,33 @@ export interface Begin {
   };
   /** Each key of its work is a job. `deadline`: how long a job may wait for its next try. */
   readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
-  /** The lock behind its holds. The judge then infers its attempts and releases from its requests. */
+  /**
+   * The lock behind its holds. The judge then infers its attempts and releases from its requests.
+   */
   readonly foundLock?: FoundLock;
-  /** The run asks the user's invariants. `trials`: it has trials of the data, and no holds. `isApart`: the data has a server of its own. */
+  /**
+   * The run asks the user's invariants. `trials`: it has trials of the data, and no holds.
+   * `isApart`: the data has a server of its own.
+   */
   readonly data?: { readonly trials?: true; readonly isApart?: true };
-  /** No key on the servers is named after its holds. Otherwise `observed` lines show the lock of each open hold. */
+  /**
+   * No key on the servers is named after its holds. Otherwise `observed` lines show the lock of
+   * each open hold.
+   */
   readonly unwatched?: true;
-  /** The history has a `gap` for every pause of a holder, including pauses of its program. Absent if it has only those of contenders. */
+  /**
+   * The history has a `gap` for every pause of a holder, including pauses of its program. Absent if
+   * it has only those of contenders.
+   */
   readonly allGaps?: true;
   /** There was no fault, and holders were to work for longer than their lease. */
   readonly longWork?: true;
   /** Older histories have this in place of `askedTtl`, and only in such a run. */
   readonly hiddenTtl?: Millis;
-  /** The lease that a lock was asked for, if its key does not expire with it. The key's value may say when that ends. */
+  /**
+   * The lease that a lock was asked for, if its key does not expire with it. The key's value may
+   * say when that ends.
+   */
   readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];
@@ -111,9 +153,10 @@ export interface Begin {
 }
 
 /**
- * `commit`: the lock and the holder's writes are one transaction. Its commit is the release, so only that confirms the writes, after `exit`.
- * `compare`: optimistic concurrency without holders. A write is refused if the value has changed since it was read. An acquire is the whole attempt
- * to store a change, from the read to the write.
+ * `commit`: the lock and the holder's writes are one transaction. Its commit is the release, so
+ * only that confirms the writes, after `exit`. `compare`: optimistic concurrency without holders. A
+ * write is refused if the value has changed since it was read. An acquire is the whole attempt to
+ * store a change, from the read to the write.
  */
 export type StorageMode = 'commit' | 'compare';
 
@@ -128,8 +171,8 @@ export type OperationKind = 'acquire' | 'extend' | 'release' | 'read' | 'write';
 export interface NodeAnswer {
   readonly node: string;
   /**
-   * acquire: `granted`, `refused`. release and extend: `1` took effect, `0` did not.
-   * Any: `timeout` and `error` (may or may not have been applied), `unsent` (never left the client).
+   * acquire: `granted`, `refused`. release and extend: `1` took effect, `0` did not. Any: `timeout`
+   * and `error` (may or may not have been applied), `unsent` (never left the client).
    */
   readonly said: 'granted' | 'refused' | '1' | '0' | 'timeout' | 'error' | 'unsent';
   /** When the answer was seen. */
@@ -137,7 +180,10 @@ export interface NodeAnswer {
   readonly detail?: string;
 }
 
-/** An operation begins. `op` numbers the operations of one incarnation; its outcome carries the same number. */
+/**
+ * An operation begins. `op` numbers the operations of one incarnation; its outcome carries the same
+ * number.
+ */
 export interface Invoke {
   readonly type: 'invoke';
   readonly op: number;
@@ -149,7 +195,10 @@ export interface Invoke {
   readonly shared?: true;
   /** extend: the lock did it by itself, and it was seen on the servers. */
   readonly seen?: true;
-  /** extend: the program has reported a renewal. That began at some time after its previous report, and proves no lease. */
+  /**
+   * extend: the program has reported a renewal. That began at some time after its previous report,
+   * and proves no lease.
+   */
   readonly reported?: true;
   /** write: the value offered to the ledger. */
   readonly value?: string;
@@ -185,7 +234,9 @@ export interface Fail {
   readonly key: string;
   readonly reason: string;
   readonly answers?: readonly NodeAnswer[];
-  /** acquire: it goes on waiting inside the lock, which may have set its key on some nodes already. */
+  /**
+   * acquire: it goes on waiting inside the lock, which may have set its key on some nodes already.
+   */
   readonly waits?: true;
 }
 
@@ -208,7 +259,10 @@ export interface Enter extends Safeguards {
   readonly type: 'enter';
   readonly op: number;
   readonly key: string;
-  /** The holder is a separate program, which may leave while its contender runs. Only `inside`, or an `exit` without `left`, proves that it stayed. */
+  /**
+   * The holder is a separate program, which may leave while its contender runs. Only `inside`, or
+   * an `exit` without `left`, proves that it stayed.
+   */
   readonly program?: true;
   /** The holder is a reader. */
   readonly shared?: true;
@@ -225,19 +279,27 @@ export interface Exit {
   readonly key: string;
   /** The program had left by itself, and nobody knows when. */
   readonly left?: true;
-  /** The call to the work address took no effect. `failed`: a fault made it fail. `fenced`: its token was too old. */
+  /**
+   * The call to the work address took no effect. `failed`: a fault made it fail. `fenced`: its
+   * token was too old.
+   */
   readonly rejected?: 'failed' | 'fenced';
   /** As in `enter`: the line was read late. */
   readonly since?: Nanos;
   /** It left because its lock said that it was lost. */
   readonly lost?: true;
-  /** The latest possible end of its lease, as the servers showed it when the work was over. Only of a lock that shows its lease (custom locks, and ours on ZooKeeper), and of work longer than the ttl. */
+  /**
+   * The latest possible end of its lease, as the servers showed it when the work was over. Only of
+   * a lock that shows its lease (custom locks, and ours on ZooKeeper), and of work longer than the
+   * ttl.
+   */
   readonly leaseEnd?: Nanos;
 }
 
 /**
- * A program has reported nothing since it entered, so it is still in the critical section. Written when it was stopped, or is about to be killed,
- * together with its contender. For an application, its witness writes it. `op` is the acquire's.
+ * A program has reported nothing since it entered, so it is still in the critical section. Written
+ * when it was stopped, or is about to be killed, together with its contender. For an application,
+ * its witness writes it. `op` is the acquire's.
  */
 export interface Inside {
   readonly type: 'inside';
@@ -245,14 +307,19 @@ export interface Inside {
   readonly key: string;
 }
 
-/** The story tests this hold of an application. A call to the work address is not answered until the story ends. */
+/**
+ * The story tests this hold of an application. A call to the work address is not answered until the
+ * story ends.
+ */
 export interface Kept {
   readonly type: 'kept';
   readonly op: number;
   readonly key: string;
 }
 
-/** A service has connected to a sentinel for the first time. The tap does not see these connections. */
+/**
+ * A service has connected to a sentinel for the first time. The tap does not see these connections.
+ */
 interface Discovery {
   readonly type: 'discovery';
 }
@@ -287,7 +354,10 @@ export interface Standstill {
   readonly printed?: { readonly line: string; readonly times: number };
 }
 
-/** A program has reported a loss or a renewal after its release had returned, and before its next attempt. */
+/**
+ * A program has reported a loss or a renewal after its release had returned, and before its next
+ * attempt.
+ */
 export interface LateReport {
   readonly type: 'late-report';
   readonly key: string;
@@ -312,7 +382,10 @@ export interface GateLine {
   readonly early?: true;
 }
 
-/** `acquire`: before an attempt, holding nothing. `exit`: inside the critical section, before the ledger is written. */
+/**
+ * `acquire`: before an attempt, holding nothing. `exit`: inside the critical section, before the
+ * ledger is written.
+ */
 export type GateName = 'acquire' | 'exit';
 
 /** The event loop of a contender did not run, or its lock's program did not. */
@@ -320,9 +393,15 @@ export interface Gap {
   readonly type: 'gap';
   readonly from: Nanos;
   readonly to: Nanos;
-  /** CPU time used during the gap. Close to the gap's length: the loop was blocked. Close to zero: the process was stopped. */
+  /**
+   * CPU time used during the gap. Close to the gap's length: the loop was blocked. Close to zero:
+   * the process was stopped.
+   */
   readonly cpu: Nanos;
-  /** The program was stopped, or ready to run while others had the processor. Its contender may have run. */
+  /**
+   * The program was stopped, or ready to run while others had the processor. Its contender may have
+   * run.
+   */
   readonly program?: true;
 }
 
@@ -378,9 +457,11 @@ export interface FaultLine {
 }
 
 /**
- * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the story goes on.
- * A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`, `stuck` or `missed`. `ready`: the copies of an application have started.
- * `probing`: a round of a probe begins, and lasts until the next milestone. `drained`: the test waits for no more jobs.
+ * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the
+ * story goes on. A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as
+ * `settled`, `stuck` or `missed`. `ready`: the copies of an application have started. `probing`: a
+ * round of a probe begins, and lasts until the next milestone. `drained`: the test waits for no
+ * more jobs.
  */
 export const MILESTONES = [
   'triggered',
@@ -432,21 +513,34 @@ export interface QueueEntry {
 export const FOR_EVER = -1;
 
 /**
- * `null`: no such key. `pttl` is -1 for a key without expiry, and absent where the node cannot tell now. `lease`: how long it was given for,
- * where the node tells. `content`: what a key of several parts stores, if `value` has only the parts that name its holder. `error`: the node did not answer.
+ * `null`: no such key. `pttl` is -1 for a key without expiry, and absent where the node cannot tell
+ * now. `lease`: how long it was given for, where the node tells. `content`: what a key of several
+ * parts stores, if `value` has only the parts that name its holder. `error`: the node did not
+ * answer.
  */
 export type ObservedKey =
-  | { readonly value: string; readonly pttl?: Millis; readonly lease?: Millis; readonly content?: string }
+  | {
+      readonly value: string;
+      readonly pttl?: Millis;
+      readonly lease?: Millis;
+      readonly content?: string;
+    }
   | { readonly error: string }
   | null;
 
-/** The wall clock of the conductor moved against its monotonic one by more than 50 ms (suspend, step). */
+/**
+ * The wall clock of the conductor moved against its monotonic one by more than 50 ms (suspend,
+ * step).
+ */
 export interface ClockMoved {
   readonly type: 'clock';
   readonly by: Millis;
 }
 
-/** Last line: how many lines each writer's incarnation wrote, itself included. Keys are `writer#incarnation`. */
+/**
+ * Last line: how many lines each writer's incarnation wrote, itself included. Keys are
+ * `writer#incarnation`.
+ */
 export interface End {
   readonly type: 'end';
   readonly counts: Readonly<Record<string, number>>;

@@ -13,7 +13,10 @@ import {
 
 /** The class of an overlap, or the way in which a duty was broken. */
 export type ViolationClass = OverlapClass | BreachClass;
-export const VIOLATION_CLASSES: readonly ViolationClass[] = [...OVERLAP_CLASSES, ...BREACH_NAMES.map(breachClassOf)];
+export const VIOLATION_CLASSES: readonly ViolationClass[] = [
+  ...OVERLAP_CLASSES,
+  ...BREACH_NAMES.map(breachClassOf),
+];
 
 /** A violation by check, and by class where it has one. */
 export interface Violation {
@@ -24,9 +27,14 @@ export interface Violation {
 /** The default expectation. */
 export const NOTHING_VIOLATED: Expectation = { kind: 'violations', required: [], allowed: [] };
 
-export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafetyCheck).map((check) => ({ check }));
+export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafetyCheck).map(
+  (check) => ({ check }),
+);
 
-/** Failures that are accepted only where a fault brought them about. What goes wrong without a fault is never accepted. */
+/**
+ * Failures that are accepted only where a fault brought them about. What goes wrong without a fault
+ * is never accepted.
+ */
 export interface AcceptedByFault {
   readonly violations: readonly Violation[];
   /** The lock may stand still. */
@@ -55,7 +63,10 @@ export type Expectation =
   | { readonly kind: 'unavailable'; readonly why?: string }
   | { readonly kind: 'any'; readonly why?: string };
 
-/** The expectation for our own lock of the same kind, in the same scenario on the same servers. Every such lock may fail like it. */
+/**
+ * The expectation for our own lock of the same kind, in the same scenario on the same servers.
+ * Every such lock may fail like it.
+ */
 export interface Reference {
   /** The name of that lock. */
   readonly lock: string;
@@ -64,7 +75,10 @@ export interface Reference {
 
 /** The lock fails only in some runs: violations may appear, and none must. */
 export const failsOccasionally = (expectation: Expectation | undefined): boolean =>
-  expectation?.kind === 'violations' && !expectation.anyOf && expectation.required.length === 0 && expectation.allowed.length > 0;
+  expectation?.kind === 'violations' &&
+  !expectation.anyOf &&
+  expectation.required.length === 0 &&
+  expectation.allowed.length > 0;
 
 /** `mutual-exclusion:split-brain` as data. */
 type ViolationName = CheckName | `mutual-exclusion:${OverlapClass}` | BreachName;
@@ -83,7 +97,11 @@ export const allowsViolation = (expectation: Expectation): boolean =>
 type Names = ViolationName | readonly ViolationName[];
 
 /** Each of these violations must appear. Of all others, only the `allowed` ones may. */
-export const violates = (names: Names, why: string, allowed: Names = []): Extract<Expectation, { kind: 'violations' }> => ({
+export const violates = (
+  names: Names,
+  why: string,
+  allowed: Names = [],
+): Extract<Expectation, { kind: 'violations' }> => ({
   kind: 'violations',
   required: [names].flat().map(asViolation),
   allowed: [allowed].flat().map(asViolation),

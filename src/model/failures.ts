@@ -1,11 +1,15 @@
 /**
- * Every released name of a failure, with all that the judge, the reports and `hunt` know about it. docs/verdicts.md explains the names.
- * A failure is a violation of a check. If the servers' record proves which duty the lock broke, the violation is a breach.
+ * Every released name of a failure, with all that the judge, the reports and `hunt` know about it.
+ * docs/verdicts.md explains the names. A failure is a violation of a check. If the servers' record
+ * proves which duty the lock broke, the violation is a breach.
  */
 
 // Checks
 
-/** What a failed check makes of the run: violated, unavailable or inconclusive. A check that decides nothing only informs, and must not fail. */
+/**
+ * What a failed check makes of the run: violated, unavailable or inconclusive. A check that decides
+ * nothing only informs, and must not fail.
+ */
 export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
 
 /** Each follows "Work can". */
@@ -43,7 +47,11 @@ export const CHECKS = {
     requires: 'each job is done as often as promised',
     harm: { rank: 0, text: 'a job takes effect twice', risk: 'run twice' },
   },
-  ledger: { decides: 'safety', requires: 'no update is lost', harm: { rank: 3, text: 'an update is lost', risk: 'be lost' } },
+  ledger: {
+    decides: 'safety',
+    requires: 'no update is lost',
+    harm: { rank: 3, text: 'an update is lost', risk: 'be lost' },
+  },
   fencing: {
     decides: 'safety',
     requires: 'fencing tokens grow',
@@ -79,9 +87,21 @@ export const CHECKS = {
     requires: 'every threshold is met',
     harm: { rank: 10, text: 'a threshold is missed', risk: 'stall' },
   },
-  data: { decides: 'safety', requires: 'your invariants hold', harm: { rank: 0, text: 'the data goes wrong', risk: 'go wrong' } },
-  'lost-signal': { decides: 'nothing', requires: 'a holder learns that it lost the lock', harm: undefined },
-  coverage: { decides: 'validity', requires: 'faults came while the lock was held and wanted', harm: undefined },
+  data: {
+    decides: 'safety',
+    requires: 'your invariants hold',
+    harm: { rank: 0, text: 'the data goes wrong', risk: 'go wrong' },
+  },
+  'lost-signal': {
+    decides: 'nothing',
+    requires: 'a holder learns that it lost the lock',
+    harm: undefined,
+  },
+  coverage: {
+    decides: 'validity',
+    requires: 'faults came while the lock was held and wanted',
+    harm: undefined,
+  },
 } as const satisfies Readonly<Record<string, CheckRow>>;
 
 export type CheckName = keyof typeof CHECKS;
@@ -91,7 +111,9 @@ export const CHECK_NAMES = Object.keys(CHECKS) as CheckName[];
 export const isSafetyCheck = (name: CheckName): boolean => CHECKS[name]?.decides === 'safety';
 
 /** The checks that a lock can fail. */
-type LockCheck = { [C in CheckName]: (typeof CHECKS)[C]['decides'] extends 'safety' | 'availability' ? C : never }[CheckName];
+type LockCheck = {
+  [C in CheckName]: (typeof CHECKS)[C]['decides'] extends 'safety' | 'availability' ? C : never;
+}[CheckName];
 
 // Causes of `hunt`
 
@@ -108,19 +130,28 @@ const CERTAIN = { isStandstill: false, dependsOnTime: false } as const;
 const TIMED = { isStandstill: false, dependsOnTime: true } as const;
 const STANDSTILL = { isStandstill: true, dependsOnTime: true } as const;
 
-/** A cause stands before its possible effects: a stolen key leads to two holders, and those to a lost update. */
+/**
+ * A cause stands before its possible effects: a stolen key leads to two holders, and those to a
+ * lost update.
+ */
 export const HUNT_CAUSES = {
   'false-grant': { ...CERTAIN, sentence: undefined },
   'stolen-key': { ...CERTAIN, sentence: "A contender releases or extends another holder's lock." },
   'expired-grant': { ...CERTAIN, sentence: 'The lock is granted when its lease is already over.' },
   'false-extension': { ...CERTAIN, sentence: 'An extension succeeds although the lock was lost.' },
-  'split-brain': { ...CERTAIN, sentence: 'The lock lets a second holder in while the lease of the first is running.' },
+  'split-brain': {
+    ...CERTAIN,
+    sentence: 'The lock lets a second holder in while the lease of the first is running.',
+  },
   fencing: { ...CERTAIN, sentence: 'A fencing token is not higher than an earlier one.' },
   'dropped-lock': { ...TIMED, sentence: undefined },
   overrun: { ...TIMED, sentence: 'A holder is in the critical section after its lease has ended.' },
   'lost-update': { ...TIMED, sentence: 'An update of the protected data is lost.' },
   'broken-promise': { ...TIMED, sentence: undefined },
-  'leftover-key': { ...STANDSTILL, sentence: 'A key stays on the servers after its owner is done.' },
+  'leftover-key': {
+    ...STANDSTILL,
+    sentence: 'A key stays on the servers after its owner is done.',
+  },
   standstill: { ...STANDSTILL, sentence: 'Contenders wait for a lock that nobody holds.' },
 } as const satisfies Readonly<Record<string, HuntCauseRow>>;
 
@@ -129,17 +160,27 @@ export type HuntCauseName = keyof typeof HUNT_CAUSES;
 // Violations that break no named duty
 
 /** Classes of an overlap of two holds. The first that applies is the overlap's. */
-export const OVERLAP_CLASSES = ['undetermined', 'expired-grant', 'overrun', 'chained', 'split-brain'] as const;
+export const OVERLAP_CLASSES = [
+  'undetermined',
+  'expired-grant',
+  'overrun',
+  'chained',
+  'split-brain',
+] as const;
 export type OverlapClass = (typeof OVERLAP_CLASSES)[number];
 
 interface ViolationRow {
   /** Names the bug in a report. Undefined if it is no bug. */
   readonly title: string | undefined;
-  /** Only where the check observes the mistake itself. Otherwise the advice follows from a cause or a missing precaution. */
+  /**
+   * Only where the check observes the mistake itself. Otherwise the advice follows from a cause or
+   * a missing precaution.
+   */
   readonly advice: string | undefined;
   /**
-   * Which of a run's mistakes a report names. A `root` can cause any overlap, so it always leads. A correct lock can outlive its lease too, so
-   * a `lapse` yields to every `plain` mistake. An `effect` may follow from a lapse, and does not displace it.
+   * Which of a run's mistakes a report names. A `root` can cause any overlap, so it always leads. A
+   * correct lock can outlive its lease too, so a `lapse` yields to every `plain` mistake. An
+   * `effect` may follow from a lapse, and does not displace it.
    */
   readonly rank: 'root' | 'plain' | 'lapse' | 'effect';
   /** Undefined if `hunt` does not look for it. */
@@ -150,24 +191,54 @@ const NO_LEASE = 'It reports a grant without a valid lease';
 const THEFT = "It releases or renews another holder's lock";
 
 export const VIOLATIONS = {
-  'mutual-exclusion:undetermined': { title: 'It admits two holders at once', advice: undefined, rank: 'plain', cause: undefined },
-  'mutual-exclusion:expired-grant': { title: NO_LEASE, advice: undefined, rank: 'lapse', cause: 'expired-grant' },
+  'mutual-exclusion:undetermined': {
+    title: 'It admits two holders at once',
+    advice: undefined,
+    rank: 'plain',
+    cause: undefined,
+  },
+  'mutual-exclusion:expired-grant': {
+    title: NO_LEASE,
+    advice: undefined,
+    rank: 'lapse',
+    cause: 'expired-grant',
+  },
   'mutual-exclusion:overrun': {
     title: 'A holder keeps working after its lock has ended',
     advice: undefined,
     rank: 'lapse',
     cause: 'overrun',
   },
-  'mutual-exclusion:chained': { title: THEFT, advice: undefined, rank: 'plain', cause: 'stolen-key' },
+  'mutual-exclusion:chained': {
+    title: THEFT,
+    advice: undefined,
+    rank: 'plain',
+    cause: 'stolen-key',
+  },
   'mutual-exclusion:split-brain': {
     title: 'It lets two copies do the same work at once',
     advice: undefined,
     rank: 'plain',
     cause: 'split-brain',
   },
-  'once-per': { title: 'A scheduled job runs twice, or is skipped', advice: undefined, rank: 'plain', cause: undefined },
-  delivery: { title: 'It breaks its promise of delivery', advice: undefined, rank: 'plain', cause: undefined },
-  ledger: { title: 'It loses updates of the protected data', advice: undefined, rank: 'effect', cause: 'lost-update' },
+  'once-per': {
+    title: 'A scheduled job runs twice, or is skipped',
+    advice: undefined,
+    rank: 'plain',
+    cause: undefined,
+  },
+  delivery: {
+    title: 'It breaks its promise of delivery',
+    advice: undefined,
+    rank: 'plain',
+    cause: undefined,
+  },
+  ledger: {
+    title: 'It loses updates of the protected data',
+    advice: undefined,
+    rank: 'effect',
+    cause: 'lost-update',
+  },
   fencing: {
     title: 'Its fencing tokens do not always grow',
     advice: 'Take the fencing tokens from a single counter that only increases.',
@@ -183,22 +254,39 @@ export const VIOLATIONS = {
   },
   release: {
     title: THEFT,
-    advice: 'Release and renew the lock only while it is yours: compare the owner and change the key in one request.',
+    advice:
+      'Release and renew the lock only while it is yours: compare the owner and change the key in one request.',
     rank: 'root',
     cause: 'stolen-key',
   },
-  residue: { title: 'It leaves keys behind', advice: undefined, rank: 'plain', cause: 'leftover-key' },
-  liveness: { title: 'It stops granting the lock', advice: undefined, rank: 'plain', cause: 'standstill' },
+  residue: {
+    title: 'It leaves keys behind',
+    advice: undefined,
+    rank: 'plain',
+    cause: 'leftover-key',
+  },
+  liveness: {
+    title: 'It stops granting the lock',
+    advice: undefined,
+    rank: 'plain',
+    cause: 'standstill',
+  },
   data: { title: 'The data goes wrong', advice: undefined, rank: 'plain', cause: undefined },
   thresholds: { title: undefined, advice: undefined, rank: 'plain', cause: 'standstill' },
-} as const satisfies Readonly<Record<`mutual-exclusion:${OverlapClass}` | Exclude<LockCheck, 'mutual-exclusion'>, ViolationRow>>;
+} as const satisfies Readonly<
+  Record<`mutual-exclusion:${OverlapClass}` | Exclude<LockCheck, 'mutual-exclusion'>, ViolationRow>
+>;
 
 /** Undefined for a breach, and for a name of a later version. */
-export const violationNamed = (name: string): ViolationRow | undefined => (VIOLATIONS as Readonly<Record<string, ViolationRow>>)[name];
+export const violationNamed = (name: string): ViolationRow | undefined =>
+  (VIOLATIONS as Readonly<Record<string, ViolationRow>>)[name];
 
 // Breaches
 
-/** What every lock owes under any fault, and the cause under which `hunt` groups the breaches of each duty. */
+/**
+ * What every lock owes under any fault, and the cause under which `hunt` groups the breaches of
+ * each duty.
+ */
 export const DUTIES = {
   'enter only on a grant': 'false-grant',
   'touch only your own': 'stolen-key',
@@ -235,14 +323,19 @@ const atomically =
   ({ isRedis }: AdvisedServers): string =>
     `Compare the token and ${action} in one request, with ${isRedis ? 'a Lua script' : 'a condition'}.`;
 
-const TELL_HOLDER = 'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
+const TELL_HOLDER =
+  'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
 
-/** A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest of a run first. */
+/**
+ * A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest
+ * of a run first.
+ */
 export const BREACHES = {
   'grant:no-grant': {
     duty: 'enter only on a grant',
     title: 'It enters although the servers have not granted the lock',
-    advice: 'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
+    advice:
+      'Enter only on a reply that grants the lock. A timeout, an error or an interrupt is a refusal.',
     endsLock: false,
   },
   'grant:no-room': {
@@ -254,13 +347,15 @@ export const BREACHES = {
   'grant:out-of-turn': {
     duty: 'enter only on a grant',
     title: 'It enters while another contender is ahead of it in the queue',
-    advice: 'After each wake-up, read the whole queue again. Enter only if your entry is the first.',
+    advice:
+      'After each wake-up, read the whole queue again. Enter only if your entry is the first.',
     endsLock: false,
   },
   'grant:lost-place': {
     duty: 'enter only on a grant',
     title: 'It enters after its place in the queue is gone',
-    advice: 'When the wait is over, check that your own entry still exists. If it does not, fail or join the queue again.',
+    advice:
+      'When the wait is over, check that your own entry still exists. If it does not, fail or join the queue again.',
     endsLock: false,
   },
   'grant:minority': {
@@ -273,13 +368,15 @@ export const BREACHES = {
   'grant:ignored-wait': {
     duty: 'enter only on a grant',
     title: 'It sends WAIT, and enters although too few replicas have its key',
-    advice: 'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
+    advice:
+      'Compare the reply of WAIT with the number of replicas that you asked for. If it is lower, release the lock and fail.',
     endsLock: false,
   },
   'grant:shared-session': {
     duty: 'enter only on a grant',
     title: 'It takes the lock of a session through a pooler that shares sessions',
-    advice: 'Use pg_advisory_xact_lock, and keep its transaction open during the work. Or connect past the pooler, or in its session mode.',
+    advice:
+      'Use pg_advisory_xact_lock, and keep its transaction open during the work. Or connect past the pooler, or in its session mode.',
     endsLock: false,
   },
   'release:foreign-delete': {
@@ -303,7 +400,8 @@ export const BREACHES = {
   'release:other-name': {
     duty: 'touch only your own',
     title: 'Using one lock name frees or prolongs another',
-    advice: 'Compare the whole name of the lock in every request that takes, renews or releases it.',
+    advice:
+      'Compare the whole name of the lock in every request that takes, renews or releases it.',
     endsLock: true,
   },
   'continuity:silent-retake': {
@@ -328,13 +426,15 @@ export const BREACHES = {
   'continuity:early-release': {
     duty: 'keep it',
     title: 'It deletes its own key while its holder is still at work',
-    advice: 'Release the lock only when the work is over. If it must be given up earlier, stop the holder first.',
+    advice:
+      'Release the lock only when the work is over. If it must be given up earlier, stop the holder first.',
     endsLock: true,
   },
   'continuity:stopped-renewing': {
     duty: 'keep it',
     title: 'It stops renewing, although no fault prevents it',
-    advice: 'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
+    advice:
+      'Start the renewal anew with each hold. Clear its state when a hold ends, also after an error or a lost lock.',
     endsLock: true,
   },
   'continuity:abandoned-renewal': {
@@ -359,25 +459,29 @@ export const BREACHES = {
   'continuity:needless-loss': {
     duty: 'keep it',
     title: 'A healthy holder loses its lock, or says that it has',
-    advice: 'Compare the timers of the lock with its lease. None may end a hold while its renewals can succeed.',
+    advice:
+      'Compare the timers of the lock with its lease. None may end a hold while its renewals can succeed.',
     endsLock: true,
   },
   'continuity:dropped-at-shutdown': {
     duty: 'keep it',
     title: 'It gives up its lock at SIGTERM, while its work goes on',
-    advice: 'At SIGTERM, take no new work. Keep the lock, its renewal and its connection until the present work has ended or was stopped.',
+    advice:
+      'At SIGTERM, take no new work. Keep the lock, its renewal and its connection until the present work has ended or was stopped.',
     endsLock: true,
   },
   'residue:kept-after-failure': {
     duty: 'let go',
     title: 'The lock stays taken after its work has failed',
-    advice: 'Stop the renewal and release the lock on every path, as in a `finally`. On PostgreSQL, roll a failed transaction back first.',
+    advice:
+      'Stop the renewal and release the lock on every path, as in a `finally`. On PostgreSQL, roll a failed transaction back first.',
     endsLock: false,
   },
   'residue:late-report': {
     duty: 'let go',
     title: 'It reports on a lock that it has released',
-    advice: 'Stop the timers and watches of a hold in its release. A late signal can stop the next hold.',
+    advice:
+      'Stop the timers and watches of a hold in its release. A late signal can stop the next hold.',
     endsLock: false,
   },
   'residue:still-held': {
@@ -390,13 +494,15 @@ export const BREACHES = {
   'residue:growing-lease': {
     duty: 'let go',
     title: 'The longer a holder has worked or waited, the longer its lock outlives it',
-    advice: 'Set each expiry to the present time plus one lease. Do not add to the previous expiry.',
+    advice:
+      'Set each expiry to the present time plus one lease. Do not add to the previous expiry.',
     endsLock: false,
   },
   'residue:kept-alive': {
     duty: 'let go',
     title: "A former holder keeps a dead holder's lock alive",
-    advice: 'Stop the renewal whenever a hold ends, also after a failed release. Renew only a lock that is still yours.',
+    advice:
+      'Stop the renewal whenever a hold ends, also after a failed release. Renew only a lock that is still yours.',
     endsLock: false,
   },
   'residue:failed-attempt': {
@@ -408,7 +514,8 @@ export const BREACHES = {
   'residue:revived-key': {
     duty: 'let go',
     title: 'A renewal brings back a released key',
-    advice: 'Renew only a key that still has your token, or let the release wait for a renewal that is under way.',
+    advice:
+      'Renew only a key that still has your token, or let the release wait for a renewal that is under way.',
     endsLock: false,
   },
   'residue:no-expiry': {
@@ -426,13 +533,15 @@ export const BREACHES = {
   'residue:abandoned-entry': {
     duty: 'let go',
     title: 'It leaves an entry behind that its session keeps alive',
-    advice: 'After an error, look for your own entry and delete it, or end the session. A request without a reply may have been applied.',
+    advice:
+      'After an error, look for your own entry and delete it, or end the session. A request without a reply may have been applied.',
     endsLock: false,
   },
   'residue:never-released': {
     duty: 'let go',
     title: 'It sends no release, although it can reach the server',
-    advice: 'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
+    advice:
+      'Keep the token with each hold until its release has succeeded. No other thread, task or late reply may clear it.',
     endsLock: false,
   },
   'residue:wrong-connection': {
@@ -459,7 +568,8 @@ export const BREACHES = {
   'liveness:deadlock': {
     duty: 'wake up',
     title: 'Waiters wait for each other: a deadlock',
-    advice: 'Wait only for contenders that are ahead of you, and give back a partial grant before you wait.',
+    advice:
+      'Wait only for contenders that are ahead of you, and give back a partial grant before you wait.',
     endsLock: false,
   },
   'liveness:no-reconnect': {
@@ -499,7 +609,8 @@ export const BREACHES = {
     harm: { text: 'a job takes no effect', risk: 'be lost' },
     duty: 'deliver as promised',
     title: 'Two jobs share an idempotency key, so one takes no effect',
-    advice: "Give each job its own key, from its data. A queue's job numbers start again when its server loses data.",
+    advice:
+      "Give each job its own key, from its data. A queue's job numbers start again when its server loses data.",
     endsLock: false,
   },
   'data:race': {
@@ -536,11 +647,13 @@ export type BreachName = keyof typeof BREACHES;
 export const BREACH_NAMES = Object.keys(BREACHES) as BreachName[];
 
 /** Undefined for any other violation, and for a name of a later version. */
-export const breachNamed = (name: string): BreachRow | undefined => (BREACHES as Readonly<Record<string, BreachRow>>)[name];
+export const breachNamed = (name: string): BreachRow | undefined =>
+  (BREACHES as Readonly<Record<string, BreachRow>>)[name];
 
 /** The part of a breach's name after its check. */
 export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;
-export const breachClassOf = (name: BreachName): BreachClass => name.slice(name.indexOf(':') + 1) as BreachClass;
+export const breachClassOf = (name: BreachName): BreachClass =>
+  name.slice(name.indexOf(':') + 1) as BreachClass;
 /** `name`: of a breach or any other violation. */
 export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckName;
 
@@ -554,7 +667,10 @@ interface PrecautionRow {
   readonly advice: (timer: 'lease' | 'session' | undefined) => string;
 }
 
-/** What a lock may leave out without a bug. A holder then works on after the lock is gone, or the lock outlasts its work. */
+/**
+ * What a lock may leave out without a bug. A holder then works on after the lock is gone, or the
+ * lock outlasts its work.
+ */
 export const PRECAUTIONS = {
   'no-renewal': {
     title: 'It does not renew its lease, so longer work loses the lock',
@@ -564,7 +680,8 @@ export const PRECAUTIONS = {
   'no-validity-check': {
     title: 'It does not check the time that is left, so a late grant lets it enter without a lease',
     inShort: 'refuse a grant that comes late',
-    advice: () => 'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.',
+    advice: () =>
+      'Count the lease from when the request was sent. Enter only if enough of it is left when the reply arrives.',
   },
   'no-lost-signal': {
     title: 'A holder works on after it is cut off or has lost the lock',

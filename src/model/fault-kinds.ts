@@ -1,6 +1,6 @@
 /**
- * The kinds of fault, and what each one does. Planning, judging and reporting ask for an effect, never for a fault's name. A new fault does not
- * compile until it has its row here.
+ * The kinds of fault, and what each one does. Planning, judging and reporting ask for an effect,
+ * never for a fault's name. A new fault does not compile until it has its row here.
  */
 
 export interface FaultEffects {
@@ -16,7 +16,10 @@ export interface FaultEffects {
   readonly deposesPrimary?: true;
   /** The primary hands over to another server in order. */
   readonly handsOver?: true;
-  /** The primary loses its place while it still answers contenders. The value says how, for reports: "redis-1 lost its sentinels". */
+  /**
+   * The primary loses its place while it still answers contenders. The value says how, for reports:
+   * "redis-1 lost its sentinels".
+   */
   readonly demotesPrimary?: string;
   /** The primary is cut off from all other servers. */
   readonly isolatesPrimary?: true;
@@ -28,7 +31,9 @@ export interface FaultEffects {
   readonly holdsReplies?: true;
   /** Nothing passes on contenders' links in at least one direction, and their connections stand. */
   readonly cutsLinks?: true;
-  /** Requests or replies on contenders' links do not arrive, whether their connections stand or not. */
+  /**
+   * Requests or replies on contenders' links do not arrive, whether their connections stand or not.
+   */
   readonly losesRequests?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
@@ -72,7 +77,11 @@ const EFFECTS = {
   'step-clock': { movesNodeClock: true },
   'cut-replication': { cutsReplication: true },
   'cut-sentinels': { deposesPrimary: true, demotesPrimary: 'lost its sentinels' },
-  'isolate-primary': { deposesPrimary: true, demotesPrimary: 'lost its sentinels and replicas', isolatesPrimary: true },
+  'isolate-primary': {
+    deposesPrimary: true,
+    demotesPrimary: 'lost its sentinels and replicas',
+    isolatesPrimary: true,
+  },
   'planned-failover': { handsOver: true, demotesPrimary: 'was to give up its place' },
   'stop-contender': { hitsContender: true, stallsHolder: true },
   'kill-contender': { hitsContender: true, killsContender: true, stallsHolder: true },

@@ -1,4 +1,7 @@
-/** A found lock as histories and `run.json` store it. It stands apart so that the package's declarations do not import zod. */
+/**
+ * A found lock as histories and `run.json` store it. It stands apart so that the package's
+ * declarations do not import zod.
+ */
 
 import { z } from 'zod';
 import { TENURES } from './found-lock.ts';

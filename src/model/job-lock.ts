@@ -1,4 +1,7 @@
-/** How a self-driven program names the key that locks a job: by the `key` of its `enter`, or by the job's name in `who`. */
+/**
+ * How a self-driven program names the key that locks a job: by the `key` of its `enter`, or by the
+ * job's name in `who`.
+ */
 
 export interface JobLock {
   readonly namedBy: 'key' | 'job';

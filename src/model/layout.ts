@@ -1,25 +1,40 @@
-/** The terms in which a kind of server describes itself. Each folder of src/servers/kinds has such a description in its layout.ts. */
+/**
+ * The terms in which a kind of server describes itself. Each folder of src/servers/kinds has such a
+ * description in its layout.ts.
+ */
 
 export interface RoleDefinition {
-  /** The role's name in messages, singular and plural. Absent if messages do not mention such servers. */
+  /**
+   * The role's name in messages, singular and plural. Absent if messages do not mention such
+   * servers.
+   */
   readonly words?: readonly [one: string, many: string];
   /** It keeps the lock's keys. */
   readonly storesKeys?: true;
   /** It can take the place of the primary, or has done so. */
   readonly canLead?: true;
-  /** Such servers tell each other their real addresses, so native/preload.c redirects their connections through links. */
+  /**
+   * Such servers tell each other their real addresses, so native/preload.c redirects their
+   * connections through links.
+   */
   readonly isRedirected?: true;
 }
 
 /** How many servers must grant a lock, and which must be up for that. Each history stores it. */
 export interface QuorumRule {
-  /** `one`: the answer of one server is enough. `majority`: a majority of independent servers must grant the lock. */
+  /**
+   * `one`: the answer of one server is enough. `majority`: a majority of independent servers must
+   * grant the lock.
+   */
   readonly grants: 'one' | 'majority';
   /** Which servers must be up for the lock to work: the only one, a primary, or a majority. */
   readonly needs: 'one' | 'primary' | 'majority';
 }
 
-/** What only some servers can do. Each arrangement names its abilities, and faults and stories name the abilities that they need. */
+/**
+ * What only some servers can do. Each arrangement names its abilities, and faults and stories name
+ * the abilities that they need.
+ */
 export type Ability =
   /** We speak their protocol: they show the lock's keys, and whether a command has arrived. */
   | 'protocol'
@@ -51,13 +66,21 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
   readonly words: string;
   readonly roles: readonly Role[];
   readonly abilities: readonly Ability[];
-  /** Each server has its own links to the others, so that a fault can cut off any of them. This takes longer to start. */
+  /**
+   * Each server has its own links to the others, so that a fault can cut off any of them. This
+   * takes longer to start.
+   */
   readonly hasOwnLinks?: true;
-  /** In milliseconds: how long the servers block a lock after its session has ended, unless the client sets that. */
+  /**
+   * In milliseconds: how long the servers block a lock after its session has ended, unless the
+   * client sets that.
+   */
   readonly lockDelay?: number;
 }
 
-/** Plain data, so that planning, checkers and reports can read it without loading a client library. */
+/**
+ * Plain data, so that planning, checkers and reports can read it without loading a client library.
+ */
 export interface Layout<Role extends string = string, Topology extends string = string> {
   readonly roles: Readonly<Record<Role, RoleDefinition>>;
   /** By the name that `--on` and scenarios use. */
@@ -66,5 +89,6 @@ export interface Layout<Role extends string = string, Topology extends string = 
   readonly downloads?: Readonly<Record<string, string>>;
 }
 
-export const defineLayout = <Role extends string, Topology extends string>(layout: Layout<Role, Topology>): Layout<Role, Topology> =>
-  layout;
+export const defineLayout = <Role extends string, Topology extends string>(
+  layout: Layout<Role, Topology>,
+): Layout<Role, Topology> => layout;

@@ -1,4 +1,7 @@
-/** Names one process of a writer: `c1#2` is its second. Names are cached, because each line of a history needs several. */
+/**
+ * Names one process of a writer: `c1#2` is its second. Names are cached, because each line of a
+ * history needs several.
+ */
 
 const NAMES = new Map<string, string[]>();
 /** A damaged history may name very many writers. */
@@ -24,16 +27,31 @@ const nameOf = (writer: string, incarnation: number): string => {
   return name;
 };
 
-export const incarnationOf = ({ writer, incarnation }: { readonly writer: string; readonly incarnation: number }): string =>
-  incarnationName(writer, incarnation);
+export const incarnationOf = ({
+  writer,
+  incarnation,
+}: {
+  readonly writer: string;
+  readonly incarnation: number;
+}): string => incarnationName(writer, incarnation);
 
 /** The process that a hold or a grant belongs to. */
-export const holderIncarnation = ({ contender, incarnation }: { readonly contender: string; readonly incarnation: number }): string =>
-  incarnationName(contender, incarnation);
+export const holderIncarnation = ({
+  contender,
+  incarnation,
+}: {
+  readonly contender: string;
+  readonly incarnation: number;
+}): string => incarnationName(contender, incarnation);
 
 /** The process that a `kill` or `death` line is about. */
-export const endedIncarnation = ({ contender, of }: { readonly contender: string; readonly of: number }): string =>
-  incarnationName(contender, of);
+export const endedIncarnation = ({
+  contender,
+  of,
+}: {
+  readonly contender: string;
+  readonly of: number;
+}): string => incarnationName(contender, of);
 
 /** `c1/2` is the second asker of the process c1, and `c1/job-7` is one of its jobs. */
 export const processOf = (writer: string): string => {

@@ -6,7 +6,10 @@ import type { Millis } from './time.ts';
 export interface OwnLockContext {
   /** Each server's, such as `redis://127.0.0.1:41234`; of etcd, `http://127.0.0.1:41234`. */
   readonly nodes: readonly string[];
-  /** The URL of the only server. With Sentinel, each new connection to it reaches the current primary. */
+  /**
+   * The URL of the only server. With Sentinel, each new connection to it reaches the current
+   * primary.
+   */
   readonly url: string;
   /** Empty without Sentinel. */
   readonly sentinels: readonly { readonly host: string; readonly port: number }[];
@@ -22,7 +25,10 @@ export interface OwnLockContext {
   readonly contender: string;
 }
 
-/** What a lock may report about a grant. All fields are optional: missing ones are read from the servers. */
+/**
+ * What a lock may report about a grant. All fields are optional: missing ones are read from the
+ * servers.
+ */
 export interface GrantDetails {
   /** The value of its key. */
   readonly token?: string;
@@ -41,11 +47,17 @@ type Refusal = undefined | null | false;
 export type AcquireSignal = AbortSignal & { readonly shared: boolean };
 
 export interface OwnLock<Grant = unknown> {
-  /** One attempt. What it returns is the grant; nothing or an error means that the lock was not given. `signal` cancels it. */
+  /**
+   * One attempt. What it returns is the grant; nothing or an error means that the lock was not
+   * given. `signal` cancels it.
+   */
   acquire(key: string, signal: AcquireSignal): Promise<Grant | Refusal> | Grant | Refusal;
   /** `signal` cancels it. If it then throws, it is called again. */
   release(grant: Grant, signal: AbortSignal): Promise<unknown> | unknown;
-  /** Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is lost. */
+  /**
+   * Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is
+   * lost.
+   */
   extend?(grant: Grant): Promise<unknown> | unknown;
   tell?(grant: Grant): GrantDetails;
   /** How many callers may use this object at once. Default: any number. */
@@ -54,7 +66,9 @@ export interface OwnLock<Grant = unknown> {
   close?(): Promise<unknown> | unknown;
 }
 
-export type ConnectOwnLock<Grant = unknown> = (context: OwnLockContext) => Promise<OwnLock<Grant>> | OwnLock<Grant>;
+export type ConnectOwnLock<Grant = unknown> = (
+  context: OwnLockContext,
+) => Promise<OwnLock<Grant>> | OwnLock<Grant>;
 
 /** A module, loaded. */
 export interface OwnLockModule {

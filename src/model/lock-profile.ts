@@ -1,18 +1,28 @@
 /**
- * What a custom lock is known to do, and how the test can steer it. The preflight stores what it saw as traits. This is the one place that draws
- * conclusions from them, so it does not matter to a story whether a server showed a fact or an experiment measured it.
+ * What a custom lock is known to do, and how the test can steer it. The preflight stores what it
+ * saw as traits. This is the one place that draws conclusions from them, so it does not matter to a
+ * story whether a server showed a fact or an experiment measured it.
  */
 
-import { type CustomLock, fixedLease, hasLease, isOnRecord, type LockTraits } from './custom-lock.ts';
+import {
+  type CustomLock,
+  fixedLease,
+  hasLease,
+  isOnRecord,
+  type LockTraits,
+} from './custom-lock.ts';
 import { hasPhases } from './found-lock.ts';
 import { type Witness, witnessOf } from './service.ts';
 import type { Millis } from './time.ts';
 import { ARRANGEMENTS, can } from './topology.ts';
 
 /**
- * - `orders`: each contender waits for an order before it asks for the lock, and before it leaves. Modules, and programs that print `try`.
- * - `gates`: a service whose lock is known. The test withholds its load or its requests, and keeps a holder inside with SIGSTOP.
- * - `work-address`: an application. The test keeps a holder inside by not answering its call, and has no say in who asks.
+ * - `orders`: each contender waits for an order before it asks for the lock, and before it leaves.
+ *   Modules, and programs that print `try`.
+ * - `gates`: a service whose lock is known. The test withholds its load or its requests, and keeps
+ *   a holder inside with SIGSTOP.
+ * - `work-address`: an application. The test keeps a holder inside by not answering its call, and
+ *   has no say in who asks.
  * - `none`: the test only starts the copies, as with the workers of a job queue.
  */
 export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
@@ -26,7 +36,8 @@ export const steeringOf = (traits: LockTraits | undefined): Steering => {
 
 /** Whether the test can bring a contender to acquire, wait, hold or release. */
 export const canChoosePhase = (traits: LockTraits | undefined): boolean =>
-  steeringOf(traits) === 'orders' || (steeringOf(traits) === 'work-address' && hasPhases(traits?.foundLock));
+  steeringOf(traits) === 'orders' ||
+  (steeringOf(traits) === 'work-address' && hasPhases(traits?.foundLock));
 
 /** `on-demand`: the test extends the lease. */
 export type Renewal = 'by-itself' | 'on-demand' | 'none';
@@ -59,7 +70,10 @@ export interface LockProfile {
   readonly waitsUntilDurable: boolean;
   readonly staysWhenFree: boolean;
 
-  /** The test can read its servers. Otherwise all that is known of its lease comes from timing a takeover. */
+  /**
+   * The test can read its servers. Otherwise all that is known of its lease comes from timing a
+   * takeover.
+   */
   readonly isObserved: boolean;
   /** The test knows which key the contenders compete for. */
   readonly hasKnownKey: boolean;
@@ -97,10 +111,13 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
     queues: traits.queues === true || traits.contract?.permits !== undefined,
     waitsForReplicas: traits.waitsForReplicas === true,
     // Without replicas, WAIT protects nothing.
-    waitsUntilDurable: traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
+    waitsUntilDurable:
+      traits.waitsForDisk === true || (traits.waitsForReplicas === true && can(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
     isObserved: isOnRecord(on, traits),
-    hasKnownKey: (steering === 'orders' && !traits.unseen) || (steering === 'gates' && service?.locks !== undefined),
+    hasKnownKey:
+      (steering === 'orders' && !traits.unseen) ||
+      (steering === 'gates' && service?.locks !== undefined),
     isGrantedByLeader: grants === 'one' && needs === 'majority',
     failsFast: can(on, 'redis'),
     canHandOver: can(on, 'handover'),

@@ -23,11 +23,16 @@ export interface LockContext {
 export interface Granted {
   readonly outcome: 'granted';
   readonly token: string;
-  /** When the successful attempt began, before its first request. Required for a lock that retries inside `acquire`. */
+  /**
+   * When the successful attempt began, before its first request. Required for a lock that retries
+   * inside `acquire`.
+   */
   readonly start?: Nanos;
   /** Until when the lease is safe to use, as the lock itself computes it, on `context.clock`. */
   readonly until?: Nanos;
-  /** The latest end of the lease, as the servers show it. If it still runs later, it was renewed. */
+  /**
+   * The latest end of the lease, as the servers show it. If it still runs later, it was renewed.
+   */
   readonly latestEnd?: Nanos;
   /** Fencing token: a non-negative integer in decimal. */
   readonly fencing?: string;
@@ -39,8 +44,9 @@ export interface Granted {
   /** When the holder entered, if the servers were asked about the grant after that. */
   readonly enteredAt?: Nanos;
   /**
-   * The servers show no running lease, and the holder enters all the same. The history gets `info` in place of `ok`, so the hold has no grant.
-   * `since` is set if they showed for certain that it has none: the start of the acquire, which becomes the hold's `keylessSince`.
+   * The servers show no running lease, and the holder enters all the same. The history gets `info`
+   * in place of `ok`, so the hold has no grant. `since` is set if they showed for certain that it
+   * has none: the start of the acquire, which becomes the hold's `keylessSince`.
    */
   readonly unknownLease?: { readonly reason: string; readonly since?: Nanos };
 }
@@ -90,13 +96,14 @@ export interface Stored {
 }
 
 /**
- * The protected resource, where it is in the same database as the lock. It is used between grant and release. A write is stored when the release
- * is confirmed, and lost when the release is refused.
+ * The protected resource, where it is in the same database as the lock. It is used between grant
+ * and release. A write is stored when the release is confirmed, and lost when the release is
+ * refused.
  */
 export interface OwnResource {
   /**
-   * Optimistic concurrency without a lock. The token is the version that was read. A write is stored at once, or refused if the version has
-   * changed. Nothing is released.
+   * Optimistic concurrency without a lock. The token is the version that was read. A write is
+   * stored at once, or refused if the version has changed. Nothing is released.
    */
   readonly compares?: true;
   read(key: string, token: string): Promise<Stored | Refused | Unanswered>;
@@ -111,21 +118,31 @@ export interface LeaseBounds {
 
 /** A connected lock, in a contender's process. */
 export interface Lock extends AsyncDisposable {
-  /** Resolves when the program of a custom lock asks for the lock. Absent where the contender decides. */
+  /**
+   * Resolves when the program of a custom lock asks for the lock. Absent where the contender
+   * decides.
+   */
   lockRequested?(signal: AbortSignal): Promise<void>;
   /** One attempt. It must settle, so each of its requests needs a timeout. */
   acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered>;
   release(key: string, token: string): Promise<ReleaseOrExtension>;
   /** Makes the lease last the whole ttl from now on. Absent where the lock does not support it. */
   extend?(key: string, token: string): Promise<ReleaseOrExtension>;
-  /** The lease as the servers show it; undefined if they do not tell. For a lock that may extend its lease by itself. */
+  /**
+   * The lease as the servers show it; undefined if they do not tell. For a lock that may extend its
+   * lease by itself.
+   */
   currentLease?(token: string): Promise<LeaseBounds | undefined>;
   /**
-   * Cancels the pending operation, if it is of this kind. During a hold, `release` cancels the coming release from its start.
-   * `onCancel` is called just before the lock hears of it. @returns whether there was something to cancel
+   * Cancels the pending operation, if it is of this kind. During a hold, `release` cancels the
+   * coming release from its start. `onCancel` is called just before the lock hears of it.
+   * @returns whether there was something to cancel
    */
   cancel?(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean;
-  /** The same lock for the further askers of this process, from the second on. It is closed with this one. */
+  /**
+   * The same lock for the further askers of this process, from the second on. It is closed with
+   * this one.
+   */
   readonly siblings?: readonly Lock[];
   /** Absent for most locks: their resource is the ledger. */
   readonly resource?: OwnResource;
@@ -137,7 +154,10 @@ export interface Lock extends AsyncDisposable {
 export interface LockOption<T = unknown> {
   /** What it is, with its default. */
   readonly meaning: string;
-  /** Its value, or its default. @throws UsageError for an invalid value */
+  /**
+   * Its value, or its default.
+   * @throws UsageError for an invalid value
+   */
   read(options: LockContext['options']): T;
 }
 

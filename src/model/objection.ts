@@ -6,7 +6,10 @@ export interface Objection {
   /** Follows the scenario's name: `needs Sentinel`. */
   readonly why: string;
   readonly hint?: string;
-  /** Follows "not tested:" in the answer of `test`, which names no scenario. Default: "the test", and then `why`. */
+  /**
+   * Follows "not tested:" in the answer of `test`, which names no scenario. Default: "the test",
+   * and then `why`.
+   */
   readonly inShort?: string;
 }
 

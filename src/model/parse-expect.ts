@@ -6,22 +6,32 @@ import { BREACH_NAMES, breachClassOf, CHECK_NAMES, checkOf, OVERLAP_CLASSES } fr
 
 const FORMS = 'holds, violated, violated:<check>, violated:<check>:<class>, unavailable or any';
 
-/** `where`: what to call it where it is not an option of the command line. @throws UsageError naming what is not known. */
+/**
+ * `where`: what to call it where it is not an option of the command line.
+ * @throws UsageError naming what is not known.
+ */
 export const parseExpect = (text: string, where = `--expect ${text}`): Expectation => {
   const refuse = (what: string): never => {
     throw new UsageError(`${where}: ${what}`, { hint: `Write ${FORMS}.` });
   };
   const [word, checkName, className, ...rest] = text.split(':');
   if (rest.length > 0) refuse('too many parts');
-  if (word === 'holds' && checkName === undefined) return { kind: 'violations', required: [], allowed: [] };
+  if (word === 'holds' && checkName === undefined) {
+    return { kind: 'violations', required: [], allowed: [] };
+  }
   if ((word === 'unavailable' || word === 'any') && checkName === undefined) return { kind: word };
   if (word !== 'violated') return refuse('not known');
-  if (checkName === undefined) return { kind: 'violations', required: [], allowed: SAFETY_VIOLATIONS, anyOf: true };
+  if (checkName === undefined) {
+    return { kind: 'violations', required: [], allowed: SAFETY_VIOLATIONS, anyOf: true };
+  }
   const check =
-    CHECK_NAMES.find((name) => name === checkName) ?? refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
+    CHECK_NAMES.find((name) => name === checkName) ??
+    refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
   const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
-  const known = classes.find((name) => name === className) ?? refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
+  const known =
+    classes.find((name) => name === className) ??
+    refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
   return { kind: 'violations', required: [{ check, class: known }], allowed: [] };
 };

@@ -27,14 +27,28 @@ const UNITS: Readonly<Record<string, readonly [length: Millis, word: string, wit
   w: [7 * DAY, 'week', 1],
 };
 
-/** `1d`, `15m`. @throws UsageError */
+/**
+ * `1d`, `15m`.
+ * @throws UsageError
+ */
 export const parsePeriod = (typed: string): Period => {
   const [, count = '1', unit = ''] =
-    /^(\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i.exec(typed.trim()) ?? [];
+    /^(\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i.exec(
+      typed.trim(),
+    ) ?? [];
   const [length, word, within] = UNITS[unit.charAt(0).toLowerCase()] ?? [];
   const number = Number(count || 1);
-  if (length === undefined || word === undefined || within === undefined || number < 1 || within % number !== 0)
-    throw new UsageError(`--once-per ${typed}: no part of the calendar`, { hint: 'Such as 10s, 1m, 15m, 1h, 1d or 1w.' });
+  if (
+    length === undefined ||
+    word === undefined ||
+    within === undefined ||
+    number < 1 ||
+    within % number !== 0
+  ) {
+    throw new UsageError(`--once-per ${typed}: no part of the calendar`, {
+      hint: 'Such as 10s, 1m, 15m, 1h, 1d or 1w.',
+    });
+  }
   return { length: number * length, words: number === 1 ? word : `${number}-${word} period` };
 };
 
@@ -44,6 +58,8 @@ const MONDAY = 4 * DAY;
 const firstStart = ({ length }: Period): Millis => (length === 7 * DAY ? MONDAY : 0);
 
 /** The number of the period in which a time lies. */
-export const periodOf = (wallClock: Millis, period: Period): number => Math.floor((wallClock - firstStart(period)) / period.length);
+export const periodOf = (wallClock: Millis, period: Period): number =>
+  Math.floor((wallClock - firstStart(period)) / period.length);
 
-export const startOfPeriod = (number: number, period: Period): Millis => firstStart(period) + number * period.length;
+export const startOfPeriod = (number: number, period: Period): Millis =>
+  firstStart(period) + number * period.length;

@@ -11,11 +11,14 @@ export const duration = (length: Millis): string => {
 export const span = (from: Nanos, to: Nanos): string => duration(millis(Math.max(0, to - from)));
 
 /** `1 grant`, `2 grants`. */
-export const plural = (count: number, one: string, many = `${one}s`): string => `${count} ${count === 1 ? one : many}`;
+export const plural = (count: number, one: string, many = `${one}s`): string =>
+  `${count} ${count === 1 ? one : many}`;
 
 /** `a`, `a and b`, `a, b and c`. */
 export const list = (words: readonly string[]): string =>
-  words.length < 2 ? (words[0] ?? '') : `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`;
+  words.length < 2
+    ? (words[0] ?? '')
+    : `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`;
 
 /** A key that is a number would read as a count. */
 export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);

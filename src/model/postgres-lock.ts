@@ -4,14 +4,21 @@
  * - `advisory`: `advisory lock 42`.
  * - `locked-row`: `row of jobs (orders)`, which a transaction has locked.
  * - `lease-row`: `row of leases (orders) expires`, where that column has the end of a lease.
- * - `record`: `record in locks (orders)`, a row that states no end. It may have the time of a heartbeat, a version, or only an owner.
+ * - `record`: `record in locks (orders)`, a row that states no end. It may have the time of a
+ *   heartbeat, a version, or only an owner.
  */
 export type LockName =
   | { readonly form: 'advisory'; readonly id: string }
   | { readonly form: 'locked-row' | 'record'; readonly table: string; readonly id: string }
-  | { readonly form: 'lease-row'; readonly table: string; readonly id: string; readonly column: string };
+  | {
+      readonly form: 'lease-row';
+      readonly table: string;
+      readonly id: string;
+      readonly column: string;
+    };
 
-export const belongsToSession = ({ form }: LockName): boolean => form === 'advisory' || form === 'locked-row';
+export const belongsToSession = ({ form }: LockName): boolean =>
+  form === 'advisory' || form === 'locked-row';
 
 export const keyOf = (name: LockName): string => {
   if (name.form === 'advisory') return `advisory lock ${name.id}`;
@@ -22,7 +29,8 @@ export const keyOf = (name: LockName): string => {
 export const lockNameOf = (key: string): LockName | undefined => {
   const number = /^advisory lock (.+)/.exec(key)?.[1];
   if (number !== undefined) return { form: 'advisory', id: number };
-  const [, start, table, id = '', column] = /^(row of|record in) ((?:"[^"]*"|[^ "])+) \((.*)\)(?: (.+))?$/s.exec(key) ?? [];
+  const [, start, table, id = '', column] =
+    /^(row of|record in) ((?:"[^"]*"|[^ "])+) \((.*)\)(?: (.+))?$/s.exec(key) ?? [];
   if (table === undefined) return undefined;
   return column === undefined
     ? { form: start === 'row of' ? 'locked-row' : 'record', table, id }

@@ -19,6 +19,9 @@ export const QUESTION_IDS = Object.keys(QUESTIONS) as readonly QuestionId[];
 
 export interface Asked {
   readonly question: QuestionId;
-  /** The story has only a mild form of the fault, such as a cut that is shorter than the lease. A failure answers the question, and a pass does not. */
+  /**
+   * The story has only a mild form of the fault, such as a cut that is shorter than the lease. A
+   * failure answers the question, and a pass does not.
+   */
   readonly mild?: true;
 }

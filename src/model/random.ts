@@ -6,7 +6,9 @@ import type { Millis } from './time.ts';
 /** Four hexadecimal digits: short enough to read aloud. */
 export const newSeed = (): string => randomBytes(2).toString('hex');
 
-/** A generator of numbers in [0, 1), the same for the same words. mulberry32, seeded from SHA-256. */
+/**
+ * A generator of numbers in [0, 1), the same for the same words. mulberry32, seeded from SHA-256.
+ */
 export const randomFrom = (...words: readonly (string | number)[]): (() => number) => {
   let state = createHash('sha256').update(words.join('\0')).digest().readUInt32LE();
   return () => {
@@ -18,10 +20,12 @@ export const randomFrom = (...words: readonly (string | number)[]): (() => numbe
 };
 
 /** One of them, each as likely. Of an empty list there is none to draw. */
-export const drawOne = <T>(random: () => number, all: readonly T[]): T => all[Math.floor(random() * all.length)] as T;
+export const drawOne = <T>(random: () => number, all: readonly T[]): T =>
+  all[Math.floor(random() * all.length)] as T;
 
 /** A duration from the range, both ends included. */
-export const draw = (random: () => number, [least, most]: Range): Millis => least + random() * (most - least);
+export const draw = (random: () => number, [least, most]: Range): Millis =>
+  least + random() * (most - least);
 
 /** The same items, in an order of which each is as likely. */
 export const shuffled = <T>(random: () => number, all: readonly T[]): T[] =>

@@ -1,4 +1,7 @@
-/** A scenario as data: a story told per topology, of a workload and of steps that each wait for their moment. */
+/**
+ * A scenario as data: a story told per topology, of a workload and of steps that each wait for
+ * their moment.
+ */
 
 import type { Contract } from './contract.ts';
 import type { DataTrial } from './data.ts';
@@ -24,10 +27,16 @@ export interface Role {
   readonly hold?: Range;
   readonly think?: Range;
   readonly retry?: Range;
-  /** The number of attempts, granted or not, that it may make before the recovery. Default: no limit. */
+  /**
+   * The number of attempts, granted or not, that it may make before the recovery. Default: no
+   * limit.
+   */
   readonly attempts?: number;
   readonly extend?: Extension;
-  /** It connects its lock only when a step lets it in: what it finds is the servers as they are then. */
+  /**
+   * It connects its lock only when a step lets it in: what it finds is the servers as they are
+   * then.
+   */
   readonly connects?: 'late';
   /** It is a reader of a read-write lock. */
   readonly shared?: true;
@@ -35,7 +44,10 @@ export interface Role {
   readonly otherName?: true;
   /** Its work is due once in each period, and its timer fires this long after the period begins. */
   readonly timer?: Millis;
-  /** How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called `c1/2`, and may have a role of its own. */
+  /**
+   * How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called
+   * `c1/2`, and may have a role of its own.
+   */
   readonly askers?: number;
 }
 
@@ -45,7 +57,10 @@ export interface Workload {
   /** The resource they all want. Default `orders`. */
   readonly resource?: string;
   readonly ttl: Millis;
-  /** The resource checks fencing tokens: it refuses any that is lower than an earlier one. Only for locks with fencing tokens. */
+  /**
+   * The resource checks fencing tokens: it refuses any that is lower than an earlier one. Only for
+   * locks with fencing tokens.
+   */
   readonly fenced?: true;
   /** Time inside the critical section. */
   readonly hold: Range;
@@ -55,7 +70,10 @@ export interface Workload {
   readonly retry: Range;
   readonly extend?: Extension;
   readonly roles?: Readonly<Record<string, Role>>;
-  /** Contenders do not take a custom lock once before the run. On servers of an unknown kind they must, since only a grant shows those ready. */
+  /**
+   * Contenders do not take a custom lock once before the run. On servers of an unknown kind they
+   * must, since only a grant shows those ready.
+   */
   readonly cold?: true;
   /** Contenders that make no attempt before a step lets them. */
   readonly waiting?: readonly string[];
@@ -68,29 +86,41 @@ export interface Workload {
 /** Contenders are called c1, c2, … */
 export const CONTENDER_NAME = /^c[1-9]\d*$/;
 export const isContenderName = (name: string): boolean => CONTENDER_NAME.test(name);
-export const contenderNames = (count: number): string[] => Array.from({ length: count }, (_, index) => `c${index + 1}`);
+export const contenderNames = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => `c${index + 1}`);
 
-/** An asker is a thread or task that takes the lock in a loop. The first has its contender's name, and the others are `c1/2`, `c1/3`, … */
+/**
+ * An asker is a thread or task that takes the lock in a loop. The first has its contender's name,
+ * and the others are `c1/2`, `c1/3`, …
+ */
 export const ASKER_NAME = /^c[1-9]\d*(?:\/[2-9])?$/;
 export const MOST_ASKERS = 9;
 
 export const askersOf = ({ roles }: Pick<Workload, 'roles'>, contender: string): string[] =>
-  Array.from({ length: roles?.[contender]?.askers ?? 1 }, (_, index) => (index === 0 ? contender : `${contender}/${index + 1}`));
+  Array.from({ length: roles?.[contender]?.askers ?? 1 }, (_, index) =>
+    index === 0 ? contender : `${contender}/${index + 1}`,
+  );
 
 /** The askers of all contenders. */
 export const askerNames = (workload: Pick<Workload, 'contenders' | 'roles'>): string[] =>
   contenderNames(workload.contenders).flatMap((contender) => askersOf(workload, contender));
 
-/** One node or several: names, or words such as `primary`, `replicas`, `majority`, `votes of c1`. See `docs/scenario-file.md`. */
+/**
+ * One node or several: names, or words such as `primary`, `replicas`, `majority`, `votes of c1`.
+ * See `docs/scenario-file.md`.
+ */
 export type NodeSelector = string | readonly string[];
 
 /** A moment in the history. Counting starts when the preceding step is done. */
 export type Trigger =
-  /** When the preceding step is proved, plus a delay. After a delay of `ttl`, every lease granted before has ended. */
+  /**
+   * When the preceding step is proved, plus a delay. After a delay of `ttl`, every lease granted
+   * before has ended.
+   */
   | { readonly on: 'previous'; readonly plus?: Millis | 'ttl' }
   /**
-   * The `count`-th line of this type, optionally only those of one contender or about one key. `f` is the operation of `ok`, `fail`, `info`, `done` and
-   * `invoke` lines, by default acquire.
+   * The `count`-th line of this type, optionally only those of one contender or about one key. `f`
+   * is the operation of `ok`, `fail`, `info`, `done` and `invoke` lines, by default acquire.
    */
   | {
       readonly on: 'event';
@@ -102,9 +132,15 @@ export type Trigger =
       readonly held?: true;
       readonly count?: number;
     }
-  /** The acquire gate closes after `after` exits. The step begins when all contenders wait there, and the gate opens again after it. */
+  /**
+   * The acquire gate closes after `after` exits. The step begins when all contenders wait there,
+   * and the gate opens again after it.
+   */
   | { readonly on: 'gate'; readonly gate: 'acquire'; readonly after: number }
-  /** The lock's key is on all of these nodes, or on none of them. This can be in the middle of an acquire whose answers are held back. */
+  /**
+   * The lock's key is on all of these nodes, or on none of them. This can be in the middle of an
+   * acquire whose answers are held back.
+   */
   | { readonly on: 'key'; readonly nodes: NodeSelector; readonly state: 'present' | 'absent' }
   /** This long after the contenders began to compete. */
   | { readonly on: 'time'; readonly at: Millis }
@@ -114,12 +150,25 @@ export type Trigger =
   | { readonly on: 'chance'; readonly between: Range };
 
 /** `done`: `ok`, `fail` or `info`. */
-export const TRIGGER_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done', 'enter', 'exit', 'gap', 'started', 'death', 'rerun'] as const;
+export const TRIGGER_EVENTS = [
+  'invoke',
+  'ok',
+  'fail',
+  'info',
+  'done',
+  'enter',
+  'exit',
+  'gap',
+  'started',
+  'death',
+  'rerun',
+] as const;
 export type TriggerEvent = (typeof TRIGGER_EVENTS)[number];
 
 /**
- * Keeps the contender whose `enter` triggered the step in its critical section until another contender, or a certain one, has left its own, or
- * until this step is done. The exit gates of all contenders that can trigger the step close in advance, so that none leaves too early.
+ * Keeps the contender whose `enter` triggered the step in its critical section until another
+ * contender, or a certain one, has left its own, or until this step is done. The exit gates of all
+ * contenders that can trigger the step close in advance, so that none leaves too early.
  */
 export interface Detain {
   readonly gate: Extract<GateName, 'exit'>;
@@ -133,22 +182,33 @@ export type { FaultSpec };
 export type Action =
   /** `for`: it is healed by itself so long after it was proved, while later steps go on. */
   | { readonly inject: FaultSpec; readonly for?: Millis | 'ttl' }
-  /** Waits until another server has become the primary or leader, or until the old one follows it. */
+  /**
+   * Waits until another server has become the primary or leader, or until the old one follows it.
+   */
   | { readonly await: 'promotion' | 'demotion' }
   /** Heals earlier steps by name. */
   | { readonly heal: readonly string[] }
-  /** Lets waiting contenders make their attempts. With an empty list, the step only waits for its trigger. */
+  /**
+   * Lets waiting contenders make their attempts. With an empty list, the step only waits for its
+   * trigger.
+   */
   | { readonly let: readonly string[] }
-  /** Keeps contenders from making attempts until a `let` step releases them, or the faults are over. */
+  /**
+   * Keeps contenders from making attempts until a `let` step releases them, or the faults are over.
+   */
   | { readonly keep: readonly string[] }
-  /** Directs all contenders through one trial. They wait at their gates afterwards, until a step or the recovery lets them go on. */
+  /**
+   * Directs all contenders through one trial. They wait at their gates afterwards, until a step or
+   * the recovery lets them go on.
+   */
   | { readonly trial: Trial };
 
 /** How long a step waits for its trigger and, again, for its proof, where it does not say. */
 export const DEFAULT_LIMIT: Millis = 10_000;
 
 /** Converts `ttl` to the length of the lease. */
-export const inMillis = (time: Millis | 'ttl', ttl: Millis): Millis => (time === 'ttl' ? ttl : time);
+export const inMillis = (time: Millis | 'ttl', ttl: Millis): Millis =>
+  time === 'ttl' ? ttl : time;
 
 export type Step = {
   readonly name: string;
@@ -156,19 +216,36 @@ export type Step = {
   readonly detain?: Detain;
   /** How long to wait for the trigger and, again, for the proof. Default 10 s. */
   readonly limit?: Millis;
-  /** The step begins after so long even if its trigger has not come. For events that depend on the lock, such as the next holder's `enter`. */
+  /**
+   * The step begins after so long even if its trigger has not come. For events that depend on the
+   * lock, such as the next holder's `enter`.
+   */
   readonly atLatest?: Millis;
-  /** The fault must land so soon after its event, or after the request that led to an `enter`. Otherwise the run proves nothing. For a weakness that passes, such as a write that is not on disk yet. */
+  /**
+   * The fault must land so soon after its event, or after the request that led to an `enter`.
+   * Otherwise the run proves nothing. For a weakness that passes, such as a write that is not on
+   * disk yet.
+   */
   readonly landsWithin?: Millis;
-  /** The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing. */
+  /**
+   * The servers that this step heals must come back without the lock's key. Otherwise the run
+   * proves nothing.
+   */
   readonly losesKey?: true;
-  /** The reason to skip the run if the trigger does not come: the scenario does not fit the lock. */
+  /**
+   * The reason to skip the run if the trigger does not come: the scenario does not fit the lock.
+   */
   readonly leftOut?: string;
-  /** Where the trigger does not come because the lock refuses everybody, the story goes on without a holder. With `atLatest`, waiting counts as a refusal. */
+  /**
+   * Where the trigger does not come because the lock refuses everybody, the story goes on without a
+   * holder. With `atLatest`, waiting counts as a refusal.
+   */
   readonly refusable?: true;
 } & Action;
 
-/** Faults that a seeded nemesis draws from, one at a time; they become steps before the run begins. */
+/**
+ * Faults that a seeded nemesis draws from, one at a time; they become steps before the run begins.
+ */
 export interface RandomFaults {
   readonly faults: readonly FaultSpec[];
   readonly times: number;
@@ -185,7 +262,10 @@ export interface Servers {
   readonly redis?: Readonly<Record<string, string>>;
   /** Settings of single nodes, beside those. */
   readonly nodes?: Readonly<Record<string, Readonly<Record<string, string>>>>;
-  /** Timing parameters of the sentinels in milliseconds, by their names in SENTINEL DEBUG. They apply to the whole run, and the report lists them. */
+  /**
+   * Timing parameters of the sentinels in milliseconds, by their names in SENTINEL DEBUG. They
+   * apply to the whole run, and the report lists them.
+   */
   readonly sentinel?: Readonly<Record<string, Millis>>;
 }
 
@@ -199,24 +279,39 @@ export interface Recovery {
   readonly unhealed?: true;
 }
 
-/** Kinds of lock that an expectation may speak of: `fenced` hands out tokens, a `lease` ends by itself, a `session` does not. */
+/**
+ * Kinds of lock that an expectation may speak of: `fenced` hands out tokens, a `lease` ends by
+ * itself, a `session` does not.
+ */
 export const LOCK_KINDS = ['fenced', 'lease', 'session'] as const;
 export type LockKind = (typeof LOCK_KINDS)[number];
 
-/** What only some locks do: `gives-up` waiting, has a `queue` on the servers, sends `WAIT`, or keeps its lease going by `renewal`. */
+/**
+ * What only some locks do: `gives-up` waiting, has a `queue` on the servers, sends `WAIT`, or keeps
+ * its lease going by `renewal`.
+ */
 export const LOCK_FEATURES = ['gives-up', 'queue', 'WAIT', 'renewal'] as const;
 export type LockFeature = (typeof LOCK_FEATURES)[number];
 
 /** What happens on one kind of topology. */
 export interface Story {
-  /** Features of the lock that the story tests. The story is skipped for a custom lock that lacks them. */
+  /**
+   * Features of the lock that the story tests. The story is skipped for a custom lock that lacks
+   * them.
+   */
   readonly needs?: readonly LockFeature[];
   readonly servers?: Servers;
-  /** Lock options. A lock ignores those that it does not have, and options on the command line take precedence. */
+  /**
+   * Lock options. A lock ignores those that it does not have, and options on the command line take
+   * precedence.
+   */
   readonly options?: Readonly<Record<string, string>>;
   readonly workload: Workload;
   readonly steps: readonly Step[];
-  /** The steps are repeated for each of the user's servers. In them, `this server` names it, and `the others` the rest. */
+  /**
+   * The steps are repeated for each of the user's servers. In them, `this server` names it, and
+   * `the others` the rest.
+   */
   readonly inTurn?: true;
   readonly random?: RandomFaults;
   readonly recovery: Recovery;
@@ -253,24 +348,33 @@ export interface Scenario {
 }
 
 /**
- * Tells a story once, for all servers with these abilities. That includes kinds of server that are added later. Spread the result into `stories`,
- * where a later entry replaces an earlier one: `{ ...wherever(['consensus'], story), consul: slower }`.
+ * Tells a story once, for all servers with these abilities. That includes kinds of server that are
+ * added later. Spread the result into `stories`, where a later entry replaces an earlier one: `{
+ * ...wherever(['consensus'], story), consul: slower }`.
  */
 export const wherever = (
   abilities: readonly Ability[],
   story: Story,
   { except = [] }: { readonly except?: readonly TopologyKind[] } = {},
 ): Scenario['stories'] => {
-  const able = TOPOLOGY_KINDS.filter((topology) => abilities.every((ability) => can(topology, ability)) && !except.includes(topology));
+  const able = TOPOLOGY_KINDS.filter(
+    (topology) =>
+      abilities.every((ability) => can(topology, ability)) && !except.includes(topology),
+  );
   return Object.fromEntries(able.map((topology) => [topology, story]));
 };
 
-/** Whether the story has no fault, but work that takes longer than the lease. It tests whether the lock is renewed. */
-export const isLongWork = (story: Story): boolean => faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
+/**
+ * Whether the story has no fault, but work that takes longer than the lease. It tests whether the
+ * lock is renewed.
+ */
+export const isLongWork = (story: Story): boolean =>
+  faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
 
 export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'trial' in step);
 
-export const dataTrialsIn = ({ steps }: Story): DataTrial[] => steps.flatMap((step) => ('trial' in step && step.trial.data) || []);
+export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
+  steps.flatMap((step) => ('trial' in step && step.trial.data) || []);
 
 /** Such a story has no witness of holds, and is judged by the invariants alone. */
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
@@ -282,10 +386,18 @@ export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =
 export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
   ...(random?.faults ?? []),
   ...steps.flatMap((step) =>
-    'inject' in step ? [step.inject] : 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [],
+    'inject' in step
+      ? [step.inject]
+      : 'trial' in step && typeof step.trial.fault === 'object'
+        ? [step.trial.fault]
+        : [],
   ),
 ];
 
-/** Whether a Redis is killed, and what it keeps on its disk decides whether it still has the lock's keys: no other server sends them to it. */
+/**
+ * Whether a Redis is killed, and what it keeps on its disk decides whether it still has the lock's
+ * keys: no other server sends them to it.
+ */
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
-  (topology === 'single' || topology === 'independent') && faultsOf(story).some(({ kind }) => effectsOf(kind).losesKeys);
+  (topology === 'single' || topology === 'independent') &&
+  faultsOf(story).some(({ kind }) => effectsOf(kind).losesKeys);

@@ -1,11 +1,16 @@
-/** A service: a program that is tested as it is. It takes its locks by itself, and neither takes orders nor writes the events file. */
+/**
+ * A service: a program that is tested as it is. It takes its locks by itself, and neither takes
+ * orders nor writes the events file.
+ */
 
 import type { ApplicationTraits } from './application.ts';
 import type { Delivery } from './delivery.ts';
 import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 
-/** Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`. */
+/**
+ * Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`.
+ */
 export const LISTEN = '{listen}';
 
 /** How long a copy may take until it listens, or asks for its lock. */
@@ -20,7 +25,10 @@ export interface ServiceOptions {
   /** Its messages for a grant and for a release, as `check` takes them. */
   readonly enter?: readonly string[];
   readonly exit?: readonly string[];
-  /** The route of the work address that it calls under its lock, such as `POST /orders/{key}/charge`. Default: every call, and its path is the key. */
+  /**
+   * The route of the work address that it calls under its lock, such as
+   * `POST /orders/{key}/charge`. Default: every call, and its path is the key.
+   */
   readonly call?: string;
   /** The field of such a call that has the key, such as `body.order`. */
   readonly callKey?: string;
@@ -30,7 +38,9 @@ export interface ServiceOptions {
   readonly delivery?: Delivery;
   /** How long a job may wait for its next try, such as `90s`. Default: the wait for a takeover. */
   readonly jobDeadline?: string;
-  /** The time between SIGTERM and SIGKILL for work that outlasts it, such as `30s`. Default: 2 s. */
+  /**
+   * The time between SIGTERM and SIGKILL for work that outlasts it, such as `30s`. Default: 2 s.
+   */
   readonly grace?: string;
   /** Its invariants: queries that return true, and shell commands that exit with 0. */
   readonly verifySql?: readonly string[];
@@ -55,14 +65,17 @@ export const SERVICE_OPTIONS = [
   'settle',
 ] as const satisfies readonly (keyof ServiceOptions)[];
 
-export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean => verify !== undefined || verifySql !== undefined;
+export const hasInvariant = ({ verify, verifySql }: ServiceOptions): boolean =>
+  verify !== undefined || verifySql !== undefined;
 
 /**
  * What shows the holds of a service.
  * - `work`: its calls to the work address. A hold lasts from the arrival of a call to its answer.
  * - `events`: the events file, if no server shows its lock.
- * - `log`: its own output. A hold lasts from the message for the grant to the message for the release.
- * - `requests`: its requests to Redis. A hold lasts from the reply that grants the key to the request that releases it.
+ * - `log`: its own output. A hold lasts from the message for the grant to the message for the
+ *   release.
+ * - `requests`: its requests to Redis. A hold lasts from the reply that grants the key to the
+ *   request that releases it.
  */
 export const WITNESSES = ['work', 'events', 'log', 'requests'] as const;
 export type Witness = (typeof WITNESSES)[number];
@@ -71,11 +84,20 @@ export type Witness = (typeof WITNESSES)[number];
 export interface ServiceLocks {
   /** Their keys, with at most one `*`. */
   readonly pattern: string;
-  /** How many parts the keys had that were seen. A key with another number belongs to something else. Absent in the runs of older versions. */
+  /**
+   * How many parts the keys had that were seen. A key with another number belongs to something
+   * else. Absent in the runs of older versions.
+   */
   readonly parts?: readonly number[];
-  /** The shapes of the requests that were seen to acquire such a key. Absent in the runs of older versions. */
+  /**
+   * The shapes of the requests that were seen to acquire such a key. Absent in the runs of older
+   * versions.
+   */
   readonly acquires?: readonly string[];
-  /** The shapes of the requests with which a release begins or ends. Empty if no such request names its key. */
+  /**
+   * The shapes of the requests with which a release begins or ends. Empty if no such request names
+   * its key.
+   */
   readonly releases: readonly string[];
 }
 
@@ -89,7 +111,10 @@ export interface ServiceLog {
   readonly outlastsRelease?: true;
   /** The median length of its holds. Only for an application. */
   readonly usualHold?: Millis;
-  /** It has a leader, which stays inside. `repeating`: the leader says so again and again. `silent`: it logs only its changes. */
+  /**
+   * It has a leader, which stays inside. `repeating`: the leader says so again and again. `silent`:
+   * it logs only its changes.
+   */
   readonly leader?: 'repeating' | 'silent';
 }
 
@@ -97,7 +122,10 @@ export interface ServiceLog {
 export interface ServiceTraits {
   /** It takes its lock without `--load`. */
   readonly hasOwnWork: boolean;
-  /** A key that it takes again and again. Scenarios are about this key. Absent if keys seldom repeat, or the test cannot hold its copies back. */
+  /**
+   * A key that it takes again and again. Scenarios are about this key. Absent if keys seldom
+   * repeat, or the test cannot hold its copies back.
+   */
   readonly busiestKey?: string;
   /** Absent on other servers than Redis. */
   readonly locks?: ServiceLocks;
@@ -115,7 +143,9 @@ export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witne
 export const matchesPattern = (pattern: string, key: string): boolean => {
   const [prefix = '', suffix] = pattern.split('*');
   if (suffix === undefined) return key === pattern;
-  return key.length >= prefix.length + suffix.length && key.startsWith(prefix) && key.endsWith(suffix);
+  return (
+    key.length >= prefix.length + suffix.length && key.startsWith(prefix) && key.endsWith(suffix)
+  );
 };
 
 /** `order`, `:` and `7` for `order:7`. */
@@ -130,11 +160,16 @@ export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolea
 /** The file in a folder of logs that has everything that the copy's service prints. */
 export const serviceOutputOf = (copy: string): string => `${copy}.out`;
 
-/** The value of `--job-deadline` or `--grace`. @throws UsageError */
+/**
+ * The value of `--job-deadline` or `--grace`.
+ * @throws UsageError
+ */
 export const timeIn = (option: string, text: string | undefined): Millis | undefined => {
   if (text === undefined) return undefined;
   const [, count, unit] = /^(\d+(?:\.\d+)?) ?([sm])$/.exec(text) ?? [];
   const time = Math.round(Number(count) * (unit === 'm' ? 60_000 : 1_000));
   if (time >= 1_000 && time <= 1_800_000) return time;
-  throw new UsageError(`${option} ${text}: not a time between 1s and 30m`, { hint: `Such as ${option} 30s.` });
+  throw new UsageError(`${option} ${text}: not a time between 1s and 30m`, {
+    hint: `Such as ${option} 30s.`,
+  });
 };

@@ -1,6 +1,12 @@
-/** What the command `test` knows beside its runs. Its exit code follows from both, so `merge` and `report` come to the same answer. */
+/**
+ * What the command `test` knows beside its runs. Its exit code follows from both, so `merge` and
+ * `report` come to the same answer.
+ */
 
-/** `testFactsSchema` describes each field. The type is not derived from it, since the package's declarations must not import zod. */
+/**
+ * `testFactsSchema` describes each field. The type is not derived from it, since the package's
+ * declarations must not import zod.
+ */
 export interface TestFacts {
   readonly required: readonly string[];
   readonly ignored: readonly string[];
@@ -39,7 +45,8 @@ export interface DataFacts {
 /** Stands in `unfinished` if the test ended before it had chosen its scenarios. */
 export const ALL_SCENARIOS = 'the scenarios';
 
-export const hasEndedEarly = (facts: TestFacts | undefined): boolean => facts?.isOutOfTime === true || facts?.endedBy !== undefined;
+export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
+  facts?.isOutOfTime === true || facts?.endedBy !== undefined;
 
 /** A find of the sweep is a run whose scenario has this prefix, and then the name of its trial. */
 export const SWEEP_PREFIX = 'sweep/';

@@ -26,7 +26,9 @@ export const METRICS = {
   'ungranted.max': 'time',
   /** What was left of a lease when it was handed out. */
   'left.min': 'time',
-  /** Until a holder that had lost the lock was notified. If it never was, every limit is exceeded. */
+  /**
+   * Until a holder that had lost the lock was notified. If it never was, every limit is exceeded.
+   */
   'lost.max': 'time',
 } as const satisfies Readonly<Record<string, keyof typeof UNITS>>;
 export type Metric = keyof typeof METRICS;
@@ -48,7 +50,9 @@ const read = (text: string): Threshold | undefined => {
   if (!isMetric(metric)) return undefined;
   const units: Readonly<Record<string, number>> = UNITS[METRICS[metric]];
   const factor = units[unit];
-  return factor === undefined ? undefined : { text: text.trim(), metric, below: sign === '<', limit: Number(number) * factor };
+  return factor === undefined
+    ? undefined
+    : { text: text.trim(), metric, below: sign === '<', limit: Number(number) * factor };
 };
 
 export const isThreshold = (text: string): boolean => read(text) !== undefined;

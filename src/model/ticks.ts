@@ -1,4 +1,7 @@
-/** Repeats what no event announces. Waking a thread costs more than most of these tasks, so all tasks with the same interval share one timer. */
+/**
+ * Repeats what no event announces. Waking a thread costs more than most of these tasks, so all
+ * tasks with the same interval share one timer.
+ */
 import type { Millis } from './time.ts';
 
 interface Ticker {
@@ -16,7 +19,10 @@ const startTicker = (interval: Millis): Ticker => {
   return { tasks, timer };
 };
 
-/** Calls `run` until the result is disposed of. The first call may come before a whole interval has passed. */
+/**
+ * Calls `run` until the result is disposed of. The first call may come before a whole interval has
+ * passed.
+ */
 export const every = (interval: Millis, run: () => void): Disposable => {
   const [ticker, task] = [tickers.get(interval) ?? startTicker(interval), { run }];
   tickers.set(interval, ticker);

@@ -21,7 +21,10 @@ export interface Clock {
   date(): Date;
 }
 
-/** The monotonic origin of a run, as a decimal string of nanoseconds: it does not fit a double on a host that has long been up. */
+/**
+ * The monotonic origin of a run, as a decimal string of nanoseconds: it does not fit a double on a
+ * host that has long been up.
+ */
 export type Origin = string;
 
 export const newOrigin = (): Origin => process.hrtime.bigint().toString();

@@ -1,12 +1,16 @@
 /**
- * Every duration that the judge allows for, with its reason. A rule uses one of these, or derives its own from them.
- * A story that must outlast a tolerance derives its wait from it too. Changing a value changes the verdicts of stored runs.
+ * Every duration that the judge allows for, with its reason. A rule uses one of these, or derives
+ * its own from them. A story that must outlast a tolerance derives its wait from it too. Changing a
+ * value changes the verdicts of stored runs.
  */
 import { type Nanos, nanos } from './time.ts';
 
 // How exact the history is.
 
-/** A timer may fire this much before its period begins. With more, a late job of one period would count for the next. */
+/**
+ * A timer may fire this much before its period begins. With more, a late job of one period would
+ * count for the next.
+ */
 export const TIMER_ERROR: Nanos = nanos(20);
 /** Two readings of a key's expiry agree to this much, since servers count by their wall clocks. */
 export const CLOCK_ERROR: Nanos = nanos(50);
@@ -14,41 +18,78 @@ export const CLOCK_ERROR: Nanos = nanos(50);
 export const SHORTEST_GAP: Nanos = nanos(50);
 /** A line of a program's output or log is read up to this long after the event that it reports. */
 export const OUTPUT_DELAY: Nanos = nanos(50);
-/** A change on a server, a closed connection or the line of a self-driven program is recorded up to this late. */
+/**
+ * A change on a server, a closed connection or the line of a self-driven program is recorded up to
+ * this late.
+ */
 export const RECORDING_LAG: Nanos = nanos(250);
-/** A monitor that samples may notice an event this late: a step of the wall clock, or a program's pause in a history without `allGaps`. */
+/**
+ * A monitor that samples may notice an event this late: a step of the wall clock, or a program's
+ * pause in a history without `allGaps`.
+ */
 export const SAMPLING_DELAY: Nanos = nanos(1_000);
 
 // How long a correct lock and its servers may take.
 
-/** A request without a fault is answered within this time. So closer requests were under way together, and a lease is seen up to this long after it began. */
+/**
+ * A request without a fault is answered within this time. So closer requests were under way
+ * together, and a lease is seen up to this long after it began.
+ */
 export const ROUND_TRIP: Nanos = nanos(100);
-/** A running lock acts on an event within this time: it reports a loss, sends a release, or makes up for a renewal. */
+/**
+ * A running lock acts on an event within this time: it reports a loss, sends a release, or makes up
+ * for a renewal.
+ */
 export const REACTION_TIME: Nanos = nanos(400);
-/** A holder that wakes this shortly before its lease ends cannot leave in time. With more, a pause would excuse a missing precaution. */
+/**
+ * A holder that wakes this shortly before its lease ends cannot leave in time. With more, a pause
+ * would excuse a missing precaution.
+ */
 export const WAKING_TIME: Nanos = nanos(200);
-/** A holder that reports its loss must have left this soon after it. With more, a run would pass because no rival happened to ask. */
+/**
+ * A holder that reports its loss must have left this soon after it. With more, a run would pass
+ * because no rival happened to ask.
+ */
 export const TIME_TO_LEAVE: Nanos = nanos(500);
 /** A key may stay this long after its owner released it or was refused. */
 export const CLEANUP_TIME: Nanos = nanos(500);
-/** A step that is due at once may take this long on a busy machine: a notified waiter's grant, a retry, a timer, an expiry. */
+/**
+ * A step that is due at once may take this long on a busy machine: a notified waiter's grant, a
+ * retry, a timer, an expiry.
+ */
 export const BUSY_DELAY: Nanos = nanos(1_500);
-/** Servers may show or end a lease this late, since they elect leaders and count in whole seconds. */
+/**
+ * Servers may show or end a lease this late, since they elect leaders and count in whole seconds.
+ */
 export const SERVER_DELAY: Nanos = nanos(2_000);
 /** A waiter may sleep this long between two attempts. */
 export const BACKOFF: Nanos = nanos(5_000);
-/** Clients may notice a promotion late, and then back off before they connect to the new primary. */
+/**
+ * Clients may notice a promotion late, and then back off before they connect to the new primary.
+ */
 export const TIME_TO_FOLLOW: Nanos = nanos(20_000);
-/** Stands in for a lease or session of unknown length. A longer time to live may be a mere clean-up behind such a lease. */
+/**
+ * Stands in for a lease or session of unknown length. A longer time to live may be a mere clean-up
+ * behind such a lease.
+ */
 export const ASSUMED_LEASE: Nanos = nanos(3_000);
 
 // Shares of a lease or session, in the unit of the argument.
 
-/** Clients renew after a third of a lease. A longer disturbance can cost a renewal, and a shorter one is harmless. */
+/**
+ * Clients renew after a third of a lease. A longer disturbance can cost a renewal, and a shorter
+ * one is harmless.
+ */
 export const renewalInterval = (lease: number): number => lease / 3;
-/** The last renewal may be half a lease old, so a lease that nobody renews any more lasts at least this long. */
+/**
+ * The last renewal may be half a lease old, so a lease that nobody renews any more lasts at least
+ * this long.
+ */
 export const leastRemaining = (lease: number): number => lease / 2;
-/** A lease that lasted this long has run its course: its start is known only roughly, and some locks allow for drift. */
+/**
+ * A lease that lasted this long has run its course: its start is known only roughly, and some locks
+ * allow for drift.
+ */
 export const nearlyAll = (lease: number): number => 0.9 * lease;
 /** A leader may finish its present work after a refused renewal. */
 export const timeToStepDown = (lease: Nanos): Nanos => Math.max(lease, BACKOFF);

@@ -8,14 +8,22 @@ type KeyOfAny<T> = T extends unknown ? keyof T : never;
 
 /** What a server does, as its `redlock-chaos.role` label in docker-compose.yml says. */
 export type NodeRole = KeyOfAny<(typeof LAYOUTS)[number]['roles']>;
-const ROLES: Readonly<Record<NodeRole, RoleDefinition>> = Object.assign({}, ...LAYOUTS.map(({ roles }) => roles));
+const ROLES: Readonly<Record<NodeRole, RoleDefinition>> = Object.assign(
+  {},
+  ...LAYOUTS.map(({ roles }) => roles),
+);
 export const NODE_ROLES = Object.keys(ROLES) as NodeRole[];
 export const roleDefinition = (role: NodeRole): RoleDefinition => ROLES[role];
 
 /** Servers that keep the lock's keys. */
-export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter((role) => roleDefinition(role).storesKeys);
+export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter(
+  (role) => roleDefinition(role).storesKeys,
+);
 
-/** The name of an arrangement of servers, such as `sentinel` or `etcd-single`. `other`: the user's servers, of any kind. */
+/**
+ * The name of an arrangement of servers, such as `sentinel` or `etcd-single`. `other`: the user's
+ * servers, of any kind.
+ */
 export type TopologyKind = KeyOfAny<(typeof LAYOUTS)[number]['arrangements']>;
 export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>> = Object.assign(
   {},
@@ -23,11 +31,13 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
 );
 export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
 
-export const can = (topology: TopologyKind, ability: Ability): boolean => ARRANGEMENTS[topology].abilities.includes(ability);
+export const can = (topology: TopologyKind, ability: Ability): boolean =>
+  ARRANGEMENTS[topology].abilities.includes(ability);
 
 /** Whether a lock for one arrangement can usually be tried on the other. */
 export const isSameKindOfServer = (one: TopologyKind, other: TopologyKind): boolean =>
-  (can(one, 'redis') && can(other, 'redis')) || LAYOUTS.some(({ arrangements }) => one in arrangements && other in arrangements);
+  (can(one, 'redis') && can(other, 'redis')) ||
+  LAYOUTS.some(({ arrangements }) => one in arrangements && other in arrangements);
 
 /** A place to connect to. */
 export interface Address {
@@ -36,8 +46,8 @@ export interface Address {
 }
 
 /**
- * Credentials for a server, named as in ioredis. They are sent to contenders only over IPC, and never written to a file, log, message or process
- * argument.
+ * Credentials for a server, named as in ioredis. They are sent to contenders only over IPC, and
+ * never written to a file, log, message or process argument.
  */
 export interface Credentials {
   readonly username?: string;
@@ -55,8 +65,15 @@ export const topologyInWords = (kind: string): string =>
 
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {
-  /** The data nodes, by name, each through the contender's link. `untapped`: the link without its tap, for requests that are not the lock's. */
-  readonly nodes: readonly { readonly name: string; readonly address: Endpoint; readonly untapped?: Endpoint }[];
+  /**
+   * The data nodes, by name, each through the contender's link. `untapped`: the link without its
+   * tap, for requests that are not the lock's.
+   */
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly address: Endpoint;
+    readonly untapped?: Endpoint;
+  }[];
   /** The sentinels, each through the contender's link. Empty without Sentinel. */
   readonly sentinels: readonly Address[];
   /** The ports by which sentinels know each other, in the same order. */
@@ -70,7 +87,10 @@ export interface LockServers {
   readonly announced?: readonly AnnouncedAddress[];
 }
 
-/** The address by which a server in the user's compose file knows itself, and the link that a client must reach when it dials that. */
+/**
+ * The address by which a server in the user's compose file knows itself, and the link that a client
+ * must reach when it dials that.
+ */
 export interface AnnouncedAddress {
   readonly hostNames: readonly string[];
   readonly port: number;

@@ -1,4 +1,7 @@
-/** How the nemesis acts at the tap: it sets a trap for one request of a contender, and decides what happens to it. */
+/**
+ * How the nemesis acts at the tap: it sets a trap for one request of a contender, and decides what
+ * happens to it.
+ */
 import type { Topic } from './conversation.ts';
 
 export interface TrapSpec {
@@ -17,20 +20,28 @@ export interface TrapSpec {
   readonly followedBy?: string;
   /**
    * - `request`: the request is held back, and the trap springs at once.
-   * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has come, or after a moment without one.
+   * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has
+   *   come, or after a moment without one.
    */
   readonly holds: 'request' | 'reply';
   /**
-   * - `connection`: it holds back only what follows on the request's connection, in the same direction.
-   * - `contender`: it holds back all further traffic between the contender and `nodes`, in both directions and on new connections too.
+   * - `connection`: it holds back only what follows on the request's connection, in the same
+   *   direction.
+   * - `contender`: it holds back all further traffic between the contender and `nodes`, in both
+   *   directions and on new connections too.
    * - `machine`: the same, for all servers. `close` spares the connection of the request.
    */
   readonly scope: 'connection' | 'contender' | 'machine';
 }
 
-/** A request's first key without its numbers and ids, such as `worker:*:alive`. Empty if it has no key. */
+/**
+ * A request's first key without its numbers and ids, such as `worker:*:alive`. Empty if it has no
+ * key.
+ */
 export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
-  (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) => (part.length >= 8 && /\d/.test(part) ? '*' : part.replaceAll(/\d+/g, '*')));
+  (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) =>
+    part.length >= 8 && /\d/.test(part) ? '*' : part.replaceAll(/\d+/g, '*'),
+  );
 
 /** The request that has sprung a trap, as its line has it. */
 export interface TrappedRequest {
@@ -38,11 +49,17 @@ export interface TrappedRequest {
   readonly node: string;
   readonly text: string;
   readonly keys: readonly string[];
-  /** The errors that the real server could give to this request here. Only PostgreSQL has any, and Redis outside a transaction. */
+  /**
+   * The errors that the real server could give to this request here. Only PostgreSQL has any, and
+   * Redis outside a transaction.
+   */
   readonly errors: readonly ServerError[];
 }
 
-/** `READONLY` is only for requests whose shape was seen to write, and `OOM` if its first write needs memory. `NOSCRIPT` is only for EVALSHA. */
+/**
+ * `READONLY` is only for requests whose shape was seen to write, and `OOM` if its first write needs
+ * memory. `NOSCRIPT` is only for EVALSHA.
+ */
 const REDIS_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
 
 export const POSTGRES_ERRORS = [
@@ -62,14 +79,20 @@ export type ServerError = (typeof SERVER_ERRORS)[number];
 export interface Trap {
   /** Resolves with undefined if the trap is lifted first. */
   readonly sprung: Promise<TrappedRequest | undefined>;
-  /** Closes the connections in its scope, and drops what it holds. With the scope `contender`, new connections are closed too until it is lifted. */
+  /**
+   * Closes the connections in its scope, and drops what it holds. With the scope `contender`, new
+   * connections are closed too until it is lifted.
+   */
   close(): Promise<void>;
   /**
-   * For a trap that holds a request. The contender gets this error, and the request never arrives. `NOSCRIPT` is real: the server forgets its
-   * scripts, and the request goes on. It lifts the trap.
+   * For a trap that holds a request. The contender gets this error, and the request never arrives.
+   * `NOSCRIPT` is real: the server forgets its scripts, and the request goes on. It lifts the trap.
    */
   fail(error: ServerError): Promise<void>;
-  /** Passes on what it holds, in order, and ends the trap. It may be called at any time, and more than once. */
+  /**
+   * Passes on what it holds, in order, and ends the trap. It may be called at any time, and more
+   * than once.
+   */
   lift(): Promise<void>;
 }
 

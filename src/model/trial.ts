@@ -1,4 +1,7 @@
-/** A trial injects a fault at one request of one contender, and then checks that the lock still works. */
+/**
+ * A trial injects a fault at one request of one contender, and then checks that the lock still
+ * works.
+ */
 
 import type { DataTrial } from './data.ts';
 import type { FaultSpec } from './fault-kinds.ts';
@@ -8,7 +11,10 @@ import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
-/** It joins a queue behind the victim, takes over from a dead rival, reads beside the victim, or uses another lock name. */
+/**
+ * It joins a queue behind the victim, takes over from a dead rival, reads beside the victim, or
+ * uses another lock name.
+ */
 export const THIRD = 'c3';
 /** The second asker of the victim's process. */
 export const SIBLING = 'c1/2';
@@ -20,15 +26,33 @@ export const SIBLING = 'c1/2';
  * - `waking`: it has been waiting, and the holder releases the lock.
  * - `working`: a self-driven program, whose phase the test cannot choose.
  */
-export const PHASES = ['starting', 'acquiring', 'waiting', 'waking', 'holding', 'releasing', 'working'] as const;
+export const PHASES = [
+  'starting',
+  'acquiring',
+  'waiting',
+  'waking',
+  'holding',
+  'releasing',
+  'working',
+] as const;
 export type LockPhase = (typeof PHASES)[number];
 
-/** What the tap does to a request. `close-before`: the request never arrives. `close-after`: its reply is lost. */
-export const REQUEST_FAULTS = ['late-request', 'late-reply', 'close-before', 'close-after', ...SERVER_ERRORS] as const;
+/**
+ * What the tap does to a request. `close-before`: the request never arrives. `close-after`: its
+ * reply is lost.
+ */
+export const REQUEST_FAULTS = [
+  'late-request',
+  'late-reply',
+  'close-before',
+  'close-after',
+  ...SERVER_ERRORS,
+] as const;
 export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
 /**
- * - `moment`: shorter than usual timeouts. A fault of the tap hits only the request's connection; for any longer time it hits all.
+ * - `moment`: shorter than usual timeouts. A fault of the tap hits only the request's connection;
+ *   for any longer time it hits all.
  * - `lease`: until the contender's lease or session is over.
  * - `timeouts`: until its acquire or release has ended, with all of its retries.
  */
@@ -36,16 +60,23 @@ export const TRIAL_LENGTHS = ['moment', 'lease', 'timeouts'] as const;
 export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
 
 /**
- * An experiment that shows a bug by the lock's behaviour, on any server. It takes the place of the aftermath.
+ * An experiment that shows a bug by the lock's behaviour, on any server. It takes the place of the
+ * aftermath.
  * - `release`: a rival asks after a release.
- * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays idle.
- * - `takeover`: a holder dies after long work, a long wait or, in the phase `acquiring`, several holds. After a fault of the victim, the next holder dies.
+ * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays
+ *   idle.
+ * - `takeover`: a holder dies after long work, a long wait or, in the phase `acquiring`, several
+ *   holds. After a fault of the victim, the next holder dies.
  * - `names`: the third contender uses another lock name during a hold.
- * - `readers`: the third contender reads beside the victim for long. One of them leaves, and the rival asks to write.
+ * - `readers`: the third contender reads beside the victim for long. One of them leaves, and the
+ *   rival asks to write.
  */
 export const PROBES = ['release', 'health', 'takeover', 'names', 'readers'] as const;
 
-/** The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are controls. */
+/**
+ * The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are
+ * controls.
+ */
 export const ROUNDS = [
   'release',
   'health',
@@ -67,23 +98,36 @@ export interface Trial {
   /** The rival. Default: c2, or c1 if that is not the victim. */
   readonly against?: string;
   readonly probe?: (typeof PROBES)[number];
-  /** During the fault, the victim's release overtakes its renewal, or its next renewal overtakes its release. */
+  /**
+   * During the fault, the victim's release overtakes its renewal, or its next renewal overtakes its
+   * release.
+   */
   readonly race?: true;
-  /** The fault comes at this request of the phase, from 1. Without it, a fault of the catalogue comes when the phase begins. */
+  /**
+   * The fault comes at this request of the phase, from 1. Without it, a fault of the catalogue
+   * comes when the phase begins.
+   */
   readonly request?: number;
   /** Heartbeats count, in place of the lock's requests. */
   readonly heartbeat?: true;
   /** Only requests of this shape count. */
   readonly shape?: string;
-  /** On independent servers: the fault hits that request to each of these. Default: all servers count together. */
+  /**
+   * On independent servers: the fault hits that request to each of these. Default: all servers
+   * count together.
+   */
   readonly nodes?: readonly string[];
-  /** A fault of the catalogue comes while the reply is held back. Without a fault, the trial only shows the lock's requests. */
+  /**
+   * A fault of the catalogue comes while the reply is held back. Without a fault, the trial only
+   * shows the lock's requests.
+   */
   readonly fault?: RequestFault | FaultSpec;
   /** Default: `moment`. Without a fault, how long the victim waits or holds. */
   readonly lasts?: TrialLength;
   /**
-   * Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its release. Default: `inside`. In an application,
-   * the victim is the holder unless the trial says `inside`.
+   * Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its
+   * release. Default: `inside`. In an application, the victim is the holder unless the trial says
+   * `inside`.
    */
   readonly rival?: 'inside' | 'gone';
   /** The rival is the victim's sibling, which shares its client or its lock object. */
@@ -94,9 +138,17 @@ export interface Trial {
   readonly data?: DataTrial;
 }
 
-/** The requests that trials aim at, apart from heartbeats. Any request of a new process may matter to its lock, and so may any of an application whose phases are not known. */
-export const sweptTopics = ({ witness }: { readonly witness?: Witness } = {}, phase?: LockPhase): TrapSpec['topics'] =>
-  (witness === 'work' && phase === 'working') || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
+/**
+ * The requests that trials aim at, apart from heartbeats. Any request of a new process may matter
+ * to its lock, and so may any of an application whose phases are not known.
+ */
+export const sweptTopics = (
+  { witness }: { readonly witness?: Witness } = {},
+  phase?: LockPhase,
+): TrapSpec['topics'] =>
+  (witness === 'work' && phase === 'working') || phase === 'starting'
+    ? ['lock', 'burst', 'other']
+    : ['lock', 'burst'];
 
 export const victimOf = ({ victim = VICTIM }: Trial): string => victim;
 
@@ -117,7 +169,10 @@ const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
 /** The role that the trial's probe gives the third contender, if any. */
 export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
 
-/** While a waiter has a long fault and the holder stays, a third contender lines up behind it, if the run has one. */
+/**
+ * While a waiter has a long fault and the holder stays, a third contender lines up behind it, if
+ * the run has one.
+ */
 export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial): boolean =>
   phase === 'waiting' && fault !== undefined && lasts !== 'moment' && rival !== 'gone';
 
@@ -131,4 +186,5 @@ export const castOf = (trial: Trial): string[] => [
 const [SHORTEST_LONG, LONGEST_LONG] = [4_000, 45_000];
 
 /** Long work, or a long wait: so many leases, within a floor and a ceiling. */
-export const longerThan = (lease: Millis, leases: number): Millis => Math.min(LONGEST_LONG, Math.max(SHORTEST_LONG, leases * lease));
+export const longerThan = (lease: Millis, leases: number): Millis =>
+  Math.min(LONGEST_LONG, Math.max(SHORTEST_LONG, leases * lease));

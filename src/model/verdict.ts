@@ -10,8 +10,9 @@ import type { Millis, Nanos } from './time.ts';
 export type Verdict = 'violated' | 'unknown' | 'inconclusive' | 'unavailable' | 'holds';
 
 /**
- * pass: looked, and found nothing wrong. fail: a safety or liveness violation, as the check decides.
- * inconclusive: what it saw proves nothing either way. unknown: it could not look. info: it only informs.
+ * pass: looked, and found nothing wrong. fail: a safety or liveness violation, as the check
+ * decides. inconclusive: what it saw proves nothing either way. unknown: it could not look. info:
+ * it only informs.
  */
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive' | 'unknown' | 'info';
 
@@ -45,11 +46,20 @@ export interface Finding {
   readonly why?: string;
   /** It happened between two holds that overlapped, and so belongs to their overlap. */
   readonly ofOverlap?: boolean;
-  /** It fails nothing, and yet the lock has not survived. A label for the answer, such as `job overdue`. */
+  /**
+   * It fails nothing, and yet the lock has not survived. A label for the answer, such as
+   * `job overdue`.
+   */
   readonly caveat?: string;
-  /** No fault excuses it: it happened before the first one or would have happened without any, or the program treated an error as a grant. */
+  /**
+   * No fault excuses it: it happened before the first one or would have happened without any, or
+   * the program treated an error as a grant.
+   */
   readonly withoutFault?: true;
-  /** The duty that the lock broke, and the lines that prove it. It is never a limit of the lock's kind. */
+  /**
+   * The duty that the lock broke, and the lines that prove it. It is never a limit of the lock's
+   * kind.
+   */
   readonly breach?: Breach;
 }
 
@@ -65,31 +75,51 @@ export interface CheckResult {
   readonly values: Readonly<Record<string, number | string | null>>;
   /** The same by contender, or by step of the story, where the check tells them apart. */
   readonly by?: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
-  /** All findings were counted in `values`; the first 100 and the longest of each class and key are kept here. */
+  /**
+   * All findings were counted in `values`; the first 100 and the longest of each class and key are
+   * kept here.
+   */
   readonly findings: readonly Finding[];
 }
 
-/** Figures that limits and reports ask for by name: they stand among the `values` of the check that measures them. `null`: there was nothing to measure. */
+/**
+ * Figures that limits and reports ask for by name: they stand among the `values` of the check that
+ * measures them. `null`: there was nothing to measure.
+ */
 interface Figures {
-  readonly thresholds: 'p50Millis' | 'p90Millis' | 'p95Millis' | 'p99Millis' | 'maxMillis' | 'successPercent' | 'grantsPerSecond';
+  readonly thresholds:
+    | 'p50Millis'
+    | 'p90Millis'
+    | 'p95Millis'
+    | 'p99Millis'
+    | 'maxMillis'
+    | 'successPercent'
+    | 'grantsPerSecond';
   readonly grant: 'leastLeftMillis';
   readonly liveness: 'longestRecoveryMillis' | 'longestWithoutGrantMillis';
   readonly 'lost-signal': 'longestMillis' | 'never';
   readonly coverage: 'grants' | 'attempts';
 }
 
-export type Figure = { readonly [C in keyof Figures]: readonly [check: C, name: Figures[C]] }[keyof Figures];
+export type Figure = {
+  readonly [C in keyof Figures]: readonly [check: C, name: Figures[C]];
+}[keyof Figures];
 
 /** What a check returns: none of its figures may be missing. */
 export type CompleteCheckResult = {
   readonly [C in CheckName]: CheckResult & {
     readonly name: C;
-    readonly values: C extends keyof Figures ? Readonly<Record<Figures[C], number | null>> : unknown;
+    readonly values: C extends keyof Figures
+      ? Readonly<Record<Figures[C], number | null>>
+      : unknown;
   };
 }[CheckName];
 
 /** Undefined where there is no such check, or nothing was measured. */
-export const figureIn = (checks: readonly Pick<CheckResult, 'name' | 'values'>[], [check, name]: Figure): number | undefined => {
+export const figureIn = (
+  checks: readonly Pick<CheckResult, 'name' | 'values'>[],
+  [check, name]: Figure,
+): number | undefined => {
   const value = checks.find((one) => one.name === check)?.values[name];
   return typeof value === 'number' ? value : undefined;
 };
@@ -111,7 +141,10 @@ export interface RunAttempt {
   readonly overlapped?: true;
 }
 
-/** One run of one lock on one scenario. The same object is `result.json` and an entry of `--json`'s `runs`. */
+/**
+ * One run of one lock on one scenario. The same object is `result.json` and an entry of `--json`'s
+ * `runs`.
+ */
 export interface RunResult {
   readonly scenario: string;
   readonly lock: string;
@@ -132,7 +165,10 @@ export interface RunResult {
   /** In words: `holds`, `violated: mutual-exclusion:split-brain`, … */
   readonly expected: string;
   readonly asExpected: boolean;
-  /** Why the failure is accepted, usually in the user's words. Absent if it is not, or if nothing failed. */
+  /**
+   * Why the failure is accepted, usually in the user's words. Absent if it is not, or if nothing
+   * failed.
+   */
   readonly accepted?: string;
   readonly exitCode: number;
   readonly checks: readonly CheckResult[];
@@ -141,15 +177,22 @@ export interface RunResult {
   /** The same in a few words, where two were inside at once. */
   readonly inShort?: string;
   /**
-   * If the lock failed: the violations that a lock of this kind can avoid, such as `mutual-exclusion:overrun`. Empty if our own lock fails in the same
-   * way. Absent if the history names no such lock. Broken duties come first.
+   * If the lock failed: the violations that a lock of this kind can avoid, such as
+   * `mutual-exclusion:overrun`. Empty if our own lock fails in the same way. Absent if the history
+   * names no such lock. Broken duties come first.
    */
   readonly mistakes?: readonly string[];
   /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
   readonly precaution?: PrecautionName;
-  /** The lock failed, and the history proves neither a bug nor a missing precaution nor a limit. Such a run has no `advice`. */
+  /**
+   * The lock failed, and the history proves neither a bug nor a missing precaution nor a limit.
+   * Such a run has no `advice`.
+   */
   readonly causeUnknown?: true;
-  /** What to change, if a precaution is missing or the cause is certain. A breach has its own advice. */
+  /**
+   * What to change, if a precaution is missing or the cause is certain. A breach has its own
+   * advice.
+   */
   readonly advice?: string;
   /** What kept the run from counting: unproved faults, missed triggers, damage of the file. */
   readonly doubts: readonly string[];
@@ -158,7 +201,10 @@ export interface RunResult {
   readonly images: Readonly<Record<string, string>>;
   readonly events: number;
   readonly folder: string;
-  /** All runs, if one proved nothing, so that it was repeated. Other fields describe the run in `folder`. */
+  /**
+   * All runs, if one proved nothing, so that it was repeated. Other fields describe the run in
+   * `folder`.
+   */
   readonly tries?: readonly RunAttempt[];
   /** Infrastructure failure, if any: what, to what, what to try. */
   readonly failure?: string;

@@ -8,20 +8,56 @@ export const FOREIGN_DELETE: Breach = {
   advice: 'Compare and delete in one request: a script, or DELEX … IFEQ.',
   zero: 1e9,
   proof: [
-    { at: 1.41e9, line: 7, actor: 'c1', node: 'redis-1', text: 'GET orders', outcome: '"c1-7f3a", held back by the test for 3.1 s' },
+    {
+      at: 1.41e9,
+      line: 7,
+      actor: 'c1',
+      node: 'redis-1',
+      text: 'GET orders',
+      outcome: '"c1-7f3a", held back by the test for 3.1 s',
+    },
     { at: 4e9, line: 9, actor: 'redis-1', text: 'orders expires' },
-    { at: 4.05e9, line: 12, actor: 'c2', node: 'redis-1', text: 'SET orders c2-91be NX PX 3000', outcome: 'OK' },
-    { at: 4.51e9, line: 17, actor: 'c1', node: 'redis-1', text: 'DEL orders', outcome: "1, and the key was c2's" },
+    {
+      at: 4.05e9,
+      line: 12,
+      actor: 'c2',
+      node: 'redis-1',
+      text: 'SET orders c2-91be NX PX 3000',
+      outcome: 'OK',
+    },
+    {
+      at: 4.51e9,
+      line: 17,
+      actor: 'c1',
+      node: 'redis-1',
+      text: 'DEL orders',
+      outcome: "1, and the key was c2's",
+    },
   ],
 };
 
 /** A failed run of a custom lock on one Redis. */
 export const failedRun = (more: Partial<RunResult>): RunResult =>
-  result({ lock: 'python worker.py', topology: 'single', expected: 'holds', asExpected: false, exitCode: 1, ...more });
+  result({
+    lock: 'python worker.py',
+    topology: 'single',
+    expected: 'holds',
+    asExpected: false,
+    exitCode: 1,
+    ...more,
+  });
 
 export const breachedRun = (scenario: string, ...breaches: readonly Breach[]): RunResult => {
   const text = "c1 deleted c2's key.";
-  const findings = breaches.map((breach) => ({ check: 'release', text, contenders: ['c1'], lines: [17], counts: true, breach }) as const);
+  const findings = breaches.map(
+    (breach) =>
+      ({ check: 'release', text, contenders: ['c1'], lines: [17], counts: true, breach }) as const,
+  );
   const checks = [check('release', 'fail', 'keys of others', '1', findings)];
-  return failedRun({ scenario, checks, outcome: [text], mistakes: breaches.map(({ name }) => name) });
+  return failedRun({
+    scenario,
+    checks,
+    outcome: [text],
+    mistakes: breaches.map(({ name }) => name),
+  });
 };

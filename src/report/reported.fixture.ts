@@ -13,10 +13,30 @@ export const reported = (more: Partial<Reported> = {}): Reported => ({
     result(),
     result({ lock: 'redlock', verdict: 'holds', expected: 'holds' }),
     result({ lock: 'mine', expected: 'holds', asExpected: false, exitCode: 1 }),
-    result({ lock: 'slow', verdict: 'unavailable', expected: 'holds', asExpected: false, exitCode: 2, outcome: ['Nobody got in.'] }),
-    result({ lock: 'lazy', verdict: 'inconclusive', asExpected: false, exitCode: 3, checks: [], doubts: ['Nobody contended.'] }),
+    result({
+      lock: 'slow',
+      verdict: 'unavailable',
+      expected: 'holds',
+      asExpected: false,
+      exitCode: 2,
+      outcome: ['Nobody got in.'],
+    }),
+    result({
+      lock: 'lazy',
+      verdict: 'inconclusive',
+      asExpected: false,
+      exitCode: 3,
+      checks: [],
+      doubts: ['Nobody contended.'],
+    }),
     result({ lock: 'tame', verdict: 'holds', asExpected: false, exitCode: 3 }),
-    result({ scenario: 'baseline', verdict: 'inconclusive', asExpected: false, exitCode: 4, failure: 'redis-1 ended.' }),
+    result({
+      scenario: 'baseline',
+      verdict: 'inconclusive',
+      asExpected: false,
+      exitCode: 4,
+      failure: 'redis-1 ended.',
+    }),
   ],
   skipped: [{ scenario: 'baseline', lock: 'etcd', reason: 'it is not for one Redis' }],
   historyOf: async function* () {},
@@ -34,7 +54,11 @@ export const hostile = (): Reported => {
     outcome: [HOSTILE],
     doubts: [HOSTILE],
   });
-  return reported({ runs: [run], skipped: [{ scenario: HOSTILE, lock: HOSTILE, reason: HOSTILE }], failure: HOSTILE });
+  return reported({
+    runs: [run],
+    skipped: [{ scenario: HOSTILE, lock: HOSTILE, reason: HOSTILE }],
+    failure: HOSTILE,
+  });
 };
 
 /** One run that held at its second try. */

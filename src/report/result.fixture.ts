@@ -46,7 +46,12 @@ export const result = (more: Partial<RunResult> = {}): RunResult => ({
   ],
   doubts: [],
   phases: [
-    { name: 'topology', ok: true, summary: '1 primary, 2 replicas, 3 sentinels, 7 links', took: 2_100 },
+    {
+      name: 'topology',
+      ok: true,
+      summary: '1 primary, 2 replicas, 3 sentinels, 7 links',
+      took: 2_100,
+    },
     { name: 'workload', ok: true, summary: '3 contenders, 4 grants, ttl 6 s', took: 6_000 },
     { name: 'faults', ok: true, summary: '2 injected, 2 proved, 2 healed', took: 400 },
   ],

@@ -16,13 +16,30 @@ import { renderConclusion } from './terminal/conclusion.ts';
 
 const lock = 'python worker.py';
 const run = (scenario: string, more: Partial<RunResult>) =>
-  result({ scenario, lock, topology: 'single', expected: 'holds', asExpected: false, exitCode: 1, ...more });
-const passed = (scenario: string) => run(scenario, { verdict: 'holds', asExpected: true, exitCode: 0, checks: [] });
+  result({
+    scenario,
+    lock,
+    topology: 'single',
+    expected: 'holds',
+    asExpected: false,
+    exitCode: 1,
+    ...more,
+  });
+const passed = (scenario: string) =>
+  run(scenario, { verdict: 'holds', asExpected: true, exitCode: 0, checks: [] });
 
 const LIMIT = run('pause-holder', { mistakes: [] });
-const PRECAUTION = run('long-work', { mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal' });
+const PRECAUTION = run('long-work', {
+  mistakes: ['mutual-exclusion:overrun'],
+  precaution: 'no-renewal',
+});
 const BUG = run('sweep/acquiring-1-close-after', { mistakes: ['mutual-exclusion:split-brain'] });
-const STALL = run('aftermath', { verdict: 'unavailable', exitCode: 2, mistakes: ['liveness'], checks: [] });
+const STALL = run('aftermath', {
+  verdict: 'unavailable',
+  exitCode: 2,
+  mistakes: ['liveness'],
+  checks: [],
+});
 const UNPROVED = run('latency', { verdict: 'inconclusive', exitCode: 3, checks: [] });
 const CORRECT = [passed('kill-holder'), LIMIT, PRECAUTION];
 
@@ -31,7 +48,15 @@ const made = (runs: RunResult[], facts: Partial<TestFacts> = {}): Reported => ({
   version: '0',
   runs,
   skipped: [],
-  test: { required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false, sweep, ...facts },
+  test: {
+    required: [],
+    ignored: [],
+    occasional: [],
+    unfinished: [],
+    isOutOfTime: false,
+    sweep,
+    ...facts,
+  },
   historyOf: async function* () {},
   display: { width: 100, color: false, unicode: true, cwd: '/' },
 });
@@ -40,13 +65,28 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
   ['only limits and missing precautions', [], {}, 0],
   ['a required question that is survived', [], { required: ['holder-dies'] }, 0],
   ['an ignored bug', [BUG], { ignored: ['mutual-exclusion:split-brain'] }, 0],
-  ['a sweep that does not apply', [], { sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no links' } }, 0],
+  [
+    'a sweep that does not apply',
+    [],
+    { sweep: { requests: 0, trials: 0, tried: 0, skipped: 'no links' } },
+    0,
+  ],
   ['a bug', [BUG, STALL], {}, 1],
   ['a bug that its scenario tolerates', [{ ...BUG, asExpected: true, exitCode: 0 }], {}, 1],
-  ['a tolerated failure of unknown cause', [{ ...BUG, causeUnknown: true, asExpected: true, exitCode: 0 }], {}, 1],
+  [
+    'a tolerated failure of unknown cause',
+    [{ ...BUG, causeUnknown: true, asExpected: true, exitCode: 0 }],
+    {},
+    1,
+  ],
   ['a limit that its scenario tolerates', [{ ...LIMIT, asExpected: true, exitCode: 0 }], {}, 0],
   ['a bug beside an ignored one', [BUG, STALL], { ignored: ['mutual-exclusion:split-brain'] }, 2],
-  ['a failure of unknown cause', [{ ...BUG, causeUnknown: true }], { ignored: ['mutual-exclusion:split-brain'] }, 1],
+  [
+    'a failure of unknown cause',
+    [{ ...BUG, causeUnknown: true }],
+    { ignored: ['mutual-exclusion:split-brain'] },
+    1,
+  ],
   ['a required question that is not survived', [], { required: ['long-work'] }, 1],
   ['a stall, and a run without proof', [STALL, UNPROVED], {}, 2],
   ['a run without proof', [UNPROVED], {}, 3],
@@ -70,26 +110,40 @@ describe.each<[string, RunResult[], Partial<TestFacts>, number]>([
 });
 
 it('states in a green headline what the lock does not promise', () => {
-  expect(headlineInWords(scorecardOf(made(CORRECT)).headline)).toMatch(/^No bugs found\. Work can run twice in 2 of 3 tested situations$/);
+  expect(headlineInWords(scorecardOf(made(CORRECT)).headline)).toMatch(
+    /^No bugs found\. Work can run twice in 2 of 3 tested situations$/,
+  );
 });
 
 describe('the printed answer', () => {
-  const printed = (reported: Reported, verbose = false) => renderConclusion(reported, { verbose }, { ...reported.display, width: 80 });
+  const printed = (reported: Reported, verbose = false) =>
+    renderConclusion(reported, { verbose }, { ...reported.display, width: 80 });
 
   it('leaves room on the screen for the preflight, and names scenarios only on demand', () => {
-    const reported = made([...CORRECT, { ...passed('baseline'), witness: 'work' }], { sweep: { ...sweep, leftOut: 2 } });
+    const reported = made([...CORRECT, { ...passed('baseline'), witness: 'work' }], {
+      sweep: { ...sweep, leftOut: 2 },
+    });
     expect(printed(reported).trimEnd().split('\n').length).toBeLessThanOrEqual(21);
-    expect(printed(reported)).toMatch(/paused +limit: work can run twice at once\n.*fail over +not tested.*Not tested: your data/s);
-    expect([false, true].map((verbose) => /pause-holder|baseline/.test(printed(reported, verbose)))).toEqual([false, true]);
+    expect(printed(reported)).toMatch(
+      /paused +limit: work can run twice at once\n.*fail over +not tested.*Not tested: your data/s,
+    );
+    expect(
+      [false, true].map((verbose) => /pause-holder|baseline/.test(printed(reported, verbose))),
+    ).toEqual([false, true]);
   });
 
   it('begins with a bug, and tells it once', () => {
     const text = printed(made([...CORRECT, BUG, { ...BUG, scenario: 'late-release' }]));
-    expect(text.match(/It lets two copies|what if|sweep/g)).toEqual(['It lets two copies', 'what if']);
+    expect(text.match(/It lets two copies|what if|sweep/g)).toEqual([
+      'It lets two copies',
+      'what if',
+    ]);
   });
 
   it.each([[[]], [[UNPROVED]]])('does not deny an ignored bug (%#)', (more) => {
-    expect(printed(made([BUG, ...more], { ignored: ['mutual-exclusion:split-brain'] }))).toMatch(/except\s+the\s+ignored\s+mutual/);
+    expect(printed(made([BUG, ...more], { ignored: ['mutual-exclusion:split-brain'] }))).toMatch(
+      /except\s+the\s+ignored\s+mutual/,
+    );
   });
 
   it('names the built-in MariaDB', () => {
@@ -104,8 +158,13 @@ describe('the printed answer', () => {
   });
 
   it('knows a semaphore by its count of users', () => {
-    const checks = [check('mutual-exclusion', 'fail', '', ''), { ...check('ledger', 'fail', '', ''), values: { mostUsers: 4 } }];
-    expect(printed(made([passed('baseline'), { ...LIMIT, checks }]))).toContain('limit: too many workers run at once');
+    const checks = [
+      check('mutual-exclusion', 'fail', '', ''),
+      { ...check('ledger', 'fail', '', ''), values: { mostUsers: 4 } },
+    ];
+    expect(printed(made([passed('baseline'), { ...LIMIT, checks }]))).toContain(
+      'limit: too many workers run at once',
+    );
   });
 
   it('gives the short reason of a skip, or the whole one of an older version', () => {
@@ -113,28 +172,52 @@ describe('the printed answer', () => {
       { scenario: 'deploy', lock, reason: 'deploy sends SIGTERM', inShort: 'needs a program' },
       { scenario: 'cut-off-holder', lock, reason: 'cut-off-holder needs renewal' },
     ];
-    const runs = [...CORRECT, ...['lost-connection', 'refused-holder', 'deploy-timeout'].map(passed)];
-    expect(printed({ ...made(runs), skipped })).toMatch(/not tested: cut-off-holder needs renewal\n.*not tested: needs a program\n/s);
+    const runs = [
+      ...CORRECT,
+      ...['lost-connection', 'refused-holder', 'deploy-timeout'].map(passed),
+    ];
+    expect(printed({ ...made(runs), skipped })).toMatch(
+      /not tested: cut-off-holder needs renewal\n.*not tested: needs a program\n/s,
+    );
   });
 
   it('has the same rows and words in Markdown', () => {
-    const text = renderMarkdown(made([...CORRECT, passed('baseline'), { ...BUG, scenario: 'late-release' }]));
+    const text = renderMarkdown(
+      made([...CORRECT, passed('baseline'), { ...BUG, scenario: 'late-release' }]),
+    );
     expect(text).not.toMatch(/other scenarios|\| safe|Safe|NOT SAFE/);
   });
 
   it('names a find by its situation in Markdown, and by its step in JUnit', () => {
     const reported = made([{ ...BUG, asked: { question: 'slow-request' } }]);
     expect(renderMarkdown(reported)).toContain('| a run where a request is slow or lost |');
-    expect([renderMarkdown, renderJunit].map((render) => render(reported).includes('sweep/'))).toEqual([false, true]);
+    expect(
+      [renderMarkdown, renderJunit].map((render) => render(reported).includes('sweep/')),
+    ).toEqual([false, true]);
   });
 
   it("takes a job's note from the row that it labels, and names that row", () => {
     const checksWith = (caveat: string, text: string) => [
-      check('delivery', 'info', '', '', [{ check: 'delivery', text, why: 'no promise', caveat, counts: false, contenders: [], lines: [] }]),
+      check('delivery', 'info', '', '', [
+        {
+          check: 'delivery',
+          text,
+          why: 'no promise',
+          caveat,
+          counts: false,
+          contenders: [],
+          lines: [],
+        },
+      ]),
     ];
     const paused = { ...LIMIT, checks: checksWith('limit', 'Job 1 was lost.') };
-    const killed = { ...passed('kill-holder'), checks: checksWith('job repeated', 'Job 8e2dbc08-4c50-4748-b5b3-1eef8c66434e ran twice.') };
-    expect(printed(made([paused, killed]))).toMatch(/dies +job repeated.*When the holder dies: Job 8e2dbc08… ran twice/s);
+    const killed = {
+      ...passed('kill-holder'),
+      checks: checksWith('job repeated', 'Job 8e2dbc08-4c50-4748-b5b3-1eef8c66434e ran twice.'),
+    };
+    expect(printed(made([paused, killed]))).toMatch(
+      /dies +job repeated.*When the holder dies: Job 8e2dbc08… ran twice/s,
+    );
     expect(printed(made([paused]))).toContain('When the holder is paused: Job 1 was lost.');
   });
 
@@ -144,7 +227,8 @@ describe('the printed answer', () => {
 });
 
 it('pins what the lock survives, unless that is by chance or pinned already', () => {
-  const pinOf = (facts: Partial<TestFacts>) => scorecardOf(made([...CORRECT, passed('clock-jump'), passed('clock-skew')], facts)).test?.pin;
+  const pinOf = (facts: Partial<TestFacts>) =>
+    scorecardOf(made([...CORRECT, passed('clock-jump'), passed('clock-skew')], facts)).test?.pin;
   expect(pinOf({})).toBe('--require holder-dies,clock-jump');
   expect(pinOf({ occasional: ['clock-jump'] })).toBe('--require holder-dies');
   expect(pinOf({ required: ['clock-jump', 'holder-dies'] })).toBeUndefined();
@@ -177,19 +261,28 @@ describe('the parts of a test', () => {
   });
 
   it('keep the largest count of left-out requests', () => {
-    const parts = [3, 1].map((leftOut, index) => part(index + 1, [], { sweep: { ...sweep, leftOut } }));
+    const parts = [3, 1].map((leftOut, index) =>
+      part(index + 1, [], { sweep: { ...sweep, leftOut } }),
+    );
     expect(mergeParts(parts).test?.sweep.leftOut).toBe(3);
   });
 });
 
 it('says how many requests the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
-  expect(test?.untested).toEqual(["Not tested: delays and errors in 3 of the lock's requests (use `hunt`)."]);
+  expect(test?.untested).toEqual([
+    "Not tested: delays and errors in 3 of the lock's requests (use `hunt`).",
+  ]);
 });
 
 it('says what an early end has left untested', () => {
-  const { test, scope } = scorecardOf(made([BUG], { endedBy: 'baseline', unfinished: ['latency'] }));
-  expect([test?.exitCode, scope.questions[0]]).toEqual([1, expect.stringMatching(/ended early. Not tested: 1 scenario.$/)]);
+  const { test, scope } = scorecardOf(
+    made([BUG], { endedBy: 'baseline', unfinished: ['latency'] }),
+  );
+  expect([test?.exitCode, scope.questions[0]]).toEqual([
+    1,
+    expect.stringMatching(/ended early. Not tested: 1 scenario.$/),
+  ]);
 });
 
 it.each([
@@ -212,21 +305,49 @@ it('says that it cannot see jobs that never began, unless it has submitted them'
 });
 
 describe('with an invariant', () => {
-  const overlap = { name: 'mutual-exclusion', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
-  const theft = { name: 'release', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
-  const paused = run('pause-holder', { mistakes: [], asked: { question: 'holder-paused' }, checks: [overlap] });
+  const overlap = {
+    name: 'mutual-exclusion',
+    verdict: 'fail',
+    measured: { what: '', value: '' },
+    values: {},
+    findings: [],
+  } as const;
+  const theft = {
+    name: 'release',
+    verdict: 'fail',
+    measured: { what: '', value: '' },
+    values: {},
+    findings: [],
+  } as const;
+  const paused = run('pause-holder', {
+    mistakes: [],
+    asked: { question: 'holder-paused' },
+    checks: [overlap],
+  });
   const cardOf = (pause: DataFaultFacts, runs = [paused]) =>
-    scorecardOf(made([passed('calls-in-turn'), ...runs], { required: ['holder-paused'], data: { requests: 6, faults: { pause } } }));
+    scorecardOf(
+      made([passed('calls-in-turn'), ...runs], {
+        required: ['holder-paused'],
+        data: { requests: 6, faults: { pause } },
+      }),
+    );
 
   it('takes an overlap that the data survives for a pass, and asks for no fence', () => {
     const { test, answers, groups } = cardOf({ trials: 5, held: 5 });
-    expect([test?.exitCode, answers.find(({ question }) => question === 'the holder is paused')?.label]).toEqual([0, 'the data survives']);
+    expect([
+      test?.exitCode,
+      answers.find(({ question }) => question === 'the holder is paused')?.label,
+    ]).toEqual([0, 'the data survives']);
     expect(groups.flatMap(({ advice }) => advice ?? [])).toEqual([]);
   });
 
   it('gives the same answer in JSON', () => {
-    const json = renderJson(made([paused], { data: { requests: 6, faults: { pause: { trials: 5, held: 5 } } } }));
-    expect(JSON.parse(json).questions).toContainEqual(expect.objectContaining({ id: 'holder-paused', outcome: 'survives' }));
+    const json = renderJson(
+      made([paused], { data: { requests: 6, faults: { pause: { trials: 5, held: 5 } } } }),
+    );
+    expect(JSON.parse(json).questions).toContainEqual(
+      expect.objectContaining({ id: 'holder-paused', outcome: 'survives' }),
+    );
   });
 
   it('has no answer while a trial has none', () => {
@@ -234,18 +355,31 @@ describe('with an invariant', () => {
   });
 
   it('blames the race if a pause was harmless only at the requests without it', () => {
-    const faults = { race: { trials: 6, held: 1, isBroken: true }, pause: { trials: 1, held: 1 } } as const;
-    const { answers } = scorecardOf(made([passed('calls-in-turn')], { data: { requests: 6, faults, withoutLock: 'a race' } }));
-    expect(answers.find(({ question }) => question === 'the holder is paused')?.effect).toContain('a race');
+    const faults = {
+      race: { trials: 6, held: 1, isBroken: true },
+      pause: { trials: 1, held: 1 },
+    } as const;
+    const { answers } = scorecardOf(
+      made([passed('calls-in-turn')], { data: { requests: 6, faults, withoutLock: 'a race' } }),
+    );
+    expect(answers.find(({ question }) => question === 'the holder is paused')?.effect).toContain(
+      'a race',
+    );
   });
 
-  it.each([renderMarkdown, renderJunit, renderGithub])('gives a replay its variables in every format (%#)', (render) => {
-    const data = { requests: 6, faults: {}, replayOptions: ['--env', 'PORT={listen}'] };
-    expect(render(made([BUG], { data }))).toMatch(/--replay \S+ --env 'PORT=\{listen\}'/);
-  });
+  it.each([renderMarkdown, renderJunit, renderGithub])(
+    'gives a replay its variables in every format (%#)',
+    (render) => {
+      const data = { requests: 6, faults: {}, replayOptions: ['--env', 'PORT={listen}'] };
+      expect(render(made([BUG], { data }))).toMatch(/--replay \S+ --env 'PORT=\{listen\}'/);
+    },
+  );
 
   describe('the headline', () => {
-    const verified = (scenario: string) => ({ ...passed(scenario), checks: [check('data', 'pass', '', '')] });
+    const verified = (scenario: string) => ({
+      ...passed(scenario),
+      checks: [check('data', 'pass', '', '')],
+    });
     const held = { trials: 5, held: 5 };
     const [ofCalls, afterRuns] = [
       { requests: 6, faults: { race: held, pause: held } },
@@ -256,21 +390,41 @@ describe('with an invariant', () => {
     it.each([
       ['Your data survives the 2 tested situations', ofCalls, [], false],
       ['Your data survives 2 situations, and your lock 1 more', ofCalls, [passed('deploy')], true],
-      ['Work can run twice in 1 of 3 tested situations', ofCalls, [{ ...PRECAUTION, asked: { question: 'long-work' as const } }], false],
+      [
+        'Work can run twice in 1 of 3 tested situations',
+        ofCalls,
+        [{ ...PRECAUTION, asked: { question: 'long-work' as const } }],
+        false,
+      ],
       ['Your lock survives the 1 tested situation', afterRuns, [passed('deploy')], true],
-      ['Your lock survives the 1 tested situation, and your invariants held', afterRuns, [verified('deploy')], false],
+      [
+        'Your lock survives the 1 tested situation, and your invariants held',
+        afterRuns,
+        [verified('deploy')],
+        false,
+      ],
     ])('counts the rows above it: %s', (words, data, runs, hasGap) => {
       const { headline, test } = scorecardOf(made([verified('calls-in-turn'), ...runs], { data }));
-      expect([headlineInWords(headline), test?.untested.join().includes(gap)]).toEqual([`No bugs found. ${words}`, hasGap]);
+      expect([headlineInWords(headline), test?.untested.join().includes(gap)]).toEqual([
+        `No bugs found. ${words}`,
+        hasGap,
+      ]);
     });
   });
 
   it('excuses no broken duty', () => {
-    expect(cardOf({ trials: 5, held: 5 }, [{ ...paused, mistakes: ['release'], checks: [overlap, theft] }]).test?.exitCode).toBe(1);
+    expect(
+      cardOf({ trials: 5, held: 5 }, [
+        { ...paused, mistakes: ['release'], checks: [overlap, theft] },
+      ]).test?.exitCode,
+    ).toBe(1);
   });
 
   it('says of an application, and only of that, that its data was not checked', () => {
-    const notes = (more: object) => scorecardOf(made([{ ...passed('baseline'), ...more }])).scope.questions.join();
-    expect([{ witness: 'work' }, {}].map((more) => notes(more).includes('Not tested: your data'))).toEqual([true, false]);
+    const notes = (more: object) =>
+      scorecardOf(made([{ ...passed('baseline'), ...more }])).scope.questions.join();
+    expect(
+      [{ witness: 'work' }, {}].map((more) => notes(more).includes('Not tested: your data')),
+    ).toEqual([true, false]);
   });
 });

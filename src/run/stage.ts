@@ -21,8 +21,14 @@ export interface Stage {
 }
 
 export interface ServiceRun extends Disposable {
-  /** Resolves when every copy is ready. Undefined if the test cannot direct them. `onStarted` may be called earlier, when only waiting is left. */
+  /**
+   * Resolves when every copy is ready. Undefined if the test cannot direct them. `onStarted` may be
+   * called earlier, when only waiting is left.
+   */
   stage(onStarted: () => void): Promise<Stage | undefined>;
-  /** Records it if the copies have stopped with work left, and without a fault. @returns whether they have */
+  /**
+   * Records it if the copies have stopped with work left, and without a fault.
+   * @returns whether they have
+   */
   noteStandstill?(): Promise<boolean>;
 }

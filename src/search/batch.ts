@@ -1,4 +1,7 @@
-/** The trials of one run. Its story lists the compatible trials, and the run skips a trial if another run has taken it. */
+/**
+ * The trials of one run. Its story lists the compatible trials, and the run skips a trial if
+ * another run has taken it.
+ */
 
 import type { Millis } from '../model/time.ts';
 import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
@@ -31,7 +34,10 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
     return this.#options.waiting.has(trial) && this.#ahead.includes(trial);
   }
 
-  /** Call it when the story reaches a step. @returns whether to run the step. The warm-up always runs. */
+  /**
+   * Call it when the story reaches a step.
+   * @returns whether to run the step. The warm-up always runs.
+   */
   claim(step: string): boolean {
     const trial = this.planned.find(({ name }) => name === step);
     if (trial && this.canTake(trial)) this.#take(trial);

@@ -4,7 +4,11 @@ import type { RunResult } from '../model/verdict.ts';
 import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import { EarlyRun } from './early-run.ts';
 
-const TRIAL: PlannedTrial = { name: 'waiting-16000', trial: { phase: 'waiting', lasts: 16_000 }, ttl: 32_000 };
+const TRIAL: PlannedTrial = {
+  name: 'waiting-16000',
+  trial: { phase: 'waiting', lasts: 16_000 },
+  ttl: 32_000,
+};
 const RESULT = { folder: 'early' } as RunResult;
 const place = Promise.resolve({ [Symbol.dispose]: () => {} });
 

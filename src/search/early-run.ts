@@ -1,4 +1,7 @@
-/** Runs a long trial while the sweep is still learning. Its result counts only if the plan then has the same trial. */
+/**
+ * Runs a long trial while the sweep is still learning. Its result counts only if the plan then has
+ * the same trial.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RunResult } from '../model/verdict.ts';
@@ -11,7 +14,11 @@ export class EarlyRun implements AsyncDisposable {
   readonly #result: Promise<RunResult | undefined>;
   #state: 'waiting' | 'begun' | 'taken' = 'waiting';
 
-  constructor(trial: PlannedTrial, admit: Admit, run: (signal: AbortSignal) => Promise<RunResult | undefined>) {
+  constructor(
+    trial: PlannedTrial,
+    admit: Admit,
+    run: (signal: AbortSignal) => Promise<RunResult | undefined>,
+  ) {
     this.#trial = trial;
     this.#result = admit().then(async (place) => {
       using _ = place;
@@ -22,7 +29,10 @@ export class EarlyRun implements AsyncDisposable {
     this.#result.catch(() => {});
   }
 
-  /** Gives its result once. A run that has no place yet is given up, since the caller may have the only place. */
+  /**
+   * Gives its result once. A run that has no place yet is given up, since the caller may have the
+   * only place.
+   */
   resultOf(trial: PlannedTrial | undefined): Promise<RunResult | undefined> | undefined {
     if (!isDeepStrictEqual(trial, this.#trial)) return undefined;
     const hasBegun = this.#state === 'begun';

@@ -32,19 +32,27 @@ export class Repeats {
   constructor(first: RunResult, stories: readonly Story[], options: RepeatsOptions) {
     this.#first = first;
     this.#options = options;
-    for (const story of stories) this.#scores.set(story, { story, result: first, count: 1, runs: 1 });
+    for (const story of stories) {
+      this.#scores.set(story, { story, result: first, count: 1, runs: 1 });
+    }
   }
 
   scoreOf(story: Story): Score {
     return this.#scores.get(story) ?? { story, result: this.#first, count: 0, runs: 0 };
   }
 
-  /** Forgets the earlier runs of a story. It was chosen because they failed, so they would bias its rate. */
+  /**
+   * Forgets the earlier runs of a story. It was chosen because they failed, so they would bias its
+   * rate.
+   */
   reset(story: Story): void {
     this.#scores.set(story, { ...this.scoreOf(story), count: 0, runs: 0 });
   }
 
-  /** Whether the story fails in at least `least` of `runs` runs. It stops when that is out of reach, or after `enough` failures. */
+  /**
+   * Whether the story fails in at least `least` of `runs` runs. It stops when that is out of reach,
+   * or after `enough` failures.
+   */
   async fails(story: Story, runs: number, least = runs, enough = runs): Promise<boolean> {
     const { runner, jobs, run, shows } = this.#options;
     let [left, failed, passed] = [runs, 0, 0];
@@ -57,7 +65,12 @@ export class Repeats {
       const score = this.scoreOf(story);
       // A run that was cut short makes a poorer proof than an earlier one.
       const proof = hit && (hit.failure === undefined || score.count === 0) ? hit : score.result;
-      this.#scores.set(story, { story, result: proof, count: score.count + (hit ? 1 : 0), runs: score.runs + 1 });
+      this.#scores.set(story, {
+        story,
+        result: proof,
+        count: score.count + (hit ? 1 : 0),
+        runs: score.runs + 1,
+      });
       if (result && !hit) runner.discard(result);
       if (hit) failed += 1;
       else passed += 1;

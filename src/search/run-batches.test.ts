@@ -24,7 +24,10 @@ const sweepWith = async (error: Error) => {
 };
 
 it('loses only the trial that meets an internal error', async () => {
-  expect(await sweepWith(new TypeError('no function'))).toEqual({ tried: ['first', 'last'], exitCodes: [4] });
+  expect(await sweepWith(new TypeError('no function'))).toEqual({
+    tried: ['first', 'last'],
+    exitCodes: [4],
+  });
 });
 
 it('ends at an error that spoils every run', async () => {

@@ -1,4 +1,7 @@
-/** Starts a batch of trials whenever the queue needs one and the machine has room. A batch may give trials back. */
+/**
+ * Starts a batch of trials whenever the queue needs one and the machine has room. A batch may give
+ * trials back.
+ */
 import { type OnInternalError, reportingTo } from '../model/errors.ts';
 import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import type { Batch } from './batch.ts';
@@ -31,7 +34,8 @@ export const runBatches = async <Trial extends PlannedTrial>(
     if (!batch) return;
     const outcome = await run(batch, () => running.size).catch(reportingTo(onInternalError));
     batch.close();
-    // Each trial gets a run of its own, so that an internal error costs only the one that causes it.
+    // Each trial gets a run of its own, so that an internal error costs only the one that causes
+    // it.
     if (!outcome && batch.planned.length > 1) queue.separate(batch.taken);
     limit = outcome === 'overloaded' ? Math.max(1, Math.min(limit, running.size) - 1) : limit + 0.5;
   };

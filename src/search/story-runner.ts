@@ -1,4 +1,6 @@
-/** Runs the stories of a hunt, and removes the folders of all runs that are not kept as evidence. */
+/**
+ * Runs the stories of a hunt, and removes the folders of all runs that are not kept as evidence.
+ */
 import { rmSync } from 'node:fs';
 import { InternalError, UsageError } from '../model/errors.ts';
 import type { LockDefinition } from '../model/lock.ts';
@@ -16,9 +18,22 @@ export interface Subject {
   readonly topology: TopologyKind;
 }
 
-/** The plan that `run` would make from a file with this story. @throws UsageError if the story does not fit */
-export const planStory = (story: Story, { lock, topology }: Subject, seed: string, name = 'hunt'): RunPlan =>
-  planRun({ name, sentence: '', story: '', sources: [], locks: [], stories: { [topology]: story } }, lock, { lockOptions: {} }, seed);
+/**
+ * The plan that `run` would make from a file with this story.
+ * @throws UsageError if the story does not fit
+ */
+export const planStory = (
+  story: Story,
+  { lock, topology }: Subject,
+  seed: string,
+  name = 'hunt',
+): RunPlan =>
+  planRun(
+    { name, sentence: '', story: '', sources: [], locks: [], stories: { [topology]: story } },
+    lock,
+    { lockOptions: {} },
+    seed,
+  );
 
 /** The user's options have been checked by now, so a story that does not fit is our own mistake. */
 const planOwnStory: typeof planStory = (...args) => {

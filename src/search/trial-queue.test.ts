@@ -4,7 +4,10 @@ import type { Batch } from './batch.ts';
 import { TrialQueue } from './trial-queue.ts';
 
 const trialsOf = (count: number, more = (_: number) => ({})) =>
-  Array.from({ length: count }, (_, index) => ({ name: `t${index}`, ...more(index) }) as PlannedTrial);
+  Array.from(
+    { length: count },
+    (_, index) => ({ name: `t${index}`, ...more(index) }) as PlannedTrial,
+  );
 const queueOf = (trials: PlannedTrial[], startTime = 1_000, processors = 2) =>
   new TrialQueue(trials, { timeOf: () => 2_000, startTime, processors });
 const names = (trials: readonly PlannedTrial[]) => trials.map(({ name }) => name);
@@ -20,25 +23,36 @@ it('gives the next trial to the run that is free first', () => {
   const queue = queueOf(trialsOf(6));
   const [slow, quick] = [open(queue), open(queue)];
   for (const step of ['t1', 't2', 't3']) quick.claim(step);
-  expect(['warm-up', 't0', 't1', 't2', 't3', 't4'].filter((step) => slow.claim(step))).toEqual(['warm-up', 't0', 't4']);
+  expect(['warm-up', 't0', 't1', 't2', 't3', 't4'].filter((step) => slow.claim(step))).toEqual([
+    'warm-up',
+    't0',
+    't4',
+  ]);
   expect([names(quick.taken), queue.size]).toEqual([['t1', 't2', 't3'], 1]);
 });
 
 it('deals each trial once, in bounded batches that mix no leases', () => {
   const trials = trialsOf(900, (index) => ({ ttl: index % 3, isAlone: index % 100 === 0 }));
   const [queue, batches] = [queueOf(trials, 60_000), [] as PlannedTrial[][]];
-  while (queue.needsRun)
+  while (queue.needsRun) {
     for (const batch of openAll(queue)) {
       for (const step of names(batch.planned)) batch.claim(step);
       batches.push(batch.taken);
     }
+  }
   expect(names(batches.flat()).sort()).toEqual(names(trials).sort());
   expect(Math.max(...batches.map(({ length }) => length))).toBe(60);
-  expect(batches.filter((taken) => taken.length > 1 && taken.some(({ ttl, isAlone }) => isAlone || ttl !== taken[0]?.ttl))).toEqual([]);
+  expect(
+    batches.filter(
+      (taken) =>
+        taken.length > 1 && taken.some(({ ttl, isAlone }) => isAlone || ttl !== taken[0]?.ttl),
+    ),
+  ).toEqual([]);
 });
 
 it('starts fewer runs of a lock that starts slowly, and more on more processors', () => {
-  const runs = (startTime: number, processors: number) => openAll(queueOf(trialsOf(100), startTime, processors)).length;
+  const runs = (startTime: number, processors: number) =>
+    openAll(queueOf(trialsOf(100), startTime, processors)).length;
   expect(runs(10_000, 2)).toBeLessThan(runs(1_000, 2));
   expect(runs(10_000, 8)).toBeGreaterThan(runs(10_000, 2));
 });
@@ -67,21 +81,33 @@ it('lets a run go on with plain trials of its lease after a series, and never th
     trialsOf(6, (index) => [plain, plain, probe, probe, plain, otherLease][index] ?? {}),
     60_000,
   );
-  expect(openAll(queue).map(({ planned }) => names(planned).join(' '))).toEqual(['t0 t1 t4', 't2 t3 t1 t4', 't5']);
+  expect(openAll(queue).map(({ planned }) => names(planned).join(' '))).toEqual([
+    't0 t1 t4',
+    't2 t3 t1 t4',
+    't5',
+  ]);
 });
 
 it('counts the runs that series will bring, and the warm-up of another one', () => {
   const plainRuns = (series: number, warmUp: number) => {
     const trials = trialsOf(60, (index) => (index < series ? { series: `s${index}` } : {}));
-    return openAll(new TrialQueue(trials, { timeOf: () => 2_000, startTime: 1_000, warmUp, processors: 2 })).length - series;
+    return (
+      openAll(
+        new TrialQueue(trials, { timeOf: () => 2_000, startTime: 1_000, warmUp, processors: 2 }),
+      ).length - series
+    );
   };
   expect(plainRuns(5, 0)).toBeLessThanOrEqual(plainRuns(0, 0) - 4);
   expect(plainRuns(0, 10_000)).toBeLessThan(plainRuns(0, 0));
 });
 
 it('starts plain trials and lone ones in turn, and then also gives a long series more runs', () => {
-  const trials = trialsOf(400, (index) => (index < 200 ? {} : index < 390 ? { series: 'long' } : { isAlone: true }));
-  const firsts = openAll(queueOf(trials)).map(({ taken: [first] }) => first?.series ?? (first?.isAlone ? 'alone' : 'plain'));
+  const trials = trialsOf(400, (index) =>
+    index < 200 ? {} : index < 390 ? { series: 'long' } : { isAlone: true },
+  );
+  const firsts = openAll(queueOf(trials)).map(
+    ({ taken: [first] }) => first?.series ?? (first?.isAlone ? 'alone' : 'plain'),
+  );
   expect(firsts.slice(0, 4)).toEqual(['plain', 'long', 'plain', 'alone']);
   expect(firsts.slice(8, 14)).toEqual(['plain', 'alone', 'long', 'alone', 'long', 'alone']);
 });

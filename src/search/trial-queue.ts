@@ -1,4 +1,7 @@
-/** Deals trials to runs. A run keeps its servers and processes, and takes the next trial whenever it is free. Another starts only if that pays. */
+/**
+ * Deals trials to runs. A run keeps its servers and processes, and takes the next trial whenever it
+ * is free. Another starts only if that pays.
+ */
 
 import { availableParallelism } from 'node:os';
 import type { Millis } from '../model/time.ts';
@@ -18,7 +21,10 @@ interface QueueOptions<Trial> {
 const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
-/** A run starts its servers and its programs side by side, and so keeps about this many processors busy. */
+/**
+ * A run starts its servers and its programs side by side, and so keeps about this many processors
+ * busy.
+ */
 const STARTING_PROCESSORS = 2;
 
 /** So many runs begin with plain trials, in turn with the others. */
@@ -76,14 +82,17 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
-    // Every second start is for trials that have no run. The others go to plain trials, which find most bugs, and later where they gain most.
+    // Every second start is for trials that have no run. The others go to plain trials, which find
+    // most bugs, and later where they gain most.
     const starts = this.#batches.length;
     const isNext = ({ trials: [first], runs }: Group<Trial>): boolean =>
       starts % 2 === 1 ? runs === 0 : starts < 2 * EARLY_RUNS && isPlain(first);
     const group = groups.find(isNext) ?? groups[0];
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
-    const followers = this.#trials.filter((trial) => this.#waiting.has(trial) && canFollow(first, trial));
+    const followers = this.#trials.filter(
+      (trial) => this.#waiting.has(trial) && canFollow(first, trial),
+    );
     const { timeOf } = this.#options;
     const batch = new Batch([first, ...[...rest, ...followers].slice(0, MOST_STEPS)], {
       waiting: this.#waiting,
@@ -104,7 +113,9 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     if (failures >= TRIES) return;
     this.#waiting.add(failed);
     // It may end its next run too, so it goes last. A series keeps its order.
-    if (failed.series === undefined) this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
+    if (failed.series === undefined) {
+      this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
+    }
   }
 
   /** Takes trials back, to deal each of them alone. */
@@ -116,7 +127,9 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   }
 
   drop(isNeedless: (trial: Trial) => boolean): void {
-    for (const trial of this.#waiting) if (isNeedless(trial)) this.#waiting.delete(trial);
+    for (const trial of this.#waiting) {
+      if (isNeedless(trial)) this.#waiting.delete(trial);
+    }
   }
 
   timeLeft(runsAtOnce: number): Millis {
@@ -132,18 +145,26 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
       if (group) group.push(trial);
       else groups.push([trial]);
     }
-    const batchesOn = ([first]: (typeof groups)[number]) => this.#batches.filter((batch) => batch.canTake(first));
+    const batchesOn = ([first]: (typeof groups)[number]) =>
+      this.#batches.filter((batch) => batch.canTake(first));
     return groups
       .map((trials) => {
         const batches = batchesOn(trials);
         if (batches.length === 0) return { trials, runs: 0, gain: this.#timeOf(trials) };
         // A series that has no run yet will bring one, and its own work.
         const leaders = groups.filter(([first]) => canFollow(first, trials[0]));
-        const runs = batches.length + leaders.filter((leader) => batchesOn(leader).length === 0).length;
-        const work = this.#timeOf([...trials, ...leaders.flat(), ...batches.flatMap(({ taken }) => taken.slice(-1))]);
+        const runs =
+          batches.length + leaders.filter((leader) => batchesOn(leader).length === 0).length;
+        const work = this.#timeOf([
+          ...trials,
+          ...leaders.flat(),
+          ...batches.flatMap(({ taken }) => taken.slice(-1)),
+        ]);
         return { trials, runs, gain: work / runs - (work + startTime + warmUp) / (runs + 1) };
       })
-      .filter(({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors);
+      .filter(
+        ({ runs, gain }) => runs === 0 || gain > (startTime * STARTING_PROCESSORS) / processors,
+      );
   }
 
   #timeOf(trials: readonly Trial[]): Millis {

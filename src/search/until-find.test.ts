@@ -12,7 +12,11 @@ const clean = () => new Talk({ ttl: 3_000 }).take('c1');
 
 it.each([
   ['no breach', clean, true],
-  ['a known breach', () => clean().wait(3_100).change({ what: 'expired' }).take('c2').give('c1').wait(500), false],
+  [
+    'a known breach',
+    () => clean().wait(3_100).change({ what: 'expired' }).take('c2').give('c1').wait(500),
+    false,
+  ],
 ])('decides whether plain trials follow a series with %s', async (_, talk, follows) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
@@ -23,7 +27,11 @@ it.each([
       .events.map((event) => `${JSON.stringify(event)}\n`)
       .join(''),
   );
-  const trials = [{ name: 'first' }, { name: 'probe', series: 'probes' }, { name: 'plain' }] as PlannedTrial[];
+  const trials = [
+    { name: 'first' },
+    { name: 'probe', series: 'probes' },
+    { name: 'plain' },
+  ] as PlannedTrial[];
   const queue = new TrialQueue(trials, { timeOf: () => 1, startTime: 1_000 });
   const [, batch] = [queue.open(), queue.open() as Batch];
   expect(await claimUntilFind(batch, () => false)('plain', history)).toBe(follows);

@@ -1,4 +1,7 @@
-/** Ends a batch when its history shows a new bug, so that the user learns of it soon, and time is left to confirm it. */
+/**
+ * Ends a batch when its history shows a new bug, so that the user learns of it soon, and time is
+ * left to confirm it.
+ */
 
 import { checkHistory } from '../judge/check-history.ts';
 import { clockFrom, type Nanos, nanos, newOrigin } from '../model/time.ts';
@@ -10,7 +13,8 @@ import type { StoryRun } from './story-runner.ts';
 
 const SHORTEST_INTERVAL: Nanos = nanos(4_000);
 
-const hasBreach = ({ checks }: RunFindings): boolean => checks.some(({ findings }) => findings.some(({ breach }) => breach));
+const hasBreach = ({ checks }: RunFindings): boolean =>
+  checks.some(({ findings }) => findings.some(({ breach }) => breach));
 
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
@@ -25,7 +29,8 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
       // Each check reads the whole history.
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       const soFar = judgedOutcome(await checkHistory(history));
-      // The judge lets the breach of a probe stand for all others of its run, even if it is known or ignored.
+      // The judge lets the breach of a probe stand for all others of its run, even if it is known
+      // or ignored.
       if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);

@@ -1,8 +1,8 @@
 /** Repeats a task on several workers. */
 
 /**
- * Each worker calls `task` until that resolves to false. `stop` aborts the tasks of the others, and so does an error.
- * Settles only when all have cleaned up.
+ * Each worker calls `task` until that resolves to false. `stop` aborts the tasks of the others, and
+ * so does an error. Settles only when all have cleaned up.
  */
 export const onWorkers = async (
   workers: number,

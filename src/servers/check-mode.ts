@@ -22,7 +22,10 @@ export interface ModeRequirements {
 const images = new Map<string, Promise<unknown>>();
 
 /** @throws UsageError or InfrastructureError */
-export const checkMode = async (mode: Runtime['mode'], { topology, counters, compose, say, signal }: ModeRequirements): Promise<void> => {
+export const checkMode = async (
+  mode: Runtime['mode'],
+  { topology, counters, compose, say, signal }: ModeRequirements,
+): Promise<void> => {
   const { roles } = ARRANGEMENTS[topology];
   const kinds = kindsOf(roles);
   if (mode === 'local') await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));

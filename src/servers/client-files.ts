@@ -3,8 +3,15 @@ import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ClientAddresses } from './kind.ts';
 
-/** Writes the files of one client, such as `c1.kubeconfig`. @returns the variables with their paths */
-export const writeClientFiles = ({ files = {} }: ClientAddresses, folder: string, client: string): Readonly<Record<string, string>> =>
+/**
+ * Writes the files of one client, such as `c1.kubeconfig`.
+ * @returns the variables with their paths
+ */
+export const writeClientFiles = (
+  { files = {} }: ClientAddresses,
+  folder: string,
+  client: string,
+): Readonly<Record<string, string>> =>
   Object.fromEntries(
     Object.entries(files).map(([variable, content]) => {
       const path = resolve(folder, `${client}.${variable.toLowerCase()}`);

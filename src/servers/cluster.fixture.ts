@@ -12,12 +12,20 @@ import { startCluster } from './start-cluster.ts';
 const COMPOSE = new URL('../../docker-compose.yml', import.meta.url).pathname;
 
 /** Docker only if an engine answers; bin/check starts one. */
-export const MODES: readonly Runtime['mode'][] = (await engineAnswers()) ? ['local', 'docker'] : ['local'];
+export const MODES: readonly Runtime['mode'][] = (await engineAnswers())
+  ? ['local', 'docker']
+  : ['local'];
 
 export const openTestRuntime = async (mode: Runtime['mode']): Promise<Runtime> => {
   const project = `redlock-chaos-${randomBytes(3).toString('hex')}`;
   if (mode === 'local') return LocalRuntime.open(project, { kept: false });
-  return new DockerRuntime({ docker: await connectEngine(), project, kept: false, file: COMPOSE, say: () => {} });
+  return new DockerRuntime({
+    docker: await connectEngine(),
+    project,
+    kept: false,
+    file: COMPOSE,
+    say: () => {},
+  });
 };
 
 export const withCluster = async (

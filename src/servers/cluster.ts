@@ -27,7 +27,10 @@ export interface Cluster extends AsyncDisposable {
   /** Prepares the servers again after all have lost their data. Only if they need that. */
   setup?: Setup | undefined;
   readonly ledger: Address;
-  /** The address of each node, without proxies. For external servers it may contain credentials, so it must not be shown. */
+  /**
+   * The address of each node, without proxies. For external servers it may contain credentials, so
+   * it must not be shown.
+   */
   readonly addresses: ReadonlyMap<string, Endpoint>;
   /** The servers that keep the lock's keys. */
   readonly lockNodes: readonly Node[];
@@ -36,11 +39,20 @@ export interface Cluster extends AsyncDisposable {
   withRole(...roles: readonly NodeRole[]): Node[];
   /** The servers as seen by a contender: through its own links, or the shared ones. */
   serversFor(contender: string): LockServers;
-  /** The addresses (`host:port`) at which a client would miss the faults on its link to this node. */
+  /**
+   * The addresses (`host:port`) at which a client would miss the faults on its link to this node.
+   */
   directAddresses(node: string): readonly string[];
-  /** Checks what no fault touches: every Toxiproxy, and the ledger. @throws InfrastructureError that names the one that has failed */
+  /**
+   * Checks what no fault touches: every Toxiproxy, and the ledger.
+   * @throws InfrastructureError that names the one that has failed
+   */
   checkHarness(limit: Millis): Promise<void>;
-  /** Checks everything, after all faults were healed. @throws InfrastructureError that names a server without an answer, BypassError if a client went past its link */
+  /**
+   * Checks everything, after all faults were healed.
+   * @throws InfrastructureError that names a server without an answer, BypassError if a client went
+   *   past its link
+   */
   checkServers(limit: Millis): Promise<void>;
   /** Opens a connection of our own over a link. It closes with the cluster at the latest. */
   probe(link: Link): Probe;

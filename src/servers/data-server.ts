@@ -1,4 +1,7 @@
-/** The server of `--data`. It has no links and stores no locks, so no fault of a scenario reaches it. */
+/**
+ * The server of `--data`. It has no links and stores no locks, so no fault of a scenario reaches
+ * it.
+ */
 
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
 import { commandNode } from './kinds/other/server-command.ts';
@@ -11,9 +14,17 @@ import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 
 const PORT = 16_499;
 
-/** A server of our own compose file, with another name and place. Both databases obey their last `--port`. */
-const databaseIn = (database: Database, place: Pick<NodePlan, 'name' | 'namespace' | 'port'>): NodePlan => {
-  const service = readComposeFile(composePath()).services[database === 'mysql' ? 'mysql' : 'postgres-1'] as ComposeService;
+/**
+ * A server of our own compose file, with another name and place. Both databases obey their last
+ * `--port`.
+ */
+const databaseIn = (
+  database: Database,
+  place: Pick<NodePlan, 'name' | 'namespace' | 'port'>,
+): NodePlan => {
+  const service = readComposeFile(composePath()).services[
+    database === 'mysql' ? 'mysql' : 'postgres-1'
+  ] as ComposeService;
   const command = [...service.command, `--port=${place.port}`];
   return {
     ...place,
@@ -27,7 +38,11 @@ const databaseIn = (database: Database, place: Pick<NodePlan, 'name' | 'namespac
 /** `--on mysql`: MariaDB takes the place of a user's server. */
 export const useMysql = (plan: ClusterPlan): ClusterPlan => {
   const { places, nodes, namespaces } = replaceServers(plan, ['mysql']);
-  return { ...plan, namespaces, nodes: [...nodes, databaseIn('mysql', { ...(places[0] as NodePlan), name: 'mysql' })] };
+  return {
+    ...plan,
+    namespaces,
+    nodes: [...nodes, databaseIn('mysql', { ...(places[0] as NodePlan), name: 'mysql' })],
+  };
 };
 
 /** `data`: the value of the option. The server joins the first network namespace. */
@@ -35,17 +50,27 @@ export const withDataServer = (plan: ClusterPlan, data: string | undefined): Clu
   const [first, ...others] = plan.namespaces;
   if (data === undefined || !first) return plan;
   const database = DATABASES.find((name) => name === data);
-  const node = databaseIn(database ?? 'postgresql', { name: DATA_NODE, namespace: first.name, port: PORT });
+  const node = databaseIn(database ?? 'postgresql', {
+    name: DATA_NODE,
+    namespace: first.name,
+    port: PORT,
+  });
   const { program: _, ...place } = node;
   return {
     ...plan,
     namespaces: [{ ...first, ports: [...first.ports, PORT] }, ...others],
-    dataNode: database ? { ...node, role: database === 'mysql' ? 'other' : 'database' } : commandNode(data, place),
+    dataNode: database
+      ? { ...node, role: database === 'mysql' ? 'other' : 'database' }
+      : commandNode(data, place),
   };
 };
 
 /** The variables that lead a program to a database of ours. `host` and `port` are placeholders. */
-export const databaseVariables = (database: Database, host: string, port: string): Record<string, string> =>
+export const databaseVariables = (
+  database: Database,
+  host: string,
+  port: string,
+): Record<string, string> =>
   database === 'postgresql'
     ? postgresVariables(host, port)
     : {

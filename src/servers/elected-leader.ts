@@ -17,20 +17,32 @@ export interface ElectingMember {
   leaderView(): Promise<LeaderView>;
 }
 
-/** `members`, by name. `ask`: has the leader give its place to the one of that id, where it can be asked. */
+/**
+ * `members`, by name. `ask`: has the leader give its place to the one of that id, where it can be
+ * asked.
+ */
 export const electedLeader = <V extends ElectingMember>(
   members: ReadonlyMap<string, V>,
   transferLeadership?: (leader: V, next: string) => Promise<unknown>,
 ): Succession => {
   /** The views of all members that answer. */
   const leaderViews = async (): Promise<ReadonlyMap<string, LeaderView>> => {
-    const pendingViews = [...members].map(async ([name, member]) => [name, await member.leaderView().catch(() => undefined)] as const);
-    return new Map((await Promise.all(pendingViews)).flatMap(([name, leaderView]) => (leaderView ? [[name, leaderView]] : [])));
+    const pendingViews = [...members].map(
+      async ([name, member]) => [name, await member.leaderView().catch(() => undefined)] as const,
+    );
+    return new Map(
+      (await Promise.all(pendingViews)).flatMap(([name, leaderView]) =>
+        leaderView ? [[name, leaderView]] : [],
+      ),
+    );
   };
   /** The member that a majority follows, and that considers itself the leader. */
   const primary = async (): Promise<string | undefined> => {
     const views = await leaderViews();
-    const [name] = [...views].find(([, { id, leader }]) => id === leader && votesFor(id, views) * 2 > members.size) ?? [];
+    const [name] =
+      [...views].find(
+        ([, { id, leader }]) => id === leader && votesFor(id, views) * 2 > members.size,
+      ) ?? [];
     return name;
   };
   return {
@@ -48,16 +60,27 @@ export const electedLeader = <V extends ElectingMember>(
         const [views, name] = [await leaderViews(), await primary()];
         const leader = name === undefined ? undefined : members.get(name);
         const [, next] = [...views].find(([other]) => other !== name) ?? [];
-        if (!leader || !next) throw new InfrastructureError('there is no leader, or no member that could replace it');
+        if (!leader || !next) {
+          throw new InfrastructureError('there is no leader, or no member that could replace it');
+        }
         await transferLeadership(leader, next.id);
       },
     }),
-    /** Members that hear nothing of their leader elect another. So the node is isolated when all others follow another leader. */
+    /**
+     * Members that hear nothing of their leader elect another. So the node is isolated when all
+     * others follow another leader.
+     */
     async isIsolated(name, signal) {
       const left = async (): Promise<true | undefined> => {
         const views = await leaderViews();
-        const leaders = [...views].filter(([other]) => other !== name).map(([, { leader }]) => leader);
-        return (leaders.length > 0 && leaders.every((leader) => leader !== undefined && leader !== views.get(name)?.id)) || undefined;
+        const leaders = [...views]
+          .filter(([other]) => other !== name)
+          .map(([, { leader }]) => leader);
+        return (
+          (leaders.length > 0 &&
+            leaders.every((leader) => leader !== undefined && leader !== views.get(name)?.id)) ||
+          undefined
+        );
       };
       return until(UNHEARD_LIMIT, `the others leaving ${name}`, left, signal).catch(() => false);
     },

@@ -51,7 +51,9 @@ export class HttpConnection implements Connection {
     this.#address = address;
     this.#api = api;
     const options = { keepAlive: true, maxSockets: sockets };
-    this.#agent = api.selfSigned ? new TlsAgent({ ...options, rejectUnauthorized: false }) : new Agent(options);
+    this.#agent = api.selfSigned
+      ? new TlsAgent({ ...options, rejectUnauthorized: false })
+      : new Agent(options);
   }
 
   /** The number of the current connection, from 1; undefined without one. */
@@ -66,22 +68,35 @@ export class HttpConnection implements Connection {
   }
 
   /**
-   * Has no deadline, and a caller that stops waiting does not close the connection: what happens to it proves faults.
+   * Has no deadline, and a caller that stops waiting does not close the connection: what happens to
+   * it proves faults.
    * @throws if the connection fails, or the server refuses
    */
-  protected async send({ method, path, body = '', notFoundBody }: AdminRequest): Promise<AdminResponse> {
+  protected async send({
+    method,
+    path,
+    body = '',
+    notFoundBody,
+  }: AdminRequest): Promise<AdminResponse> {
     const { host, port } = this.#address;
     const { selfSigned, headers = {} } = this.#api;
     const protocol = selfSigned ? 'https:' : 'http:';
     return new Promise((resolve, reject) => {
-      const pendingRequest = request({ protocol, host, port, path, method, headers, agent: this.#agent }, (response) => {
-        text(response).then((answer) => {
-          const { date = '' } = response.headers;
-          if (response.statusCode === 200) resolve({ body: answer, date });
-          else if (response.statusCode === 404 && notFoundBody !== undefined) resolve({ body: notFoundBody, date });
-          else reject(new Error(refusalIn(answer, response.statusCode)));
-        }, reject);
-      });
+      const pendingRequest = request(
+        { protocol, host, port, path, method, headers, agent: this.#agent },
+        (response) => {
+          text(response).then((answer) => {
+            const { date = '' } = response.headers;
+            if (response.statusCode === 200) {
+              resolve({ body: answer, date });
+            } else if (response.statusCode === 404 && notFoundBody !== undefined) {
+              resolve({ body: notFoundBody, date });
+            } else {
+              reject(new Error(refusalIn(answer, response.statusCode)));
+            }
+          }, reject);
+        },
+      );
       pendingRequest.on('socket', (socket) => this.#use(socket));
       pendingRequest.on('error', reject);
       pendingRequest.end(body);
@@ -95,14 +110,23 @@ export class HttpConnection implements Connection {
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
     const { healthRequest } = this.#api;
-    return within(limit, `${this.#name} ${healthRequest.path}`, this.send(healthRequest), signal).then(
+    return within(
+      limit,
+      `${this.#name} ${healthRequest.path}`,
+      this.send(healthRequest),
+      signal,
+    ).then(
       () => true,
       () => false,
     );
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered({ name: this.#name, answers: (most, stop) => this.answers(most, stop) }, limit, signal);
+    await untilAnswered(
+      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      limit,
+      signal,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,7 @@
-/** What each kind of server provides: how it is started, asked and probed, and how clients reach it. Each kind has a folder here. */
+/**
+ * What each kind of server provides: how it is started, asked and probed, and how clients reach it.
+ * Each kind has a folder here.
+ */
 
 import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
@@ -19,7 +22,10 @@ export interface StartContext {
   readonly signal: AbortSignal;
   /** The nodes with these roles, in the plan's order. */
   withRole(...roles: readonly NodeRole[]): Node[];
-  /** Starts these nodes, and resolves when each answers. @throws InfrastructureError with the last log line of one that does not */
+  /**
+   * Starts these nodes, and resolves when each answers.
+   * @throws InfrastructureError with the last log line of one that does not
+   */
   start(nodes: readonly NodePlan[], limit?: Millis): Promise<void>;
 }
 
@@ -65,7 +71,10 @@ export interface ClientSupport {
   readonly hasElections?: true;
   /** The key for a lock's name, if the key determines the server. */
   readonly keyName?: (key: string) => string;
-  /** `open`: registers relays and connections, which close with the contender. `onDiscovery`: the client asks a sentinel itself. */
+  /**
+   * `open`: registers relays and connections, which close with the contender. `onDiscovery`: the
+   * client asks a sentinel itself.
+   */
   addresses(servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses>;
 }
 
@@ -84,8 +93,14 @@ export interface ConnectedKind {
 export interface StartedKind extends ConnectedKind {
   /** Also the name of its version in a result. */
   readonly name: string;
-  /** Checks the programs for these roles before anything starts. @throws InfrastructureError if one is missing or too old */
-  check?(roles: readonly NodeRole[], program: (name: string, role: NodeRole) => Promise<Program>): Promise<void>;
+  /**
+   * Checks the programs for these roles before anything starts.
+   * @throws InfrastructureError if one is missing or too old
+   */
+  check?(
+    roles: readonly NodeRole[],
+    program: (name: string, role: NodeRole) => Promise<Program>,
+  ): Promise<void>;
   /** Starts the servers of this kind in the right order, and resolves when they are ready. */
   start(context: StartContext): Promise<ReadyServers>;
 }

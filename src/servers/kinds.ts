@@ -13,7 +13,17 @@ import { redisCluster } from './kinds/redis-cluster/kind.ts';
 import { zookeeper } from './kinds/zookeeper/kind.ts';
 
 /** The kinds of server that start without a command from the user. */
-export const KINDS: readonly ServerKind[] = [redis, redisCluster, etcd, postgresql, pgbouncer, zookeeper, consul, ...kubernetes, mysql];
+export const KINDS: readonly ServerKind[] = [
+  redis,
+  redisCluster,
+  etcd,
+  postgresql,
+  pgbouncer,
+  zookeeper,
+  consul,
+  ...kubernetes,
+  mysql,
+];
 
 const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromEntries(
   [...KINDS, other].flatMap((kind) => kind.roles.map((role) => [role, kind] as const)),

@@ -10,4 +10,14 @@ import { redis } from './kinds/redis/layout.ts';
 import { redisCluster } from './kinds/redis-cluster/layout.ts';
 import { zookeeper } from './kinds/zookeeper/layout.ts';
 
-export const LAYOUTS = [redis, redisCluster, etcd, postgresql, zookeeper, consul, kubernetes, mysql, other] as const;
+export const LAYOUTS = [
+  redis,
+  redisCluster,
+  etcd,
+  postgresql,
+  zookeeper,
+  consul,
+  kubernetes,
+  mysql,
+  other,
+] as const;

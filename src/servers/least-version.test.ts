@@ -10,7 +10,12 @@ it.each([
   ['redis', '4.0.14', '5.0.0', 'redis-server is Redis 4.0.14, and this run needs 5.0 or newer'],
   ['etcd', '3.4.9', '3.4.10', 'etcd is etcd 3.4.9, and this run needs 3.4.10 or newer'],
   ['postgresql', '13.23', '14.0', 'postgres is PostgreSQL 13.23, and this run needs 14 or newer'],
-  ['zookeeper', '3.5.10', '3.6.4', 'zookeeper.jar is ZooKeeper 3.5.10, and this run needs 3.6 or newer'],
+  [
+    'zookeeper',
+    '3.5.10',
+    '3.6.4',
+    'zookeeper.jar is ZooKeeper 3.5.10, and this run needs 3.6 or newer',
+  ],
   ['consul', '1.6.10', '1.7.3', 'consul is Consul 1.6.10, and this run needs 1.7 or newer'],
 ])('refuses a %s that is too old', async (name, old, enough, message) => {
   const kind = KINDS.find((one) => one.name === name);

@@ -29,7 +29,10 @@ export const checkVersion = (
   { server, least, purpose = 'this run', alternative }: Requirement,
 ): void => {
   if (version === undefined || !isOlder(version, least)) return;
-  throw new InfrastructureError(`${where} is ${server} ${version}, and ${purpose} needs ${least} or newer`, {
-    hint: alternative === undefined ? remedy : `${remedy} ${alternative}`,
-  });
+  throw new InfrastructureError(
+    `${where} is ${server} ${version}, and ${purpose} needs ${least} or newer`,
+    {
+      hint: alternative === undefined ? remedy : `${remedy} ${alternative}`,
+    },
+  );
 };

@@ -1,4 +1,7 @@
-/** The protected resource: a Redis that no fault touches. Each write returns the value that it replaced, which reveals lost updates. */
+/**
+ * The protected resource: a Redis that no fault touches. Each write returns the value that it
+ * replaced, which reveals lost updates.
+ */
 import { Redis } from 'ioredis';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
@@ -7,8 +10,9 @@ import type { Address } from '../model/topology.ts';
 const LIMIT: Millis = 5_000;
 
 /**
- * Rejects a fencing token that is lower than the highest seen so far. Tokens are decimal numbers of any length, so their lengths are compared
- * first. https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing
+ * Rejects a fencing token that is lower than the highest seen so far. Tokens are decimal numbers of
+ * any length, so their lengths are compared first.
+ * https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing
  */
 const FENCE = `local seen, token = redis.call('get', KEYS[2]) or '', ARGV[1]
 if token ~= '' then
@@ -29,7 +33,8 @@ const JOIN = `redis.call('sadd', KEYS[1], ARGV[1]) return table.concat(redis.cal
 export type LedgerAnswer = { readonly value: string } | { readonly fencedOffBy: string };
 
 /**
- * If this process was stopped, its timer may have expired although the answer has arrived. So the answer is read before a timeout is reported.
+ * If this process was stopped, its timer may have expired although the answer has arrived. So the
+ * answer is read before a timeout is reported.
  * @throws InfrastructureError
  */
 const answered = <T>(what: string, work: Promise<T>): Promise<T> =>
@@ -56,19 +61,42 @@ export class Ledger implements AsyncDisposable {
     await answered('the ledger', this.#redis.ping());
   }
 
-  /** @returns the current value, at first `''`. `token`: the fencing token, if the resource checks it. @throws InfrastructureError */
+  /**
+   * @returns the current value, at first `''`. `token`: the fencing token, if the resource checks
+   *   it.
+   * @throws InfrastructureError
+   */
   async read(resource: string, token = ''): Promise<LedgerAnswer> {
-    return answerOf(await answered('reading the ledger', this.#redis.eval(READ, 2, ...keysOf(resource), token)));
+    return answerOf(
+      await answered('reading the ledger', this.#redis.eval(READ, 2, ...keysOf(resource), token)),
+    );
   }
 
-  /** Stores `value`. @returns the value that it replaced. @throws InfrastructureError */
+  /**
+   * Stores `value`.
+   * @returns the value that it replaced.
+   * @throws InfrastructureError
+   */
   async write(resource: string, value: string, token = ''): Promise<LedgerAnswer> {
-    return answerOf(await answered('writing the ledger', this.#redis.eval(WRITE, 2, ...keysOf(resource), token, value)));
+    return answerOf(
+      await answered(
+        'writing the ledger',
+        this.#redis.eval(WRITE, 2, ...keysOf(resource), token, value),
+      ),
+    );
   }
 
-  /** The resource of a semaphore is the set of its users. @returns their names, with spaces between. @throws InfrastructureError */
+  /**
+   * The resource of a semaphore is the set of its users.
+   * @returns their names, with spaces between.
+   * @throws InfrastructureError
+   */
   async join(resource: string, who: string): Promise<LedgerAnswer> {
-    return { value: String(await answered('joining the ledger', this.#redis.eval(JOIN, 1, usersOf(resource), who))) };
+    return {
+      value: String(
+        await answered('joining the ledger', this.#redis.eval(JOIN, 1, usersOf(resource), who)),
+      ),
+    };
   }
 
   /** @throws InfrastructureError */
@@ -81,7 +109,10 @@ export class Ledger implements AsyncDisposable {
   }
 }
 
-const keysOf = (resource: string): [value: string, highest: string] => [`ledger:${resource}`, `ledger:${resource}:token`];
+const keysOf = (resource: string): [value: string, highest: string] => [
+  `ledger:${resource}`,
+  `ledger:${resource}:token`,
+];
 
 const usersOf = (resource: string): string => `ledger:${resource}:users`;
 

@@ -1,4 +1,7 @@
-/** With all proxies disabled, only admin links reach a node, also after the node was killed and restarted. */
+/**
+ * With all proxies disabled, only admin links reach a node, also after the node was killed and
+ * restarted.
+ */
 import { Redis } from 'ioredis';
 import { describe, expect, it } from 'vitest';
 import { until } from '../model/deadline.ts';
@@ -6,7 +9,10 @@ import { MODES, withCluster } from './cluster.fixture.ts';
 import type { Cluster, Node } from './cluster.ts';
 import { redisOf } from './kinds/redis/server.ts';
 
-/** Connections that bypass Toxiproxy: with all proxies disabled there must be none but the admin links. */
+/**
+ * Connections that bypass Toxiproxy: with all proxies disabled there must be none but the admin
+ * links.
+ */
 const bypassing = async (cluster: Cluster): Promise<string[]> => {
   const ofNode = async (node: Node): Promise<string[]> => {
     const [{ name, role }, redis] = [node, redisOf(node)];
@@ -18,18 +24,29 @@ const bypassing = async (cluster: Cluster): Promise<string[]> => {
     const foreign = String(list)
       .split('\n')
       .filter((line) => line !== '' && !line.startsWith(`id=${String(own)} `));
-    // Sentinels connect to each other inside their network namespace, and a replica lists its primary as a client.
+    // Sentinels connect to each other inside their network namespace, and a replica lists its
+    // primary as a client.
     const inward = foreign.filter((line) => !/ flags=M /.test(line) && role !== 'sentinel');
-    const linkUp = String(info).includes('master_link_status:up') ? [`${name}: its link to the primary is up`] : [];
+    const linkUp = String(info).includes('master_link_status:up')
+      ? [`${name}: its link to the primary is up`]
+      : [];
     return [...inward.map((line) => `${name}: ${line}`), ...linkUp];
   };
-  return (await Promise.all([...cluster.nodes.values()].filter(({ role }) => role !== 'ledger').map(ofNode))).flat();
+  return (
+    await Promise.all(
+      [...cluster.nodes.values()].filter(({ role }) => role !== 'ledger').map(ofNode),
+    )
+  ).flat();
 };
 
 /** Clients for all servers and sentinels, over the contenders' links. */
 const contenders = (cluster: Cluster): Redis[] => {
   const { nodes, sentinels, group, natMap } = cluster.serversFor('c1');
-  const options = { retryStrategy: () => 50, enableOfflineQueue: false, disableClientInfo: true } as const;
+  const options = {
+    retryStrategy: () => 50,
+    enableOfflineQueue: false,
+    disableClientInfo: true,
+  } as const;
   const clients = [
     ...nodes.map(({ address }) => new Redis({ ...address, ...options })),
     new Redis({
@@ -46,7 +63,11 @@ const contenders = (cluster: Cluster): Redis[] => {
 };
 
 const allReady = (clients: readonly Redis[]): Promise<true> =>
-  until(60_000, 'clients connected', async () => clients.every(({ status }) => status === 'ready') || undefined);
+  until(
+    60_000,
+    'clients connected',
+    async () => clients.every(({ status }) => status === 'ready') || undefined,
+  );
 const settled = (cluster: Cluster, wanted: boolean): Promise<string[]> =>
   until(60_000, 'connections as expected', async () => {
     const found = await bypassing(cluster);
@@ -55,23 +76,28 @@ const settled = (cluster: Cluster, wanted: boolean): Promise<string[]> =>
 
 describe.each(MODES)('links in %s mode', (mode) => {
   it('all lead through Toxiproxy, also after a node was restarted', async () => {
-    await withCluster(mode, { topologies: ['independent', 'sentinel'], apart: [] }, async (cluster) => {
-      const clients = contenders(cluster);
-      try {
-        await allReady(clients);
-        expect((await bypassing(cluster)).length).toBeGreaterThan(clients.length); // with the proxies on there is traffic to be seen
-        await cluster.runtime.kill('redis-7');
-        await cluster.runtime.start('redis-7');
-        await cluster.node('redis-7').server.answered(60_000);
-        await allReady(clients);
-        await Promise.all(cluster.links.map((link) => link.disable()));
-        expect(await settled(cluster, false)).toEqual([]);
-        await Promise.all(cluster.links.map((link) => link.enable()));
-        await allReady(clients);
-      } finally {
-        for (const client of clients) client.disconnect();
-      }
-    });
+    await withCluster(
+      mode,
+      { topologies: ['independent', 'sentinel'], apart: [] },
+      async (cluster) => {
+        const clients = contenders(cluster);
+        try {
+          await allReady(clients);
+          // with the proxies on there is traffic to be seen
+          expect((await bypassing(cluster)).length).toBeGreaterThan(clients.length);
+          await cluster.runtime.kill('redis-7');
+          await cluster.runtime.start('redis-7');
+          await cluster.node('redis-7').server.answered(60_000);
+          await allReady(clients);
+          await Promise.all(cluster.links.map((link) => link.disable()));
+          expect(await settled(cluster, false)).toEqual([]);
+          await Promise.all(cluster.links.map((link) => link.enable()));
+          await allReady(clients);
+        } finally {
+          for (const client of clients) client.disconnect();
+        }
+      },
+    );
   });
 
   it('reveal a connection that bypasses its proxy', async () => {
@@ -81,7 +107,9 @@ describe.each(MODES)('links in %s mode', (mode) => {
       await redisOf(cluster.node('redis-7')).call('REPLICAOF', primary, '16406');
       await Promise.all(cluster.links.map((link) => link.disable()));
       const found = await settled(cluster, true);
-      expect(found.some((line) => line.startsWith('redis-7: its link') || line.startsWith('redis-6:'))).toBe(true);
+      expect(
+        found.some((line) => line.startsWith('redis-7: its link') || line.startsWith('redis-6:')),
+      ).toBe(true);
     });
   });
 
@@ -90,7 +118,9 @@ describe.each(MODES)('links in %s mode', (mode) => {
       expect(cluster.links.map(({ name }) => name)).toContain('redis-7>redis-6');
       await cluster.links.find(({ name }) => name === 'redis-7>redis-6')?.disable();
       const down = async (name: string): Promise<boolean> =>
-        String(await redisOf(cluster.node(name)).call('INFO', 'replication')).includes('master_link_status:down');
+        String(await redisOf(cluster.node(name)).call('INFO', 'replication')).includes(
+          'master_link_status:down',
+        );
       await until(60_000, 'redis-7 cut off', async () => (await down('redis-7')) || undefined);
       expect(await down('redis-8')).toBe(false);
     });

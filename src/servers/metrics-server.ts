@@ -1,4 +1,7 @@
-/** Servers that publish metrics for Prometheus. These show restarts, CPU time, and whether a request has arrived. */
+/**
+ * Servers that publish metrics for Prometheus. These show restarts, CPU time, and whether a request
+ * has arrived.
+ */
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 import { answeredWithin } from './answered-within.ts';
@@ -49,7 +52,9 @@ export class MetricsServer extends HttpConnection {
   }
 
   async doWork(): Promise<void> {
-    await Promise.all(Array.from({ length: WORK }, () => this.ask({ method: 'GET', path: this.#api.metrics })));
+    await Promise.all(
+      Array.from({ length: WORK }, () => this.ask({ method: 'GET', path: this.#api.metrics })),
+    );
   }
 
   async cpuTime(): Promise<Millis> {

@@ -1,4 +1,7 @@
-/** The tap on a server of an unknown kind, in a test of the data. The first bytes of each connection show whether it is Redis, PostgreSQL or MySQL. */
+/**
+ * The tap on a server of an unknown kind, in a test of the data. The first bytes of each connection
+ * show whether it is Redis, PostgreSQL or MySQL.
+ */
 
 import { isMysqlGreeting, mysqlProtocol } from './kinds/mysql/tap.ts';
 import { openPostgresTap } from './kinds/postgresql/tap/postgres-tap.ts';
@@ -10,8 +13,11 @@ import type { OpenKindTap, Protocol } from './links/tap/protocol.ts';
 const POSTGRES_VERSIONS = [3, 1234];
 
 const isPostgresStart = (chunk: Buffer): boolean =>
-  chunk.length >= 8 && chunk.readUInt32BE() === chunk.length && POSTGRES_VERSIONS.includes(chunk.readUInt16BE(4));
-const isRedisCommand = (chunk: Buffer): boolean => /^\*\d+\r\n/.test(chunk.toString('latin1', 0, 16));
+  chunk.length >= 8 &&
+  chunk.readUInt32BE() === chunk.length &&
+  POSTGRES_VERSIONS.includes(chunk.readUInt16BE(4));
+const isRedisCommand = (chunk: Buffer): boolean =>
+  /^\*\d+\r\n/.test(chunk.toString('latin1', 0, 16));
 
 export const openRecognisedTap: OpenKindTap = (context) => {
   if (!context.keys.recordsAll) return {};
@@ -21,7 +27,13 @@ export const openRecognisedTap: OpenKindTap = (context) => {
       let chosen: Protocol | undefined;
       return {
         fromClient(chunk) {
-          const kind = chosen ? undefined : isRedisCommand(chunk) ? redis : isPostgresStart(chunk) ? postgres : undefined;
+          const kind = chosen
+            ? undefined
+            : isRedisCommand(chunk)
+              ? redis
+              : isPostgresStart(chunk)
+                ? postgres
+                : undefined;
           chosen ??= kind?.protocol?.(connection) ?? bursts(connection, context.clock);
           chosen.fromClient(chunk);
         },

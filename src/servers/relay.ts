@@ -1,4 +1,7 @@
-/** A relay on this machine. It forwards each connection to a server that is chosen then, and can change the server's answers. */
+/**
+ * A relay on this machine. It forwards each connection to a server that is chosen then, and can
+ * change the server's answers.
+ */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../model/topology.ts';

@@ -1,4 +1,7 @@
-/** Puts other servers in the places of a plan's independent ones. Links lead to these, and servers without a replacement are removed. */
+/**
+ * Puts other servers in the places of a plan's independent ones. Links lead to these, and servers
+ * without a replacement are removed.
+ */
 import type { ClusterPlan, LinkPlan, NodePlan } from './runtime/plan.ts';
 
 interface Replaced extends Pick<ClusterPlan, 'namespaces'> {
@@ -8,7 +11,10 @@ interface Replaced extends Pick<ClusterPlan, 'namespaces'> {
   readonly nodes: readonly NodePlan[];
 }
 
-/** `names`: of the other servers, at most as many as the plan has places. `redirect`: changes a link to the server in that place. */
+/**
+ * `names`: of the other servers, at most as many as the plan has places. `redirect`: changes a link
+ * to the server in that place.
+ */
 export const replaceServers = (
   plan: ClusterPlan,
   names: readonly string[],
@@ -19,11 +25,16 @@ export const replaceServers = (
     const place = places.findIndex(({ name }) => name === link.to);
     const to = names[place];
     if (place >= 0 && to === undefined) return [];
-    return to === undefined ? [link] : [redirect({ ...link, name: `${link.from}>${to}`, to }, place)];
+    return to === undefined
+      ? [link]
+      : [redirect({ ...link, name: `${link.from}>${to}`, to }, place)];
   };
   return {
     places,
     nodes: plan.nodes.filter((node) => !places.includes(node)),
-    namespaces: plan.namespaces.map((namespace) => ({ ...namespace, links: namespace.links.flatMap(relink) })),
+    namespaces: plan.namespaces.map((namespace) => ({
+      ...namespace,
+      links: namespace.links.flatMap(relink),
+    })),
   };
 };

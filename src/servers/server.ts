@@ -1,4 +1,7 @@
-/** What the conductor can ask a server, of any kind. Methods that only some kinds support are optional. */
+/**
+ * What the conductor can ask a server, of any kind. Methods that only some kinds support are
+ * optional.
+ */
 
 import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
@@ -9,7 +12,10 @@ import type { Runtime } from './runtime/runtime.ts';
 export interface Connection extends AsyncDisposable {
   /** Whether it answers now. */
   answers(limit?: Millis, signal?: AbortSignal): Promise<boolean>;
-  /** Resolves when it answers. @throws InfrastructureError after `limit` */
+  /**
+   * Resolves when it answers.
+   * @throws InfrastructureError after `limit`
+   */
   answered(limit: Millis, signal?: AbortSignal): Promise<void>;
 }
 
@@ -28,7 +34,10 @@ export interface ClockReading {
 /** The reading of a clock with a fine resolution. */
 export const exactReading = (at: Millis): ClockReading => ({ from: at, to: at });
 
-/** Sends a command whose effect is visible on the server. Resolves after `limit` with whether it was answered, and whether it arrived. */
+/**
+ * Sends a command whose effect is visible on the server. Resolves after `limit` with whether it was
+ * answered, and whether it arrived.
+ */
 export type ArrivalTest = (limit: Millis) => Promise<Arrival>;
 
 /** A connection over a contenders' link, which shows what a fault does to that link. */
@@ -61,7 +70,10 @@ export interface KeyEvents extends AsyncDisposable {
   events(): Promise<readonly KeyEvent[]>;
 }
 
-/** Reached over the admin link, without a proxy. Each method has a deadline, and throws an InfrastructureError that names the server. */
+/**
+ * Reached over the admin link, without a proxy. Each method has a deadline, and throws an
+ * InfrastructureError that names the server.
+ */
 export interface Server extends Connection {
   process(): Promise<ServerProcess>;
   /** Makes its links fit for probes. Called once, before any contender connects. */
@@ -77,7 +89,10 @@ export interface Server extends Connection {
   /** The CPU time it has used since it started. */
   cpuTime?(): Promise<Millis>;
   readonly persistence?: Persistence;
-  /** Simulates power loss while it is dead. @returns what was lost, in words */
+  /**
+   * Simulates power loss while it is dead.
+   * @returns what was lost, in words
+   */
   loseData?(runtime: Runtime, loss: DiskLoss): Promise<string>;
   readonly replication?: Replication;
   /** Whether it is a replica. */
@@ -86,9 +101,15 @@ export interface Server extends Connection {
   keys?(): Promise<readonly string[]>;
   /** The keys of recent data that does not look like a lock, and may be one. */
   records?(): Promise<readonly string[]>;
-  /** Everything that it stores for locks, with values. Each element of a set, a hash or a queue is an entry of its own. */
+  /**
+   * Everything that it stores for locks, with values. Each element of a set, a hash or a queue is
+   * an entry of its own.
+   */
   lockEntries?(): Promise<ReadonlyMap<string, string>>;
-  /** How often clients have waited until their writes were on its replicas (WAIT), or on a disk (WAITAOF). */
+  /**
+   * How often clients have waited until their writes were on its replicas (WAIT), or on a disk
+   * (WAITAOF).
+   */
   waits?(until: WaitTarget): Promise<number>;
   /** Records what happens to keys from now on. */
   keyEvents?(): Promise<KeyEvents>;
@@ -96,7 +117,9 @@ export interface Server extends Connection {
   session?(key: string): Promise<LockSession | undefined>;
 }
 
-/** `last byte`: a torn write. `last set`: everything from the last SET on. `everything`: all data. */
+/**
+ * `last byte`: a torn write. `last set`: everything from the last SET on. `everything`: all data.
+ */
 export const LOSSES = ['last byte', 'last set', 'everything'] as const;
 export type DiskLoss = (typeof LOSSES)[number];
 
@@ -135,9 +158,15 @@ export interface Replication {
 export interface Succession {
   /** The name of the role. */
   readonly title: 'primary' | 'leader';
-  /** The current primary, confirmed by itself and by a majority of those that elect it; undefined without one. */
+  /**
+   * The current primary, confirmed by itself and by a majority of those that elect it; undefined
+   * without one.
+   */
   primary(): Promise<string | undefined>;
-  /** How it is known to be the primary: `a majority of sentinels say redis-7, and its ROLE is master`. */
+  /**
+   * How it is known to be the primary: `a majority of sentinels say redis-7, and its ROLE is
+   * master`.
+   */
   proof(primary: string): string;
   /** Whether the node now follows another. */
   follows(node: string): Promise<boolean>;
@@ -145,11 +174,20 @@ export interface Succession {
   readonly followsProof: string;
   /** Why no server was promoted, as the end of a sentence; empty if unknown. */
   whyNoPromotion(): Promise<string>;
-  /** Requests a failover. @throws if that is refused */
+  /**
+   * Requests a failover.
+   * @throws if that is refused
+   */
   handOver?(): Promise<void>;
-  /** Waits until the servers that elect a primary hear nothing of the node. @returns false if some still do after a while */
+  /**
+   * Waits until the servers that elect a primary hear nothing of the node.
+   * @returns false if some still do after a while
+   */
   isIsolated(node: string, signal: AbortSignal): Promise<boolean>;
 }
 
-/** How often to ask who leads. An election takes a second or more, and each question goes to several servers. */
+/**
+ * How often to ask who leads. An election takes a second or more, and each question goes to several
+ * servers.
+ */
 export const SUCCESSION_INTERVAL: Millis = 40;

@@ -1,4 +1,7 @@
-/** The addresses that a stack's servers announce, and the direct addresses that would bypass their links. */
+/**
+ * The addresses that a stack's servers announce, and the direct addresses that would bypass their
+ * links.
+ */
 
 import { BypassError } from '../model/errors.ts';
 import type { AnnouncedAddress } from '../model/topology.ts';
@@ -26,8 +29,14 @@ export class StackAddresses {
     this.#earlier = new Set(this.#connections().map(({ id }) => id));
   }
 
-  /** Must be called after the servers have started, and before contenders connect. Nodes that are in no stack have no such addresses. */
-  static async of(nodes: readonly NodePlan[], runtime: Pick<Runtime, 'ipAddressOf'>): Promise<StackAddresses> {
+  /**
+   * Must be called after the servers have started, and before contenders connect. Nodes that are in
+   * no stack have no such addresses.
+   */
+  static async of(
+    nodes: readonly NodePlan[],
+    runtime: Pick<Runtime, 'ipAddressOf'>,
+  ): Promise<StackAddresses> {
     const stack = nodes.find((node) => node.stack)?.stack;
     const servers = stack?.servers.map(async (server) => ({
       ...server,
@@ -40,7 +49,9 @@ export class StackAddresses {
   /** `links`: those of one contender. */
   announced(links: readonly Link[]): AnnouncedAddress[] {
     return this.#servers.flatMap(({ name, hostNames, port }) =>
-      links.filter(({ to }) => to === name).map(({ address }) => ({ hostNames, port, link: address })),
+      links
+        .filter(({ to }) => to === name)
+        .map(({ address }) => ({ hostNames, port, link: address })),
     );
   }
 
@@ -54,19 +65,29 @@ export class StackAddresses {
       ]);
   }
 
-  /** We never dial a server's container, so any connection to it is a client's, however short it was. @throws BypassError */
+  /**
+   * We never dial a server's container, so any connection to it is a client's, however short it
+   * was.
+   * @throws BypassError
+   */
   checkNoBypass(): void {
     const bypass = this.#connections().find(({ id }) => !this.#earlier.has(id));
-    if (bypass)
-      throw new BypassError(`a client connected to ${bypass.name} at ${bypass.remote}, past its link, where no fault reaches it`, {
-        hint: 'Let the servers announce their service names, not their IP addresses.',
-      });
+    if (bypass) {
+      throw new BypassError(
+        `a client connected to ${bypass.name} at ${bypass.remote}, past its link, where no fault reaches it`,
+        {
+          hint: 'Let the servers announce their service names, not their IP addresses.',
+        },
+      );
+    }
   }
 
   #connections() {
     if (this.#servers.length === 0) return [];
     return recentConnections().flatMap(({ local, remote }) =>
-      this.#servers.filter(({ ip }) => remote.startsWith(`${ip}:`)).map(({ name }) => ({ name, remote, id: `${local}>${remote}` })),
+      this.#servers
+        .filter(({ ip }) => remote.startsWith(`${ip}:`))
+        .map(({ name }) => ({ name, remote, id: `${local}>${remote}` })),
     );
   }
 }

@@ -4,7 +4,12 @@ import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { ObservedKey } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
-import { type Address, type Endpoint, KEY_STORING_ROLES, type NodeRole } from '../model/topology.ts';
+import {
+  type Address,
+  type Endpoint,
+  KEY_STORING_ROLES,
+  type NodeRole,
+} from '../model/topology.ts';
 import { checkReachable } from './check-reachable.ts';
 import type { Cluster, Node } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
@@ -28,8 +33,16 @@ export interface StartOptions {
   readonly doing?: ((text: string) => void) | undefined;
 }
 
-/** Resolves when all servers are ready. The caller must dispose of the runtime. @throws UsageError or InfrastructureError */
-export const startCluster = async ({ runtime, plan, signal: outerSignal, doing }: StartOptions): Promise<Cluster> => {
+/**
+ * Resolves when all servers are ready. The caller must dispose of the runtime.
+ * @throws UsageError or InfrastructureError
+ */
+export const startCluster = async ({
+  runtime,
+  plan,
+  signal: outerSignal,
+  doing,
+}: StartOptions): Promise<Cluster> => {
   // If servers of one kind fail to start, the start of the others is aborted.
   const failed = new AbortController();
   const signal = AbortSignal.any([outerSignal, failed.signal]);
@@ -38,7 +51,9 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal, doing }
   const program = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
   await Promise.all(kinds.map((kind) => kind.check?.(roles, program)));
-  for (const node of [...plan.nodes, plan.dataNode]) if (node?.program) await runtime.program(node.program, node, signal);
+  for (const node of [...plan.nodes, plan.dataNode]) {
+    if (node?.program) await runtime.program(node.program, node, signal);
+  }
   const waits = new Waits(doing);
   await runtime.prepare(plan.nodes, signal);
   await waits.for('Toxiproxy to start', () => runtime.startNamespaces(plan.namespaces, signal));
@@ -47,30 +62,61 @@ export const startCluster = async ({ runtime, plan, signal: outerSignal, doing }
   );
   const links = namespaces.flatMap((namespace) => namespace.links);
   if (plan.outages) await Promise.all(links.map((link) => link.prepareOutages()));
-  const all = [...plan.nodes.map((node) => connect(runtime, node)), ...plan.externalNodes.map(connectExternal)];
+  const all = [
+    ...plan.nodes.map((node) => connect(runtime, node)),
+    ...plan.externalNodes.map(connectExternal),
+  ];
   const nodes = new Map(all.map((node): [string, Node] => [node.name, node]));
-  const withRole = (...roles: readonly NodeRole[]): Node[] => all.filter(({ role }) => roles.includes(role));
+  const withRole = (...roles: readonly NodeRole[]): Node[] =>
+    all.filter(({ role }) => roles.includes(role));
   const start = async (planned: readonly NodePlan[], limit = READY_LIMIT): Promise<void> => {
-    await waits.for(`${list(planned.map(({ name }) => name))} to start`, () => runtime.startNodes(planned, signal));
+    await waits.for(`${list(planned.map(({ name }) => name))} to start`, () =>
+      runtime.startNodes(planned, signal),
+    );
     await Promise.all(
-      planned.map(({ name }) => waits.for(`${name} to answer`, () => answered(nodes.get(name) as Node, runtime, limit, signal))),
+      planned.map(({ name }) =>
+        waits.for(`${name} to answer`, () =>
+          answered(nodes.get(name) as Node, runtime, limit, signal),
+        ),
+      ),
     );
   };
   try {
     const context: StartContext = { runtime, plan, links, signal, withRole, start };
     const readiness = ({ name }: StartedKind): string =>
-      name === 'other' ? 'the setup of the servers to succeed' : `the ${name} servers to be ready for clients`;
+      name === 'other'
+        ? 'the setup of the servers to succeed'
+        : `the ${name} servers to be ready for clients`;
     const { dataNode } = plan;
     const [ready] = await Promise.all([
-      Promise.all(kinds.map(async (kind) => [kind, await waits.for(readiness(kind), () => kind.start(context))] as const)),
-      dataNode && waits.for('the server of --data to answer', () => startDataNode(dataNode, runtime, signal)),
+      Promise.all(
+        kinds.map(
+          async (kind) =>
+            [kind, await waits.for(readiness(kind), () => kind.start(context))] as const,
+        ),
+      ),
+      dataNode &&
+        waits.for('the server of --data to answer', () => startDataNode(dataNode, runtime, signal)),
     ]);
     const linksTo = (node: string): Link[] => links.filter(({ to }) => to === node);
     await waits.for('the servers to answer a probe', () =>
-      Promise.all(all.map(({ name, server }) => server.prepareLinks?.(linksTo(name), runtime, signal))),
+      Promise.all(
+        all.map(({ name, server }) => server.prepareLinks?.(linksTo(name), runtime, signal)),
+      ),
     );
-    await Promise.all(plan.externalNodes.map(({ name, endpoint }) => checkReachable(nodes.get(name) as Node, endpoint, links, signal)));
-    return new StartedCluster({ runtime, plan, nodes, namespaces, ready, stackAddresses: await StackAddresses.of(plan.nodes, runtime) });
+    await Promise.all(
+      plan.externalNodes.map(({ name, endpoint }) =>
+        checkReachable(nodes.get(name) as Node, endpoint, links, signal),
+      ),
+    );
+    return new StartedCluster({
+      runtime,
+      plan,
+      nodes,
+      namespaces,
+      ready,
+      stackAddresses: await StackAddresses.of(plan.nodes, runtime),
+    });
   } catch (cause) {
     failed.abort(cause);
     await disconnect(all);
@@ -112,7 +158,11 @@ const connect = (runtime: Runtime, { name, role, namespace, port }: NodePlan): N
   runs: async () => (await runtime.state(name)) === 'running',
 });
 
-const startDataNode = async (plan: NodePlan, runtime: Runtime, signal: AbortSignal): Promise<void> => {
+const startDataNode = async (
+  plan: NodePlan,
+  runtime: Runtime,
+  signal: AbortSignal,
+): Promise<void> => {
   await runtime.startNodes([plan], signal);
   const node = connect(runtime, plan);
   await using server = node.server;
@@ -131,8 +181,16 @@ const disconnect = async (nodes: readonly Node[]): Promise<void> => {
   await Promise.all(nodes.map(({ server }) => server[Symbol.asyncDispose]()));
 };
 
-/** @throws InfrastructureError with the last line of its log, within a second if the server has ended */
-const answered = async ({ name, server }: Node, runtime: Runtime, limit: Millis, signal: AbortSignal): Promise<void> => {
+/**
+ * @throws InfrastructureError with the last line of its log, within a second if the server has
+ *   ended
+ */
+const answered = async (
+  { name, server }: Node,
+  runtime: Runtime,
+  limit: Millis,
+  signal: AbortSignal,
+): Promise<void> => {
   for (let waited = 0; waited < limit; waited += LOOK_EVERY) {
     const answers = await server.answered(LOOK_EVERY, signal).then(
       () => true,
@@ -143,7 +201,9 @@ const answered = async ({ name, server }: Node, runtime: Runtime, limit: Millis,
     if ((await runtime.state(name)) === 'exited') break;
   }
   const log = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
-  throw new InfrastructureError(`${name} does not answer; the last line of its log: ${log ?? 'none'}`);
+  throw new InfrastructureError(
+    `${name} does not answer; the last line of its log: ${log ?? 'none'}`,
+  );
 };
 
 interface StartedClusterOptions {
@@ -176,7 +236,11 @@ class StartedCluster implements Cluster {
     this.#namespaces = namespaces;
     this.#ready = ready.map(([, each]) => each);
     this.versions = {
-      ...Object.fromEntries(ready.flatMap(([{ name }, { version }]) => (version === undefined ? [] : [[name, version]]))),
+      ...Object.fromEntries(
+        ready.flatMap(([{ name }, { version }]) =>
+          version === undefined ? [] : [[name, version]],
+        ),
+      ),
       toxiproxy: namespaces[0]?.version ?? 'unknown',
     };
     const succession = this.#ready.find((each) => each.succession)?.succession;
@@ -198,8 +262,13 @@ class StartedCluster implements Cluster {
   }
 
   get addresses(): ReadonlyMap<string, Endpoint> {
-    const ownAddresses = this.#plan.nodes.map(({ name, namespace, port }) => [name, this.runtime.address(namespace, port)] as const);
-    return new Map<string, Endpoint>([...ownAddresses, ...this.#plan.externalNodes.map(({ name, endpoint }) => [name, endpoint] as const)]);
+    const ownAddresses = this.#plan.nodes.map(
+      ({ name, namespace, port }) => [name, this.runtime.address(namespace, port)] as const,
+    );
+    return new Map<string, Endpoint>([
+      ...ownAddresses,
+      ...this.#plan.externalNodes.map(({ name, endpoint }) => [name, endpoint] as const),
+    ]);
   }
 
   #setup: Cluster['setup'];
@@ -218,12 +287,15 @@ class StartedCluster implements Cluster {
 
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
     const ownLinks = this.links.filter((link) => link.from === contender);
-    const own = ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
+    const own =
+      ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
     const { dataNode } = this.#plan;
     const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
-        nodes: own.filter(({ to }) => lockNodeNames.has(to)).map((link) => ({ name: link.to, address: link.address })),
+        nodes: own
+          .filter(({ to }) => lockNodeNames.has(to))
+          .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         sentinels: [],
         natMap: {},
@@ -239,12 +311,18 @@ class StartedCluster implements Cluster {
   }
 
   async checkHarness(limit: Millis): Promise<void> {
-    await Promise.all([...this.#namespaces.map((namespace) => namespace.check(limit)), this.node('ledger').server.answered(limit)]);
+    await Promise.all([
+      ...this.#namespaces.map((namespace) => namespace.check(limit)),
+      this.node('ledger').server.answered(limit),
+    ]);
   }
 
   async checkServers(limit: Millis): Promise<void> {
     this.#stackAddresses.checkNoBypass();
-    await Promise.all([this.checkHarness(limit), ...[...this.nodes.values()].map(({ server }) => server.answered(limit))]);
+    await Promise.all([
+      this.checkHarness(limit),
+      ...[...this.nodes.values()].map(({ server }) => server.answered(limit)),
+    ]);
   }
 
   probe(link: Link): Probe {
@@ -255,11 +333,17 @@ class StartedCluster implements Cluster {
   }
 
   async observe(key: string): Promise<Readonly<Record<string, ObservedKey>>> {
-    const look = ({ server }: Node): Promise<ObservedKey> => server.observe(key).catch((error: unknown) => ({ error: messageOf(error) }));
-    return Object.fromEntries(await Promise.all(this.lockNodes.map(async (node) => [node.name, await look(node)] as const)));
+    const look = ({ server }: Node): Promise<ObservedKey> =>
+      server.observe(key).catch((error: unknown) => ({ error: messageOf(error) }));
+    return Object.fromEntries(
+      await Promise.all(this.lockNodes.map(async (node) => [node.name, await look(node)] as const)),
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([disconnect([...this.nodes.values()]), ...this.#probes.map((probe) => probe[Symbol.asyncDispose]())]);
+    await Promise.all([
+      disconnect([...this.nodes.values()]),
+      ...this.#probes.map((probe) => probe[Symbol.asyncDispose]()),
+    ]);
   }
 }

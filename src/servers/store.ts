@@ -6,7 +6,9 @@ import type { Millis } from '../model/time.ts';
 export const MOST_SAVED_ROWS = 200_000;
 
 export interface Store {
-  /** A fingerprint of each table or key. Undefined if the test cannot see or keep all of the data. */
+  /**
+   * A fingerprint of each table or key. Undefined if the test cannot see or keep all of the data.
+   */
   fingerprints(): Promise<ReadonlyMap<string, string> | undefined>;
   /** @returns a function that restores the named parts, and empties those that did not exist */
   save(): Promise<(changed: readonly string[]) => Promise<void>>;
@@ -15,11 +17,17 @@ export interface Store {
 export interface SqlStore extends Store {
   /** Whether it has no table. */
   isEmpty(): Promise<boolean>;
-  /** The statements that make this database from an empty one. Undefined if they would miss a part of it. */
+  /**
+   * The statements that make this database from an empty one. Undefined if they would miss a part
+   * of it.
+   */
   dump(): Promise<readonly string[] | undefined>;
   /** Runs the statements of a dump. If one fails, the database stays empty. */
   load(statements: readonly string[]): Promise<void>;
-  /** Runs one statement of the user, which cannot write. @returns each row as pairs of a column's name and its value */
+  /**
+   * Runs one statement of the user, which cannot write.
+   * @returns each row as pairs of a column's name and its value
+   */
   read(sql: string): Promise<readonly (readonly (readonly [string, unknown])[])[]>;
 }
 

@@ -1,4 +1,7 @@
-/** The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`, so that the tap's thread loads little. */
+/**
+ * The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`,
+ * so that the tap's thread loads little.
+ */
 
 import { consulTap } from './kinds/consul/tap.ts';
 import { etcdTap } from './kinds/etcd/tap.ts';

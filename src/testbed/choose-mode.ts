@@ -33,14 +33,30 @@ export interface ModeContext {
 /** Every run needs the images of these. */
 const BASIC_ROLES = ['toxiproxy', 'ledger'];
 
-/** Why the engine has not got the basic images. A command asks once, since a pull may take half a minute to fail. */
+/**
+ * Why the engine has not got the basic images. A command asks once, since a pull may take half a
+ * minute to fail.
+ */
 let pullFailure: Promise<string | undefined> | undefined;
 
-const pullBasicImages = async (docker: Docker, { say, signal }: ModeContext): Promise<string | undefined> => {
+const pullBasicImages = async (
+  docker: Docker,
+  { say, signal }: ModeContext,
+): Promise<string | undefined> => {
   const services = Object.values(readComposeFile(composePath()).services);
-  const images = [...new Set(services.flatMap(({ image, labels }) => (BASIC_ROLES.includes(labels['redlock-chaos.role']) ? image : [])))];
+  const images = [
+    ...new Set(
+      services.flatMap(({ image, labels }) =>
+        BASIC_ROLES.includes(labels['redlock-chaos.role']) ? image : [],
+      ),
+    ),
+  ];
   // An image that the user has named is part of the test.
-  if (images.some((image) => interpolate(image, userValue) !== interpolate(image, () => undefined))) return undefined;
+  if (
+    images.some((image) => interpolate(image, userValue) !== interpolate(image, () => undefined))
+  ) {
+    return undefined;
+  }
   try {
     for (const image of images) await chooseImage(docker, image, say, signal);
     return undefined;
@@ -50,17 +66,24 @@ const pullBasicImages = async (docker: Docker, { say, signal }: ModeContext): Pr
   }
 };
 
-/** A machine without Docker is an ordinary case. An engine that the user has named, or that refuses us, is worth its error. */
+/**
+ * A machine without Docker is an ordinary case. An engine that the user has named, or that refuses
+ * us, is worth its error.
+ */
 const isWithoutDocker = (error: unknown): boolean =>
   ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'ENOENT' &&
   !process.env['DOCKER_HOST'] &&
   findEndpoint().kind === 'socket';
 
 /**
- * `auto` prefers Docker. It falls back to local processes, and says why, if no engine answers or the engine cannot pull.
+ * `auto` prefers Docker. It falls back to local processes, and says why, if no engine answers or
+ * the engine cannot pull.
  * @throws UsageError or InfrastructureError if the mode is not available
  */
-export const chooseMode = async (choice: InfraChoice, context: ModeContext): Promise<Runtime['mode']> => {
+export const chooseMode = async (
+  choice: InfraChoice,
+  context: ModeContext,
+): Promise<Runtime['mode']> => {
   const { say, publishAddress, composeFile } = context;
   const local = async (reason?: string): Promise<'local'> => {
     await checkLocalMode();
@@ -73,19 +96,25 @@ export const chooseMode = async (choice: InfraChoice, context: ModeContext): Pro
     docker = await connectEngine();
   } catch (cause) {
     if (choice === 'docker') throw cause;
-    return local(isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause));
+    return local(
+      isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause),
+    );
   }
   // An engine whose ports cannot be reached is refused before anything is pulled.
   portAccessTo(findEndpoint(), publishAddress);
   if (choice === 'auto' && composeFile === undefined) {
     pullFailure ??= pullBasicImages(docker, context);
     const reason = await pullFailure;
-    if (reason !== undefined)
+    if (reason !== undefined) {
       return local(reason).catch((cause: unknown) => {
-        throw new InfrastructureError(`${reason}. And --infra local does not work here: ${(cause as RedlockChaosError).sentence}`, {
-          cause,
-        });
+        throw new InfrastructureError(
+          `${reason}. And --infra local does not work here: ${(cause as RedlockChaosError).sentence}`,
+          {
+            cause,
+          },
+        );
       });
+    }
   }
   const warning = publishAddress === undefined ? await openPorts(docker) : undefined;
   if (warning !== undefined) say(warning);
@@ -109,5 +138,12 @@ export const openRuntime = async (
 ): Promise<Runtime> => {
   if (mode === 'local') return LocalRuntime.open(project, { kept: outlivesUs });
   const reach = portAccessTo(findEndpoint(), publishAddress);
-  return new DockerRuntime({ docker: await connectEngine(), reach, project, kept: outlivesUs, file, say });
+  return new DockerRuntime({
+    docker: await connectEngine(),
+    reach,
+    project,
+    kept: outlivesUs,
+    file,
+    say,
+  });
 };

@@ -1,11 +1,27 @@
-/** The wall clocks of a run's contenders. Each has a file with its offset, which its program reads through the preload library. */
-import { closeSync, existsSync, openSync, readFileSync, readSync, rmSync, symlinkSync } from 'node:fs';
+/**
+ * The wall clocks of a run's contenders. Each has a file with its offset, which its program reads
+ * through the preload library.
+ */
+import {
+  closeSync,
+  existsSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  symlinkSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import { membersOf } from '../servers/runtime/group-members.ts';
-import { controlsEnvironment, createControls, ownPreload, setProcessControl } from '../servers/runtime/preload.ts';
+import {
+  controlsEnvironment,
+  createControls,
+  ownPreload,
+  setProcessControl,
+} from '../servers/runtime/preload.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
 import type { Assignment } from './contender/protocol.ts';
 
@@ -20,11 +36,16 @@ const isGo = (pid: number): boolean => {
   return head.includes('\x04\0\0\0Go\0\0');
 };
 
-/** Go asks the kernel's library for the time, and the preload library leaves that writable when it has redirected it. */
+/**
+ * Go asks the kernel's library for the time, and the preload library leaves that writable when it
+ * has redirected it.
+ */
 const followsClock = (pid: number, file: string): boolean => {
   try {
     const maps = readFileSync(`/proc/${pid}/maps`, 'latin1');
-    return maps === '' || (maps.includes(basename(file)) && (/rwxp .*\[vdso\]/.test(maps) || !isGo(pid)));
+    return (
+      maps === '' || (maps.includes(basename(file)) && (/rwxp .*\[vdso\]/.test(maps) || !isGo(pid)))
+    );
   } catch {
     return !existsSync(`/proc/${pid}`);
   }
@@ -54,16 +75,26 @@ export class ContenderClocks implements Disposable {
     const library = join(this.#folder, 'preload.so');
     if (!existsSync(library)) symlinkSync(ownPreload(), library);
     const libraries = [library, customLock.environment['LD_PRELOAD'] ?? []].flat().join(':');
-    const environment = { ...customLock.environment, ...controlsEnvironment(libraries, this.fileOf(name)) };
+    const environment = {
+      ...customLock.environment,
+      ...controlsEnvironment(libraries, this.fileOf(name)),
+    };
     return { ...assignment, customLock: { ...customLock, environment } };
   }
 
-  /** `group`: of the contender's processes. @throws UsageError if its program would keep the machine's clock */
+  /**
+   * `group`: of the contender's processes.
+   * @throws UsageError if its program would keep the machine's clock
+   */
   async checkProgram(name: string, group: number): Promise<void> {
     if (!this.#hasPrograms) return;
-    if (process.platform !== 'linux') throw new UsageError('a program can get another clock only on Linux');
+    if (process.platform !== 'linux') {
+      throw new UsageError('a program can get another clock only on Linux');
+    }
     const allFollow = async () =>
-      [...membersOf([group]).keys()].every((pid) => pid === group || followsClock(pid, this.fileOf(name))) || undefined;
+      [...membersOf([group]).keys()].every(
+        (pid) => pid === group || followsClock(pid, this.fileOf(name)),
+      ) || undefined;
     await until(LOADING, `the clock of ${name}`, allFollow).catch((cause: unknown) => {
       throw new UsageError('this program cannot get another clock', {
         hint: 'It must be linked dynamically, and keep LD_PRELOAD. Go needs CGO_ENABLED=1 and x86-64.',

@@ -1,4 +1,7 @@
-/** Faults of contenders, on real processes: proved where they landed, not proved where they were made not to. */
+/**
+ * Faults of contenders, on real processes: proved where they landed, not proved where they were
+ * made not to.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,10 +24,23 @@ import { Watch } from './watch.ts';
 
 /** A killed holder's key blocks its restarted process for one lease. */
 const WORKLOAD = { contenders: 1, ttl: 500, hold: [5, 10], think: [1, 2], retry: [1, 2] } as const;
-const WORK_TRAITS = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, jobDuration: 100 };
+const WORK_TRAITS = {
+  key: 'orders',
+  word: 'orders',
+  extends: false,
+  sameValue: false,
+  fenced: false,
+  jobDuration: 100,
+};
 
-/** One contender at work on one Redis. `script`: a program with work of its own, in place of the built-in lock. */
-const withContender = (use: (field: FaultContext, contenders: Contenders) => Promise<void>, script?: string): Promise<void> =>
+/**
+ * One contender at work on one Redis. `script`: a program with work of its own, in place of the
+ * built-in lock.
+ */
+const withContender = (
+  use: (field: FaultContext, contenders: Contenders) => Promise<void>,
+  script?: string,
+): Promise<void> =>
   withCluster('local', { topologies: ['single'], apart: [] }, async (cluster) => {
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
     const [history, origin] = [join(folder, 'history.jsonl'), newOrigin()];
@@ -47,11 +63,19 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
       });
       const customLock =
         script !== undefined &&
-        assignCustomLock({ source: { kind: 'program', command: ['sh', '-c', script] }, on: 'single', traits: WORK_TRAITS }, cluster, {
-          environment: {},
-          workLog: join(folder, 'work.jsonl'),
-          lockName: 'orders',
-        });
+        assignCustomLock(
+          {
+            source: { kind: 'program', command: ['sh', '-c', script] },
+            on: 'single',
+            traits: WORK_TRAITS,
+          },
+          cluster,
+          {
+            environment: {},
+            workLog: join(folder, 'work.jsonl'),
+            lockName: 'orders',
+          },
+        );
       contenders.launch('c1');
       await contenders.assign(
         (name, incarnation) => ({
@@ -69,7 +93,12 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
           waiting: [],
           servers: cluster.serversFor(name),
           ledger: cluster.ledger,
-          ...(customLock && { customLock: { ...customLock, copy: { variables: {}, files: {}, values: {}, fileFolder: folder } } }),
+          ...(customLock && {
+            customLock: {
+              ...customLock,
+              copy: { variables: {}, files: {}, values: {}, fileFolder: folder },
+            },
+          }),
         }),
         signal,
       );
@@ -77,13 +106,27 @@ const withContender = (use: (field: FaultContext, contenders: Contenders) => Pro
       const next: FaultContext['next'] = (wanted, limit) => watch.next(wanted, limit, signal);
       // It measures its pauses only once it has read `go`.
       if (!customLock) await next((event) => event.type === 'exit', 30_000);
-      await use({ ...withoutContenders(cluster, 'test', signal), contenders, clock, random: () => 0, holder: 'c1', next }, contenders);
+      await use(
+        {
+          ...withoutContenders(cluster, 'test', signal),
+          contenders,
+          clock,
+          random: () => 0,
+          holder: 'c1',
+          next,
+        },
+        contenders,
+      );
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
   });
 
-const prove = async (field: FaultContext, spec: FaultSpec, sabotage?: () => unknown): Promise<boolean> => {
+const prove = async (
+  field: FaultContext,
+  spec: FaultSpec,
+  sabotage?: () => unknown,
+): Promise<boolean> => {
   const fault = await checkFault(spec).aim(field);
   await fault.inject();
   await sabotage?.();
@@ -93,10 +136,16 @@ const prove = async (field: FaultContext, spec: FaultSpec, sabotage?: () => unkn
   return proved;
 };
 
-it('stop-contender: every process of the group, and not where it goes on', { tags: ['quick'] }, async () => {
+it('stop-contender: every process of the group, and not where it goes on', {
+  tags: ['quick'],
+}, async () => {
   await withContender(async (field) => {
     expect(await prove(field, { kind: 'stop-contender', contender: 'the holder' })).toBe(true);
-    expect(await prove(field, { kind: 'stop-contender', contender: 'c1' }, () => field.contenders.resume('c1'))).toBe(false);
+    expect(
+      await prove(field, { kind: 'stop-contender', contender: 'c1' }, () =>
+        field.contenders.resume('c1'),
+      ),
+    ).toBe(false);
     await field.next((event) => event.type === 'exit', 5_000); // it works again
   });
 });
@@ -124,7 +173,9 @@ it('the death of a supervisor is a failure, and ends its programs', () =>
     const started = await field.next((event) => event.type === 'started', 30_000);
     process.kill(started.type === 'started' ? started.pid : Number.NaN, 'SIGKILL');
     await field.next((event) => event.type === 'death', 30_000);
-    expect(contenders.failures).toEqual([expect.stringMatching(/^c1: it was ended by SIGKILL, and no fault did it/)]);
+    expect(contenders.failures).toEqual([
+      expect.stringMatching(/^c1: it was ended by SIGKILL, and no fault did it/),
+    ]);
     await expect.poll(() => processTable.startOf(program), { timeout: 30_000 }).toBeUndefined();
   }, 'exec sleep 600'));
 
@@ -150,22 +201,30 @@ it('block-loop: proved by the gap and the CPU it used, and not where the process
       await new Promise((resolve) => setTimeout(resolve, 1_000));
       field.contenders.resume('c1');
     };
-    expect(await prove(field, { kind: 'block-loop', contender: 'c1', for: 300 }, stopped)).toBe(false);
-  });
-});
-
-it('step-contender-clock: its wall clock moves and ours does not; not where it is set right again', async () => {
-  await withContender(async (field) => {
-    expect(await prove(field, { kind: 'step-contender-clock', contender: 'c1', by: -10_000 })).toBe(true);
-    expect(await prove(field, { kind: 'step-contender-clock', contender: 'c1', by: 5_000 }, () => field.contenders.setClock('c1', 0))).toBe(
+    expect(await prove(field, { kind: 'block-loop', contender: 'c1', for: 300 }, stopped)).toBe(
       false,
     );
   });
 });
 
+it('step-contender-clock: its wall clock moves and ours does not; not where it is set right again', async () => {
+  await withContender(async (field) => {
+    expect(await prove(field, { kind: 'step-contender-clock', contender: 'c1', by: -10_000 })).toBe(
+      true,
+    );
+    expect(
+      await prove(field, { kind: 'step-contender-clock', contender: 'c1', by: 5_000 }, () =>
+        field.contenders.setClock('c1', 0),
+      ),
+    ).toBe(false);
+  });
+});
+
 it('refuses a contender that is not there', async () => {
   await withContender(async (field) => {
-    await expect(checkFault({ kind: 'stop-contender', contender: 'c7' }).aim(field)).rejects.toThrow(/c7, which is not there/);
+    await expect(
+      checkFault({ kind: 'stop-contender', contender: 'c7' }).aim(field),
+    ).rejects.toThrow(/c7, which is not there/);
   });
 });
 
@@ -188,7 +247,12 @@ it('a pause or a kill does not count if the traffic of the contender goes on', a
     await fault.prove();
     await expect.poll(() => sent, { timeout: 20_000 }).toBe(1);
     await fault.heal();
-    expect(await fault.proveHealed()).toMatchObject({ proved: false, detail: expect.stringContaining('during its pause') });
-    await expect(prove(field, { kind: 'kill-contender', contender: 'c1' })).rejects.toThrow('its connections stayed open');
+    expect(await fault.proveHealed()).toMatchObject({
+      proved: false,
+      detail: expect.stringContaining('during its pause'),
+    });
+    await expect(prove(field, { kind: 'kill-contender', contender: 'c1' })).rejects.toThrow(
+      'its connections stayed open',
+    );
   });
 });

@@ -13,9 +13,16 @@ import { NodeProcesses } from './node-processes.ts';
 import { OwnProcess } from './own-process.ts';
 
 const ownProcess = (log: string, processes: NodeProcesses) => (listener: HostListener) =>
-  new OwnProcess({ project: 'redlock-chaos-test', log, environment: {}, controls: undefined }, processes, listener);
+  new OwnProcess(
+    { project: 'redlock-chaos-test', log, environment: {}, controls: undefined },
+    processes,
+    listener,
+  );
 
-/** Keeps this process from everything else until the last thread of that one has ended: then its end and its last words are there at once. */
+/**
+ * Keeps this process from everything else until the last thread of that one has ended: then its end
+ * and its last words are there at once.
+ */
 const standUntilEnded = (pid: number | undefined): void => {
   while (!/^State:\tZ.*^Threads:\t1$/ms.test(readFileSync(`/proc/${pid}/status`, 'utf8')));
 };
@@ -55,7 +62,8 @@ it('has ended in order where its end is seen before its last words are read', as
     try {
       const second = await start('c2', () => {});
       let ending = false;
-      // Node collects every child that has ended as soon as it hears of one: here the second, in the middle of hearing the first.
+      // Node collects every child that has ended as soon as it hears of one: here the second, in
+      // the middle of hearing the first.
       const first = await start('c1', () => {
         if (!ending) return;
         ending = false;
@@ -78,8 +86,17 @@ it('has ended in order where its end is seen before its last words are read', as
 describe('a process that may stay', () => {
   const workload = { contenders: 1, ttl: 500, hold: [1, 1], think: [1, 1], retry: [1, 1] } as const;
 
-  /** Runs a contender until it has entered, and resolves when its process has ended or is ready for another run. */
-  const runOnce = async (cluster: Cluster, folder: string, name: string, pool: NodeProcesses, last?: Contender): Promise<Contender> => {
+  /**
+   * Runs a contender until it has entered, and resolves when its process has ended or is ready for
+   * another run.
+   */
+  const runOnce = async (
+    cluster: Cluster,
+    folder: string,
+    name: string,
+    pool: NodeProcesses,
+    last?: Contender,
+  ): Promise<Contender> => {
     const history = join(folder, `${name}.jsonl`);
     let hasEntered = (): void => {};
     const entered = new Promise<void>((resolve) => {

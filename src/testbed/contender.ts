@@ -10,7 +10,10 @@ export interface ContenderOptions {
   readonly openHost: (listener: HostListener) => ContenderHost;
   /** Called after each line that it has written into the history. */
   readonly onWrite: () => void;
-  /** Called when the program of its custom lock has ended. Returns whether that is allowed; unless the run is ending, a new incarnation then starts. */
+  /**
+   * Called when the program of its custom lock has ended. Returns whether that is allowed; unless
+   * the run is ending, a new incarnation then starts.
+   */
   readonly onProgramEnd: (wasAcquiring: boolean) => boolean;
   /** Called when it has ended without a `done` message. */
   readonly onDeath: (code: number | null, signal: NodeJS.Signals | null) => void;
@@ -18,7 +21,9 @@ export interface ContenderOptions {
 
 type ContenderReply = Extract<FromContender, { readonly id: number }>;
 
-/** Shared by all contenders, since a late reply may reach the next contender of the same process. */
+/**
+ * Shared by all contenders, since a late reply may reach the next contender of the same process.
+ */
 let lastRequestId = 0;
 
 export class Contender {
@@ -66,7 +71,11 @@ export class Contender {
       },
       onError: (cause) => {
         this.#alive = false;
-        this.#notReady(new InfrastructureError(`contender ${this.name} could not be started: ${cause.message}`, { cause }));
+        this.#notReady(
+          new InfrastructureError(`contender ${this.name} could not be started: ${cause.message}`, {
+            cause,
+          }),
+        );
         this.#end();
       },
     });
@@ -130,20 +139,29 @@ export class Contender {
   /** Its last message says how the incarnation ended. Its process may live on in the pool. */
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
     this.#notReady(
-      new InfrastructureError(`contender ${this.name} ended before it was ready (${signal ?? `code ${code}`})`, {
-        hint: `See ${this.name}.log in the run's logs.`,
-      }),
+      new InfrastructureError(
+        `contender ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
+        {
+          hint: `See ${this.name}.log in the run's logs.`,
+        },
+      ),
     );
     const isDone = this.#count !== undefined && this.#failure === undefined;
     if (isDone) return;
-    // A contender that we have killed has not failed, and stays dead even if its program had just ended.
+    // A contender that we have killed has not failed, and stays dead even if its program had just
+    // ended.
     const programEnd = this.#killed ? undefined : this.#programEnd;
     if (!this.#killed && !programEnd) this.#failure ??= deathInWords(code, signal);
     this.#options.onDeath(code, signal);
-    if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) this.#failure = programEnd.message;
+    if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
+      this.#failure = programEnd.message;
+    }
   }
 
-  /** A message to a dead process is dropped: its death is recorded. The process may also have another run by now. */
+  /**
+   * A message to a dead process is dropped: its death is recorded. The process may also have
+   * another run by now.
+   */
   tell(message: Assignment | RunMessage): void {
     if (this.#alive) this.host.send(message);
   }

@@ -52,7 +52,10 @@ export interface ContendersOptions {
   readonly environment: NodeJS.ProcessEnv;
   /** Called after each line that a contender has written. */
   readonly onWrite: () => void;
-  /** Whether the program of a custom lock may end now, to be restarted as by a supervisor. `wasAcquiring`: it was waiting for the lock. */
+  /**
+   * Whether the program of a custom lock may end now, to be restarted as by a supervisor.
+   * `wasAcquiring`: it was waiting for the lock.
+   */
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
   /** Absent for a built-in lock. */
   readonly customLock?: Source['kind'] | undefined;
@@ -101,8 +104,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       onWrite: wrote,
       onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
       onDeath: (code, signal) => {
-        for (const contender of this.#askersOf(name))
+        for (const contender of this.#askersOf(name)) {
           writer.append({ type: 'death', contender, of: incarnation, code, signal }, clock.now());
+        }
         wrote();
       },
     });
@@ -113,14 +117,24 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** Signals must reach a lock that runs inside its contender, so each of those has a process. */
   #openHost(name: string, listener: HostListener): ContenderHost {
     const { project, logs, environment, customLock } = this.#options;
-    const start = { project, log: join(logs, `${name}.log`), environment, controls: this.#clocks?.fileOf(name) };
+    const start = {
+      project,
+      log: join(logs, `${name}.log`),
+      environment,
+      controls: this.#clocks?.fileOf(name),
+    };
     if (customLock !== 'program') return new OwnProcess(start, this.#pool.contenders, listener);
     appendFileSync(start.log, ''); // it may be read before the program prints
-    if (!this.#supervisor?.isAlive) this.#supervisor = new Supervisor(start, this.#pool.supervisors);
+    if (!this.#supervisor?.isAlive) {
+      this.#supervisor = new Supervisor(start, this.#pool.supervisors);
+    }
     return this.#supervisor.open(start, listener);
   }
 
-  /** Replaces a contender whose program has ended, unless the run is finishing. @returns false if that end is a failure of the run */
+  /**
+   * Replaces a contender whose program has ended, unless the run is finishing.
+   * @returns false if that end is a failure of the run
+   */
   #acceptProgramEnd(name: string, incarnation: number, wasAcquiring: boolean): boolean {
     if (this.#finishing) return true;
     if (incarnation >= MOST_STARTS || !this.#options.mayEnd?.(wasAcquiring)) return false;
@@ -130,10 +144,17 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return true;
   }
 
-  /** Sends the assignments, and resolves when all contenders have connected. @throws InfrastructureError naming a contender that has not */
+  /**
+   * Sends the assignments, and resolves when all contenders have connected.
+   * @throws InfrastructureError naming a contender that has not
+   */
   async assign(assignmentOf: AssignmentOf, signal: AbortSignal): Promise<void> {
     this.#assignmentOf = assignmentOf;
-    await Promise.all(this.#members.map((member) => this.#connect(member, assignmentOf(member.name, member.incarnation), signal)));
+    await Promise.all(
+      this.#members.map((member) =>
+        this.#connect(member, assignmentOf(member.name, member.incarnation), signal),
+      ),
+    );
   }
 
   async #connect(member: Contender, assignment: Assignment, signal: AbortSignal): Promise<void> {
@@ -146,7 +167,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
-    await within(READY_LIMIT + (source?.kind === 'program' && source.service ? SERVICE_START_LIMIT : 0), what, member.ready, signal);
+    await within(
+      READY_LIMIT + (source?.kind === 'program' && source.service ? SERVICE_START_LIMIT : 0),
+      what,
+      member.ready,
+      signal,
+    );
   }
 
   /** Lets the contenders begin their first attempts. */
@@ -173,7 +199,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /** Errors that contenders reported. */
   get failures(): readonly string[] {
-    return this.#members.flatMap(({ name, failure }) => (failure === undefined ? [] : [`${name}: ${failure}`]));
+    return this.#members.flatMap(({ name, failure }) =>
+      failure === undefined ? [] : [`${name}: ${failure}`],
+    );
   }
 
   /** The last output of the program behind the first of the `failures`. */
@@ -188,17 +216,37 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     else this.#closedExitGates.delete(name);
     const member = this.#living(name);
     if (!member) return;
-    const set = member.ask((id) => ({ type: 'gate', id, asker: name, gate, closed, ...(atMost !== undefined && { atMost }) }));
-    // A stopped contender reads the message when it continues, before anything else; a blocked one when its event loop is free.
+    const set = member.ask((id) => ({
+      type: 'gate',
+      id,
+      asker: name,
+      gate,
+      closed,
+      ...(atMost !== undefined && { atMost }),
+    }));
+    // A stopped contender reads the message when it continues, before anything else; a blocked one
+    // when its event loop is free.
     if (member.host.isStopped) return;
-    const blocked = Math.max(0, millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()));
-    await within(blocked + GATE_LIMIT, `contender ${name} closing or opening its ${gate} gate`, set).catch((error: unknown) => {
+    const blocked = Math.max(
+      0,
+      millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()),
+    );
+    await within(
+      blocked + GATE_LIMIT,
+      `contender ${name} closing or opening its ${gate} gate`,
+      set,
+    ).catch((error: unknown) => {
       if (!member.host.isStopped) throw error;
     });
   }
 
   async cancel(asker: string, operation?: Cancellable): Promise<boolean> {
-    const answer = this.#living(asker)?.ask((id) => ({ type: 'cancel', id, asker, ...(operation && { operation }) }));
+    const answer = this.#living(asker)?.ask((id) => ({
+      type: 'cancel',
+      id,
+      asker,
+      ...(operation && { operation }),
+    }));
     const reply = answer && (await within(GATE_LIMIT, `${asker} cancelling`, answer));
     return reply?.type === 'cancelled' && reply.found;
   }
@@ -215,7 +263,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** On a busy machine, a program that works gets little CPU time, and waits for more. */
   isRunnable(name: string): boolean {
     const { group, pid } = this.#living(name)?.host ?? {};
-    return [...new Set([group, pid])].some((leader) => leader !== undefined && processTable.isRunnable(leader));
+    return [...new Set([group, pid])].some(
+      (leader) => leader !== undefined && processTable.isRunnable(leader),
+    );
   }
 
   /** CPU time of its program's processes. */
@@ -224,7 +274,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return group === undefined ? 0 : processTable.cpuOfMembers(group);
   }
 
-  /** By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if this machine does not tell. */
+  /**
+   * By contender: the remote addresses of its programs' connections, as `host:port`. Undefined if
+   * this machine does not tell.
+   */
   async connections(): Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined> {
     // A built-in lock starts no program.
     if (!this.#options.customLock) return new Map();
@@ -232,7 +285,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       alive && group !== undefined ? [[name, group] as const] : [],
     );
     const connected = await connectionsOfGroups(living.map(([, group]) => group));
-    return connected && new Map(living.map(([name, group]) => [name, connected.get(group) ?? new Set()]));
+    return (
+      connected && new Map(living.map(([name, group]) => [name, connected.get(group) ?? new Set()]))
+    );
   }
 
   stop(name: string): void {
@@ -251,12 +306,19 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     this.#stopped.delete(name);
     // After the kill, nobody could say any more whether its program was in the critical section.
     const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
-    if (this.#options.customLock) await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
+    if (this.#options.customLock) {
+      await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
+    }
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
     const { trafficOf } = this;
     // Once it has been started again, the connections may be those of its next incarnation.
-    if (trafficOf) await checkDeath(name, async () => (await trafficOf(member.name)).openConnections > 0 && !this.#living(name));
+    if (trafficOf) {
+      await checkDeath(
+        name,
+        async () => (await trafficOf(member.name)).openConnections > 0 && !this.#living(name),
+      );
+    }
   }
 
   async restart(name: string): Promise<void> {
@@ -265,16 +327,26 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const assignment = this.#assignmentOf?.(name, before + 1);
     const askers = this.#askersOf(name);
     if (assignment) {
-      // A fault that is healed after the last attempts restarts its victim, which must not begin again.
+      // A fault that is healed after the last attempts restarts its victim, which must not begin
+      // again.
       const waiting = askers.filter(
-        (asker) => this.#finishing || (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
+        (asker) =>
+          this.#finishing ||
+          (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
       );
       member.tell({ ...assignment, waiting });
     }
     for (const asker of askers.filter((one) => this.#closedExitGates.has(one))) {
       const atMost = this.#closedExitGates.get(asker);
       member
-        .ask((id) => ({ type: 'gate', id, asker, gate: 'exit', closed: true, ...(atMost !== undefined && { atMost }) }))
+        .ask((id) => ({
+          type: 'gate',
+          id,
+          asker,
+          gate: 'exit',
+          closed: true,
+          ...(atMost !== undefined && { atMost }),
+        }))
         .catch(() => {});
     }
     member.tell({ type: 'go' });
@@ -290,7 +362,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async wall(name: string): Promise<Millis> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'wall', id }));
     const reply = answer && (await within(GATE_LIMIT, `the wall clock of ${name}`, answer));
-    if (reply?.type !== 'wall') throw new InfrastructureError(`${name} has died, and its wall clock cannot be asked for`);
+    if (reply?.type !== 'wall') {
+      throw new InfrastructureError(`${name} has died, and its wall clock cannot be asked for`);
+    }
     return reply.wall;
   }
 
@@ -305,7 +379,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(GATE_LIMIT, `the traits of ${name}`, answer));
     const failure = this.#members.find((member) => member.name === name)?.failure;
-    if (reply?.type !== 'traits') throw new CrashError(failure === undefined ? `${name} has ended` : `${name}: ${failure}`, this.lastLines);
+    if (reply?.type !== 'traits') {
+      throw new CrashError(
+        failure === undefined ? `${name} has ended` : `${name}: ${failure}`,
+        this.lastLines,
+      );
+    }
     return reply.traits;
   }
 
@@ -318,7 +397,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (group !== undefined) await this.#clocks?.checkProgram(name, group);
   }
 
-  /** Stops new attempts. Resolves when all contenders have finished, or after `limit`; pending attempts go on. */
+  /**
+   * Stops new attempts. Resolves when all contenders have finished, or after `limit`; pending
+   * attempts go on.
+   */
   async stopAttempts(limit: Millis): Promise<void> {
     await this.#end(limit, async () => {});
   }
@@ -331,15 +413,23 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async #end(limit: Millis, late: (member: Contender) => Promise<void>): Promise<void> {
     this.#finishing = true;
     for (const member of this.#members) member.tell({ type: 'stop' });
-    await Promise.all(this.#members.map((member) => within(limit, member.name, member.ended).catch(() => late(member))));
+    await Promise.all(
+      this.#members.map((member) =>
+        within(limit, member.name, member.ended).catch(() => late(member)),
+      ),
+    );
   }
 
-  /** The `kill` line is written before the signal is sent: until then the contender was certainly alive. */
+  /**
+   * The `kill` line is written before the signal is sent: until then the contender was certainly
+   * alive.
+   */
   async #kill(member: Contender, reason: string): Promise<void> {
     if (!member.alive) return;
     const { writer, clock } = this.#options;
-    for (const contender of this.#askersOf(member.name))
+    for (const contender of this.#askersOf(member.name)) {
       writer.append({ type: 'kill', contender, of: member.incarnation, reason }, clock.now());
+    }
     await member.kill();
   }
 

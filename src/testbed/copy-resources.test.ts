@@ -5,13 +5,20 @@ import { CopyResources } from './copy-resources.ts';
 
 const resourcesOf = (...command: string[]) =>
   new CopyResources(
-    { source: { kind: 'program', command, setup: 'ping {host}' }, on: 'single', environment: { ADMIN: '{listen3}' } },
+    {
+      source: { kind: 'program', command, setup: 'ping {host}' },
+      on: 'single',
+      environment: { ADMIN: '{listen3}' },
+    },
     'redlock-chaos-test',
   );
 
 it('gives each copy its own ports and an empty folder, and removes the folder', async () => {
   const resources = resourcesOf('app', '{listen}', '{folder}');
-  const [{ values: first }, { values: second }] = await Promise.all([resources.create('c1'), resources.create('c2')]);
+  const [{ values: first }, { values: second }] = await Promise.all([
+    resources.create('c1'),
+    resources.create('c2'),
+  ]);
   const { folder = '' } = first;
   expect(Object.keys(first)).toEqual(['folder', 'listen', 'listen3']);
   expect(new Set([first, second].flatMap(Object.values)).size).toBe(6);

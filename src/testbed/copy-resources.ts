@@ -1,4 +1,7 @@
-/** The folders and free ports of a custom lock's copies. They last for one run, so a copy that restarts finds them again. */
+/**
+ * The folders and free ports of a custom lock's copies. They last for one run, so a copy that
+ * restarts finds them again.
+ */
 
 import { randomInt, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
@@ -11,10 +14,19 @@ import { InfrastructureError } from '../model/errors.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 import { makeShortPath, removeShortPath } from '../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
-import { isFreePort, placeholderNamesIn, scriptsOf, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
+import {
+  isFreePort,
+  placeholderNamesIn,
+  scriptsOf,
+  templatesOf,
+  templateTextsOf,
+} from './drivers/placeholders.ts';
 import { checkFreePorts } from './placeholder-checks.ts';
 
-/** Below the ports that the system hands out, so that no connection takes the port before the copy has started. */
+/**
+ * Below the ports that the system hands out, so that no connection takes the port before the copy
+ * has started.
+ */
 const [FIRST_PORT, PORTS] = [20_000, 6_000];
 
 /** Undefined if the port is taken. */
@@ -42,7 +54,10 @@ export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
 }
 
 export class CopyResources implements Disposable {
-  /** A program that gets a port and no host expects its server on 127.0.0.1, where local links are not. */
+  /**
+   * A program that gets a port and no host expects its server on 127.0.0.1, where local links are
+   * not.
+   */
   readonly needsLocalhost: boolean;
   readonly #templates: Templates;
   /** The placeholders in use. */
@@ -52,18 +67,24 @@ export class CopyResources implements Disposable {
   /** The path of that folder that the copies get. */
   readonly #shortPath: string;
   readonly #reservations: Server[] = [];
-  /** Root's program may change to another user. That user may enter these folders, and cannot list or guess their names. */
+  /**
+   * Root's program may change to another user. That user may enter these folders, and cannot list
+   * or guess their names.
+   */
   readonly #isShared = process.getuid?.() === 0;
 
   /** @throws UsageError */
   constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
     const database = DATABASES.find((name) => name === source.data);
-    const ofData = database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
+    const ofData =
+      database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
     this.#templates = templatesOf({ ...ofData, ...environment }, on === 'other');
     // A replay does not have the variables of its run.
     checkFreePorts(source, this.#templates);
     const ofProgram = placeholderNamesIn(templateTextsOf(source, this.#templates));
-    this.needsLocalhost = ofProgram.some((name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')));
+    this.needsLocalhost = ofProgram.some(
+      (name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')),
+    );
     this.#names = [...new Set([...ofProgram, ...placeholderNamesIn(scriptsOf(source))])];
     this.#folder = makeTempFolder(project);
     this.#shortPath = this.#names.includes('folder') ? makeShortPath(this.#folder) : this.#folder;
@@ -72,7 +93,9 @@ export class CopyResources implements Disposable {
 
   async create(copy: string): Promise<CopyAssignment> {
     const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
-    for (const name of this.#names.filter(isFreePort)) values[name] = String(await this.#reservePort());
+    for (const name of this.#names.filter(isFreePort)) {
+      values[name] = String(await this.#reservePort());
+    }
     return { ...this.#templates, values, fileFolder: this.#makeFolder(copy, 0o711) };
   }
 
@@ -84,7 +107,10 @@ export class CopyResources implements Disposable {
     return path;
   }
 
-  /** A copy that is down does not hold its port. So the run listens on a twin of that port, which keeps all other commands off it. */
+  /**
+   * A copy that is down does not hold its port. So the run listens on a twin of that port, which
+   * keeps all other commands off it.
+   */
   async #reservePort(): Promise<number> {
     for (let tried = 0; tried < PORTS; tried += 1) {
       const port = FIRST_PORT + randomInt(PORTS);

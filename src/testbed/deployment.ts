@@ -22,7 +22,10 @@ export interface Deployment {
 }
 
 /** Puts the user's servers into a plan. */
-export const withUsersServers = (plan: ClusterPlan, { usersServers, mode }: Deployment): ClusterPlan => {
+export const withUsersServers = (
+  plan: ClusterPlan,
+  { usersServers, mode }: Deployment,
+): ClusterPlan => {
   switch (usersServers?.kind) {
     case undefined:
       return plan;
@@ -45,26 +48,39 @@ export const infraOf = ({ mode, usersServers }: Deployment): 'external' | Runtim
 export const redisServersOf = ({ usersServers }: Deployment): readonly ExternalServer[] =>
   externalServersOf(usersServers).filter(({ other }) => !other);
 
-/** On external servers, every key of a run begins with the run's name. Not every server allows a colon in a name. */
+/**
+ * On external servers, every key of a run begins with the run's name. Not every server allows a
+ * colon in a name.
+ */
 export const keyPrefixOf = (deployment: Deployment, project: string): string => {
   if (deployment.usersServers?.kind !== 'external') return '';
   return `${project}${redisServersOf(deployment).length > 0 ? ':' : '-'}`;
 };
 
-/** Environment variables for contenders. Certificate authorities are passed for external servers only: loading them costs each contender 0.2 s on a slow machine. */
+/**
+ * Environment variables for contenders. Certificate authorities are passed for external servers
+ * only: loading them costs each contender 0.2 s on a slow machine.
+ */
 export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.ProcessEnv => {
   const { NODE_EXTRA_CA_CERTS } = process.env;
-  return usersServers?.kind === 'external' && NODE_EXTRA_CA_CERTS !== undefined ? { NODE_EXTRA_CA_CERTS } : {};
+  return usersServers?.kind === 'external' && NODE_EXTRA_CA_CERTS !== undefined
+    ? { NODE_EXTRA_CA_CERTS }
+    : {};
 };
 
 /** Beside external servers it prefers local processes: a container may not reach those servers. */
-export const modeFor = async (infra: InfraChoice | 'external', context: ModeContext): Promise<Runtime['mode']> => {
+export const modeFor = async (
+  infra: InfraChoice | 'external',
+  context: ModeContext,
+): Promise<Runtime['mode']> => {
   if (infra !== 'external') return chooseMode(infra, context);
   try {
     return await chooseMode('local', context);
   } catch (cause) {
     // If both modes are missing, the error about Docker is the useful one.
-    if (cause instanceof UsageError || (await engineAnswers())) return chooseMode('docker', context);
+    if (cause instanceof UsageError || (await engineAnswers())) {
+      return chooseMode('docker', context);
+    }
     throw cause;
   }
 };

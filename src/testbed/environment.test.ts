@@ -10,7 +10,10 @@ it('does not have bash run the files of its user', async () => {
   const home = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   try {
     writeFileSync(join(home, '.bashrc'), 'echo welcome\n');
-    const shell = spawn('bash', ['-c', 'echo try'], { env: environmentOfPrograms({ HOME: home }), stdio: 'pipe' });
+    const shell = spawn('bash', ['-c', 'echo try'], {
+      env: environmentOfPrograms({ HOME: home }),
+      stdio: 'pipe',
+    });
     expect(await text(shell.stdout)).toBe('try\n');
   } finally {
     rmSync(home, { recursive: true });

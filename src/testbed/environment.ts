@@ -1,6 +1,14 @@
-/** The environment of a custom lock: what a program needs to run, and what the user passes with `--env`. */
+/**
+ * The environment of a custom lock: what a program needs to run, and what the user passes with
+ * `--env`.
+ */
 import { grantsNeeded } from '../history/quorum.ts';
-import type { CustomLock, CustomLockAssignment, LockTraits, OpenServer } from '../model/custom-lock.ts';
+import type {
+  CustomLock,
+  CustomLockAssignment,
+  LockTraits,
+  OpenServer,
+} from '../model/custom-lock.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { clientsOf } from '../servers/kinds.ts';
 
@@ -8,13 +16,18 @@ import { clientsOf } from '../servers/kinds.ts';
 const INHERITED =
   /^(PATH|HOME|USER|SHELL|LANG|LC_\w+|TZ|TMPDIR|VIRTUAL_ENV|PYENV_\w+|PYTHONPATH|PYTHONHOME|CONDA_PREFIX|GEM_HOME|GEM_PATH|RBENV_\w+|BUNDLE_GEMFILE|RUBYLIB|NODE_PATH|JAVA_HOME|GOPATH|GOROOT|GOCACHE|GOMODCACHE|CARGO_HOME|RUSTUP_HOME|DOTNET_ROOT|LD_LIBRARY_PATH|SSL_CERT_\w+|NODE_EXTRA_CA_CERTS)$/;
 
-export const environmentOfPrograms = (userVariables: Readonly<Record<string, string>> = {}): Readonly<Record<string, string>> => ({
+export const environmentOfPrograms = (
+  userVariables: Readonly<Record<string, string>> = {},
+): Readonly<Record<string, string>> => ({
   ...Object.fromEntries(
-    Object.entries(process.env).flatMap(([name, value]) => (INHERITED.test(name) && value !== undefined ? [[name, value]] : [])),
+    Object.entries(process.env).flatMap(([name, value]) =>
+      INHERITED.test(name) && value !== undefined ? [[name, value]] : [],
+    ),
   ),
   // Python would keep its output in a buffer.
   PYTHONUNBUFFERED: '1',
-  // Node.js connects programs by sockets. bash takes that for a remote login, and would run ~/.bashrc each time.
+  // Node.js connects programs by sockets. bash takes that for a remote login, and would run
+  // ~/.bashrc each time.
   SHLVL: '1',
   ...userVariables,
 });
@@ -25,9 +38,14 @@ const openServers = (cluster: Cluster): OpenServer[] =>
     return endpoint ? [{ name, role, endpoint }] : [];
   });
 
-/** A confined lock uses exactly the key that it is given, so its traits name that key. So does a lock that no server shows, if it was seen to heed LOCK_KEY. */
+/**
+ * A confined lock uses exactly the key that it is given, so its traits name that key. So does a
+ * lock that no server shows, if it was seen to heed LOCK_KEY.
+ */
 const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): LockTraits =>
-  traits.confined || on === 'other' ? { ...traits, key: lockName, word: traits.word === traits.key ? lockName : traits.word } : traits;
+  traits.confined || on === 'other'
+    ? { ...traits, key: lockName, word: traits.word === traits.key ? lockName : traits.word }
+    : traits;
 
 interface ProgramContext {
   readonly environment: Readonly<Record<string, string>>;

@@ -1,4 +1,6 @@
-/** A history file during a run: the conductor writes into it, and watches the lines of all writers. */
+/**
+ * A history file during a run: the conductor writes into it, and watches the lines of all writers.
+ */
 import { Tail } from '../history/tail.ts';
 import { WorkLog } from '../history/work-log.ts';
 import { HistoryWriter } from '../history/writer.ts';
@@ -32,16 +34,31 @@ export class LiveHistory implements Disposable {
     this.watch = new Watch(() => this.#tail.read(), begin);
     if (workLog === undefined) return;
     const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
-    const work = new WorkLog({ file: workLog, history: file, clock, isReentrant, hasOtherWitness, onLines: () => this.watch.look() });
+    const work = new WorkLog({
+      file: workLog,
+      history: file,
+      clock,
+      isReentrant,
+      hasOtherWitness,
+      onLines: () => this.watch.look(),
+    });
     this.#work = work;
     this.watch.onEvent((event) => {
-      if (event.type === 'death') for (const death of work.died(event)) this.writer.append(death, clock.now());
+      if (event.type === 'death') {
+        for (const death of work.died(event)) this.writer.append(death, clock.now());
+      }
     });
   }
 
   /** Lines of the work log are copied first, so that the history keeps their order. */
   writerOf(writer: string): HistoryWriter {
-    return new HistoryWriter({ file: this.file, writer, incarnation: 1, clock: this.clock, before: () => void this.#work?.poll() });
+    return new HistoryWriter({
+      file: this.file,
+      writer,
+      incarnation: 1,
+      clock: this.clock,
+      before: () => void this.#work?.poll(),
+    });
   }
 
   /** Takes the holds that other witnesses find. */
@@ -55,10 +72,14 @@ export class LiveHistory implements Disposable {
     return this.#work?.misread;
   }
 
-  /** Resolves when all current work has ended, or after `limit`. Only its end proves that it lasted until now. */
+  /**
+   * Resolves when all current work has ended, or after `limit`. Only its end proves that it lasted
+   * until now.
+   */
   async workDone(limit: Millis, signal: AbortSignal): Promise<void> {
     const startedWork = this.#work?.inside ?? new Set();
-    const isDone = (): boolean => ![...(this.#work?.inside ?? [])].some((hold) => startedWork.has(hold));
+    const isDone = (): boolean =>
+      ![...(this.#work?.inside ?? [])].some((hold) => startedWork.has(hold));
     if (!isDone()) await unlessLate(this.watch.next(isDone, limit, signal), undefined, signal);
   }
 

@@ -9,7 +9,12 @@ it('keeps no process that has ended, and does not wait for it', async () => {
   await once(child, 'exit');
   await using processes = new NodeProcesses('main');
   processes.keep(child);
-  const taken = processes.take({ project: 'redlock-chaos-test', log: devNull, environment: {}, controls: undefined });
+  const taken = processes.take({
+    project: 'redlock-chaos-test',
+    log: devNull,
+    environment: {},
+    controls: undefined,
+  });
   processes.keep(taken);
   expect(taken).not.toBe(child);
 });

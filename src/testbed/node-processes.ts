@@ -1,6 +1,7 @@
 /**
- * Starts the Node.js processes of contenders, and keeps them between the runs of a command: a start takes longer than most of what they do. A process
- * stays only if it reports that nothing is left of its run.
+ * Starts the Node.js processes of contenders, and keeps them between the runs of a command: a start
+ * takes longer than most of what they do. A process stays only if it reports that nothing is left
+ * of its run.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
@@ -61,7 +62,10 @@ export class NodeProcesses implements AsyncDisposable {
     this.#idle.set(child, forget);
   }
 
-  /** Starts up to `count` processes for later runs, one at a time, until it is disposed of. A preflight leaves a processor free for that. */
+  /**
+   * Starts up to `count` processes for later runs, one at a time, until it is disposed of. A
+   * preflight leaves a processor free for that.
+   */
   startSpares(project: string, count: number): Disposable {
     let left = count;
     const startNext = (): void => {
@@ -84,18 +88,28 @@ export class NodeProcesses implements AsyncDisposable {
 
   #start({ project, log, environment, controls }: NodeStart): ChildProcess {
     const { file, options } = programOf(`src/testbed/contender/${this.#entry}`);
-    const clockSteps = ['--import', pathToFileURL(programOf('src/testbed/contender/clock-steps').file).href];
+    const clockSteps = [
+      '--import',
+      pathToFileURL(programOf('src/testbed/contender/clock-steps').file).href,
+    ];
     const { PATH, NODE_PATH } = process.env;
     const output = openSync(log, 'a');
     const mark = newMark();
     try {
-      // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the whole group.
+      // A group of its own: a terminal's Ctrl-C is for the conductor, and a stop or kill is for the
+      // whole group.
       const child = fork(file, [markFor(project)], {
         execArgv: controls === undefined ? [...options] : [...options, ...clockSteps],
         detached: true,
         stdio: ['ignore', output, output, 'ipc'],
         // Node reads NODE_PATH only at its start, and the user's module may need it.
-        env: { PATH, NODE_PATH, [FAMILY_VARIABLE]: mark, ...environment, ...(controls !== undefined && controlsFileVariable(controls)) },
+        env: {
+          PATH,
+          NODE_PATH,
+          [FAMILY_VARIABLE]: mark,
+          ...environment,
+          ...(controls !== undefined && controlsFileVariable(controls)),
+        },
       });
       marks.set(child, mark);
       return child;

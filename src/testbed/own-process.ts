@@ -29,7 +29,8 @@ export class OwnProcess implements ContenderHost {
       listener.onExit();
       if (this.#hasFamily && !this.#isKilled) endFamily({ mark: markOf(child) });
     });
-    // Its `exit` may come before its last message: `close` comes when the channel has been read to its end as well.
+    // Its `exit` may come before its last message: `close` comes when the channel has been read to
+    // its end as well.
     child.once('close', listener.onClose);
     child.once('error', listener.onError);
   }
@@ -60,7 +61,9 @@ export class OwnProcess implements ContenderHost {
     if (group === undefined) return;
     if (signal === 'SIGKILL') this.#isKilled = true;
     const isSearched = this.#hasFamily && signal !== 'SIGCONT';
-    const strays = isSearched ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0) : this.#stoppedStrays;
+    const strays = isSearched
+      ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0)
+      : this.#stoppedStrays;
     signalAll([-group, ...strays], signal);
     this.#stoppedStrays = signal === 'SIGSTOP' ? strays : [];
   }

@@ -5,14 +5,32 @@ import type { CustomLock, Source, Templates } from '../model/custom-lock.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
-import { isFreePort, placeholderNamesIn, scriptsOf, serverPlaceholders, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
+import {
+  isFreePort,
+  placeholderNamesIn,
+  scriptsOf,
+  serverPlaceholders,
+  templatesOf,
+  templateTextsOf,
+} from './drivers/placeholders.ts';
 
 /** The servers whose address, host or port is among the placeholders. */
-export const serversNamedIn = (placeholders: readonly string[], servers: readonly string[]): string[] =>
-  servers.filter((name) => serverPlaceholders([name], false).some((one) => placeholders.includes(one)));
+export const serversNamedIn = (
+  placeholders: readonly string[],
+  servers: readonly string[],
+): string[] =>
+  servers.filter((name) =>
+    serverPlaceholders([name], false).some((one) => placeholders.includes(one)),
+  );
 
-/** For `--server` and `--stack`, which set no variable. @throws UsageError if the program would never hear of a server */
-export const checkNamesServer = (placeholders: readonly string[], servers: readonly string[]): void => {
+/**
+ * For `--server` and `--stack`, which set no variable.
+ * @throws UsageError if the program would never hear of a server
+ */
+export const checkNamesServer = (
+  placeholders: readonly string[],
+  servers: readonly string[],
+): void => {
   const known = [...new Set(serverPlaceholders(servers, servers.length === 1))];
   if (known.some((name) => placeholders.includes(name))) return;
   const [first = 'server'] = servers;
@@ -25,11 +43,14 @@ export const checkNamesServer = (placeholders: readonly string[], servers: reado
 export const checkFreePorts = (source: Source, templates: Templates): void => {
   const passed = placeholderNamesIn(templateTextsOf(source, templates));
   const load = source.kind === 'program' ? (source.service?.load ?? '') : '';
-  const missing = placeholderNamesIn([load]).find((name) => isFreePort(name) && !passed.includes(name));
-  if (missing !== undefined)
+  const missing = placeholderNamesIn([load]).find(
+    (name) => isFreePort(name) && !passed.includes(name),
+  );
+  if (missing !== undefined) {
     throw new UsageError(`--load uses {${missing}}, and the service does not get that port`, {
       hint: `Pass it as an argument (--port {${missing}}), or as a variable (--env PORT={${missing}}).`,
     });
+  }
 };
 
 /** Another case, one wrong letter, or two letters swapped. */
@@ -43,7 +64,11 @@ const SETTINGS_FILE = /^@.+\.(ya?ml|json|toml|ini|conf|cfg|properties|xml|env)$/
 
 /** Warnings about what looks like a placeholder or a file, and is passed on as it is. */
 export const nearMisses = (
-  { source, on, environment }: Pick<CustomLock, 'source' | 'on'> & { readonly environment: Templates['variables'] },
+  {
+    source,
+    on,
+    environment,
+  }: Pick<CustomLock, 'source' | 'on'> & { readonly environment: Templates['variables'] },
   servers: readonly string[],
 ): string[] => {
   const templates = templatesOf(environment, on === 'other');
@@ -56,15 +81,27 @@ export const nearMisses = (
     ...serverPlaceholders(source.data ? [DATA_NODE] : [], false),
     ...serverPlaceholders(servers, on !== 'other' || servers.length === 1),
   ];
-  const isAbsentServer = (name: string): boolean => on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
-  const unknown = placeholderNamesIn([...templateTextsOf(source, templates), ...scriptsOf(source)]).filter(
-    (name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name),
-  );
+  const isAbsentServer = (name: string): boolean =>
+    on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
+  const unknown = placeholderNamesIn([
+    ...templateTextsOf(source, templates),
+    ...scriptsOf(source),
+  ]).filter((name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name));
   const misspelt = unknown.flatMap((name) => {
     // A name of one or two letters is near every other.
     const meant = known.find((one) => one.length > 2 && isNear(name, one));
-    return meant === undefined ? [] : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];
+    return meant === undefined
+      ? []
+      : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];
   });
-  const unread = Object.entries(templates.variables).filter(([, value]) => SETTINGS_FILE.test(value));
-  return [...misspelt, ...unread.map(([name]) => `--env ${name} names no file with a placeholder, so its value is passed on with the @.`)];
+  const unread = Object.entries(templates.variables).filter(([, value]) =>
+    SETTINGS_FILE.test(value),
+  );
+  return [
+    ...misspelt,
+    ...unread.map(
+      ([name]) =>
+        `--env ${name} names no file with a placeholder, so its value is passed on with the @.`,
+    ),
+  ];
 };

@@ -1,4 +1,7 @@
-/** Runs `--setup` with the variables of the program. It reaches the servers without the tap, so the history has none of its requests. */
+/**
+ * Runs `--setup` with the variables of the program. It reaches the servers without the tap, so the
+ * history has none of its requests.
+ */
 
 import { appendFileSync } from 'node:fs';
 import type { CopyAssignment } from '../model/custom-lock.ts';
@@ -28,9 +31,18 @@ interface SetupContext {
   readonly dump: SetupDump | undefined;
 }
 
-const runCommand = async (script: string, shell: Shell, { log, signal }: SetupContext): Promise<void> => {
+const runCommand = async (
+  script: string,
+  shell: Shell,
+  { log, signal }: SetupContext,
+): Promise<void> => {
   const stop = new AbortController();
-  const { end, output } = await within(LIMIT, setupTimeout, shell.run(script, stop.signal), signal).finally(() => stop.abort());
+  const { end, output } = await within(
+    LIMIT,
+    setupTimeout,
+    shell.run(script, stop.signal),
+    signal,
+  ).finally(() => stop.abort());
   appendFileSync(log, output);
   if (end !== 0) throw setupFailure(end, output);
 };
@@ -40,7 +52,9 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
   limit: LIMIT,
   async run() {
     const { cluster, servers, copy, dump } = context;
-    await using shell = await openShell(program, copy, (open) => withoutLinks(cluster, servers, open));
+    await using shell = await openShell(program, copy, (open) =>
+      withoutLinks(cluster, servers, open),
+    );
     const command = (): Promise<void> => runCommand(script, shell, context);
     await (dump ? dump.fill(new Stores(shell, program.on), command) : command());
   },

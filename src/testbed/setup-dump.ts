@@ -1,4 +1,7 @@
-/** The migrations of an application may take longer than its test. So a slow `--setup` runs once, and later test beds load a dump of its database. */
+/**
+ * The migrations of an application may take longer than its test. So a slow `--setup` runs once,
+ * and later test beds load a dump of its database.
+ */
 
 import { type Clock, clockFrom, type Millis, millis } from '../model/time.ts';
 import type { Stores } from './stores.ts';
@@ -9,7 +12,9 @@ const SLOW_SETUP: Millis = 2_000;
 const SOON: Millis = 3_600_000;
 const TIMESTAMP = /\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d/g;
 
-/** A row that falls due during the test, such as a scheduled job, would be older in each test bed. */
+/**
+ * A row that falls due during the test, such as a scheduled job, would be older in each test bed.
+ */
 const fallsDueSoon = (statements: readonly string[], now: Millis): boolean =>
   statements
     .flatMap((statement) => statement.match(TIMESTAMP) ?? [])
@@ -25,13 +30,18 @@ export class SetupDump {
     this.#clock = clock;
   }
 
-  /** Gives fresh servers the data of `setup`. Where a dump cannot be made or loaded, `setup` runs. */
+  /**
+   * Gives fresh servers the data of `setup`. Where a dump cannot be made or loaded, `setup` runs.
+   */
   async fill(stores: Stores, setup: () => Promise<void>): Promise<void> {
     const { sql } = stores;
     if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
     if (!sql || !this.#isFirst) return await setup();
     this.#isFirst = false;
-    const [wasEmpty, others] = [await sql.isEmpty().catch(() => false), await stores.fingerprint(sql)];
+    const [wasEmpty, others] = [
+      await sql.isEmpty().catch(() => false),
+      await stores.fingerprint(sql),
+    ];
     const began = this.#clock.now();
     await setup();
     if (millis(this.#clock.now() - began) < SLOW_SETUP) return;

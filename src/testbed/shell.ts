@@ -10,7 +10,12 @@ import type { Cluster } from '../servers/cluster.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import { Relay } from '../servers/relay.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
-import { endFamily, FAMILY_VARIABLE, markingCommand, newMark } from '../servers/runtime/process-family.ts';
+import {
+  endFamily,
+  FAMILY_VARIABLE,
+  markingCommand,
+  newMark,
+} from '../servers/runtime/process-family.ts';
 import type { UsersProgram } from './copy-resources.ts';
 import { fillPlaceholders } from './drivers/placeholders.ts';
 import { environmentOfPrograms } from './environment.ts';
@@ -28,36 +33,60 @@ export interface Shell extends AsyncDisposable {
   readonly variables: Readonly<Record<string, string>>;
   readonly servers: LockServers;
   fill(text: string): string;
-  /** Everything that the script has started ends with it. @throws the reason of the signal */
+  /**
+   * Everything that the script has started ends with it.
+   * @throws the reason of the signal
+   */
   run(script: string, signal: AbortSignal): Promise<ShellResult>;
 }
 
-const runScript = async (script: string, variables: NodeJS.ProcessEnv, signal: AbortSignal): Promise<ShellResult> => {
+const runScript = async (
+  script: string,
+  variables: NodeJS.ProcessEnv,
+  signal: AbortSignal,
+): Promise<ShellResult> => {
   signal.throwIfAborted();
   const mark = newMark();
-  const child = spawn('/bin/sh', ['-c', `${markingCommand('$$')}; exec /bin/sh -c "$0" 2>&1`, script], {
-    env: { ...variables, [FAMILY_VARIABLE]: mark },
-    detached: true,
-    stdio: ['ignore', 'pipe', 'ignore'],
-  });
+  const child = spawn(
+    '/bin/sh',
+    ['-c', `${markingCommand('$$')}; exec /bin/sh -c "$0" 2>&1`, script],
+    {
+      env: { ...variables, [FAMILY_VARIABLE]: mark },
+      detached: true,
+      stdio: ['ignore', 'pipe', 'ignore'],
+    },
+  );
   const startedAt = Number(procStat(child.pid ?? 0)?.startedAt ?? 0);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output = (output + text).slice(-KEPT_OUTPUT);
   });
-  const ended = once(child, 'exit', { signal }).finally(() => endFamily({ mark, group: child.pid }, startedAt));
-  const [[code, killer]] = await Promise.all([ended, once(child, 'close', { signal })]).finally(() => signal.throwIfAborted());
+  const ended = once(child, 'exit', { signal }).finally(() =>
+    endFamily({ mark, group: child.pid }, startedAt),
+  );
+  const [[code, killer]] = await Promise.all([ended, once(child, 'close', { signal })]).finally(
+    () => signal.throwIfAborted(),
+  );
   return { end: code ?? killer, output };
 };
 
 /** Relays on 127.0.0.1 in the place of the links, which may have faults. */
-export const withoutLinks = async (cluster: Cluster, servers: LockServers, open: Open): Promise<LockServers> => {
-  const relayTo = ({ host, port }: Address) => open(new Relay({ connect: async () => ({ socket: connect(port, host) }) })).listening();
+export const withoutLinks = async (
+  cluster: Cluster,
+  servers: LockServers,
+  open: Open,
+): Promise<LockServers> => {
+  const relayTo = ({ host, port }: Address) =>
+    open(new Relay({ connect: async () => ({ socket: connect(port, host) }) })).listening();
   const nodes = servers.nodes.map(async ({ name, address }) => ({
     name,
     address: { ...address, ...(await relayTo(cluster.addresses.get(name) ?? address)) },
   }));
-  return { ...servers, nodes: await Promise.all(nodes), ...(servers.data && { data: await relayTo(servers.data) }) };
+  return {
+    ...servers,
+    nodes: await Promise.all(nodes),
+    ...(servers.data && { data: await relayTo(servers.data) }),
+  };
 };
 
 export const openShell = (
@@ -69,7 +98,20 @@ export const openShell = (
     const [servers, clients] = [await serversOf(open), clientsOf(on)];
     if (!clients) throw new Error(`${on} has no clients`);
     const addresses = await clients.addresses(servers, open);
-    const { fill, ...filled } = fillPlaceholders({ on, environment: environmentOfPrograms(environment), copy }, { servers, addresses });
-    const variables = { ...filled.environment, ...addresses.variables, LOCK_KEY: clients.keyName?.(lockName) ?? lockName };
-    return { variables, servers, fill, run: (script, signal) => runScript(fill(script), variables, signal), [Symbol.asyncDispose]: close };
+    const { fill, ...filled } = fillPlaceholders(
+      { on, environment: environmentOfPrograms(environment), copy },
+      { servers, addresses },
+    );
+    const variables = {
+      ...filled.environment,
+      ...addresses.variables,
+      LOCK_KEY: clients.keyName?.(lockName) ?? lockName,
+    };
+    return {
+      variables,
+      servers,
+      fill,
+      run: (script, signal) => runScript(fill(script), variables, signal),
+      [Symbol.asyncDispose]: close,
+    };
   });

@@ -12,10 +12,13 @@ export class Slots {
     return this.#urgent.length + this.#waiting.length > 0;
   }
 
-  /** Disposing of the result lets the next task go on. An urgent task does not queue behind others. */
+  /**
+   * Disposing of the result lets the next task go on. An urgent task does not queue behind others.
+   */
   async take(isUrgent = false): Promise<Disposable> {
     if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => (isUrgent ? this.#urgent : this.#waiting).push(resolve));
+    else
+      await new Promise<void>((resolve) => (isUrgent ? this.#urgent : this.#waiting).push(resolve));
     let isOver = false;
     return {
       [Symbol.dispose]: () => {

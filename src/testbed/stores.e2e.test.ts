@@ -27,34 +27,58 @@ const SCHEMA = `create schema "Shop";
 const startStores = (signal: AbortSignal) =>
   openTogether(async (open, close) => {
     const runtime = open(await LocalRuntime.open(newProject(), { kept: false }));
-    const plan = withDataServer(planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }), 'postgresql');
+    const plan = withDataServer(
+      planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [] }),
+      'postgresql',
+    );
     const cluster = open(await startCluster({ runtime, plan, signal }));
-    const [servers, redis] = [cluster.serversFor('c1'), cluster.node('redis-1').server as RedisServer];
+    const [servers, redis] = [
+      cluster.serversFor('c1'),
+      cluster.node('redis-1').server as RedisServer,
+    ];
     const data = servers.data as Address;
-    const stores = new Stores({ servers, variables: databaseVariables('postgresql', data.host, String(data.port)) }, 'single');
+    const stores = new Stores(
+      { servers, variables: databaseVariables('postgresql', data.host, String(data.port)) },
+      'single',
+    );
     return { stores, redis, data, [Symbol.asyncDispose]: close };
   });
 
 it.for([
   { setup: 'only migrates', sql: '', runs: 1 },
   { setup: 'also writes to Redis', sql: '', key: 'job', runs: 2 },
-  { setup: 'schedules a job', sql: "create table jobs as select date_trunc('minute', now()) + '10 minutes' as due", runs: 2 },
-])('runs a slow setup that $setup for $runs of two test beds', async ({ sql, key, runs }, { signal }) => {
-  let made = 0;
-  const dump = new SetupDump({ ...clockFrom('0'), now: () => nanos(made * 60_000) });
-  for (const _ of [1, 2]) {
-    await using bed = await startStores(signal);
-    await dump.fill(bed.stores, async () => {
-      made += 1;
-      await using client = new PostgresClient(bed.data);
-      await Promise.all([client.query(`${SCHEMA}; ${sql}`), key && bed.redis.call('SET', key, '1')]);
-    });
-    expect(await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id')).toEqual([[['t', 'a "b", \\c']]]);
-  }
-  expect(made).toBe(runs);
-});
+  {
+    setup: 'schedules a job',
+    sql: "create table jobs as select date_trunc('minute', now()) + '10 minutes' as due",
+    runs: 2,
+  },
+])(
+  'runs a slow setup that $setup for $runs of two test beds',
+  async ({ sql, key, runs }, { signal }) => {
+    let made = 0;
+    const dump = new SetupDump({ ...clockFrom('0'), now: () => nanos(made * 60_000) });
+    for (const _ of [1, 2]) {
+      await using bed = await startStores(signal);
+      await dump.fill(bed.stores, async () => {
+        made += 1;
+        await using client = new PostgresClient(bed.data);
+        await Promise.all([
+          client.query(`${SCHEMA}; ${sql}`),
+          key && bed.redis.call('SET', key, '1'),
+        ]);
+      });
+      expect(
+        await bed.stores.sql?.read('select t from "Shop".items i join lines on item = i.id'),
+      ).toEqual([[['t', 'a "b", \\c']]]);
+    }
+    expect(made).toBe(runs);
+  },
+);
 
-it('restores rows, sequences and keys past foreign keys and triggers, and lets no invariant write', async ({ signal, onTestFinished }) => {
+it('restores rows, sequences and keys past foreign keys and triggers, and lets no invariant write', async ({
+  signal,
+  onTestFinished,
+}) => {
   await using bed = await startStores(signal);
   const { stores, redis, data } = bed;
   const client = await newClient(data, 'shop');
@@ -70,5 +94,7 @@ it('restores rows, sequences and keys past foreign keys and triggers, and lets n
 
   expect(await stores.fingerprint()).toBe(before);
   expect(await redis.call('TTL', 'stock')).toBeGreaterThan(0);
-  await expect(stores.sql?.read('insert into lines (item) values (1)')).rejects.toThrow('read-only');
+  await expect(stores.sql?.read('insert into lines (item) values (1)')).rejects.toThrow(
+    'read-only',
+  );
 });

@@ -1,7 +1,11 @@
 import { expect, it } from 'vitest';
 import { Stores } from './stores.ts';
 
-const servers = { sentinels: [], natMap: {}, nodes: [{ name: 'db', address: { host: '127.0.0.1', port: 4711 } }] };
+const servers = {
+  sentinels: [],
+  natMap: {},
+  nodes: [{ name: 'db', address: { host: '127.0.0.1', port: 4711 } }],
+};
 const databaseIn = (url: string) => new Stores({ variables: { ANY: url }, servers }, 'other').sql;
 
 it.each([
@@ -10,9 +14,10 @@ it.each([
   'jdbc:postgresql://127.0.0.1:4711/shop?user=a',
 ])('finds the database of %s', (url) => expect(databaseIn(url)).toBeDefined());
 
-it.each(['postgres://shop@127.0.0.1:5432/shop', 'postgres://shop@db.example:4711/shop', 'postgres://['])(
-  'leaves %s alone, which is not of the test',
-  (url) => {
-    expect(databaseIn(url)).toBeUndefined();
-  },
-);
+it.each([
+  'postgres://shop@127.0.0.1:5432/shop',
+  'postgres://shop@db.example:4711/shop',
+  'postgres://[',
+])('leaves %s alone, which is not of the test', (url) => {
+  expect(databaseIn(url)).toBeUndefined();
+});

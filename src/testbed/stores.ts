@@ -1,4 +1,7 @@
-/** The data on the servers of a test bed: the test saves it, restores it, and tells whether it has changed. */
+/**
+ * The data on the servers of a test bed: the test saves it, restores it, and tells whether it has
+ * changed.
+ */
 
 import { unescape as unescapeText } from 'node:querystring';
 import { type Address, can, type TopologyKind } from '../model/topology.ts';
@@ -13,39 +16,70 @@ type Reach = Pick<Shell, 'variables' | 'servers'>;
 const URL_OF_STORE = /^(?:jdbc:)?(postgres|mysql|mariadb|redis)[\w+]*(:\/\/.+)/;
 
 /**
- * The program's variables tell the kind of a server, and the credentials. Only an address of the test bed counts, so no database of the user is
- * ever touched.
+ * The program's variables tell the kind of a server, and the credentials. Only an address of the
+ * test bed counts, so no database of the user is ever touched.
  */
 const storeAt = (address: Address, variables: readonly string[]): Store | SqlStore | undefined => {
   for (const text of variables.flatMap((value) => value.split(','))) {
     const [, kind, rest] = URL_OF_STORE.exec(text) ?? [];
     const url = kind && URL.canParse(`db${rest}`) ? new URL(`db${rest}`) : undefined;
-    if (!url || Number(url.port) !== address.port || ![address.host, 'localhost'].includes(url.hostname)) continue;
+    if (
+      !url ||
+      Number(url.port) !== address.port ||
+      ![address.host, 'localhost'].includes(url.hostname)
+    ) {
+      continue;
+    }
     const [username, password] = [
       unescapeText(url.username) || url.searchParams.get('user'),
       unescapeText(url.password) || url.searchParams.get('password'),
     ];
-    const endpoint = { host: address.host, port: address.port, ...(username && { username }), ...(password && { password }) };
+    const endpoint = {
+      host: address.host,
+      port: address.port,
+      ...(username && { username }),
+      ...(password && { password }),
+    };
     if (kind === 'redis') return redisStore(endpoint);
-    return (kind === 'postgres' ? postgresStore : mysqlStore)(endpoint, unescapeText(url.pathname.slice(1)) || (username ?? ''));
+    return (kind === 'postgres' ? postgresStore : mysqlStore)(
+      endpoint,
+      unescapeText(url.pathname.slice(1)) || (username ?? ''),
+    );
   }
   return undefined;
 };
 
-/** Our own servers of another kind hold only locks if there is a server for the data. A primary and its standby have one address. */
-const storesOf = ({ variables, servers: { nodes, data } }: Reach, on: TopologyKind): (Store | SqlStore | undefined)[] => {
+/**
+ * Our own servers of another kind hold only locks if there is a server for the data. A primary and
+ * its standby have one address.
+ */
+const storesOf = (
+  { variables, servers: { nodes, data } }: Reach,
+  on: TopologyKind,
+): (Store | SqlStore | undefined)[] => {
   const values = Object.values(variables);
   const ofData = data ? [storeAt(data, values)] : [];
-  if (on.startsWith('postgresql'))
-    return [postgresStore({ host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) }, 'postgres'), ...ofData];
+  if (on.startsWith('postgresql')) {
+    return [
+      postgresStore(
+        { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) },
+        'postgres',
+      ),
+      ...ofData,
+    ];
+  }
   if (can(on, 'redis')) return [...ofData, ...nodes.map(({ address }) => redisStore(address))];
-  return data && on !== 'other' ? ofData : [...ofData, ...nodes.map(({ address }) => storeAt(address, values))];
+  return data && on !== 'other'
+    ? ofData
+    : [...ofData, ...nodes.map(({ address }) => storeAt(address, values))];
 };
 
 type Fingerprints = ReadonlyMap<string, string>;
 
 const differences = (before: Fingerprints, after: Fingerprints): string[] =>
-  [...new Set([...before.keys(), ...after.keys()])].filter((part) => before.get(part) !== after.get(part));
+  [...new Set([...before.keys(), ...after.keys()])].filter(
+    (part) => before.get(part) !== after.get(part),
+  );
 
 export interface SavedData {
   restore(): Promise<void>;
@@ -67,9 +101,13 @@ export class Stores {
   /** Equal for equal data. Undefined if the test cannot see all of it. */
   async fingerprint(except?: Store): Promise<string | undefined> {
     const all = await Promise.all(
-      this.#all.filter((store) => !store || store !== except).map((store) => store?.fingerprints().catch(() => undefined)),
+      this.#all
+        .filter((store) => !store || store !== except)
+        .map((store) => store?.fingerprints().catch(() => undefined)),
     );
-    return all.includes(undefined) ? undefined : JSON.stringify(all.map((prints = new Map()) => [...prints].sort()));
+    return all.includes(undefined)
+      ? undefined
+      : JSON.stringify(all.map((prints = new Map()) => [...prints].sort()));
   }
 
   /** Undefined if the test cannot save all of it. */
@@ -81,6 +119,8 @@ export class Stores {
       return async () => restore(differences(before, (await store.fingerprints()) ?? new Map()));
     };
     const all = await Promise.all(this.#all.map((store) => save(store).catch(() => undefined)));
-    return all.includes(undefined) ? undefined : { restore: async () => void (await Promise.all(all.map((restore) => restore?.()))) };
+    return all.includes(undefined)
+      ? undefined
+      : { restore: async () => void (await Promise.all(all.map((restore) => restore?.()))) };
   }
 }

@@ -1,10 +1,20 @@
-/** The conductor's end of a run's supervisor: the one Node.js process that runs all its contenders, if the lock is a program. */
+/**
+ * The conductor's end of a run's supervisor: the one Node.js process that runs all its contenders,
+ * if the lock is a program.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import { markFor } from '../servers/runtime/owner.ts';
 import { endFamily, newMark, statesOf } from '../servers/runtime/process-family.ts';
-import type { Assignment, FromSupervised, FromSupervisor, RunMessage, Signal, ToSupervisor } from './contender/protocol.ts';
+import type {
+  Assignment,
+  FromSupervised,
+  FromSupervisor,
+  RunMessage,
+  Signal,
+  ToSupervisor,
+} from './contender/protocol.ts';
 import type { ContenderHost, HostListener, HostOptions } from './contender-host.ts';
 import type { NodeProcesses, NodeStart } from './node-processes.ts';
 
@@ -39,7 +49,9 @@ export class Supervisor implements AsyncDisposable {
         const orphans = leave();
         // First all programs: a death that cannot be recorded, on a full disk, throws.
         for (const orphan of orphans) orphan.endPrograms();
-        for (const orphan of orphans) process.nextTick(() => orphan.receive({ type: 'gone', code, signal }));
+        for (const orphan of orphans) {
+          process.nextTick(() => orphan.receive({ type: 'gone', code, signal }));
+        }
       });
       child.once('error', (cause) => {
         for (const { listener } of leave()) listener.onError(cause);
@@ -55,7 +67,13 @@ export class Supervisor implements AsyncDisposable {
     this.#opened += 1;
     const [contender, mark] = [this.#opened, newMark()];
     const send: SupervisedOptions['send'] = (said) => this.#send({ type: 'to', contender, said });
-    const supervised = new Supervised({ pid: this.#child.pid, mark, send, listener, onSilence: () => this.#child.kill('SIGKILL') });
+    const supervised = new Supervised({
+      pid: this.#child.pid,
+      mark,
+      send,
+      listener,
+      onSilence: () => this.#child.kill('SIGKILL'),
+    });
     this.#contenders.set(contender, supervised);
     this.#send({ type: 'open', contender, log, mark, label: markFor(project), controls });
     return supervised;
@@ -74,7 +92,9 @@ export class Supervisor implements AsyncDisposable {
   /** Its contenders must have ended. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#send({ type: 'rest' });
-    await within(ANSWER_LIMIT, 'the supervisor', this.#left).catch(() => this.#child.kill('SIGKILL'));
+    await within(ANSWER_LIMIT, 'the supervisor', this.#left).catch(() =>
+      this.#child.kill('SIGKILL'),
+    );
     await this.#left;
   }
 }
@@ -93,7 +113,9 @@ class Supervised implements ContenderHost {
   readonly #options: SupervisedOptions;
   group: number | undefined;
   isStopped = false;
-  /** The stopped processes outside the program's group, once the supervisor has confirmed a stop. */
+  /**
+   * The stopped processes outside the program's group, once the supervisor has confirmed a stop.
+   */
   #stoppedStrays: readonly number[] | undefined;
   #killLimit: NodeJS.Timeout | undefined;
 

@@ -1,8 +1,15 @@
-/** Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on a test bed. */
+/**
+ * Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on
+ * a test bed.
+ */
 
 import { join } from 'node:path';
 import type { ClientTraffic } from '../model/client-traffic.ts';
-import { type CopyAssignment, type CustomLockAssignment, serviceOptionsOf } from '../model/custom-lock.ts';
+import {
+  type CopyAssignment,
+  type CustomLockAssignment,
+  serviceOptionsOf,
+} from '../model/custom-lock.ts';
 import { hasInvariant } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
@@ -21,7 +28,8 @@ import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
 import { WorkAddresses } from './work-addresses.ts';
 
-export interface TestbedOptions extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'pool'> {
+export interface TestbedOptions
+  extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'pool'> {
   /** The servers outlive the test bed, so that their logs can be saved. The caller removes them. */
   readonly runtime: Runtime;
   readonly servers: ClusterPlan;
@@ -40,13 +48,17 @@ export interface TestbedOptions extends Pick<ContendersOptions, 'environment' | 
 }
 
 /** The lock that contenders compete for, and their workload. */
-export interface LockTask extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
+export interface LockTask
+  extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
   readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
   /** Contenders that make no attempt until their gate opens. */
   readonly waiting: readonly string[];
   /** Replaces the lease that a contender asks for. */
   readonly ttlOf?: (contender: string) => Millis | undefined;
-  /** Replaces the addresses that a contender gets. Default: its own links. The tap is put in front of them. */
+  /**
+   * Replaces the addresses that a contender gets. Default: its own links. The tap is put in front
+   * of them.
+   */
   readonly serversFor?: (contender: string) => LockServers;
 }
 
@@ -59,21 +71,35 @@ export class Testbed implements AsyncDisposable {
   readonly #copies = new Map<string, CopyAssignment | undefined>();
   readonly #resources: CopyResources | undefined;
 
-  private constructor(options: TestbedOptions, contenders: Contenders, cluster: Cluster, tap: Tap, resources: CopyResources | undefined) {
+  private constructor(
+    options: TestbedOptions,
+    contenders: Contenders,
+    cluster: Cluster,
+    tap: Tap,
+    resources: CopyResources | undefined,
+  ) {
     this.#resources = resources;
     this.tap = tap;
     this.#options = options;
     this.contenders = contenders;
     this.cluster = cluster;
-    if (options.program?.source.kind === 'program') contenders.trafficOf = (name) => this.#trafficOf(name);
+    if (options.program?.source.kind === 'program') {
+      contenders.trafficOf = (name) => this.#trafficOf(name);
+    }
   }
 
   async #trafficOf(name: string): Promise<ClientTraffic> {
     const [toServers, toWork] = [await this.tap.trafficOf(name), this.work.trafficOf(name)];
-    return { openConnections: toServers.openConnections + toWork.openConnections, sent: toServers.sent + toWork.sent };
+    return {
+      openConnections: toServers.openConnections + toWork.openConnections,
+      sent: toServers.sent + toWork.sent,
+    };
   }
 
-  /** Starts servers and contenders at the same time. @throws InfrastructureError naming a server that did not start */
+  /**
+   * Starts servers and contenders at the same time.
+   * @throws InfrastructureError naming a server that did not start
+   */
   static async open(options: TestbedOptions): Promise<Testbed> {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const { writer, clock, watch } = history;
@@ -90,13 +116,27 @@ export class Testbed implements AsyncDisposable {
     try {
       for (const name of options.contenders) contenders.launch(name);
       startTapThread();
-      cluster = await startCluster({ runtime, plan: withDataServer(servers, program?.source.data), signal, doing });
+      cluster = await startCluster({
+        runtime,
+        plan: withDataServer(servers, program?.source.data),
+        signal,
+        doing,
+      });
       if (resources && program?.source.setup !== undefined) {
         doing?.('waiting for the end of --setup');
         const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
         // Only a test of the data promises the data of `--setup`, and not a run of it.
-        const dump = hasInvariant(serviceOptionsOf(program.source)) ? options.pool?.setupDump : undefined;
-        const context = { cluster, servers: cluster.serversFor(options.contenders[0] ?? ''), copy, log, signal, dump };
+        const dump = hasInvariant(serviceOptionsOf(program.source))
+          ? options.pool?.setupDump
+          : undefined;
+        const context = {
+          cluster,
+          servers: cluster.serversFor(options.contenders[0] ?? ''),
+          copy,
+          log,
+          signal,
+          dump,
+        };
         const setup = setupOf(program.source.setup, program, context);
         await setup.run();
         // The server of `--data` keeps what the setup has made.
@@ -119,18 +159,31 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** Resolves when all contenders have connected. They wait for `contenders.go()`. */
-  async assign({ serversFor: linksFor = (name) => this.cluster.serversFor(name), customLock, ttlOf, ...task }: LockTask): Promise<void> {
+  async assign({
+    serversFor: linksFor = (name) => this.cluster.serversFor(name),
+    customLock,
+    ttlOf,
+    ...task
+  }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
     const serversFor = (name: string): LockServers => this.tap.tapped(name, linksFor(name));
     // A module stays loaded in its process, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;
     const copies = this.#copies;
-    for (const name of this.#options.tap.contenders) copies.set(name, await this.#resources?.create(name));
+    for (const name of this.#options.tap.contenders) {
+      copies.set(name, await this.#resources?.create(name));
+    }
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.tap.contenders);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
       const copy = copies.get(name);
       return customLock && copy
-        ? { customLock: { ...customLock, copy, environment: { ...this.work.variablesOf(name), ...customLock.environment } } }
+        ? {
+            customLock: {
+              ...customLock,
+              copy,
+              environment: { ...this.work.variablesOf(name), ...customLock.environment },
+            },
+          }
         : {};
     };
     return this.contenders.assign(
@@ -152,9 +205,16 @@ export class Testbed implements AsyncDisposable {
     );
   }
 
-  /** A shell with the variables of a copy that has its assignment. `direct`: it reaches the servers past the tap and all faults. */
+  /**
+   * A shell with the variables of a copy that has its assignment. `direct`: it reaches the servers
+   * past the tap and all faults.
+   */
   shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
-    const [{ program }, copy, servers] = [this.#options, this.#copies.get(name), this.cluster.serversFor(name)];
+    const [{ program }, copy, servers] = [
+      this.#options,
+      this.#copies.get(name),
+      this.cluster.serversFor(name),
+    ];
     if (!program || !copy) throw new Error(`${name} is no copy of a program`);
     const environment = { CONTENDER: name, ...this.work.variablesOf(name), ...program.environment };
     return openShell({ ...program, environment }, copy, (open) =>

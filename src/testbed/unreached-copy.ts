@@ -1,4 +1,7 @@
-/** Refuses a program that signals do not reach, because a daemon has started it in place of its command. */
+/**
+ * Refuses a program that signals do not reach, because a daemon has started it in place of its
+ * command.
+ */
 import { pause } from '../model/deadline.ts';
 import { BypassError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
@@ -7,10 +10,17 @@ import type { Millis } from '../model/time.ts';
 const LOOKS = 500;
 const LOOK_INTERVAL: Millis = 10;
 
-export const START_DIRECTLY = 'Name a command that starts the program itself. Its servers may run in containers: see --stack.';
+export const START_DIRECTLY =
+  'Name a command that starts the program itself. Its servers may run in containers: see --stack.';
 
-/** The kernel closes the connections of a killed process. @throws BypassError if one stays open */
-export const checkDeath = async (copy: string, isConnected: () => Promise<boolean>): Promise<void> => {
+/**
+ * The kernel closes the connections of a killed process.
+ * @throws BypassError if one stays open
+ */
+export const checkDeath = async (
+  copy: string,
+  isConnected: () => Promise<boolean>,
+): Promise<void> => {
   for (let look = 0; look < LOOKS; look += 1) {
     if (!(await isConnected())) return;
     await pause(LOOK_INTERVAL);

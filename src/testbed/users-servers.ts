@@ -8,15 +8,20 @@ export type UsersServers =
   /** They run already: `--own-redis`, or `--server host:port`. */
   | { readonly kind: 'external'; readonly servers: readonly ExternalServer[] }
   /** Each run starts them as local processes: `--server 'command'`. */
-  | { readonly kind: 'commands'; readonly servers: readonly ServerCommand[]; readonly setup?: string | undefined }
+  | {
+      readonly kind: 'commands';
+      readonly servers: readonly ServerCommand[];
+      readonly setup?: string | undefined;
+    }
   /** `--on mysql`: our MariaDB, which is tested as a server of an unknown kind. */
   | { readonly kind: 'mysql'; readonly servers: readonly [{ readonly name: 'mysql' }] }
   /** Each run starts them in Docker: `--stack compose.yml`. */
   | ({ readonly kind: 'compose' } & Stack);
 
 /** Empty unless the servers run already. */
-export const externalServersOf = (usersServers: UsersServers | undefined): readonly ExternalServer[] =>
-  usersServers?.kind === 'external' ? usersServers.servers : [];
+export const externalServersOf = (
+  usersServers: UsersServers | undefined,
+): readonly ExternalServer[] => (usersServers?.kind === 'external' ? usersServers.servers : []);
 
 /** The names of the servers with the role `other`, as `--env` and scenarios use them. */
 export const serverNamesOf = (usersServers: UsersServers | undefined): readonly string[] =>
@@ -27,4 +32,6 @@ export const serverNamesOf = (usersServers: UsersServers | undefined): readonly 
 /** Whether the servers send all contenders to the same links. */
 export const sharesLinks = (usersServers: UsersServers | undefined): boolean =>
   usersServers?.kind === 'commands' &&
-  [...usersServers.servers.map(({ command }) => command), usersServers.setup ?? ''].some(announcesLink);
+  [...usersServers.servers.map(({ command }) => command), usersServers.setup ?? ''].some(
+    announcesLink,
+  );

@@ -5,7 +5,15 @@ import { Watch } from './watch.ts';
 
 let lines: HistoryEvent[];
 let watch: Watch;
-const line = (at: number): HistoryEvent => ({ writer: 'c1', incarnation: 1, seq: at, at, type: 'enter', op: at, key: 'k' });
+const line = (at: number): HistoryEvent => ({
+  writer: 'c1',
+  incarnation: 1,
+  seq: at,
+  at,
+  type: 'enter',
+  op: at,
+  key: 'k',
+});
 const write = (...ats: readonly number[]): void => {
   lines.push(...ats.map(line));
   watch.look();

@@ -1,4 +1,7 @@
-/** Follows the history while it is being written: it keeps the record of the run up to date, and waits for events in the order of the file. */
+/**
+ * Follows the history while it is being written: it keeps the record of the run up to date, and
+ * waits for events in the order of the file.
+ */
 import { RunState } from '../history/run-state.ts';
 import { TAP } from '../model/conversation.ts';
 import { TooLateError } from '../model/errors.ts';
@@ -7,16 +10,25 @@ import type { Millis } from '../model/time.ts';
 
 type Listener = (event: HistoryEvent) => void;
 
-/** A long run may never set a mark. Of more events than twice this number, `next` no longer finds the tap's and the oldest. */
+/**
+ * A long run may never set a mark. Of more events than twice this number, `next` no longer finds
+ * the tap's and the oldest.
+ */
 const KEPT_EVENTS = 50_000;
 
 export class Watch {
-  /** The record that the judge will build from the same lines. It has each line before any listener does. */
+  /**
+   * The record that the judge will build from the same lines. It has each line before any listener
+   * does.
+   */
   readonly run: RunState;
   #lines = 0;
   readonly #read: () => HistoryEvent[];
   readonly #listeners = new Set<Listener>();
-  /** The next event is the last. A listener may call `look`, and that call must go on in the order of the file. */
+  /**
+   * The next event is the last. A listener may call `look`, and that call must go on in the order
+   * of the file.
+   */
   #unread: HistoryEvent[] = [];
   #sinceMark: HistoryEvent[] = [];
 
@@ -30,8 +42,11 @@ export class Watch {
   look(): void {
     this.#unread = this.#read().toReversed().concat(this.#unread);
     for (let event = this.#unread.pop(); event; event = this.#unread.pop()) {
-      if (this.#sinceMark.length >= 2 * KEPT_EVENTS)
-        this.#sinceMark = this.#sinceMark.filter(({ writer }) => writer !== TAP).slice(-KEPT_EVENTS);
+      if (this.#sinceMark.length >= 2 * KEPT_EVENTS) {
+        this.#sinceMark = this.#sinceMark
+          .filter(({ writer }) => writer !== TAP)
+          .slice(-KEPT_EVENTS);
+      }
       this.#sinceMark.push(event);
       this.run.observe(event, ++this.#lines);
       for (const listener of this.#listeners) listener(event);
@@ -51,10 +66,15 @@ export class Watch {
   }
 
   /**
-   * Resolves with the first event since the mark for which `wanted` is true. `wanted` is called once for each event, in order, so it may count.
+   * Resolves with the first event since the mark for which `wanted` is true. `wanted` is called
+   * once for each event, in order, so it may count.
    * @throws TooLateError after `limit`
    */
-  async next(wanted: (event: HistoryEvent) => boolean, limit: Millis, signal: AbortSignal): Promise<HistoryEvent> {
+  async next(
+    wanted: (event: HistoryEvent) => boolean,
+    limit: Millis,
+    signal: AbortSignal,
+  ): Promise<HistoryEvent> {
     signal.throwIfAborted();
     this.look();
     const already = this.#sinceMark.find(wanted);

@@ -1,11 +1,18 @@
-/** The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of a call is stored. */
+/**
+ * The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of
+ * a call is stored.
+ */
 
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WORK_URL } from '../model/application.ts';
 import type { ClientTraffic } from '../model/client-traffic.ts';
-import { type ApiRequest, type SeenCall, seenCallOf } from '../workloads/application/witness/call-route.ts';
+import {
+  type ApiRequest,
+  type SeenCall,
+  seenCallOf,
+} from '../workloads/application/witness/call-route.ts';
 
 /** A longer body is cut off, and so names no key. */
 const LONGEST_BODY = 1 << 20;
@@ -30,7 +37,12 @@ const decoded = (path: string): string => {
   }
 };
 
-const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessage, body: string, response: ServerResponse): Call => {
+const callOf = (
+  copy: string,
+  { method = '', url = '', headers }: IncomingMessage,
+  body: string,
+  response: ServerResponse,
+): Call => {
   const [path = '', ...query] = url.split('?');
   return {
     copy,
@@ -42,7 +54,9 @@ const callOf = (copy: string, { method = '', url = '', headers }: IncomingMessag
     reset: () => void response.socket?.resetAndDestroy(),
     answer(text, status = 200) {
       const type = /^\s*[[{]/.test(text) ? 'application/json' : 'text/plain';
-      response.writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) }).end(text);
+      response
+        .writeHead(status, { 'content-type': type, 'content-length': Buffer.byteLength(text) })
+        .end(text);
     },
     onHangUp(listener) {
       response.once('close', () => response.writableEnded || listener());
@@ -65,11 +79,14 @@ export class WorkAddresses implements Disposable {
   wrongHeader: string | undefined;
 
   async open(copies: readonly string[]): Promise<void> {
-    await Promise.all(copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')));
+    await Promise.all(
+      copies.map((copy) => once(this.#serve(copy).listen(0, '127.0.0.1'), 'listening')),
+    );
   }
 
   #serve(copy: string): Server {
-    // Without a time limit, a client never sends its next call into a connection that is being closed.
+    // Without a time limit, a client never sends its next call into a connection that is being
+    // closed.
     const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
       let body = '';
       request.setEncoding('utf8');
@@ -79,8 +96,12 @@ export class WorkAddresses implements Disposable {
       request.once('end', () => this.#called(callOf(copy, request, body, response)));
     });
     server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
-      if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) this.hasUnencodedKey = true;
-      else this.hasForeignClient ||= error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
+      if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) {
+        this.hasUnencodedKey = true;
+      } else {
+        this.hasForeignClient ||=
+          error.code?.startsWith('HPE_') === true && error.code !== 'HPE_INVALID_EOF_STATE';
+      }
       socket.destroy();
     });
     const traffic = { openConnections: 0, sent: 0 };

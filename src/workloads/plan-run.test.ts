@@ -24,21 +24,40 @@ const scenarioOf = (more: Partial<Story>, whole: Partial<Scenario> = {}): Scenar
   stories: { independent: { ...story, ...more } },
   ...whole,
 });
-const inject = (fault: FaultSpec): Step => ({ name: fault.kind, when: { on: 'previous' }, inject: fault });
+const inject = (fault: FaultSpec): Step => ({
+  name: fault.kind,
+  when: { on: 'previous' },
+  inject: fault,
+});
 
 describe('planRun', () => {
   it('takes the lease that was asked for, unless a custom lock has one of its own', () => {
     const leaseWith = (own: { ownTtl?: number }): number => {
-      const traits = { word: 'enter', extends: false, key: 'orders', sameValue: false, fenced: false, ...own };
-      const lock = customLockDefinition({ source: { kind: 'program', command: ['worker'] }, on: 'independent', traits });
+      const traits = {
+        word: 'enter',
+        extends: false,
+        key: 'orders',
+        sameValue: false,
+        fenced: false,
+        ...own,
+      };
+      const lock = customLockDefinition({
+        source: { kind: 'program', command: ['worker'] },
+        on: 'independent',
+        traits,
+      });
       return planRun(scenarioOf({}), lock, { ...NOTHING, ttl: 5_000 }, 's').story.workload.ttl;
     };
     expect([leaseWith({}), leaseWith({ ownTtl: 10_000 })]).toEqual([5_000, 10_000]);
   });
 
   it('gives a lock the options that it knows, and the command line the last word', () => {
-    expect(planRun(scenarioOf({}), 'redlock', NOTHING, 's').lockOptions).toEqual({ nodeTimeout: '90' });
-    expect(planRun(scenarioOf({}), 'redlock', { lockOptions: { nodeTimeout: '5' } }, 's').lockOptions).toEqual({ nodeTimeout: '5' });
+    expect(planRun(scenarioOf({}), 'redlock', NOTHING, 's').lockOptions).toEqual({
+      nodeTimeout: '90',
+    });
+    expect(
+      planRun(scenarioOf({}), 'redlock', { lockOptions: { nodeTimeout: '5' } }, 's').lockOptions,
+    ).toEqual({ nodeTimeout: '5' });
   });
 
   it("takes the expectation of a broken lock first, then by name, by kind, and the story's own", () => {
@@ -51,7 +70,10 @@ describe('planRun', () => {
     expect(by(named, { expectOf })).toEqual(named.expect.redlock);
     const broken = [{ lock: 'redlock', expect: violates('release', 'broken') }];
     expect(by({ ...named, broken }, { expectOf })).toEqual(broken[0]?.expect);
-    expect(planRun(scenarioOf({}), 'redlock', { lockOptions: {}, expect: holds('given') }, 's').expectation).toEqual(holds('given'));
+    expect(
+      planRun(scenarioOf({}), 'redlock', { lockOptions: {}, expect: holds('given') }, 's')
+        .expectation,
+    ).toEqual(holds('given'));
   });
 
   it('gives separate links only to the targets of faults', () => {
@@ -65,11 +87,19 @@ describe('planRun', () => {
       contenderClocks: false,
       throttleCounts: false,
     });
-    expect(needs({ kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' }).contenders).toEqual(['c2']);
-    expect(needs({ kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' }).contenders).toEqual(['c1', 'c2', 'c3']);
-    expect(checkFault({ kind: 'cut-replication', to: ['redis-7'] }).needs.nodesWithOwnLinks).toEqual(['redis-7']);
+    expect(needs({ kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' }).contenders).toEqual([
+      'c2',
+    ]);
+    expect(
+      needs({ kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' }).contenders,
+    ).toEqual(['c1', 'c2', 'c3']);
+    expect(
+      checkFault({ kind: 'cut-replication', to: ['redis-7'] }).needs.nodesWithOwnLinks,
+    ).toEqual(['redis-7']);
     expect(needs({ kind: 'step-clock', nodes: 'all', by: 500 }).processControls).toBe(true);
-    expect(needs({ kind: 'step-contender-clock', contender: 'c1', by: 500 }).contenderClocks).toBe(true);
+    expect(needs({ kind: 'step-contender-clock', contender: 'c1', by: 500 }).contenderClocks).toBe(
+      true,
+    );
   });
 
   it.each([
@@ -80,7 +110,9 @@ describe('planRun', () => {
     [{ kind: 'kill-contender', contender: 'c1' }, false],
     [{ kind: 'latency', nodes: 'all', latency: 50 }, false],
   ] as const)('for %j asks for links that can be taken down: %s', (fault, outages) => {
-    expect(planRun(scenarioOf({ steps: [fault].map(inject) }), 'redlock', NOTHING, 's').needs.outages).toBe(outages);
+    expect(
+      planRun(scenarioOf({ steps: [fault].map(inject) }), 'redlock', NOTHING, 's').needs.outages,
+    ).toBe(outages);
   });
 
   it('makes steps of the faults that the seed draws: the same for the same seed, and each healed before the next', () => {
@@ -93,7 +125,8 @@ describe('planRun', () => {
       every: [100, 900],
       for: [200, 800],
     } as const;
-    const steps = (seed: string): readonly Step[] => planRun(scenarioOf({ random }), 'redlock', NOTHING, seed).story.steps;
+    const steps = (seed: string): readonly Step[] =>
+      planRun(scenarioOf({ random }), 'redlock', NOTHING, seed).story.steps;
     expect(steps('a')).toEqual(steps('a'));
     expect(steps('a')).not.toEqual(steps('b'));
     expect(steps('a')).toHaveLength(15);
@@ -102,24 +135,42 @@ describe('planRun', () => {
 
   it('refuses a fault on the holder of an optimistic lock', () => {
     const steps = [inject({ kind: 'kill', nodes: 'postgres-1' })];
-    const scenarioWith = (more: Partial<Story>) => scenarioOf({}, { stories: { 'postgresql-single': { ...story, ...more } } });
-    expect(() => planRun(scenarioWith({ steps }), 'postgres-version', NOTHING, 's')).toThrow(/is an optimistic lock without holders/);
-    expect(planRun(scenarioWith({ steps }), 'postgres-row', NOTHING, 's').lock.name).toBe('postgres-row');
-    expect(planRun(scenarioWith({}), 'postgres-version', NOTHING, 's').lock.name).toBe('postgres-version');
+    const scenarioWith = (more: Partial<Story>) =>
+      scenarioOf({}, { stories: { 'postgresql-single': { ...story, ...more } } });
+    expect(() => planRun(scenarioWith({ steps }), 'postgres-version', NOTHING, 's')).toThrow(
+      /is an optimistic lock without holders/,
+    );
+    expect(planRun(scenarioWith({ steps }), 'postgres-row', NOTHING, 's').lock.name).toBe(
+      'postgres-row',
+    );
+    expect(planRun(scenarioWith({}), 'postgres-version', NOTHING, 's').lock.name).toBe(
+      'postgres-version',
+    );
   });
 
   it('refuses fewer contenders than the story speaks of', () => {
     const scenario = scenarioOf({ workload: { ...story.workload, waiting: ['c3'] } });
-    expect(() => planRun(scenario, 'redlock', { lockOptions: {}, contenders: 2 }, 's')).toThrow(/--contenders 2: there is no contender c3/);
-    expect(planRun(scenario, 'redlock', { lockOptions: {}, contenders: 20 }, 's').story.workload.contenders).toBe(20);
+    expect(() => planRun(scenario, 'redlock', { lockOptions: {}, contenders: 2 }, 's')).toThrow(
+      /--contenders 2: there is no contender c3/,
+    );
+    expect(
+      planRun(scenario, 'redlock', { lockOptions: {}, contenders: 20 }, 's').story.workload
+        .contenders,
+    ).toBe(20);
   });
 
   it.each([
     [{ thresholds: ['wait.p99 < soon'] }, /cannot be read/],
     // @ts-expect-error a file may name any kind
     [{ steps: [inject({ kind: 'kil', nodes: 'redis-1' })] }, /unknown fault: kil/],
-    [{ steps: [inject({ kind: 'isolate-primary' })] }, /takes away the primary, and independent Redis has no replacement for it/],
-    [{ steps: [inject({ kind: 'latency', nodes: 'redis-1', latency: -1 })] }, /fault latency: latency/],
+    [
+      { steps: [inject({ kind: 'isolate-primary' })] },
+      /takes away the primary, and independent Redis has no replacement for it/,
+    ],
+    [
+      { steps: [inject({ kind: 'latency', nodes: 'redis-1', latency: -1 })] },
+      /fault latency: latency/,
+    ],
     [{ steps: [inject({ kind: 'step-clock', nodes: 'all', by: 10 })] }, /at least 100 ms/],
   ])('refuses %# before anything starts', (more, message) => {
     expect(() => planRun(scenarioOf(more), 'redlock', NOTHING, 's')).toThrow(message);
@@ -128,9 +179,21 @@ describe('planRun', () => {
   it.each([
     ['zookeeper', 'planned-failover', /asks for another leader, which ZooKeeper does not support/],
     ['consul', 'planned-failover', /asks for another leader, which Consul does not support/],
-    ['consul', 'isolate-primary', /cuts a server off from the others, and on Consul the traffic between servers bypasses/],
-    ['cluster', 'isolate-primary', /cuts a server off from the others, and on Redis Cluster the traffic between servers bypasses/],
-    ['cluster', 'cut-sentinels', /a fault that needs Sentinel, and this story runs on Redis Cluster/],
+    [
+      'consul',
+      'isolate-primary',
+      /cuts a server off from the others, and on Consul the traffic between servers bypasses/,
+    ],
+    [
+      'cluster',
+      'isolate-primary',
+      /cuts a server off from the others, and on Redis Cluster the traffic between servers bypasses/,
+    ],
+    [
+      'cluster',
+      'cut-sentinels',
+      /a fault that needs Sentinel, and this story runs on Redis Cluster/,
+    ],
   ] as const)('on %s, refuses %s before anything starts', (kind, fault, message) => {
     const stories = { [kind]: { ...story, steps: [inject({ kind: fault })] } };
     expect(() => planRun(scenarioOf({}, { stories }), kind, NOTHING, 's')).toThrow(message);

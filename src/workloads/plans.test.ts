@@ -1,6 +1,7 @@
 /**
- * Pins the plan of every scenario with every built-in lock, and with typical custom locks. After an intended change of a scenario or of the
- * planner, run `npx vitest run --project unit plans.test --update` and review the diff of `plans/`.
+ * Pins the plan of every scenario with every built-in lock, and with typical custom locks. After an
+ * intended change of a scenario or of the planner, run
+ * `npx vitest run --project unit plans.test --update` and review the diff of `plans/`.
  */
 import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
@@ -17,11 +18,22 @@ import { planRun, type RunPlan } from './plan-run.ts';
 const PROGRAM: Source = { kind: 'program', command: ['worker'] };
 const MODULE: Source = { kind: 'module', file: 'lock.mjs' };
 
-const customLock = (source: Source, on: TopologyKind, traits: Partial<LockTraits> = {}): LockDefinition =>
+const customLock = (
+  source: Source,
+  on: TopologyKind,
+  traits: Partial<LockTraits> = {},
+): LockDefinition =>
   customLockDefinition({
     source,
     on,
-    traits: { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false, ...traits },
+    traits: {
+      key: 'orders',
+      word: 'orders',
+      extends: false,
+      sameValue: false,
+      fenced: false,
+      ...traits,
+    },
   });
 
 const LOCKS_OF_SERVICE = { pattern: 'order:*', releases: ['DEL'] };
@@ -31,7 +43,12 @@ const CUSTOM_LOCKS: Readonly<Record<string, LockDefinition>> = {
   'program-on-three-servers': customLock(PROGRAM, 'independent', { servers: 3, ownTtl: 30_000 }),
   'program-with-wait': customLock(PROGRAM, 'sentinel', { waitsForReplicas: true, givesUp: true }),
   module: customLock(MODULE, 'independent', { extends: true, fenced: true }),
-  renewing: customLock(PROGRAM, 'consul', { renews: true, ownTtl: 10_000, delay: 15_000, staysWhenFree: true }),
+  renewing: customLock(PROGRAM, 'consul', {
+    renews: true,
+    ownTtl: 10_000,
+    delay: 15_000,
+    staysWhenFree: true,
+  }),
   session: customLock(PROGRAM, 'zookeeper', { renews: true, ownTtl: 6_000, queues: true }),
   connection: customLock(PROGRAM, 'postgresql', { ownTtl: null }),
   'job-queue': customLock(PROGRAM, 'sentinel', { jobDuration: 2_000 }),
@@ -42,16 +59,27 @@ const CUSTOM_LOCKS: Readonly<Record<string, LockDefinition>> = {
   }),
   'service-with-own-work': customLock(PROGRAM, 'single', {
     jobDuration: 200,
-    service: { hasOwnWork: true, busiestKey: 'order:7', locks: LOCKS_OF_SERVICE, log: { sample: [], prefix: '', suffix: '' } },
+    service: {
+      hasOwnWork: true,
+      busiestKey: 'order:7',
+      locks: LOCKS_OF_SERVICE,
+      log: { sample: [], prefix: '', suffix: '' },
+    },
   }),
-  'unknown-server': customLock(PROGRAM, 'other', { ownTtl: 7_500, askedTtl: 7_000, serverNames: ['a', 'b'] }),
+  'unknown-server': customLock(PROGRAM, 'other', {
+    ownTtl: 7_500,
+    askedTtl: 7_000,
+    serverNames: ['a', 'b'],
+  }),
 };
 
 /** Prose is no part of a plan's behaviour. */
 const PROSE = ['why', 'leftOut'];
 
 const isEmpty = (value: unknown): boolean =>
-  value === undefined || value === false || (typeof value === 'object' && Object.values(value ?? {}).every(isEmpty));
+  value === undefined ||
+  value === false ||
+  (typeof value === 'object' && Object.values(value ?? {}).every(isEmpty));
 
 /** One line without quotes. Fields are sorted, and empty ones are left out. */
 const inline = (value: unknown): string => {
@@ -59,7 +87,9 @@ const inline = (value: unknown): string => {
   if (typeof value !== 'object' || value === null) return String(value);
   const fields = Object.entries(value)
     .filter(([, field]) => !isEmpty(field))
-    .map(([name, field]) => (field === true || PROSE.includes(name) ? name : `${name}=${inline(field)}`));
+    .map(([name, field]) =>
+      field === true || PROSE.includes(name) ? name : `${name}=${inline(field)}`,
+    );
   return `{${fields.toSorted().join(' ')}}`;
 };
 
@@ -67,14 +97,18 @@ const storyLines = ({ story, needs }: RunPlan): string[] => {
   const { workload, steps, recovery, coverage, servers, thresholds } = story;
   return [
     `  ${inline(workload)}`,
-    ...steps.map(({ name, when, ...action }) => `    ${name}: ${inline(when)} -> ${inline(action)}`),
+    ...steps.map(
+      ({ name, when, ...action }) => `    ${name}: ${inline(when)} -> ${inline(action)}`,
+    ),
     `    then ${inline({ recovery, coverage, servers, thresholds, needs })}`,
   ];
 };
 
 const outcomeOf = ({ topology, expectation, reference, lockOptions }: RunPlan): string => {
   const options = isEmpty(lockOptions) ? '' : ` with ${inline(lockOptions)}`;
-  const ofReference = reference ? ` (${reference.lock}: ${expectationInWords(reference.expectation)})` : '';
+  const ofReference = reference
+    ? ` (${reference.lock}: ${expectationInWords(reference.expectation)})`
+    : '';
   return `on ${topology}${options}: ${expectationInWords(expectation)}${ofReference}`;
 };
 
@@ -87,7 +121,10 @@ const planOrRefusal = (scenario: Scenario, lock: LockDefinition): RunPlan | Usag
   }
 };
 
-const groupedBy = (plans: readonly RunPlan[], keyOf: (plan: RunPlan) => string): [string, RunPlan[]][] =>
+const groupedBy = (
+  plans: readonly RunPlan[],
+  keyOf: (plan: RunPlan) => string,
+): [string, RunPlan[]][] =>
   [...new Set(plans.map(keyOf))].map((key) => [key, plans.filter((plan) => keyOf(plan) === key)]);
 
 /** Locks with the same story share its lines. Locks for other servers are not listed. */
@@ -97,18 +134,24 @@ const scenarioLines = (scenario: Scenario, locks: readonly LockDefinition[]): st
     .map((lock) => planOrRefusal(scenario, lock));
   if (results.length === 0) return [];
   const plans = results.filter((result): result is RunPlan => !(result instanceof UsageError));
-  const planned = groupedBy(plans, (plan) => storyLines(plan).join('\n')).flatMap(([story, ofStory]) => [
-    story,
-    ...groupedBy(ofStory, outcomeOf).map(([outcome, alike]) => `    = ${alike.map(({ lock }) => lock.name).join(', ')} ${outcome}`),
-  ]);
-  const refused = results.flatMap((result) => (result instanceof UsageError ? [`  refused: ${result.message}`] : []));
+  const planned = groupedBy(plans, (plan) => storyLines(plan).join('\n')).flatMap(
+    ([story, ofStory]) => [
+      story,
+      ...groupedBy(ofStory, outcomeOf).map(
+        ([outcome, alike]) => `    = ${alike.map(({ lock }) => lock.name).join(', ')} ${outcome}`,
+      ),
+    ],
+  );
+  const refused = results.flatMap((result) =>
+    result instanceof UsageError ? [`  refused: ${result.message}`] : [],
+  );
   return [scenario.name, ...planned, ...new Set(refused), ''];
 };
 
-it.each([['built-in-locks', LOCKS] as const, ...Object.entries(CUSTOM_LOCKS).map(([name, lock]) => [name, [lock]] as const)])(
-  'plans every scenario as pinned: %s',
-  async (name, locks) => {
-    const lines = SCENARIOS.flatMap((scenario) => scenarioLines(scenario, locks));
-    await expect(lines.join('\n')).toMatchFileSnapshot(`plans/${name}.txt`);
-  },
-);
+it.each([
+  ['built-in-locks', LOCKS] as const,
+  ...Object.entries(CUSTOM_LOCKS).map(([name, lock]) => [name, [lock]] as const),
+])('plans every scenario as pinned: %s', async (name, locks) => {
+  const lines = SCENARIOS.flatMap((scenario) => scenarioLines(scenario, locks));
+  await expect(lines.join('\n')).toMatchFileSnapshot(`plans/${name}.txt`);
+});

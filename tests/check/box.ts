@@ -1,6 +1,7 @@
 /**
- * Isolates end-to-end test files from each other. As root, each runs in a box: its own processes, temporary files and network, and a Docker engine
- * if it needs one. Without boxes, files share the machine and must run one at a time.
+ * Isolates end-to-end test files from each other. As root, each runs in a box: its own processes,
+ * temporary files and network, and a Docker engine if it needs one. Without boxes, files share the
+ * machine and must run one at a time.
  */
 import { chmodSync, mkdirSync, mkdtempSync, rmdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +11,10 @@ import { type CommandResult, runCommand } from './run-command.ts';
 
 const BOX = new URL('box.sh', import.meta.url).pathname;
 const DIES_WITH_PARENT = ['setpriv', '--pdeathsig', 'KILL'];
-/** Debian's Consul links its own test helpers, which create this folder at every start, whatever TMPDIR says. */
+/**
+ * Debian's Consul links its own test helpers, which create this folder at every start, whatever
+ * TMPDIR says.
+ */
 const CONSULS_FOLDER = '/tmp/consul-test';
 
 export interface BoxNeeds {
@@ -41,24 +45,43 @@ export class Boxes implements Disposable {
     this.#isIsolating = (await this.#runInBox(['true'], {}, {})).ok;
   }
 
-  /** Builds these images from this machine's programs, for all engines. @returns undefined if there can be no engine */
+  /**
+   * Builds these images from this machine's programs, for all engines.
+   * @returns undefined if there can be no engine
+   */
   async buildImages(names: readonly string[]): Promise<CommandResult | undefined> {
     if (!this.#isIsolating && !(await engineAnswers())) return undefined;
-    const result = await this.run([process.execPath, 'dist/bin/redlock-chaos.js', 'images', 'build', ...names], {}, { engine: true });
+    const result = await this.run(
+      [process.execPath, 'dist/bin/redlock-chaos.js', 'images', 'build', ...names],
+      {},
+      { engine: true },
+    );
     return result.output.endsWith('dockerd does not start\n') ? undefined : result;
   }
 
-  run(words: readonly string[], env: Readonly<Record<string, string>>, needs: BoxNeeds): Promise<CommandResult> {
+  run(
+    words: readonly string[],
+    env: Readonly<Record<string, string>>,
+    needs: BoxNeeds,
+  ): Promise<CommandResult> {
     return this.#isIsolating ? this.#runInBox(words, env, needs) : runCommand(words, env);
   }
 
-  async #runInBox(words: readonly string[], env: Readonly<Record<string, string>>, { outside, engine }: BoxNeeds): Promise<CommandResult> {
+  async #runInBox(
+    words: readonly string[],
+    env: Readonly<Record<string, string>>,
+    { outside, engine }: BoxNeeds,
+  ): Promise<CommandResult> {
     this.#count += 1;
     const folder = join(this.folder, String(this.#count));
     mkdirSync(folder);
     // An engine would add its bridge and firewall rules to the machine's network.
     const box = outside ? [BOX, 'machine', ''] : [BOX, 'own', engine ? this.#images : ''];
-    const result = await runCommand([...box, ...words], { ...env, TMPDIR: folder }, DIES_WITH_PARENT);
+    const result = await runCommand(
+      [...box, ...words],
+      { ...env, TMPDIR: folder },
+      DIES_WITH_PARENT,
+    );
     rmSync(folder, { recursive: true });
     return result;
   }

@@ -1,4 +1,7 @@
-/** Runs the jobs of a check: first those without servers, then end-to-end files side by side, then files that need a calm machine, then reruns. */
+/**
+ * Runs the jobs of a check: first those without servers, then end-to-end files side by side, then
+ * files that need a calm machine, then reruns.
+ */
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -19,7 +22,10 @@ import { sideBySide } from './side-by-side.ts';
 import { Summary } from './summary.ts';
 import { hasConcurrentTests, hasTag, needsEngine } from './test-file.ts';
 
-/** An end-to-end test waits about half of its time. A file whose tests run concurrently counts twice. */
+/**
+ * An end-to-end test waits about half of its time. A file whose tests run concurrently counts
+ * twice.
+ */
 const FILES_AT_ONCE = 2 * availableParallelism();
 /** More failures than these are not flakes, and their reruns would take too long. */
 const MOST_RERUNS = 20;
@@ -45,17 +51,23 @@ export class Check {
     rmSync(this.#failuresFolder, { recursive: true, force: true });
     mkdirSync(this.#failuresFolder, { recursive: true });
     this.#durations = new Durations(options.folder);
-    this.#unfinished = options.files.length === 0 ? new Unfinished(options.folder, jobs) : undefined;
+    this.#unfinished =
+      options.files.length === 0 ? new Unfinished(options.folder, jobs) : undefined;
   }
 
   /** @returns whether the check has passed */
   async run(): Promise<boolean> {
-    const fileJobs = this.#jobs.filter((job): job is FileJob => 'file' in job && job.project === this.#options.project);
+    const fileJobs = this.#jobs.filter(
+      (job): job is FileJob => 'file' in job && job.project === this.#options.project,
+    );
     const codeJobs = this.#jobs.filter((job) => !fileJobs.includes(job as FileJob));
     const runnable = await this.#runnableOf(fileJobs);
     // This mostly waits for registries.
     const preparations = new Preparations(runnable);
-    await Promise.all([this.#buildImages(runnable), forEach(codeJobs, availableParallelism(), (job) => this.#runJob(job))]);
+    await Promise.all([
+      this.#buildImages(runnable),
+      forEach(codeJobs, availableParallelism(), (job) => this.#runJob(job)),
+    ]);
     const alone = runnable.filter(({ file }) => hasTag(file, 'alone'));
     await this.#runSideBySide(
       runnable.filter((job) => !alone.includes(job)),
@@ -65,7 +77,10 @@ export class Check {
     await forEach(alone, 1, (job) => this.#runJob(job));
     await this.#rerunFailures();
     const { setup } = this.#options;
-    sayTime(setup + elapsed(), `in all, with ${minutes(setup)} to install and build  (CPU ${minutes(this.#cpu)})\n`);
+    sayTime(
+      setup + elapsed(),
+      `in all, with ${minutes(setup)} to install and build  (CPU ${minutes(this.#cpu)})\n`,
+    );
     this.#summary.print();
     return !this.#summary.hasFailures;
   }
@@ -76,14 +91,18 @@ export class Check {
 
   async #runnableOf(jobs: readonly FileJob[]): Promise<readonly FileJob[]> {
     if (jobs.length === 0 || this.#options.project !== 'e2e') return jobs;
-    for (const server of missingServers(this.#options.full)) this.#lacks(`tests that need ${server}, which is not installed`);
+    for (const server of missingServers(this.#options.full)) {
+      this.#lacks(`tests that need ${server}, which is not installed`);
+    }
     const obstacle = await obstacleToRuns();
     if (obstacle !== undefined) {
       for (const { file } of jobs) this.#lacks(`${file}: ${obstacle}`);
       return [];
     }
     await this.#boxes.probe();
-    if (!this.#boxes.isIsolating) say('End-to-end files run one at a time: it takes root to isolate them.');
+    if (!this.#boxes.isIsolating) {
+      say('End-to-end files run one at a time: it takes root to isolate them.');
+    }
     return jobs;
   }
 
@@ -99,7 +118,8 @@ export class Check {
 
   /** The longest first, so that no file runs alone at the end. */
   async #runSideBySide(jobs: readonly FileJob[], preparations: Preparations): Promise<void> {
-    const secondsOf = (job: FileJob): number => this.#durations.wallOf(job) ?? (hasTag(job.file, 'long') ? 300 : 30);
+    const secondsOf = (job: FileJob): number =>
+      this.#durations.wallOf(job) ?? (hasTag(job.file, 'long') ? 300 : 30);
     const sharesMachine = this.#options.project === 'e2e' && !this.#boxes.isIsolating;
     await sideBySide(
       jobs.toSorted((one, other) => secondsOf(other) - secondsOf(one)),
@@ -114,7 +134,12 @@ export class Check {
   }
 
   #runTests(job: TestJob): Promise<TestResults> {
-    return runTests(job, { boxes: this.#boxes, hasEngine: this.#hasEngine, config: this.#options.config, failures: this.#failuresFolder });
+    return runTests(job, {
+      boxes: this.#boxes,
+      hasEngine: this.#hasEngine,
+      config: this.#options.config,
+      failures: this.#failuresFolder,
+    });
   }
 
   #report(title: string, { ok, output, wall, cpu }: CommandResult): void {
@@ -135,14 +160,24 @@ export class Check {
     }
     const results = await this.#runTests(job);
     const failures = results.outcomes.filter(hasFailed);
-    this.#report(`${titleOf(job)}  ${tally(countsOf(results.outcomes))}`, { ...results, ok: failures.length === 0 });
+    this.#report(`${titleOf(job)}  ${tally(countsOf(results.outcomes))}`, {
+      ...results,
+      ok: failures.length === 0,
+    });
     this.#durations.store(job, results);
     this.#noteRepeatedRuns(job, results);
     const skipped = results.outcomes.filter(({ state }) => state === 'skipped');
     // The full check promises each of its stories.
     const mustRun = this.#options.full && job.file?.startsWith('tests/scenarios/') === true;
-    for (const outcome of skipped) this.#summary.note(mustRun ? 'FAILED' : 'SKIPPED', `${nameOf(outcome)}${mustRun ? ': skipped' : ''}`);
-    for (const { state } of results.outcomes) if (state === 'passed') this.#summary.pass();
+    for (const outcome of skipped) {
+      this.#summary.note(
+        mustRun ? 'FAILED' : 'SKIPPED',
+        `${nameOf(outcome)}${mustRun ? ': skipped' : ''}`,
+      );
+    }
+    for (const { state } of results.outcomes) {
+      if (state === 'passed') this.#summary.pass();
+    }
     const unpassed = [...failures, ...(mustRun ? skipped : [])];
     if (unpassed.length > 0) this.#failures.set(job, unpassed);
     this.#recordRest(job, unpassed);
@@ -164,7 +199,9 @@ export class Check {
       const rest = unpassed.filter((outcome) => !hasFailed(outcome));
       for (const outcome of unpassed.filter(hasFailed)) {
         const { state, why } =
-          count > MOST_RERUNS ? ({ state: 'failed', why: 'too many failures to rerun' } as const) : await this.#rerun(job, outcome);
+          count > MOST_RERUNS
+            ? ({ state: 'failed', why: 'too many failures to rerun' } as const)
+            : await this.#rerun(job, outcome);
         const line = `${nameOf(outcome) || titleOf(job)}: ${why}`;
         if (state === 'failed' || (state === 'flaky' && this.#options.strict)) {
           this.#summary.note('FAILED', line);
@@ -181,7 +218,10 @@ export class Check {
   #rerun({ quick = false }: TestJob, outcome: Outcome): Promise<Rerun> {
     return rerun(outcome, async (job) => {
       const results = await this.#runTests({ ...job, quick });
-      this.#report(`rerun of ${nameOf(outcome)}`, { ...results, ok: !results.outcomes.some(hasFailed) });
+      this.#report(`rerun of ${nameOf(outcome)}`, {
+        ...results,
+        ok: !results.outcomes.some(hasFailed),
+      });
       this.#noteRepeatedRuns(job, results);
       return results;
     });

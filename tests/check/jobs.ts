@@ -23,7 +23,8 @@ export type FileJob = TestJob & { readonly file: string };
 
 export type Job = LintJob | TestJob;
 
-export const titleOf = (job: Job): string => ('script' in job ? job.script : (job.file ?? job.project));
+export const titleOf = (job: Job): string =>
+  'script' in job ? job.script : (job.file ?? job.project);
 
 export const VITEST = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 
@@ -39,7 +40,8 @@ const END_TO_END = {
 /** `code` needs no servers. */
 export const PARTS = ['code', ...Object.keys(END_TO_END)];
 
-const partOf = (file: string): string | undefined => Object.entries(END_TO_END).find(([, pattern]) => pattern.test(file))?.[0];
+const partOf = (file: string): string | undefined =>
+  Object.entries(END_TO_END).find(([, pattern]) => pattern.test(file))?.[0];
 
 /** The slowest first. */
 const codeJobs = (full: boolean): Job[] => [
@@ -54,10 +56,21 @@ const endToEndFiles = async (): Promise<readonly string[]> => {
   return files.sort();
 };
 
-export const jobsOf = async (parts: readonly string[], full: boolean, nightly: boolean): Promise<Job[]> => [
+export const jobsOf = async (
+  parts: readonly string[],
+  full: boolean,
+  nightly: boolean,
+): Promise<Job[]> => [
   ...(parts.includes('code') ? codeJobs(full) : []),
   ...(await endToEndFiles())
     .filter((file) => parts.includes(partOf(file) ?? '') && (full || hasQuickTests(file)))
     .filter((file) => nightly || !hasTag(file, 'nightly'))
-    .map((file): Job => ({ project: 'e2e', file, quick: !full, ...(full && !nightly && { without: 'nightly' }) })),
+    .map(
+      (file): Job => ({
+        project: 'e2e',
+        file,
+        quick: !full,
+        ...(full && !nightly && { without: 'nightly' }),
+      }),
+    ),
 ];

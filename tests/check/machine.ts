@@ -1,4 +1,7 @@
-/** What this machine lacks. The default check skips the tests that need it, and the full check fails. */
+/**
+ * What this machine lacks. The default check skips the tests that need it, and the full check
+ * fails.
+ */
 
 import { messageOf } from '../../src/model/errors.ts';
 import { KINDS } from '../../src/servers/kinds.ts';
@@ -13,7 +16,12 @@ export const missingServers = (full: boolean): readonly string[] =>
   );
 
 /** Why no end-to-end test can run here; undefined if they can. */
-export const obstacleToRuns = (): Promise<string | undefined> => checkLocalMode().then(() => undefined, messageOf);
+export const obstacleToRuns = (): Promise<string | undefined> =>
+  checkLocalMode().then(() => undefined, messageOf);
 
 /** Every engine gets a copy of these images, so tests build the large ones themselves. */
-export const imagesFor = (full: boolean): readonly string[] => ['redis', 'toxiproxy', ...(full ? ['etcd', 'postgres', 'pgbouncer'] : [])];
+export const imagesFor = (full: boolean): readonly string[] => [
+  'redis',
+  'toxiproxy',
+  ...(full ? ['etcd', 'postgres', 'pgbouncer'] : []),
+];

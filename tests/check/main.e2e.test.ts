@@ -1,7 +1,15 @@
 /** How the check treats each kind of failure. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -17,20 +25,33 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const sample = (name: string): string => `tests/check/samples/${name}.sample.ts`;
 
 const wordsFor = (...words: readonly string[]): readonly string[] => {
-  const config = ['--project', 'samples', '--config', 'tests/check/samples/vitest.config.ts', '--folder', join(folder, 'check')];
+  const config = [
+    '--project',
+    'samples',
+    '--config',
+    'tests/check/samples/vitest.config.ts',
+    '--folder',
+    join(folder, 'check'),
+  ];
   return ['--import', 'tsx', 'tests/check/main.ts', ...config, ...words];
 };
 
 /** `lines`: the summary, which follows the last empty line. */
-const check = async (...words: readonly string[]): Promise<{ ok: boolean; lines: string[]; output: string }> => {
-  const { ok, output } = await runCommand([process.execPath, ...wordsFor(...words)], { REDLOCK_CHAOS_SAMPLES: folder });
+const check = async (
+  ...words: readonly string[]
+): Promise<{ ok: boolean; lines: string[]; output: string }> => {
+  const { ok, output } = await runCommand([process.execPath, ...wordsFor(...words)], {
+    REDLOCK_CHAOS_SAMPLES: folder,
+  });
   return { ok, output, lines: output.trimEnd().split('\n\n').at(-1)?.split('\n') ?? [] };
 };
 
 const stored = (name: string): string => readFileSync(join(folder, 'check', name), 'utf8');
 
 it('names and counts flaky tests and repeated runs, and stores output and durations', async () => {
-  const { ok, output, lines } = await check(...['fails-beside-others', 'other', 'product-retries'].map(sample));
+  const { ok, output, lines } = await check(
+    ...['fails-beside-others', 'other', 'product-retries'].map(sample),
+  );
   expect(lines, output).toEqual([
     `SKIPPED: ${sample('other')}  is skipped`,
     `REPEATED: ${sample('product-retries')}  baseline on single: inconclusive, holds`,
@@ -50,7 +71,9 @@ it('fails for a flaky test with --strict', async () => {
 });
 
 it('fails for a test that fails its rerun, and at once for a wrong verdict or a failed hook', async () => {
-  const { ok, output, lines } = await check(...['always-fails', 'wrong-verdict', 'hook-fails-once'].map(sample));
+  const { ok, output, lines } = await check(
+    ...['always-fails', 'wrong-verdict', 'hook-fails-once'].map(sample),
+  );
   expect(lines, output).toEqual([
     `FAILED: ${sample('always-fails')}  fails (always), in a title with [brackets]: failed rerun 1 too`,
     `FAILED: ${sample('hook-fails-once')}: failed outside its tests`,
@@ -75,9 +98,14 @@ it('repeats an inconclusive test twice at most, and not after a wrong verdict', 
 it('runs only what has not passed with --failed', async () => {
   const job = { project: 'samples', file: sample('wrong-verdict') };
   mkdirSync(join(folder, 'check'));
-  writeFileSync(join(folder, 'check/unfinished.json'), JSON.stringify([job, { ...job, file: sample('product-retries') }]));
+  writeFileSync(
+    join(folder, 'check/unfinished.json'),
+    JSON.stringify([job, { ...job, file: sample('product-retries') }]),
+  );
   expect((await check('--failed')).lines.at(-1)).toBe('1 passed, 1 failed, 0 skipped');
-  expect(JSON.parse(stored('unfinished.json'))).toEqual([{ ...job, tests: ['would pass the next time'] }]);
+  expect(JSON.parse(stored('unfinished.json'))).toEqual([
+    { ...job, tests: ['would pass the next time'] },
+  ]);
   expect((await check('--failed')).lines.at(-1)).toBe('1 passed, 0 failed, 0 skipped');
   expect(JSON.parse(stored('unfinished.json'))).toEqual([]);
 });
@@ -93,7 +121,13 @@ it('leaves nothing in the temporary folder after a signal', async () => {
   mkdirSync(temporary);
   const env = { ...process.env, REDLOCK_CHAOS_SAMPLES: folder, TMPDIR: temporary };
   const child = spawn(process.execPath, wordsFor(sample('other')), { env, stdio: 'ignore' });
-  await until(50_000, 'its test', async () => existsSync(join(folder, 'other began')) || undefined, undefined, 20);
+  await until(
+    50_000,
+    'its test',
+    async () => existsSync(join(folder, 'other began')) || undefined,
+    undefined,
+    20,
+  );
   const ended = once(child, 'exit');
   child.kill('SIGTERM');
   expect(await ended).toEqual([143, null]);

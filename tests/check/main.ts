@@ -1,4 +1,7 @@
-/** The check, on what `bin/check` has installed and built. Its last line is `N passed, N failed, N skipped`. See `docs/contributing.md`. */
+/**
+ * The check, on what `bin/check` has installed and built. Its last line is
+ * `N passed, N failed, N skipped`. See `docs/contributing.md`.
+ */
 import { constants } from 'node:os';
 import { Boxes } from './box.ts';
 import { Check } from './check.ts';
@@ -7,9 +10,19 @@ import { type Options, readOptions, refuse } from './options.ts';
 import { Unfinished } from './records.ts';
 import { stopCommands } from './run-command.ts';
 
-const chooseJobs = async ({ failed, folder, files, project, parts, full, nightly }: Options): Promise<readonly Job[]> => {
+const chooseJobs = async ({
+  failed,
+  folder,
+  files,
+  project,
+  parts,
+  full,
+  nightly,
+}: Options): Promise<readonly Job[]> => {
   if (failed) return Unfinished.of(folder) ?? refuse('--failed needs an earlier check');
-  return files.length > 0 ? files.map((file) => ({ project, file })) : await jobsOf(parts, full, nightly);
+  return files.length > 0
+    ? files.map((file) => ({ project, file }))
+    : await jobsOf(parts, full, nightly);
 };
 
 const options = readOptions();
@@ -18,10 +31,11 @@ using boxes = new Boxes();
 // For the commands that run outside a box, such as the unit tests.
 process.env['TMPDIR'] = boxes.folder;
 delete process.env['TSX_DISABLE_CACHE'];
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   process.once(signal, async () => {
     await stopCommands();
     boxes[Symbol.dispose]();
     process.exit(128 + constants.signals[signal]);
   });
+}
 process.exitCode = (await new Check(options, boxes, jobs).run()) ? 0 : 1;

@@ -44,7 +44,9 @@ const parse = (): Options => {
   const parts = positionals.filter((word) => !files.includes(word));
   const unknown = parts.find((part) => !PARTS.includes(part));
   if (unknown !== undefined) throw new Error(`"${unknown}" is neither a part nor a test file`);
-  if ([values.failed, files.length, parts.length].filter(Boolean).length > 1) throw new Error('Choose one of --failed, parts and files');
+  if ([values.failed, files.length, parts.length].filter(Boolean).length > 1) {
+    throw new Error('Choose one of --failed, parts and files');
+  }
   return {
     ...values,
     full: values.full || values.nightly,

@@ -8,7 +8,8 @@ type Errors = readonly { readonly name?: string | undefined }[];
 const namesOf = (errors: Errors): string[] => errors.map(({ name = 'Error' }) => name);
 
 /** As `--testNamePattern` compares it. */
-const fullNameOf = ({ name, parent }: TestCase | TestSuite): string => (parent.type === 'module' ? name : `${fullNameOf(parent)} ${name}`);
+const fullNameOf = ({ name, parent }: TestCase | TestSuite): string =>
+  parent.type === 'module' ? name : `${fullNameOf(parent)} ${name}`;
 
 const ofTest = (test: TestCase): Outcome => {
   const { state, errors = [] } = test.result();
@@ -25,9 +26,20 @@ const ofTest = (test: TestCase): Outcome => {
 };
 
 const ofModule = (module: TestModule): Outcome[] => {
-  const errors: Errors = [...module.errors(), ...[...module.children.allSuites()].flatMap((suite) => suite.errors())];
+  const errors: Errors = [
+    ...module.errors(),
+    ...[...module.children.allSuites()].flatMap((suite) => suite.errors()),
+  ];
   const { project, relativeModuleId: file } = module;
-  const itself: Outcome = { project: project.name, file, test: '', state: 'failed', took: 0, tags: [], errors: namesOf(errors) };
+  const itself: Outcome = {
+    project: project.name,
+    file,
+    test: '',
+    state: 'failed',
+    took: 0,
+    tags: [],
+    errors: namesOf(errors),
+  };
   return [...[...module.children.allTests()].map(ofTest), ...(errors.length > 0 ? [itself] : [])];
 };
 

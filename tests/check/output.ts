@@ -13,4 +13,5 @@ export const minutes = (length: Millis): string => {
 };
 
 export const say = (line: string): void => void process.stdout.write(`${line}\n`);
-export const sayTime = (took: Millis, what: string): void => say(`${minutes(took).padStart(7)}  ${what}`);
+export const sayTime = (took: Millis, what: string): void =>
+  say(`${minutes(took).padStart(7)}  ${what}`);

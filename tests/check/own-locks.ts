@@ -1,4 +1,7 @@
-/** Builds the starters that `init` writes, as users would, and installs lock libraries. If one cannot be built, its tests are skipped. */
+/**
+ * Builds the starters that `init` writes, as users would, and installs lock libraries. If one
+ * cannot be built, its tests are skipped.
+ */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { STARTERS } from '../../src/cli/commands/starters.ts';
@@ -34,7 +37,11 @@ const LANGUAGES = [
 const QUICK_LANGUAGES = ['python', 'module'];
 
 /** Go builds client-go faster without optimisation and debug information. */
-const QUICK_BUILD = { GOFLAGS: `${process.env['GOFLAGS'] ?? ''} '-gcflags=all=-N -l -dwarf=false'`, GOGC: '400', CGO_ENABLED: '0' };
+const QUICK_BUILD = {
+  GOFLAGS: `${process.env['GOFLAGS'] ?? ''} '-gcflags=all=-N -l -dwarf=false'`,
+  GOGC: '400',
+  CGO_ENABLED: '0',
+};
 
 export const makeOwnLock = async (language: string): Promise<void> => {
   const folder = join(ownLocks(), language);
@@ -43,7 +50,8 @@ export const makeOwnLock = async (language: string): Promise<void> => {
   rmSync(half, { recursive: true, force: true });
   mkdirSync(half, { recursive: true });
   // Not into the machine's own Python, and not into the project's own node_modules.
-  const prepare = STARTERS[language]?.prepare.replace('pip install', 'pip install --quiet --target lib') ?? '';
+  const prepare =
+    STARTERS[language]?.prepare.replace('pip install', 'pip install --quiet --target lib') ?? '';
   const script = `echo '{}' >package.json && "${process.execPath}" "${COMMAND}" init ${language} && { ${prepare}\n}`;
   const result = await runCommand(['sh', '-c', `cd "${half}" && ${script}`], QUICK_BUILD);
   if (result.ok) renameSync(half, folder);
@@ -52,11 +60,22 @@ export const makeOwnLock = async (language: string): Promise<void> => {
 
 /** For the modules in tests/libraries. */
 const installLibraries = async (): Promise<void> => {
-  const result = await runCommand(['npm', 'install', '--prefix', 'tests/libraries', '--no-package-lock', '--no-audit', '--no-fund']);
+  const result = await runCommand([
+    'npm',
+    'install',
+    '--prefix',
+    'tests/libraries',
+    '--no-package-lock',
+    '--no-audit',
+    '--no-fund',
+  ]);
   if (!result.ok) say(`The lock libraries cannot be installed: ${lastLineOf(result)}`);
 };
 
-/** Installs a sample's Python packages in its `lib`. A `lib` of other requirements is replaced: the machine's own packages would hide its gaps. */
+/**
+ * Installs a sample's Python packages in its `lib`. A `lib` of other requirements is replaced: the
+ * machine's own packages would hide its gaps.
+ */
 const PIP = `cmp -s requirements.txt lib/requirements.txt ||
   { rm -rf lib && pip install --quiet --target lib --requirement requirements.txt && cp requirements.txt lib; }`;
 
@@ -66,9 +85,11 @@ const SAMPLES: Readonly<Record<string, string>> = {
   'tests/services/fastapi/': PIP,
   'tests/services/celery/': PIP,
   'tests/services/postgres/': PIP,
-  'tests/services/express/': '[ -e node_modules ] || npm install --no-package-lock --no-audit --no-fund',
+  'tests/services/express/':
+    '[ -e node_modules ] || npm install --no-package-lock --no-audit --no-fund',
   'tests/services/go/': '[ -e shop ] || go build -o shop .',
-  'tests/services/spring/': '[ -e target/dependency ] || mvn -q compile dependency:copy-dependencies',
+  'tests/services/spring/':
+    '[ -e target/dependency ] || mvn -q compile dependency:copy-dependencies',
 };
 
 const prepareSample = async (folder: string, command: string): Promise<void> => {
@@ -78,7 +99,12 @@ const prepareSample = async (folder: string, command: string): Promise<void> => 
 
 const INSTALLS: Readonly<Record<string, () => Promise<void>>> = {
   'tests/libraries/': installLibraries,
-  ...Object.fromEntries(Object.entries(SAMPLES).map(([folder, command]) => [folder, () => prepareSample(folder, command)])),
+  ...Object.fromEntries(
+    Object.entries(SAMPLES).map(([folder, command]) => [
+      folder,
+      () => prepareSample(folder, command),
+    ]),
+  ),
 };
 
 /** Folders of `INSTALLS`, and starters. A file that does not name its starters needs them all. */
@@ -88,7 +114,9 @@ const needsOf = ({ file, quick, without }: FileJob): readonly string[] => {
   const named = startersNamedIn(file);
   const starters = named.length + folders.length > 0 ? named : LANGUAGES;
   const isUsed = (language: string): boolean =>
-    quick ? QUICK_LANGUAGES.includes(language) : without !== 'nightly' || !NIGHTLY_STARTERS.includes(language);
+    quick
+      ? QUICK_LANGUAGES.includes(language)
+      : without !== 'nightly' || !NIGHTLY_STARTERS.includes(language);
   return [...folders, ...starters.filter(isUsed)];
 };
 

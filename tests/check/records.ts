@@ -1,13 +1,19 @@
-/** What a check leaves for the next one: the duration of each job, and the jobs that have not passed. */
+/**
+ * What a check leaves for the next one: the duration of each job, and the jobs that have not
+ * passed.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Job, titleOf } from './jobs.ts';
 import type { CommandResult } from './run-command.ts';
 
-const read = <T>(path: string, fallback: T): T => (existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : fallback);
-const write = (path: string, value: unknown): void => writeFileSync(path, `${JSON.stringify(value, undefined, 2)}\n`);
+const read = <T>(path: string, fallback: T): T =>
+  existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : fallback;
+const write = (path: string, value: unknown): void =>
+  writeFileSync(path, `${JSON.stringify(value, undefined, 2)}\n`);
 
-const keyOf = (job: Job): string => `${titleOf(job)}${'quick' in job && job.quick ? ' (quick)' : ''}`;
+const keyOf = (job: Job): string =>
+  `${titleOf(job)}${'quick' in job && job.quick ? ' (quick)' : ''}`;
 const seconds = (millis: number): number => Math.round(millis / 100) / 10;
 
 /** The latest wall time and CPU time of each job, in seconds. */

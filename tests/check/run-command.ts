@@ -22,7 +22,10 @@ const TIMED = ['bash', '-c', '"$@" 3>&-; status=$?; LC_ALL=C; times >&3; exit $s
 
 /** `times` prints `1m2.345s 0m0.120s` for the shell, and again for its children. */
 const sumOfTimes = (times: string): Millis =>
-  [...times.matchAll(/(\d+)m([\d.]+)s/g)].reduce((sum, [, minutes, seconds]) => sum + (Number(minutes) * 60 + Number(seconds)) * 1_000, 0);
+  [...times.matchAll(/(\d+)m([\d.]+)s/g)].reduce(
+    (sum, [, minutes, seconds]) => sum + (Number(minutes) * 60 + Number(seconds)) * 1_000,
+    0,
+  );
 
 const running = new Set<ChildProcess>();
 const killGroup = ({ pid }: ChildProcess): void => void (pid !== undefined && kill(-pid));
@@ -47,13 +50,18 @@ export const runCommand = async (
   if (isStopped) return never;
   const [program = '', ...rest] = [...under, ...TIMED, ...words];
   const began = elapsed();
-  const child = spawn(program, rest, { env: { ...process.env, ...env }, stdio: ['ignore', 'pipe', 'pipe', 'pipe'], detached: true });
+  const child = spawn(program, rest, {
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
+    detached: true,
+  });
   running.add(child);
   let [output, times] = ['', ''];
-  for (const stream of [child.stdout, child.stderr])
+  for (const stream of [child.stdout, child.stderr]) {
     stream?.on('data', (chunk) => {
       output += String(chunk);
     });
+  }
   child.stdio[3]?.on('data', (chunk) => {
     times += String(chunk);
   });
@@ -68,7 +76,13 @@ export const runCommand = async (
   clearTimeout(limit);
   running.delete(child);
   if (isStopped) return never;
-  return { ok: code === 0, output: stripVTControlCharacters(output), wall: elapsed() - began, cpu: sumOfTimes(times) };
+  return {
+    ok: code === 0,
+    output: stripVTControlCharacters(output),
+    wall: elapsed() - began,
+    cpu: sumOfTimes(times),
+  };
 };
 
-export const lastLineOf = ({ output }: CommandResult): string => output.trimEnd().split('\n').at(-1) ?? '';
+export const lastLineOf = ({ output }: CommandResult): string =>
+  output.trimEnd().split('\n').at(-1) ?? '';

@@ -38,16 +38,24 @@ const repeatedRunsIn = (folder: string): string[] =>
     .filter((entry) => entry.isDirectory())
     .flatMap(({ name }) => {
       const { scenario, lock, tries } = resultIn(join(folder, name));
-      return tries ? [`${scenario} on ${lock}: ${tries.map(({ verdict }) => verdict).join(', ')}`] : [];
+      return tries
+        ? [`${scenario} on ${lock}: ${tries.map(({ verdict }) => verdict).join(', ')}`]
+        : [];
     });
 
 /** vitest reports the tests that a filter excludes as skipped. */
 const isSelected = ({ test, tags }: Outcome, { tests, quick, without }: TestJob): boolean =>
-  test === '' || ((tests?.includes(test) ?? true) && (!quick || tags.includes('quick')) && !(without && tags.includes(without)));
+  test === '' ||
+  ((tests?.includes(test) ?? true) &&
+    (!quick || tags.includes('quick')) &&
+    !(without && tags.includes(without)));
 
 let count = 0;
 
-export const runTests = async (job: TestJob, { boxes, hasEngine, config, failures }: TestSetting): Promise<TestResults> => {
+export const runTests = async (
+  job: TestJob,
+  { boxes, hasEngine, config, failures }: TestSetting,
+): Promise<TestResults> => {
   const { project, file = '', tests, quick = false } = job;
   count += 1;
   const name = `runs-${count}`;
@@ -63,13 +71,18 @@ export const runTests = async (job: TestJob, { boxes, hasEngine, config, failure
   const reported: Outcome[] = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : [];
   const outcomes = reported.filter((outcome) => isSelected(outcome, job));
   // Neither a crash of vitest nor a test that did not run again may look like a pass.
-  const hasRun = (test: string): boolean => outcomes.some((outcome) => outcome.test === test && outcome.state !== 'skipped');
+  const hasRun = (test: string): boolean =>
+    outcomes.some((outcome) => outcome.test === test && outcome.state !== 'skipped');
   const isComplete = result.ok && outcomes.length > 0 && (tests ?? []).every(hasRun);
-  if (!isComplete && !outcomes.some(hasFailed)) outcomes.push({ project, file, test: '', state: 'failed', took: 0, tags: [], errors: [] });
+  if (!isComplete && !outcomes.some(hasFailed)) {
+    outcomes.push({ project, file, test: '', state: 'failed', took: 0, tags: [], errors: [] });
+  }
   const repeatedRuns = repeatedRunsIn(runs);
   const isKept = existsSync(runs) && (outcomes.some(hasFailed) || repeatedRuns.length > 0);
   if (isKept) cpSync(runs, join(failures, name), { recursive: true });
   rmSync(runs, { recursive: true, force: true });
-  const output = isKept ? `${result.output}\nThe run folders are in ${join(failures, name)}.\n` : result.output;
+  const output = isKept
+    ? `${result.output}\nThe run folders are in ${join(failures, name)}.\n`
+    : result.output;
   return { ...result, output, outcomes, repeatedRuns };
 };

@@ -10,8 +10,17 @@ it('fills the capacity in order, and lets ready jobs pass one that is not', asyn
     built = resolve;
   });
   const weightOf = (job: string): number => (job === 'heavy' ? 2 : 1);
-  const schedule = { capacity: 3, weightOf, isReady: (job: string) => job !== 'late' || isBuilt, allReady };
-  const all = sideBySide(['late', 'heavy', 'a', 'b'], schedule, (job) => new Promise((resolve) => finish.set(job, resolve)));
+  const schedule = {
+    capacity: 3,
+    weightOf,
+    isReady: (job: string) => job !== 'late' || isBuilt,
+    allReady,
+  };
+  const all = sideBySide(
+    ['late', 'heavy', 'a', 'b'],
+    schedule,
+    (job) => new Promise((resolve) => finish.set(job, resolve)),
+  );
   const startedAfter = async (event?: () => void): Promise<string[]> => {
     event?.();
     await setImmediate();

@@ -10,7 +10,11 @@ interface Schedule<T> {
   readonly allReady: Promise<void>;
 }
 
-export const sideBySide = async <T>(jobs: readonly T[], schedule: Schedule<T>, run: (job: T) => Promise<void>): Promise<void> => {
+export const sideBySide = async <T>(
+  jobs: readonly T[],
+  schedule: Schedule<T>,
+  run: (job: T) => Promise<void>,
+): Promise<void> => {
   const { capacity, weightOf, isReady, allReady } = schedule;
   const waiting = new Set(jobs);
   const running = new Map<T, Promise<void>>();

@@ -7,7 +7,12 @@ const LABELS = ['SKIPPED', 'REPEATED', 'FLAKY', 'FAILED'] as const;
 type Label = (typeof LABELS)[number];
 
 export class Summary {
-  readonly #lines: Readonly<Record<Label, string[]>> = { SKIPPED: [], REPEATED: [], FLAKY: [], FAILED: [] };
+  readonly #lines: Readonly<Record<Label, string[]>> = {
+    SKIPPED: [],
+    REPEATED: [],
+    FLAKY: [],
+    FAILED: [],
+  };
   #passed = 0;
 
   get hasFailures(): boolean {
@@ -24,7 +29,9 @@ export class Summary {
   }
 
   print(): void {
-    for (const label of LABELS) for (const line of this.#lines[label].toSorted()) say(`${label}: ${line}`);
+    for (const label of LABELS) {
+      for (const line of this.#lines[label].toSorted()) say(`${label}: ${line}`);
+    }
     const { SKIPPED, REPEATED, FLAKY, FAILED } = this.#lines;
     say(`${REPEATED.length} repeated, ${FLAKY.length} flaky`);
     say(tally({ passed: this.#passed, failed: FAILED.length, skipped: SKIPPED.length }));

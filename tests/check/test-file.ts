@@ -1,19 +1,29 @@
-/** What an end-to-end test file needs, read from its source. `vitest.config.ts` describes the tags. */
+/**
+ * What an end-to-end test file needs, read from its source. `vitest.config.ts` describes the tags.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 
 const sourceOf = (file: string): string => (existsSync(file) ? readFileSync(file, 'utf8') : '');
 
-export const hasTag = (file: string, tag: 'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick' | 'nightly'): boolean =>
-  sourceOf(file).split('\n').includes(`// @module-tag ${tag}`);
+export const hasTag = (
+  file: string,
+  tag: 'alone' | 'long' | 'prepared' | 'outside' | 'docker' | 'quick' | 'nightly',
+): boolean => sourceOf(file).split('\n').includes(`// @module-tag ${tag}`);
 
 /** Whether the file or one of its tests has the tag `quick`. */
-export const hasQuickTests = (file: string): boolean => hasTag(file, 'quick') || /\btags:.*'quick'/.test(sourceOf(file));
+export const hasQuickTests = (file: string): boolean =>
+  hasTag(file, 'quick') || /\btags:.*'quick'/.test(sourceOf(file));
 
-/** A file that asks for an engine gets one without the tag: otherwise its Docker tests would vanish unnoticed. The default check goes by the tag. */
+/**
+ * A file that asks for an engine gets one without the tag: otherwise its Docker tests would vanish
+ * unnoticed. The default check goes by the tag.
+ */
 export const needsEngine = (file: string, quick: boolean): boolean =>
-  hasTag(file, 'docker') || (!quick && /\b(MODES|engineAnswers|connectEngine)\b/.test(sourceOf(file)));
+  hasTag(file, 'docker') ||
+  (!quick && /\b(MODES|engineAnswers|connectEngine)\b/.test(sourceOf(file)));
 
 export const startersNamedIn = (file: string): readonly string[] =>
   [...sourceOf(file).matchAll(/\bownLock\('([\w-]+)'\)/g)].map(([, name = '']) => name);
 
-export const hasConcurrentTests = (file: string): boolean => /\.concurrent\b|\btestPairs\(/.test(sourceOf(file));
+export const hasConcurrentTests = (file: string): boolean =>
+  /\.concurrent\b|\btestPairs\(/.test(sourceOf(file));

@@ -1,7 +1,9 @@
 /**
- * Tries the oldest supported and the newest version of each server, one after another, so that a new one is tried here before users have it:
- * `tsx tests/check/versions.ts [redis] [postgresql] [etcd] [consul]`. Each runs `baseline` and `failover` on our locks, and `baseline` on a program that
- * uses the server's own client library. Servers come from conda-forge, by micromamba. It has no ZooKeeper.
+ * Tries the oldest supported and the newest version of each server, one after another, so that a
+ * new one is tried here before users have it: `tsx tests/check/versions.ts [redis] [postgresql]
+ * [etcd] [consul]`. Each runs `baseline` and `failover` on our locks, and `baseline` on a program
+ * that uses the server's own client library. Servers come from conda-forge, by micromamba. It has
+ * no ZooKeeper.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -59,10 +61,17 @@ const SERVERS: Readonly<Record<string, Server>> = {
 /** @throws Error with the last lines of a command that failed */
 const succeed = async (words: readonly string[]): Promise<void> => {
   const { ok, output } = await runCommand(words);
-  if (!ok) throw new Error(`${words.join(' ')} failed:\n${output.trimEnd().split('\n').slice(-10).join('\n')}`);
+  if (!ok) {
+    throw new Error(
+      `${words.join(' ')} failed:\n${output.trimEnd().split('\n').slice(-10).join('\n')}`,
+    );
+  }
 };
 
-/** Installs a package of conda-forge, or builds a Go module, and returns the folder with its programs. */
+/**
+ * Installs a package of conda-forge, or builds a Go module, and returns the folder with its
+ * programs.
+ */
 const install = async (folder: string, source: string, program: string): Promise<string> => {
   const prefix = join(folder, source.replaceAll(/\W/g, '-'));
   const bin = join(prefix, 'bin');
@@ -74,7 +83,11 @@ const install = async (folder: string, source: string, program: string): Promise
     await succeed(['go', '-C', prefix, 'build', '-o', join(bin, program), source]);
   } else {
     const places = ['--root-prefix', join(folder, 'packages'), '--prefix', prefix];
-    await succeed([...'micromamba create --yes --quiet --override-channels --channel conda-forge'.split(' '), ...places, source]);
+    await succeed([
+      ...'micromamba create --yes --quiet --override-channels --channel conda-forge'.split(' '),
+      ...places,
+      source,
+    ]);
   }
   return bin;
 };
@@ -94,7 +107,11 @@ const RUN = [
 ];
 
 /** Sets the exit code if a run did not come out as expected, or could not start. */
-const tryVersion = async (folder: string, source: string, { program, locks, on, starter }: Server): Promise<void> => {
+const tryVersion = async (
+  folder: string,
+  source: string,
+  { program, locks, on, starter }: Server,
+): Promise<void> => {
   const bin = await install(folder, source, program);
   const PATH = [bin, process.env['PATH']].join(delimiter);
   const version = `${program} ${await versionOf(join(bin, program))}`;
@@ -115,11 +132,12 @@ const tryAll = async (names: readonly string[], folder: string): Promise<void> =
   for (const [name, server] of Object.entries(SERVERS)) {
     if (names.length > 0 && !names.includes(name)) continue;
     await makeOwnLock(server.starter);
-    for (const source of server.versions)
+    for (const source of server.versions) {
       await tryVersion(folder, source, server).catch((error: unknown) => {
         say(`✗ ${source}: ${messageOf(error)}`);
         process.exitCode = 1;
       });
+    }
   }
 };
 
@@ -130,7 +148,9 @@ if (unknown !== undefined) {
   say(`${unknown} is not one of ${Object.keys(SERVERS).join(', ')}`);
   process.exitCode = 64;
 } else if (missing !== undefined) {
-  say(`${missing} is not on the PATH. micromamba: https://mamba.readthedocs.io, Go: https://go.dev/dl`);
+  say(
+    `${missing} is not on the PATH. micromamba: https://mamba.readthedocs.io, Go: https://go.dev/dl`,
+  );
   process.exitCode = 4;
 } else {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-versions-'));

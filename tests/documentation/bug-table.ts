@@ -1,4 +1,7 @@
-/** Fills in the table that follows the line `<!-- bugs: npm run docs -->`, with the titles that reports print. */
+/**
+ * Fills in the table that follows the line `<!-- bugs: npm run docs -->`, with the titles that
+ * reports print.
+ */
 import { BREACH_NAMES, BREACHES } from '../../src/model/failures.ts';
 
 const TABLE = /(?<=^<!-- bugs: npm run docs -->\n)(?:\|.*\n)+/m;

@@ -1,6 +1,7 @@
 /**
- * Every command in the README and the docs does what it is for, up to the point where it would start servers: there are none here to start.
- * What comes after that is tested where the servers are.
+ * Every command in the README and the docs does what it is for, up to the point where it would
+ * start servers: there are none here to start. What comes after that is tested where the servers
+ * are.
  */
 // @module-tag full
 
@@ -23,14 +24,21 @@ import { result } from '../../src/report/result.fixture.ts';
 import { commandsIn, examplesIn, PAGES, ROOT } from './pages.fixture.ts';
 
 /**
- * `down` and `clean` would remove what somebody has left running, `setup` downloads, `completion` is written to files of the user, `--open` and
- * `--watch` need a desktop and a terminal, and the libraries have to be installed. All have tests of their own.
+ * `down` and `clean` would remove what somebody has left running, `setup` downloads, `completion`
+ * is written to files of the user, `--open` and `--watch` need a desktop and a terminal, and the
+ * libraries have to be installed. All have tests of their own.
  */
-const ELSEWHERE = /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\//;
+const ELSEWHERE =
+  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\//;
 
-const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter((command) => !ELSEWHERE.test(command));
+const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter(
+  (command) => !ELSEWHERE.test(command),
+);
 
-/** The default check loads this file and runs none of its hooks, so only a hook may create the folder. */
+/**
+ * The default check loads this file and runs none of its hooks, so only a hook may create the
+ * folder.
+ */
 const folder = join(tmpdir(), `rlc-test-${randomUUID()}`);
 const place = (...path: readonly string[]): string => join(folder, ...path);
 
@@ -43,26 +51,52 @@ const before = { folder: process.cwd(), title: process.title, exitCode: process.
 beforeAll(async () => {
   mkdirSync(folder);
   await once(stranger.listen(0, '127.0.0.1'), 'listening');
-  for (const name of ['programs', 'parts', 'reports', '.redlock-chaos', 'node_modules']) mkdirSync(place(name));
-  for (const name of ['python', 'node', 'uvicorn']) writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
-  symlinkSync(join(ROOT, 'node_modules', 'tsx'), place('node_modules', 'tsx')); // contenders run from source here
+  for (const name of ['programs', 'parts', 'reports', '.redlock-chaos', 'node_modules']) {
+    mkdirSync(place(name));
+  }
+  for (const name of ['python', 'node', 'uvicorn']) {
+    writeFileSync(place('programs', name), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+  }
+  // contenders run from source here
+  symlinkSync(join(ROOT, 'node_modules', 'tsx'), place('node_modules', 'tsx'));
   cpSync(RECORDED, place('.redlock-chaos', 'failover'), { recursive: true });
   const run = { scenario: 'failover', lock: 'sentinel', shard: 1 };
-  const report = reported({ runs: [result()], skipped: [], shard: { index: 1, total: 1, options: {}, runs: [run] } });
-  for (const name of ['yesterday.json', 'today.json', 'last-night.json', 'parts/1.json', 'reports/part.json'])
+  const report = reported({
+    runs: [result()],
+    skipped: [],
+    shard: { index: 1, total: 1, options: {}, runs: [run] },
+  });
+  for (const name of [
+    'yesterday.json',
+    'today.json',
+    'last-night.json',
+    'parts/1.json',
+    'reports/part.json',
+  ]) {
     writeFileSync(place(name), renderJson(report));
+  }
   writeFileSync(place('locks.jsonl'), examplesIn('docs/judge-your-logs.md', 'jsonl')[0] ?? '');
   // The logs that the page quotes, with lines for its other examples.
   const quoted = examplesIn('docs/judge-your-logs.md', '').join('\n');
   for (const log of ['billing.log', 'shipping.log']) {
     const minute = log === 'billing.log' ? 20 : 30;
     const others = ['acquired', 'released'].map(
-      (event) => `{"time":"2026-12-22T03:${minute}:00+01:00","hostname":"${log}","lock":"k","event":"${event}"}`,
+      (event) =>
+        `{"time":"2026-12-22T03:${minute}:00+01:00","hostname":"${log}","lock":"k","event":"${event}"}`,
     );
-    const jobs = ['BEGIN', 'END'].map((word) => `2026-12-22T03:${minute}:00.000+01:00 [${log}] ${word} job 7`);
-    const lines = [...quoted.matchAll(/^ +(\S+\.log):\d+ +(\S.*)$/gm)].flatMap(([, name, line]) => (name === log ? line : []));
+    const jobs = ['BEGIN', 'END'].map(
+      (word) => `2026-12-22T03:${minute}:00.000+01:00 [${log}] ${word} job 7`,
+    );
+    const lines = [...quoted.matchAll(/^ +(\S+\.log):\d+ +(\S.*)$/gm)].flatMap(([, name, line]) =>
+      name === log ? line : [],
+    );
     writeFileSync(place(log), [...lines, ...others, ...jobs].join('\n'));
-    writeFileSync(place(log.replace(/^billing|^shipping/, log === 'billing.log' ? 'scheduler-1' : 'scheduler-2')), lines.join('\n'));
+    writeFileSync(
+      place(
+        log.replace(/^billing|^shipping/, log === 'billing.log' ? 'scheduler-1' : 'scheduler-2'),
+      ),
+      lines.join('\n'),
+    );
   }
   const scenarios = examplesIn('docs/scenario-file.md', 'yaml');
   const [scenario = ''] = scenarios;
@@ -72,8 +106,19 @@ beforeAll(async () => {
   writeFileSync(place('compose.yml'), '');
   cpSync(join(ROOT, 'docker-compose.yml'), place('topology.yml'));
   writeFileSync(place('mine.yaml'), scenario);
-  writeFileSync(place('one-redis-dies.yaml'), scenarios.find((one) => one.includes('one-redis-dies')) ?? '');
-  const recipe = { recipe: 1, version: '1.0.0', infra: 'local', seed: '7', lock: 'redlock', lockOptions: {}, scenario: parse(scenario) };
+  writeFileSync(
+    place('one-redis-dies.yaml'),
+    scenarios.find((one) => one.includes('one-redis-dies')) ?? '',
+  );
+  const recipe = {
+    recipe: 1,
+    version: '1.0.0',
+    infra: 'local',
+    seed: '7',
+    lock: 'redlock',
+    lockOptions: {},
+    scenario: parse(scenario),
+  };
   writeFileSync(place('.redlock-chaos', 'failover', 'run.json'), JSON.stringify(recipe));
   const last = {
     options: { scenario: ['failover'] },
@@ -114,10 +159,22 @@ const filledIn = (command: string): string =>
 
 /** The words that a shell makes of a command; first the addresses that stand before it. */
 const wordsOf = (command: string): string[] => {
-  const parts = { JOB_COMPLETION_INDEX: '0', JOB: 'night', CI_NODE_INDEX: '1', CI_NODE_TOTAL: '4', CI_PIPELINE_ID: 'night' };
-  const env = { STAGING_REDIS: `redis://${strangersAddress()}`, MONGOD: 'mongod --bind_ip {host} --port {port}', ...parts };
+  const parts = {
+    JOB_COMPLETION_INDEX: '0',
+    JOB: 'night',
+    CI_NODE_INDEX: '1',
+    CI_NODE_TOTAL: '4',
+    CI_PIPELINE_ID: 'night',
+  };
+  const env = {
+    STAGING_REDIS: `redis://${strangersAddress()}`,
+    MONGOD: 'mongod --bind_ip {host} --port {port}',
+    ...parts,
+  };
   const script = `npx() { printf '%s\\0' "$REDLOCK_CHAOS_NODES" "$@"; }\n${filledIn(command)}`;
-  return execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' }).split('\0').slice(0, -1);
+  return execFileSync('/bin/sh', ['-c', script], { env, encoding: 'utf8' })
+    .split('\0')
+    .slice(0, -1);
 };
 
 /** In the place of a stream's `write`. */
@@ -130,7 +187,10 @@ const written =
     return true;
   };
 
-/** All that may be missing: servers, an engine, Compose, and the packages that the page says to install before. */
+/**
+ * All that may be missing: servers, an engine, Compose, and the packages that the page says to
+ * install before.
+ */
 const MISSING =
   /is not on the PATH|no Docker engine answers|needs Docker Compose|Connection is closed|does not answer within|the package \S+ is not installed/;
 
@@ -147,8 +207,11 @@ it.each(COMMANDS)('%s', async (documented) => {
   process.exitCode = 0;
   // Several write a file of the same name, and nobody does that in one folder.
   const [command, language = ''] = words;
-  if (command === 'init') for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
-  // Only a bare command relies on the `init` before it. Others may be from another page, and must not inherit a starter's options.
+  if (command === 'init') {
+    for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
+  }
+  // Only a bare command relies on the `init` before it. Others may be from another page, and must
+  // not inherit a starter's options.
   if (words.length > 1) rmSync('redlock-chaos.yaml', { force: true });
   await main([process.execPath, 'redlock-chaos', ...words], SCENARIOS);
   // 1: it has found what it looks for.

@@ -1,7 +1,8 @@
 /**
- * A night on several machines, by the jobs that docs/ci.md has to copy: each makes its part with what is accepted, and the last job puts them
- * together, tells it, and accepts the rest. And the project's own nightly job, of which two machines are lost. Each part is a `run` of two
- * short scenarios, in place of a whole `test` or catalogue. All else is run as it is written there.
+ * A night on several machines, by the jobs that docs/ci.md has to copy: each makes its part with
+ * what is accepted, and the last job puts them together, tells it, and accepts the rest. And the
+ * project's own nightly job, of which two machines are lost. Each part is a `run` of two short
+ * scenarios, in place of a whole `test` or catalogue. All else is run as it is written there.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,10 @@ import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { JOBS, startJob, upload } from './jobs.fixture.ts';
 
-/** No fault, and short: c1 works for longer than its lease, which one of the locks does not renew. That can be accepted. */
+/**
+ * No fault, and short: c1 works for longer than its lease, which one of the locks does not renew.
+ * That can be accepted.
+ */
 const story = {
   workload: {
     contenders: 2,
@@ -55,29 +59,59 @@ it('four parts are one night, whichever system has made them', async () => {
   const [parts, page] = [join(folder, 'parts'), join(folder, 'page.md')];
   const shortened = {
     files: FILES,
-    instead: { 'test --lock ./lock.mjs': 'run ./shop.yaml --infra local --baseline known.yaml --folders failed', '/reports/': 'reports/' },
+    instead: {
+      'test --lock ./lock.mjs':
+        'run ./shop.yaml --infra local --baseline known.yaml --folders failed',
+      '/reports/': 'reports/',
+    },
   };
-  const onGitHub = (part: string) => ({ ...shortened, context: { 'matrix.part': part, 'github.run_id': 'night' } });
+  const onGitHub = (part: string) => ({
+    ...shortened,
+    context: { 'matrix.part': part, 'github.run_id': 'night' },
+  });
   const machines = [
     [JOBS.github.part, onGitHub('1')],
     [JOBS.github.part, onGitHub('2')],
-    [JOBS.gitlab.part, { ...shortened, env: { CI_NODE_INDEX: '3', CI_NODE_TOTAL: '4', CI_PIPELINE_ID: 'night' } }],
+    [
+      JOBS.gitlab.part,
+      { ...shortened, env: { CI_NODE_INDEX: '3', CI_NODE_TOTAL: '4', CI_PIPELINE_ID: 'night' } },
+    ],
     [JOBS.kubernetes.part, { ...shortened, env: { JOB_COMPLETION_INDEX: '3', JOB: 'night' } }],
   ] as const;
   const commands = machines.map(([job, machine]) => startJob(job, machine));
   try {
     const each = await Promise.all(commands.map(({ finished }) => finished));
-    for (const [at, [job]] of machines.entries()) upload(job, commands[at] as RunningCommand, join(parts, `${at + 1}`));
+    for (const [at, [job]] of machines.entries()) {
+      upload(job, commands[at] as RunningCommand, join(parts, `${at + 1}`));
+    }
 
     const here = { 'merge parts': `merge ${parts} --baseline known.yaml --report json=runs.json` };
-    using told = startJob(JOBS.github.report, { env: { GITHUB_STEP_SUMMARY: page }, files: FILES, instead: here });
+    using told = startJob(JOBS.github.report, {
+      env: { GITHUB_STEP_SUMMARY: page },
+      files: FILES,
+      instead: here,
+    });
     const { code, stdout, stderr } = await told.finished;
-    const { runs, failure } = JSON.parse(readFileSync(join(told.folder, 'runs.json'), 'utf8')) as JsonDocument;
+    const { runs, failure } = JSON.parse(
+      readFileSync(join(told.folder, 'runs.json'), 'utf8'),
+    ) as JsonDocument;
     expectRuns(runs, [
       { scenario: 'orders', lock: 'single', verdict: 'holds', exitCode: 0 },
-      { scenario: 'orders', lock: 'single-unrenewed', verdict: 'violated', asExpected: true, exitCode: 0 },
+      {
+        scenario: 'orders',
+        lock: 'single-unrenewed',
+        verdict: 'violated',
+        asExpected: true,
+        exitCode: 0,
+      },
       { scenario: 'payments', lock: 'single', verdict: 'holds', exitCode: 0 },
-      { scenario: 'payments', lock: 'single-unrenewed', verdict: 'violated', asExpected: false, exitCode: 1 },
+      {
+        scenario: 'payments',
+        lock: 'single-unrenewed',
+        verdict: 'violated',
+        asExpected: false,
+        exitCode: 1,
+      },
     ]);
     expect(failure).toBeUndefined();
     // Those that came out as expected leave no folder.
@@ -85,15 +119,22 @@ it('four parts are one night, whichever system has made them', async () => {
     expect(each.map((part) => part.code).sort()).toEqual([0, 0, 0, 1]);
     expect(code).toBe(1);
     expect(stdout).toMatch(/^::error title=payments on single-unrenewed%3A NOT SAFE::.*\n$/);
-    expect(readFileSync(join(told.folder, 'junit.xml'), 'utf8')).toContain('tests="4" failures="1" errors="0"');
+    expect(readFileSync(join(told.folder, 'junit.xml'), 'utf8')).toContain(
+      'tests="4" failures="1" errors="0"',
+    );
     expect(stderr).toMatch(/^redlock-chaos: known\.yaml: orders on single no longer shows.*\n$/);
-    expect(readFileSync(page, 'utf8')).toMatch(/1 of 4 runs failed[\s\S]*❌ \| `payments` \| `single-unrenewed`/);
+    expect(readFileSync(page, 'utf8')).toMatch(
+      /1 of 4 runs failed[\s\S]*❌ \| `payments` \| `single-unrenewed`/,
+    );
 
     const accepting = {
       'merge reports .redlock-chaos': `merge ${parts} --baseline known.yaml --update-baseline --reason 'nobody pays yet'`,
     };
     using accepts = startJob(JOBS.gitlab.report, { files: FILES, instead: accepting });
-    expect(await accepts.finished).toMatchObject({ code: 0, stderr: expect.stringContaining('1 new, 1 not needed any more, 1 kept') });
+    expect(await accepts.finished).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining('1 new, 1 not needed any more, 1 kept'),
+    });
     expect(readFileSync(join(accepts.folder, 'known.yaml'), 'utf8')).toMatch(
       /^# of the shop\n.*orders are idempotent.*\n[^#]*payments[^#]*single-unrenewed[^#]*violated:mutual-exclusion[^#]*nobody pays yet/,
     );
@@ -108,12 +149,20 @@ it('a night of which machines are lost is not green, and says what is missing', 
     './bin/quickstart': 'node quickstart.mjs',
     '--scenario all': './shop.yaml --accept "orders: known" --accept "payments: known"',
   };
-  const files = { ...FILES, 'quickstart.mjs': 'console.log("installs for", ...process.argv.slice(2));' };
+  const files = {
+    ...FILES,
+    'quickstart.mjs': 'console.log("installs for", ...process.argv.slice(2));',
+  };
   using part = startJob(JOBS.nightly.part, { env: { USER: 'root' }, context, files, instead });
-  expect(await part.finished).toMatchObject({ code: 0, stdout: expect.stringMatching(/^installs for --infra local$/m) });
+  expect(await part.finished).toMatchObject({
+    code: 0,
+    stdout: expect.stringMatching(/^installs for --infra local$/m),
+  });
   upload(JOBS.nightly.part, part, join(folder, 'local-3'));
   using report = startJob(JOBS.nightly.report, { instead: { 'merge parts': `merge ${folder}` } });
   const { code, stderr } = await report.finished;
-  expect(stderr).toMatch(/Part 1 of 3 is missing, and with it .*\n.*Part 2 of 3 is missing, and with it /);
+  expect(stderr).toMatch(
+    /Part 1 of 3 is missing, and with it .*\n.*Part 2 of 3 is missing, and with it /,
+  );
   expect(code).toBe(4);
 });

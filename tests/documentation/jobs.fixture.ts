@@ -1,4 +1,7 @@
-/** Jobs of CI systems, as docs/ci.md and the project's own workflow have them, and a machine that goes through them as each system's does. */
+/**
+ * Jobs of CI systems, as docs/ci.md and the project's own workflow have them, and a machine that
+ * goes through them as each system's does.
+ */
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
@@ -30,15 +33,26 @@ interface GitLabJob {
   readonly artifacts: { readonly paths?: readonly string[] };
 }
 interface KubernetesJob {
-  readonly template: { readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] } };
+  readonly template: {
+    readonly spec: { readonly containers: readonly { readonly command: readonly string[] }[] };
+  };
 }
 
 const ofGitHub = ({ steps }: GitHubJob): Job => ({
-  steps: steps.flatMap((step) => (step.run === undefined ? [] : { script: step.run, always: step.if === 'always()' })),
-  keeps: steps.flatMap((step) => (step.uses?.startsWith('actions/upload-artifact') ? (step.with?.path?.trim().split(/\s+/) ?? []) : [])),
+  steps: steps.flatMap((step) =>
+    step.run === undefined ? [] : { script: step.run, always: step.if === 'always()' },
+  ),
+  keeps: steps.flatMap((step) =>
+    step.uses?.startsWith('actions/upload-artifact')
+      ? (step.with?.path?.trim().split(/\s+/) ?? [])
+      : [],
+  ),
 });
 
-const ofGitLab = ({ script, artifacts }: GitLabJob): Job => ({ steps: [{ script: script.join('\n') }], keeps: artifacts.paths ?? [] });
+const ofGitLab = ({ script, artifacts }: GitLabJob): Job => ({
+  steps: [{ script: script.join('\n') }],
+  keeps: artifacts.paths ?? [],
+});
 
 const ofKubernetes = ({ template }: KubernetesJob): Job => ({
   steps: template.spec.containers.map(({ command }) => ({ script: command.at(-1) ?? '' })),
@@ -53,7 +67,9 @@ interface Example {
   readonly spec?: KubernetesJob;
 }
 
-const examples: readonly Example[] = examplesIn('docs/ci.md', 'yaml').map((example) => parse(example));
+const examples: readonly Example[] = examplesIn('docs/ci.md', 'yaml').map((example) =>
+  parse(example),
+);
 
 /** The one that has this. */
 const exampleWith = (has: (example: Example) => unknown): Required<Example> => {
@@ -83,8 +99,8 @@ export const JOBS = {
 const INSTALLS = /^.*(?:\bnpm (?:ci|install)\b|\bpip install\b).*$/gm;
 
 /**
- * Who tests as root may have no sudo; and npx would only look for what is known. Whatever sudo is to preserve, it has a PATH of its own, and
- * the Node there is not the job's.
+ * Who tests as root may have no sudo; and npx would only look for what is known. Whatever sudo is
+ * to preserve, it has a PATH of its own, and the Node there is not the job's.
  */
 const PRELUDE = `export node=$0 bin=$1; ln -s ${ROOT}dist dist
 mkdir sudo; ln -s /bin/false sudo/node
@@ -104,19 +120,38 @@ interface Machine {
   readonly instead?: Readonly<Record<string, string>>;
 }
 
-export const startJob = ({ steps }: Job, { env, context = {}, files, instead = {} }: Machine): RunningCommand => {
+export const startJob = (
+  { steps }: Job,
+  { env, context = {}, files, instead = {} }: Machine,
+): RunningCommand => {
   const filledIn = (script: string): string =>
-    Object.entries({ ...instead, ...Object.fromEntries(Object.entries(context).map(([name, value]) => [`\${{ ${name} }}`, value])) })
-      .reduce((text, [words, others]) => text.replaceAll(words, others), script.replaceAll(INSTALLS, ''))
+    Object.entries({
+      ...instead,
+      ...Object.fromEntries(
+        Object.entries(context).map(([name, value]) => [`\${{ ${name} }}`, value]),
+      ),
+    })
+      .reduce(
+        (text, [words, others]) => text.replaceAll(words, others),
+        script.replaceAll(INSTALLS, ''),
+      )
       .trim();
   const scripts = steps.map(({ script, always }) => {
     const condition = always ? '' : '[ $status != 0 ] || ';
     return `${condition}bash -e -c ${quoted(filledIn(script))} || status=$?`;
   });
-  return new RunningCommand([], env, files, ['bash', '-c', [PRELUDE, ...scripts, 'exit $status'].join('\n')]);
+  return new RunningCommand([], env, files, [
+    'bash',
+    '-c',
+    [PRELUDE, ...scripts, 'exit $status'].join('\n'),
+  ]);
 };
 
 /** Puts what a job keeps where others find it. */
 export const upload = ({ keeps }: Job, { folder }: RunningCommand, to: string): void => {
-  for (const path of keeps) if (existsSync(join(folder, path))) cpSync(join(folder, path), join(to, path), { recursive: true });
+  for (const path of keeps) {
+    if (existsSync(join(folder, path))) {
+      cpSync(join(folder, path), join(to, path), { recursive: true });
+    }
+  }
 };

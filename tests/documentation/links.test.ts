@@ -1,4 +1,7 @@
-/** Every link and every mention of a page leads to a file and a heading that exist, in the repository and in the installed package. */
+/**
+ * Every link and every mention of a page leads to a file and a heading that exist, in the
+ * repository and in the installed package.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -17,7 +20,9 @@ const anchorsIn = (text: string): string[] =>
 const isDead = (target: string): boolean => {
   const [path = '', anchor] = target.split('#');
   if (!existsSync(join(ROOT, path))) return true;
-  return anchor !== undefined && !anchorsIn(readFileSync(join(ROOT, path), 'utf8')).includes(anchor);
+  return (
+    anchor !== undefined && !anchorsIn(readFileSync(join(ROOT, path), 'utf8')).includes(anchor)
+  );
 };
 
 /** The targets of a page's links and pictures, from the root of the project. */
@@ -32,24 +37,39 @@ it.each(PAGES)('$path has no dead link', (page) => {
 
 it('the README links to every page of the manual', () => {
   const linked = targetsOf({ path: 'README.md', text: textOf('README.md') });
-  const unlinked = PAGES.map(({ path }) => path).filter((path) => isPackaged(path) && path !== 'README.md' && !linked.includes(path));
+  const unlinked = PAGES.map(({ path }) => path).filter(
+    (path) => isPackaged(path) && path !== 'README.md' && !linked.includes(path),
+  );
   expect(unlinked).toEqual([]);
 });
 
-const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { files: string[] };
+const { files } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+  files: string[];
+};
 
-/** By npm's rules: the README is always packed, a folder stands for its content, and the last pattern that matches decides. */
+/**
+ * By npm's rules: the README is always packed, a folder stands for its content, and the last
+ * pattern that matches decides.
+ */
 const isPackaged = (path: string): boolean => {
   const matches = (pattern: string): boolean =>
-    new RegExp(`^${pattern.replace(/^!/, '').replaceAll('.', '\\.').replaceAll('*', '[^/]*')}($|[/#])`).test(path);
+    new RegExp(
+      `^${pattern.replace(/^!/, '').replaceAll('.', '\\.').replaceAll('*', '[^/]*')}($|[/#])`,
+    ).test(path);
   return ['README.md', ...files].findLast(matches)?.startsWith('!') === false;
 };
 
-it.each(PAGES.filter(({ path }) => isPackaged(path)))('$path links only to files of the package', (page) => {
-  expect(targetsOf(page).filter((target) => !isPackaged(target))).toEqual([]);
-});
+it.each(PAGES.filter(({ path }) => isPackaged(path)))(
+  '$path links only to files of the package',
+  (page) => {
+    expect(targetsOf(page).filter((target) => !isPackaged(target))).toEqual([]);
+  },
+);
 
-/** `docs/ci.md#gitlab` anywhere, and `'ci.md#gitlab'` as a string, which is how messages name a page. */
+/**
+ * `docs/ci.md#gitlab` anywhere, and `'ci.md#gitlab'` as a string, which is how messages name a
+ * page.
+ */
 const MENTION = /(?:\bdocs\/|(?<=['`]))([a-z][a-z-]*\.md(?:#[\w-]+)?)/g;
 
 it('every page and anchor that the product names is in the package', () => {

@@ -7,4 +7,6 @@ import { PAGES_WITH_OUTCOMES, withOutcomes } from './outcome-tables.ts';
 
 writeFileSync('docs/scenarios.md', renderScenariosPage(SCENARIOS));
 writeFileSync(PAGE_WITH_BUGS, withBugs(readFileSync(PAGE_WITH_BUGS, 'utf8')));
-for (const path of PAGES_WITH_OUTCOMES) writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));
+for (const path of PAGES_WITH_OUTCOMES) {
+  writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));
+}

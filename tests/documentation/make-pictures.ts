@@ -1,6 +1,7 @@
 /**
- * `npm run pictures`: makes the pictures in docs/pictures from runs of its own. `failover` gives the terminal's report and the page of one run, and
- * the Python starter gives the scorecard. Needs `script`, chromium, and a `python` with the package redis.
+ * `npm run pictures`: makes the pictures in docs/pictures from runs of its own. `failover` gives
+ * the terminal's report and the page of one run, and the Python starter gives the scorecard. Needs
+ * `script`, chromium, and a `python` with the package redis.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -32,7 +33,8 @@ const colored = (text: string, shade: Shade): string => {
   for (let index = 0; index < rest.length; index += 2) {
     const [code = '', words = ''] = [rest[index], rest[index + 1]];
     const style =
-      { 1: 'font-weight:bold', 2: 'opacity:.65' }[code] ?? (code in SHADES[shade] ? `color:${SHADES[shade][code as '31']}` : '');
+      { 1: 'font-weight:bold', 2: 'opacity:.65' }[code] ??
+      (code in SHADES[shade] ? `color:${SHADES[shade][code as '31']}` : '');
     if (style !== '') {
       open += 1;
       page += `<span style="${style}">`;
@@ -48,10 +50,17 @@ const colored = (text: string, shade: Shade): string => {
 /** What `report` prints for a terminal of that width. */
 const printed = (run: string, columns: number): string => {
   const command = `stty cols ${columns}; ${process.execPath} ${COMMAND} report ${run}`;
-  return execFileSync('script', ['--quiet', '--return', '--command', command, '/dev/null'], { encoding: 'utf8' });
+  return execFileSync('script', ['--quiet', '--return', '--command', command, '/dev/null'], {
+    encoding: 'utf8',
+  });
 };
 
-const terminal = async (browser: Browser, text: string, shade: Shade, name: string): Promise<void> => {
+const terminal = async (
+  browser: Browser,
+  text: string,
+  shade: Shade,
+  name: string,
+): Promise<void> => {
   const { page: background, text: color } = SHADES[shade];
   const page = await browser.newPage({ viewport: { width: 1_400, height: 800 } });
   const lines = text.split(/\r?\n/).map((line) => colored(line, shade));
@@ -61,7 +70,12 @@ const terminal = async (browser: Browser, text: string, shade: Shade, name: stri
   await page.locator('pre').screenshot({ path: join(PICTURES, `${name}.png`) });
 };
 
-const pageOf = async (browser: Browser, file: string, name: string, height: number): Promise<void> => {
+const pageOf = async (
+  browser: Browser,
+  file: string,
+  name: string,
+  height: number,
+): Promise<void> => {
   for (const colorScheme of ['dark', 'light'] as const) {
     const tab = await browser.newPage({ viewport: { width: 1_100, height }, colorScheme });
     await tab.goto(pathToFileURL(file).href);
@@ -71,7 +85,18 @@ const pageOf = async (browser: Browser, file: string, name: string, height: numb
 
 const writeScorecard = (cwd: string, file: string): void => {
   execFileSync(process.execPath, [COMMAND, 'init', 'python'], { cwd });
-  const words = ['test', '--on', 'single', '--infra', 'local', '--report', `html=${file}`, '--', 'python', 'worker.py'];
+  const words = [
+    'test',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--report',
+    `html=${file}`,
+    '--',
+    'python',
+    'worker.py',
+  ];
   spawnSync(process.execPath, [COMMAND, ...words], { cwd, stdio: 'inherit' });
   if (!existsSync(file)) throw new Error('the Python starter did not run');
 };
@@ -82,11 +107,27 @@ let run = '';
 try {
   mkdirSync(PICTURES, { recursive: true });
   // Made here, so that the pictures name docs/ and the run by relative paths.
-  const words = ['run', 'failover', '--lock', 'sentinel', '--infra', 'local', '--report', `html=${page}`, '--json'];
-  const document = execFileSync(process.execPath, [COMMAND, ...words], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  const words = [
+    'run',
+    'failover',
+    '--lock',
+    'sentinel',
+    '--infra',
+    'local',
+    '--report',
+    `html=${page}`,
+    '--json',
+  ];
+  const document = execFileSync(process.execPath, [COMMAND, ...words], {
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   run = relative('.', (JSON.parse(document) as { runs: [{ folder: string }] }).runs[0].folder);
   writeScorecard(folder, scorecard);
-  const browser = await chromium.launch({ executablePath: findProgram('chromium'), args: ['--disable-background-networking'] });
+  const browser = await chromium.launch({
+    executablePath: findProgram('chromium'),
+    args: ['--disable-background-networking'],
+  });
   await terminal(browser, printed(run, 110), 'dark', 'terminal-dark');
   await terminal(browser, printed(run, 110), 'light', 'terminal-light');
   await terminal(browser, printed(run, 80), 'dark', 'terminal-80-columns');

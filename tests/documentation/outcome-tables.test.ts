@@ -9,7 +9,9 @@ it.each(PAGES_WITH_OUTCOMES)('the outcomes in %s are current: else `npm run docs
 });
 
 it('`npm run docs` knows every page with a table of outcomes', () => {
-  expect(PAGES.filter(({ text }) => text.includes(MARK)).map(({ path }) => path)).toEqual(PAGES_WITH_OUTCOMES);
+  expect(PAGES.filter(({ text }) => text.includes(MARK)).map(({ path }) => path)).toEqual(
+    PAGES_WITH_OUTCOMES,
+  );
 });
 
 it('replaces the cells of a marked table, and of no other', () => {
@@ -37,6 +39,7 @@ it('refuses a misspelt name, which would look like a pair that does not apply', 
 it('each mistake in docs/which-lock.md names a scenario that catches it', () => {
   const mistakes = [...textOf('docs/which-lock.md').matchAll(/`run (\S+) --lock (\S+)` \|$/gm)];
   expect(mistakes.length).toBeGreaterThan(10);
-  for (const [command, scenario = '', lock = ''] of mistakes)
+  for (const [command, scenario = '', lock = ''] of mistakes) {
     expect(expectedOutcome(scenario, lock), command).toMatch(/not safe|unavailable/);
+  }
 });

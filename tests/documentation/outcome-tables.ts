@@ -1,6 +1,7 @@
 /**
- * Fills in the tables of outcomes in the docs from `chaos/`. Such a table follows the line `<!-- outcomes: npm run docs -->`. Its
- * head names a lock in each column, and each row names a scenario in its first cell. The other cells are generated.
+ * Fills in the tables of outcomes in the docs from `chaos/`. Such a table follows the line
+ * `<!-- outcomes: npm run docs -->`. Its head names a lock in each column, and each row names a
+ * scenario in its first cell. The other cells are generated.
  */
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
@@ -12,15 +13,21 @@ const TABLE = /(?<=^<!-- outcomes: npm run docs -->\n)(?:\|.*\n)+/gm;
 const NOT_APPLICABLE = '–';
 
 const outcomeOf = ({ expectation, story, lock }: RunPlan): string => {
-  if (expectation.kind !== 'violations') return expectation.kind === 'any' ? 'varies' : 'unavailable';
+  if (expectation.kind !== 'violations') {
+    return expectation.kind === 'any' ? 'varies' : 'unavailable';
+  }
   const { required, allowed } = expectation;
   if (required.length === 0) return allowed.length === 0 ? 'safe' : 'mostly safe';
-  const resourceRefusesLateWrites = (story.workload.fenced && lock.fenced) || lock.stores === 'commit';
+  const resourceRefusesLateWrites =
+    (story.workload.fenced && lock.fenced) || lock.stores === 'commit';
   const onlyOverlaps = [...required, ...allowed].every(({ check }) => check === 'mutual-exclusion');
   return resourceRefusesLateWrites && onlyOverlaps ? 'data safe' : '**not safe**';
 };
 
-/** The outcome that a scenario expects of a built-in lock. @throws UsageError if either name is unknown */
+/**
+ * The outcome that a scenario expects of a built-in lock.
+ * @throws UsageError if either name is unknown
+ */
 export const expectedOutcome = (scenarioName: string, lockName: string): string => {
   const scenario = findByName('scenario', scenarioName, SCENARIOS);
   const lock = findByName('lock', lockName, LOCKS);

@@ -14,14 +14,23 @@ export interface Page {
 export const PAGES: readonly Page[] = [
   'README.md',
   'CHANGELOG.md',
-  ...readdirSync(join(ROOT, 'docs')).flatMap((name) => (name.endsWith('.md') ? `docs/${name}` : [])),
+  ...readdirSync(join(ROOT, 'docs')).flatMap((name) =>
+    name.endsWith('.md') ? `docs/${name}` : [],
+  ),
 ].map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }));
 
 /** The source files of the product, in which its messages stand. */
 export const productFiles = (): Page[] =>
   ['src', 'chaos', 'starters']
-    .flatMap((folder) => readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
-    .filter((path) => /(?<!\.test|\.fixture)\.ts$|^starters\//.test(path) && statSync(join(ROOT, path)).isFile())
+    .flatMap((folder) =>
+      readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((name) =>
+        join(folder, name),
+      ),
+    )
+    .filter(
+      (path) =>
+        /(?<!\.test|\.fixture)\.ts$|^starters\//.test(path) && statSync(join(ROOT, path)).isFile(),
+    )
     .map((path) => ({ path, text: readFileSync(join(ROOT, path), 'utf8') }));
 
 export const textOf = (path: string): string => {
@@ -31,9 +40,15 @@ export const textOf = (path: string): string => {
 };
 
 export const codeBlocksIn = (path: string): { language: string; content: string }[] =>
-  [...textOf(path).matchAll(/^```(\w*)\n(.*?)^```/gms)].map(([, language = '', content = '']) => ({ language, content }));
+  [...textOf(path).matchAll(/^```(\w*)\n(.*?)^```/gms)].map(([, language = '', content = '']) => ({
+    language,
+    content,
+  }));
 
-/** The examples of a page in one language, in their order. Commands are in `sh` or have no language, like output. */
+/**
+ * The examples of a page in one language, in their order. Commands are in `sh` or have no language,
+ * like output.
+ */
 export const examplesIn = (path: string, language: string): string[] =>
   codeBlocksIn(path).flatMap((block) => (block.language === language ? block.content : []));
 
@@ -42,10 +57,19 @@ const stringsIn = (value: unknown): string[] => {
   return typeof value === 'object' && value !== null ? Object.values(value).flatMap(stringsIn) : [];
 };
 
-/** Wherever a page tells somebody to type it: in its examples, in the jobs that are there to copy, and in sentences. Without comments. */
+/**
+ * Wherever a page tells somebody to type it: in its examples, in the jobs that are there to copy,
+ * and in sentences. Without comments.
+ */
 export const commandsIn = ({ path, text }: Page): string[] => {
-  const typed = [...examplesIn(path, ''), ...examplesIn(path, 'sh')].flatMap((example) => example.replaceAll('\\\n', '').split('\n'));
+  const typed = [...examplesIn(path, ''), ...examplesIn(path, 'sh')].flatMap((example) =>
+    example.replaceAll('\\\n', '').split('\n'),
+  );
   const jobs = examplesIn(path, 'yaml').flatMap((example) => stringsIn(parse(example)));
-  const inSentences = [...text.matchAll(/`(npx redlock-chaos [^`]+)`/g)].map(([, command = '']) => command);
-  return [...typed, ...jobs, ...inSentences].flatMap((line) => /^(?:\S+=\S+ )?npx redlock-chaos [^#]+/.exec(line)?.[0].trim() ?? []);
+  const inSentences = [...text.matchAll(/`(npx redlock-chaos [^`]+)`/g)].map(
+    ([, command = '']) => command,
+  );
+  return [...typed, ...jobs, ...inSentences].flatMap(
+    (line) => /^(?:\S+=\S+ )?npx redlock-chaos [^#]+/.exec(line)?.[0].trim() ?? [],
+  );
 };

@@ -31,7 +31,9 @@ it('the table of bugs is current: else `npm run docs`', () => {
 });
 
 it('scenarios in docs/scenario-file.md can be run, and the first has ten lines at most', () => {
-  const [first = '', ...others] = examplesIn('docs/scenario-file.md', 'yaml').filter((example) => example.includes('stories:'));
+  const [first = '', ...others] = examplesIn('docs/scenario-file.md', 'yaml').filter((example) =>
+    example.includes('stories:'),
+  );
   for (const example of [first, ...others]) expect(mistakesIn(parse(example))).toEqual([]);
   expect(others).toHaveLength(2);
   expect(first.trimEnd().split('\n').length).toBeLessThanOrEqual(10);
@@ -43,8 +45,14 @@ it('docs/scenario-file.md shows mistakes as the command does', async () => {
   writeFileSync(path, first.replace('kind: kill', 'kind: kil').replace('holds', 'hold'));
   const error: unknown = await loadScenarios(path).catch((thrown: unknown) => thrown);
   rmSync(dirname(path), { recursive: true });
-  const shown = error instanceof UsageError ? error.choices.map((line) => line.replace(path, './mine.yaml')) : [];
-  const quoted = PAGES.find((page) => page.path === 'docs/scenario-file.md')?.text.match(/^ {2}\.\/mine\.yaml:.*/gm) ?? [];
+  const shown =
+    error instanceof UsageError
+      ? error.choices.map((line) => line.replace(path, './mine.yaml'))
+      : [];
+  const quoted =
+    PAGES.find((page) => page.path === 'docs/scenario-file.md')?.text.match(
+      /^ {2}\.\/mine\.yaml:.*/gm,
+    ) ?? [];
   expect(quoted.map((line) => line.trim())).toEqual(shown);
   expect(shown).toHaveLength(2);
 });
@@ -55,7 +63,9 @@ it('docs/test-your-own-lock.md quotes the starter', () => {
 });
 
 it('the README goes from red to green by an edit that fits the starter', () => {
-  expect(README_STEPS.filter(({ quotes }) => quotes.length > 0).map(({ exitCode }) => exitCode)).toEqual([1, 0, 0]);
+  expect(
+    README_STEPS.filter(({ quotes }) => quotes.length > 0).map(({ exitCode }) => exitCode),
+  ).toEqual([1, 0, 0]);
   const removed = examplesIn('README.md', 'diff')[0]?.match(/(?<=^-).*/)?.[0];
   expect(readFileSync(join(ROOT, 'starters/checkout/shop.py'), 'utf8')).toContain(`"${removed}"`);
 });

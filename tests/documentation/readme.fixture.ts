@@ -17,7 +17,9 @@ const commandsOf = (language: string, content: string): string[] => {
       // The check runs this test.
       return lines.filter((line) => !line.startsWith('./bin/check'));
     case 'diff':
-      return [shellWords(['sed', '-i', `s/${lines.map((line) => line.slice(1)).join('/')}/`, 'shop.py'])];
+      return [
+        shellWords(['sed', '-i', `s/${lines.map((line) => line.slice(1)).join('/')}/`, 'shop.py']),
+      ];
     case 'js':
       return ['npm install bullmq@6.9.0 ioredis@5.11.1', `cat >worker.mjs <<'END'\n${content}END`];
     default:
@@ -26,15 +28,17 @@ const commandsOf = (language: string, content: string): string[] => {
 };
 
 /** A block of `text` quotes the command right before it. */
-export const README_STEPS: readonly ReadmeStep[] = codeBlocksIn('README.md').flatMap(({ language, content }, index, blocks) => {
-  const next = blocks[index + 1];
-  const quotes = next?.language === 'text' ? (next.content.match(/[^\s…][^\n…]*/g) ?? []) : [];
-  return commandsOf(language, content).map((command, at, { length }) => ({
-    command,
-    exitCode: Number(/# exits with (\d+)/.exec(command)?.[1] ?? 0),
-    quotes: at === length - 1 ? quotes : [],
-  }));
-});
+export const README_STEPS: readonly ReadmeStep[] = codeBlocksIn('README.md').flatMap(
+  ({ language, content }, index, blocks) => {
+    const next = blocks[index + 1];
+    const quotes = next?.language === 'text' ? (next.content.match(/[^\s…][^\n…]*/g) ?? []) : [];
+    return commandsOf(language, content).map((command, at, { length }) => ({
+      command,
+      exitCode: Number(/# exits with (\d+)/.exec(command)?.[1] ?? 0),
+      quotes: at === length - 1 ? quotes : [],
+    }));
+  },
+);
 
 const unwrapped = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 

@@ -1,4 +1,7 @@
-/** The tests in docs/in-a-test-suite.md find what they are for: a lock that fails, and a shop that ships twice. */
+/**
+ * The tests in docs/in-a-test-suite.md find what they are for: a lock that fails, and a shop that
+ * ships twice.
+ */
 // @module-tag long
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -35,9 +38,15 @@ const project = makeTestProject(
 afterAll(() => project[Symbol.dispose]());
 
 it('vitest: a lock that fails is red, with the reason and the command that repeats the run', async () => {
-  const printed = await project.run([VITEST, 'run', 'failover', 'baseline'], { uniqueShipments: false });
-  expect(printed).toMatch(/LockFailedError: failover on lock\.mjs\nVerdict: NOT SAFE[\s\S]*became the primary without the key/);
-  expect(printed).toMatch(/Again: npx redlock-chaos run --replay \.redlock-chaos\/\S+-failover-lock\.mjs-\w+/);
+  const printed = await project.run([VITEST, 'run', 'failover', 'baseline'], {
+    uniqueShipments: false,
+  });
+  expect(printed).toMatch(
+    /LockFailedError: failover on lock\.mjs\nVerdict: NOT SAFE[\s\S]*became the primary without the key/,
+  );
+  expect(printed).toMatch(
+    /Again: npx redlock-chaos run --replay \.redlock-chaos\/\S+-failover-lock\.mjs-\w+/,
+  );
   expect(printed).toContain('Tests  1 failed | 1 passed');
 });
 
@@ -48,12 +57,18 @@ it('vitest: a test that proved nothing is repeated, and a lock that failed is no
 });
 
 it('vitest: a shop that ships twice after a failover is red, and one with unique shipments green', async () => {
-  expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: false })).toContain('to have a length of 1 but got 2');
-  expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: true })).toContain('Tests  1 passed');
+  expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: false })).toContain(
+    'to have a length of 1 but got 2',
+  );
+  expect(await project.run([VITEST, 'run', 'orders'], { uniqueShipments: true })).toContain(
+    'Tests  1 passed',
+  );
 });
 
 it('node:test: the same', async () => {
-  const printed = await project.run(['--test', '--test-reporter', 'tap', 'node.test.mjs'], { uniqueShipments: true });
+  const printed = await project.run(['--test', '--test-reporter', 'tap', 'node.test.mjs'], {
+    uniqueShipments: true,
+  });
   expect(printed).toMatch(/not ok 1 - our lock survives a failover[\s\S]*LockFailedError/);
   expect(printed).toMatch(/^ok 2 - orders are not shipped twice/m);
 });

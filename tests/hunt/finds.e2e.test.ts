@@ -1,4 +1,7 @@
-/** A shrunk find of each cause that is no breach of a duty, as `hunt` or `shrink` wrote it. The command in its head shows that cause again. */
+/**
+ * A shrunk find of each cause that is no breach of a duty, as `hunt` or `shrink` wrote it. The
+ * command in its head shows that cause again.
+ */
 // @module-tag long
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +10,19 @@ import { RunningCommand } from '../../src/cli/command.fixture.ts';
 import { CAUSES, huntCauseOf } from '../../src/workloads/lock/hunt/cause.ts';
 
 const FOLDER = new URL('.', import.meta.url).pathname;
-/** A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a second is not. */
+/**
+ * A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a
+ * second is not.
+ */
 const [HITS, ALLOWED_MISSES] = [3, 1];
 
-for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).entries())
+for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).entries()) {
   it.concurrent(cause, { tags: index === 0 ? [] : ['nightly'] }, async () => {
-    const [, written = ''] = /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
-    const words = written.split(' ').map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
+    const [, written = ''] =
+      /^# npx redlock-chaos (.+)$/m.exec(readFileSync(join(FOLDER, `${cause}.yaml`), 'utf8')) ?? [];
+    const words = written
+      .split(' ')
+      .map((word) => (word.startsWith('./') ? join(FOLDER, word) : word));
     const misses: string[] = [];
     for (let hits = 0; hits < HITS; ) {
       using command = new RunningCommand([...words, '--infra', 'local', '--retries', '0']);
@@ -24,3 +33,4 @@ for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).en
       expect(misses.length, misses.join('\n')).toBeLessThanOrEqual(ALLOWED_MISSES);
     }
   });
+}

@@ -1,4 +1,6 @@
-/** Each probe and race finds the bug that behaviour.py plants for it, and none in the correct lock. */
+/**
+ * Each probe and race finds the bug that behaviour.py plants for it, and none in the correct lock.
+ */
 // @module-tag prepared
 
 import { expect, it } from 'vitest';
@@ -15,19 +17,45 @@ const TRIALS: Readonly<Record<string, Trial>> = {
   'residue:still-held': { phase: 'releasing', probe: 'release' },
   'release:other-name': { phase: 'holding', probe: 'names' },
   'residue:growing-lease': { phase: 'holding', probe: 'takeover' },
-  'residue:revived-key': { phase: 'holding', request: 1, fault: 'late-request', race: true, rival: 'gone' },
+  'residue:revived-key': {
+    phase: 'holding',
+    request: 1,
+    fault: 'late-request',
+    race: true,
+    rival: 'gone',
+  },
   'continuity:abandoned-renewal': { phase: 'holding', request: 1, fault: 'close-before' },
 };
 
 const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readonly string[]> => {
   const story = {
-    workload: { contenders: 3, ttl: 2_000, hold: [0, 0], waiting: ['c1', 'c2', 'c3'], roles: { c3: { otherName: true } } },
+    workload: {
+      contenders: 3,
+      ttl: 2_000,
+      hold: [0, 0],
+      waiting: ['c1', 'c2', 'c3'],
+      roles: { c3: { otherName: true } },
+    },
     steps: trials.map((trial) => ({ trial })),
     coverage: { faultsMeetLiveLock: false },
     expect: 'holds',
   };
   using command = new RunningCommand(
-    ['run', './probe.yaml', '--on', 'single', '--infra', 'local', '--retries', '0', '--env', `BUG=${bug}`, '--', 'python3', PROGRAM],
+    [
+      'run',
+      './probe.yaml',
+      '--on',
+      'single',
+      '--infra',
+      'local',
+      '--retries',
+      '0',
+      '--env',
+      `BUG=${bug}`,
+      '--',
+      'python3',
+      PROGRAM,
+    ],
     env,
     { 'probe.yaml': JSON.stringify({ name: 'probe', stories: { single: story } }) },
   );

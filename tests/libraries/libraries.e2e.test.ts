@@ -1,4 +1,7 @@
-/** Popular lock libraries, in situations from their bug reports. `docs/libraries.md` describes the results. */
+/**
+ * Popular lock libraries, in situations from their bug reports. `docs/libraries.md` describes the
+ * results.
+ */
 // @module-tag nightly
 // @module-tag long
 // @module-tag prepared
@@ -20,7 +23,11 @@ afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
-const conduct = async (lock: string, scenarios: readonly string[], environment: readonly string[]): Promise<readonly RunResult[]> => {
+const conduct = async (
+  lock: string,
+  scenarios: readonly string[],
+  environment: readonly string[],
+): Promise<readonly RunResult[]> => {
   const names = scenarios.map((name) => (name.endsWith('.yaml') ? placeOf(name) : name));
   const environmentOptions = environment.flatMap((variable) => ['--env', variable]);
   using command = new RunningCommand([
@@ -40,7 +47,8 @@ const conduct = async (lock: string, scenarios: readonly string[], environment: 
   return (JSON.parse(stdout) as { runs: RunResult[] }).runs;
 };
 
-const checkOf = ({ checks }: RunResult, name: string): CheckResult | undefined => checks.find((check) => check.name === name);
+const checkOf = ({ checks }: RunResult, name: string): CheckResult | undefined =>
+  checks.find((check) => check.name === name);
 
 const test = it.runIf(existsSync(placeOf('node_modules'))).concurrent;
 
@@ -51,7 +59,10 @@ test('redlock grants an expired lock to a contender that waited for longer than 
 });
 
 test('@sesamecare-oss/redlock does not, but two waiters can block each other for a whole lease', async () => {
-  expectRuns(await conduct('sesamecare.mjs', ['long-wait.yaml', 'split-vote.yaml'], [LIMITED]), [HOLDS, STANDS_STILL]);
+  expectRuns(await conduct('sesamecare.mjs', ['long-wait.yaml', 'split-vote.yaml'], [LIMITED]), [
+    HOLDS,
+    STANDS_STILL,
+  ]);
 });
 
 test('@sesamecare-oss/redlock cannot help a holder whose event loop is blocked, and the report names the block', async () => {
@@ -63,12 +74,16 @@ test('@sesamecare-oss/redlock cannot help a holder whose event loop is blocked, 
 test('redis-semaphore grants an expired lock, and waits for a silent server', async () => {
   const runs = await conduct('redlock-mutex.mjs', ['slow-quorum', 'silent-node.yaml'], []);
   expectRuns(runs.slice(0, 1), [NOT_SAFE]);
-  // Once the server answers again, two contenders may get an expired lock at once. That is also its bug, and hides the stall.
+  // Once the server answers again, two contenders may get an expired lock at once. That is also its
+  // bug, and hides the stall.
   expect(runs.slice(1).map((run) => checkOf(run, 'liveness')?.verdict)).toEqual(['fail']);
 });
 
 test('redis-semaphore skips a silent server if commands have a timeout, and releases its votes between attempts', async () => {
-  expectRuns(await conduct('redlock-mutex.mjs', ['silent-node.yaml', 'split-vote.yaml'], [LIMITED]), [HOLDS, HOLDS]);
+  expectRuns(
+    await conduct('redlock-mutex.mjs', ['silent-node.yaml', 'split-vote.yaml'], [LIMITED]),
+    [HOLDS, HOLDS],
+  );
 });
 
 test('redlock-universal leaves keys on servers that did not answer', async () => {

@@ -1,4 +1,7 @@
-/** The recorded histories on disk. A history is named by its path under tests/net, without the extension: `built-in/failover.sentinel`. */
+/**
+ * The recorded histories on disk. A history is named by its path under tests/net, without the
+ * extension: `built-in/failover.sentinel`.
+ */
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -17,11 +20,13 @@ export const historyNames = (): string[] =>
     .map((path) => path.slice(0, -EXTENSION.length))
     .sort();
 
-export const readHistory = (name: string): Buffer => brotliDecompressSync(readFileSync(join(NET, name + EXTENSION)));
+export const readHistory = (name: string): Buffer =>
+  brotliDecompressSync(readFileSync(join(NET, name + EXTENSION)));
 
 export const storedSize = (name: string): number => statSync(join(NET, name + EXTENSION)).size;
 
-export const judgeHistory = (name: string): Promise<Judged> => checkHistory(Readable.from([readHistory(name)]));
+export const judgeHistory = (name: string): Promise<Judged> =>
+  checkHistory(Readable.from([readHistory(name)]));
 
 export const storeHistory = (name: string, runFolder: string): void => {
   const history = withoutDirectories(readFileSync(join(runFolder, 'history.jsonl'), 'utf8'));
@@ -30,10 +35,16 @@ export const storeHistory = (name: string, runFolder: string): void => {
   writeFileSync(path, brotliCompressSync(history));
 };
 
-/** Shortens each path on this machine to its file name. Commands and stack traces contain such paths. */
+/**
+ * Shortens each path on this machine to its file name. Commands and stack traces contain such
+ * paths.
+ */
 const withoutDirectories = (history: string): string => {
   const roots = readdirSync('/').filter((name) => /^\w+$/.test(name));
-  const directory = new RegExp(String.raw`(?:file://|(?<![\w./}-]))/(?:${roots.join('|')})/(?:[\w.@+-]+/)*`, 'g');
+  const directory = new RegExp(
+    String.raw`(?:file://|(?<![\w./}-]))/(?:${roots.join('|')})/(?:[\w.@+-]+/)*`,
+    'g',
+  );
   return history.replace(directory, '');
 };
 

@@ -13,6 +13,8 @@ export const readIndex = (): Map<string, string> => {
 };
 
 export const addToIndex = (name: string, description: string): void => {
-  const entries = [...readIndex().set(name, description)].map(([history, shows]) => `- \`${history}\`: ${shows}\n`);
+  const entries = [...readIndex().set(name, description)].map(
+    ([history, shows]) => `- \`${history}\`: ${shows}\n`,
+  );
   writeFileSync(PATH, `${HEADING}\n${entries.sort().join('')}`);
 };

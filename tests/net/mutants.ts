@@ -1,6 +1,7 @@
 /**
- * A mutant is a judge that overlooks one duty or one check. The net must have a history whose verdict such a judge gets wrong. Mutants drop
- * findings and touch no source text, so they survive a refactoring.
+ * A mutant is a judge that overlooks one duty or one check. The net must have a history whose
+ * verdict such a judge gets wrong. Mutants drop findings and touch no source text, so they survive
+ * a refactoring.
  */
 import type { Judged } from '../../src/judge/check-history.ts';
 import { judge } from '../../src/judge/verdict/judge.ts';
@@ -20,7 +21,9 @@ export const MUTANTS: readonly Mutant[] = [
     name: `the duty "${duty}"`,
     overlooks: ({ breach }: Finding) => breach !== undefined && BREACHES[breach.name].duty === duty,
   })),
-  ...CHECK_NAMES.filter((name) => CHECKS[name].decides !== 'nothing' && !FAIL_ONLY_BY_BREACH.includes(name)).map((name) => ({
+  ...CHECK_NAMES.filter(
+    (name) => CHECKS[name].decides !== 'nothing' && !FAIL_ONLY_BY_BREACH.includes(name),
+  ).map((name) => ({
     name: `the check ${name}`,
     overlooks: ({ check, breach }: Finding) => check === name && !breach,
   })),
@@ -29,11 +32,18 @@ export const MUTANTS: readonly Mutant[] = [
 const without = (check: CheckResult, { overlooks }: Mutant): CheckResult => {
   const findings = check.findings.filter((finding) => !overlooks(finding));
   if (findings.length === check.findings.length) return check;
-  return { ...check, findings, verdict: findings.some(({ counts }) => counts) ? check.verdict : 'pass' };
+  return {
+    ...check,
+    findings,
+    verdict: findings.some(({ counts }) => counts) ? check.verdict : 'pass',
+  };
 };
 
 const outcomeOf = ({ begin, damage }: Judged, checks: readonly CheckResult[]): string => {
-  const { verdict, exitCode } = judge({ checks, damage, unproved: [] }, begin?.expectation ?? { kind: 'any' });
+  const { verdict, exitCode } = judge(
+    { checks, damage, unproved: [] },
+    begin?.expectation ?? { kind: 'any' },
+  );
   return `${verdict}, exit code ${exitCode}`;
 };
 

@@ -33,7 +33,10 @@ const isOfPair = (name: string): boolean => name.startsWith('built-in/') || isOl
 
 /** In compressed bytes. The long histories would take most of the time. */
 const LONG = 10_000;
-/** No other verdict of the default check depends on the checks `grant`, `release`, `thresholds` and `continuity` alone. */
+/**
+ * No other verdict of the default check depends on the checks `grant`, `release`, `thresholds` and
+ * `continuity` alone.
+ */
 const NEEDED_BY_MUTANTS = [
   'before-the-tap/waiter-dies-early.etcd-service',
   'before-the-tap/late-release.single-plain-del',
@@ -63,12 +66,21 @@ const isJudgedAsPinned = async (name: string): Promise<void> => {
 };
 
 it.each(inDefaultCheck)('%s is judged as pinned', isJudgedAsPinned);
-it.each(names.filter(isOnlyInFullCheck))('%s is judged as pinned', { tags: ['full'] }, isJudgedAsPinned);
+it.each(names.filter(isOnlyInFullCheck))(
+  '%s is judged as pinned',
+  { tags: ['full'] },
+  isJudgedAsPinned,
+);
 
-it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))('some verdict depends on %s', async (_, mutant) => {
-  for (const name of inDefaultCheck) if (misjudges(mutant, await judgeOnce(name))) return;
-  expect.fail('No verdict changes without it: add a run that shows it.');
-});
+it.each(MUTANTS.map((mutant) => [mutant.name, mutant] as const))(
+  'some verdict depends on %s',
+  async (_, mutant) => {
+    for (const name of inDefaultCheck) {
+      if (misjudges(mutant, await judgeOnce(name))) return;
+    }
+    expect.fail('No verdict changes without it: add a run that shows it.');
+  },
+);
 
 it('every built-in pair has a history', () => {
   expect(missingPairs(names).map(nameOf)).toEqual([]);
@@ -80,5 +92,7 @@ it('the index describes every history of a custom lock or a mended verdict', () 
 
 it('every breach appears in some pin', () => {
   const pins = inDefaultCheck.map(readPin).join('');
-  expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${breachClassOf(breach)}[,\n]`))).toEqual([]);
+  expect(BREACH_NAMES.filter((breach) => !pins.match(`× ${breachClassOf(breach)}[,\n]`))).toEqual(
+    [],
+  );
 });

@@ -22,13 +22,20 @@ const SKIPPED_IN_RUN = ['late-release', 'delayed-release'].flatMap((scenario) =>
   ['postgres-row', 'postgres-session'].map((lock) => `built-in/${scenario}.${lock}`),
 );
 
-/** Each scenario with the locks that it names, and with every other sound lock that fits, unless their history is among `recorded`. */
+/**
+ * Each scenario with the locks that it names, and with every other sound lock that fits, unless
+ * their history is among `recorded`.
+ */
 export const missingPairs = (recorded: readonly string[]): Pair[] =>
   SCENARIOS.flatMap((scenario) => {
     const isMissing = (lock: string): boolean =>
-      ![recorded, SKIPPED_IN_RUN].some((names) => names.includes(nameOf({ scenario: scenario.name, lock })));
+      ![recorded, SKIPPED_IN_RUN].some((names) =>
+        names.includes(nameOf({ scenario: scenario.name, lock })),
+      );
     const named = [...scenario.locks, ...(scenario.broken ?? []).map(({ lock }) => lock)];
-    const sound = SOUND_LOCKS.filter(({ contract }) => !contract || FOR_EVERY_PROMISE.includes(scenario.name)).map(({ name }) => name);
+    const sound = SOUND_LOCKS.filter(
+      ({ contract }) => !contract || FOR_EVERY_PROMISE.includes(scenario.name),
+    ).map(({ name }) => name);
     return [...new Set([...named, ...sound])]
       .filter((lock) => isMissing(lock) && (named.includes(lock) || fits(scenario, lock)))
       .map((lock) => ({ scenario: scenario.name, lock }));

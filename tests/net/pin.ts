@@ -4,7 +4,20 @@ import type { Judged } from '../../src/judge/check-history.ts';
 import type { CheckResult, Finding } from '../../src/model/verdict.ts';
 
 export const pinOf = (judged: Judged): string => {
-  const { verdict, exitCode, expected, accepted, violations, mistakes, precaution, advice, checks, inShort, outcome, doubts } = judged;
+  const {
+    verdict,
+    exitCode,
+    expected,
+    accepted,
+    violations,
+    mistakes,
+    precaution,
+    advice,
+    checks,
+    inShort,
+    outcome,
+    doubts,
+  } = judged;
   const lines = [
     `verdict: ${verdict}`,
     `exit code: ${exitCode}`,
@@ -23,7 +36,8 @@ export const pinOf = (judged: Judged): string => {
   return `${lines.join('\n')}\n`;
 };
 
-const field = (name: string, value: string | undefined): string[] => (value === undefined ? [] : [`${name}: ${value}`]);
+const field = (name: string, value: string | undefined): string[] =>
+  value === undefined ? [] : [`${name}: ${value}`];
 
 const section = (title: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : ['', `${title}:`, ...lines.map((line) => `  ${line}`)];
@@ -31,7 +45,10 @@ const section = (title: string, lines: readonly string[]): string[] =>
 const checkLines = ({ name, verdict, findings }: CheckResult): string[] => {
   const counts = new Map<string, number>();
   for (const kind of findings.map(kindOf)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
-  return [`${name}: ${verdict}`, ...[...counts].map(([kind, count]) => `  ${count} × ${kind}`).sort()];
+  return [
+    `${name}: ${verdict}`,
+    ...[...counts].map(([kind, count]) => `  ${count} × ${kind}`).sort(),
+  ];
 };
 
 const kindOf = (finding: Finding): string =>

@@ -1,4 +1,7 @@
-/** A run whose stuck trial has a proved cause skips its recovery. These runs still waited for it, and show that the wait adds no cause. */
+/**
+ * A run whose stuck trial has a proved cause skips its recovery. These runs still waited for it,
+ * and show that the wait adds no cause.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -10,14 +13,24 @@ import { hasProvedStandstill } from '../../src/run/conductor/proved-standstill.t
 const bytesOf = (lines: readonly string[]) => Readable.from([Buffer.from(`${lines.join('\n')}\n`)]);
 
 const breachesIn = async (lines: readonly string[]) =>
-  (await checkHistory(bytesOf(lines))).checks.flatMap(({ findings }) => findings.flatMap(({ breach }) => breach?.name ?? []));
+  (await checkHistory(bytesOf(lines))).checks.flatMap(({ findings }) =>
+    findings.flatMap(({ breach }) => breach?.name ?? []),
+  );
 
 const stuckRun = (name: string) => {
   const file = join(import.meta.dirname, `${name}.jsonl.br`);
   const whole = brotliDecompressSync(readFileSync(file)).toString().trimEnd().split('\n');
   const untilStuck = whole.slice(0, whole.findIndex((line) => line.includes('"what":"stuck"')) + 1);
-  const [trial, stuck] = [untilStuck.findLast((line) => line.includes('"what":"triggered"')), untilStuck.at(-1)];
-  return { whole, untilStuck, began: JSON.parse(trial ?? '').at, stuckAt: JSON.parse(stuck ?? '').at };
+  const [trial, stuck] = [
+    untilStuck.findLast((line) => line.includes('"what":"triggered"')),
+    untilStuck.at(-1),
+  ];
+  return {
+    whole,
+    untilStuck,
+    began: JSON.parse(trial ?? '').at,
+    stuckAt: JSON.parse(stuck ?? '').at,
+  };
 };
 
 it.each([
@@ -39,5 +52,7 @@ it('waits for the recovery if no duty is broken, or only before the trial', asyn
   const unexplained = stuckRun('custom/hanging-lock.closed-while-waiting');
   const explained = stuckRun('custom/go-zookeeper-1.0.4.closed-after-the-create');
   expect(await hasProvedStandstill(bytesOf(unexplained.untilStuck), unexplained.began)).toBe(false);
-  expect(await hasProvedStandstill(bytesOf(explained.untilStuck), explained.stuckAt + 1)).toBe(false);
+  expect(await hasProvedStandstill(bytesOf(explained.untilStuck), explained.stuckAt + 1)).toBe(
+    false,
+  );
 });

@@ -1,4 +1,7 @@
-/** Run folders that released versions wrote, one archive a release. Users keep their runs, so each must be judged and drawn for good. */
+/**
+ * Run folders that released versions wrote, one archive a release. Users keep their runs, so each
+ * must be judged and drawn for good.
+ */
 import { createReadStream, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -27,7 +30,9 @@ interface StoredRun {
 const storedRuns = async (release: string): Promise<StoredRun[]> => {
   const files = new Map<string, Buffer>();
   const archive = createReadStream(join(ARCHIVES, release + EXTENSION));
-  for await (const entry of archive.pipe(createGunzip()).pipe(extract())) files.set(join(entry.header.name), await buffer(entry));
+  for await (const entry of archive.pipe(createGunzip()).pipe(extract())) {
+    files.set(join(entry.header.name), await buffer(entry));
+  }
   return [...files].flatMap(([path, history]) => {
     const result = files.get(join(dirname(path), 'result.json'));
     if (basename(path) !== 'history.jsonl' || !result) return [];
@@ -35,22 +40,35 @@ const storedRuns = async (release: string): Promise<StoredRun[]> => {
   });
 };
 
-const releases = readdirSync(ARCHIVES).flatMap((file) => (file.endsWith(EXTENSION) ? [basename(file, EXTENSION)] : []));
+const releases = readdirSync(ARCHIVES).flatMap((file) =>
+  file.endsWith(EXTENSION) ? [basename(file, EXTENSION)] : [],
+);
 
 describe.each(releases)('the runs of release %s', async (release) => {
   const runs = await storedRuns(release);
 
-  it.each(runs)('$name is judged as it was then, and explained as pinned', async ({ name, history, result }) => {
-    const judged = await checkHistory(Readable.from([history]));
-    const { verdict, exitCode, asExpected } = result;
-    expect(judged).toMatchObject({ verdict, exitCode, asExpected });
-    expect(judged.checks.map(({ name, verdict }) => [name, verdict])).toEqual(result.checks.map(({ name, verdict }) => [name, verdict]));
-    await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(`released/${release}/${name}`));
-  });
+  it.each(runs)(
+    '$name is judged as it was then, and explained as pinned',
+    async ({ name, history, result }) => {
+      const judged = await checkHistory(Readable.from([history]));
+      const { verdict, exitCode, asExpected } = result;
+      expect(judged).toMatchObject({ verdict, exitCode, asExpected });
+      expect(judged.checks.map(({ name, verdict }) => [name, verdict])).toEqual(
+        result.checks.map(({ name, verdict }) => [name, verdict]),
+      );
+      await expect(pinOf(judged)).toMatchFileSnapshot(pinPath(`released/${release}/${name}`));
+    },
+  );
 
   it.each(runs)('$name is drawn in the terminal and on the page', async ({ history, result }) => {
-    const stored = reported({ runs: [result], skipped: [], historyOf: () => Readable.from([history]) });
-    const terminal = await text(renderTerminalReports({ ...stored, display: { ...stored.display, verbose: true } }));
+    const stored = reported({
+      runs: [result],
+      skipped: [],
+      historyOf: () => Readable.from([history]),
+    });
+    const terminal = await text(
+      renderTerminalReports({ ...stored, display: { ...stored.display, verbose: true } }),
+    );
     const page = await text(renderHtml(stored));
     expect(terminal).toMatch(/^ *c1 +\S/m);
     expect(page).toContain('<figure class="picture">');

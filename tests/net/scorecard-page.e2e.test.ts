@@ -1,4 +1,7 @@
-/** The page of several runs in a browser. The runs are stored ones of a released version, so no server starts. */
+/**
+ * The page of several runs in a browser. The runs are stored ones of a released version, so no
+ * server starts.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +21,8 @@ const SKIPPED = Array.from({ length: 18 }, (_, index) => ({
 
 const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
 const [scorecard, logPage] = [join(folder, 'scorecard.html'), join(folder, 'log.html')];
-const redlockChaos = (...words: readonly string[]): void => void execFileSync(process.execPath, [BIN, ...words], { cwd: folder });
+const redlockChaos = (...words: readonly string[]): void =>
+  void execFileSync(process.execPath, [BIN, ...words], { cwd: folder });
 
 let browser: TestBrowser;
 
@@ -26,7 +30,9 @@ beforeAll(async () => {
   const stored = join(folder, '.redlock-chaos');
   mkdirSync(stored);
   execFileSync('tar', ['-xzf', ARCHIVE, '-C', stored]);
-  const runs = readdirSync(stored).flatMap((name) => (name.includes('worker.py') ? [{ folder: name }] : []));
+  const runs = readdirSync(stored).flatMap((name) =>
+    name.includes('worker.py') ? [{ folder: name }] : [],
+  );
   writeFileSync(join(stored, 'last.json'), JSON.stringify({ runs, skipped: SKIPPED }));
   redlockChaos('report', '--report', `html=${scorecard}`);
   browser = await startBrowser();
@@ -37,21 +43,32 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const overflowOf = (page: Page): Promise<number> => page.evaluate('document.documentElement.scrollWidth - innerWidth');
+const overflowOf = (page: Page): Promise<number> =>
+  page.evaluate('document.documentElement.scrollWidth - innerWidth');
 
-it.each([400, 1_280])('has the answer and the bug on the first screen, at %i pixels and without scripts', async (width) => {
-  const page = await browser.open(scorecard, { viewport: { width, height: 700 }, javaScriptEnabled: false });
-  expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe('Your lock is not safe: a bug shows in 1 of 5 runs');
-  expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
-    'Bugs in your lock 1 run',
-    'What if …',
-    'Accepted 1 run',
-    'Safe 3 runs',
-  ]);
-  const bug = await page.getByText('A holder keeps working after its lock has ended').boundingBox();
-  expect((bug?.y ?? Number.NaN) + (bug?.height ?? 0)).toBeLessThan(700);
-  expect(await page.locator('#bugs .row').textContent()).toContain('long-work NOT SAFE');
-});
+it.each([400, 1_280])(
+  'has the answer and the bug on the first screen, at %i pixels and without scripts',
+  async (width) => {
+    const page = await browser.open(scorecard, {
+      viewport: { width, height: 700 },
+      javaScriptEnabled: false,
+    });
+    expect(await page.getByRole('heading', { level: 1 }).textContent()).toBe(
+      'Your lock is not safe: a bug shows in 1 of 5 runs',
+    );
+    expect(await page.getByRole('heading', { level: 2 }).allTextContents()).toEqual([
+      'Bugs in your lock 1 run',
+      'What if …',
+      'Accepted 1 run',
+      'Safe 3 runs',
+    ]);
+    const bug = await page
+      .getByText('A holder keeps working after its lock has ended')
+      .boundingBox();
+    expect((bug?.y ?? Number.NaN) + (bug?.height ?? 0)).toBeLessThan(700);
+    expect(await page.locator('#bugs .row').textContent()).toContain('long-work NOT SAFE');
+  },
+);
 
 it('folds the skipped scenarios into one line, which opens to their reasons', async () => {
   const page = await browser.open(scorecard, { viewport: { width: 400, height: 700 } });
@@ -61,7 +78,10 @@ it('folds the skipped scenarios into one line, which opens to their reasons', as
 });
 
 it('draws the timeline of a run when its row is opened, within the width of a phone', async () => {
-  const page = await browser.open(scorecard, { viewport: { width: 400, height: 700 }, colorScheme: 'dark' });
+  const page = await browser.open(scorecard, {
+    viewport: { width: 400, height: 700 },
+    colorScheme: 'dark',
+  });
   expect(await page.locator('canvas').count()).toBe(0);
   await page.locator('#bugs .row').press('Enter');
   await page.locator('#bugs canvas').first().waitFor();
@@ -78,11 +98,18 @@ it('finds runs by name or word, and hides empty groups', async () => {
 it('wraps long lines of a log, and leaves the other columns their width', async () => {
   const line = (second: number, worker: string, event: string): string =>
     `2026-05-12T09:14:0${second}.000Z worker=${worker} lock ${event} key=orders trace=${'f'.repeat(150)}\n`;
-  const lines = [line(1, 'a', 'acquired'), line(2, 'b', 'acquired'), line(3, 'a', 'released'), line(4, 'b', 'released')];
+  const lines = [
+    line(1, 'a', 'acquired'),
+    line(2, 'b', 'acquired'),
+    line(3, 'a', 'released'),
+    line(4, 'b', 'released'),
+  ];
   writeFileSync(join(folder, 'app.log'), lines.join(''));
   redlockChaos('check', 'app.log', '--expect', 'violated', '--report', `html=${logPage}`);
   const page = await browser.open(logPage, { viewport: { width: 800, height: 700 } });
-  expect((await page.getByText('mutual-exclusion', { exact: true }).boundingBox())?.height).toBeLessThan(25);
+  expect(
+    (await page.getByText('mutual-exclusion', { exact: true }).boundingBox())?.height,
+  ).toBeLessThan(25);
   const quote = await page.locator('.quotes code').first().boundingBox();
   expect((quote?.x ?? Number.NaN) + (quote?.width ?? 0)).toBeLessThan(800);
 });

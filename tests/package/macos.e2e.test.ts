@@ -1,4 +1,7 @@
-/** On an emulated macOS, runs in Docker have the verdicts that they have on Linux, and local mode is refused. */
+/**
+ * On an emulated macOS, runs in Docker have the verdicts that they have on Linux, and local mode is
+ * refused.
+ */
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, it } from 'vitest';
 import { type Finished, leftBehind, RunningCommand } from '../../src/cli/command.fixture.ts';
@@ -26,7 +29,16 @@ describe.runIf(await engineAnswers())('a failover in Docker', () => {
     ['our lock on Sentinel', ['--lock', 'sentinel'], true],
     ['a lock in Python', ['--on', 'sentinel', '--', 'python3', WORKER], false],
   ])('breaks %s', async (_, lock, asExpected) => {
-    const { code, stdout, stderr } = await redlockChaos('run', 'failover', '--infra', 'docker', '--retries', '0', '--json', ...lock);
+    const { code, stdout, stderr } = await redlockChaos(
+      'run',
+      'failover',
+      '--infra',
+      'docker',
+      '--retries',
+      '0',
+      '--json',
+      ...lock,
+    );
     if (stdout === '') throw new Error(stderr);
     const { runs, failure } = JSON.parse(stdout);
     expect(failure).toBeUndefined();
@@ -37,10 +49,17 @@ describe.runIf(await engineAnswers())('a failover in Docker', () => {
 });
 
 it.each([
-  [['run', 'failover', '--lock', 'sentinel', '--infra', 'local'], /local mode needs Linux .*, and this is darwin\. Start Docker/],
+  [
+    ['run', 'failover', '--lock', 'sentinel', '--infra', 'local'],
+    /local mode needs Linux .*, and this is darwin\. Start Docker/,
+  ],
   [['setup'], /without Docker, servers run on Linux only\. Install Docker/],
 ])('refuses %j in one line', async (words, message) => {
   const { code, stdout, stderr } = await redlockChaos(...words);
   expect(stderr).toMatch(message);
-  expect({ code, stdout, lines: stderr.trimEnd().split('\n').length }).toEqual({ code: 64, stdout: '', lines: 1 });
+  expect({ code, stdout, lines: stderr.trimEnd().split('\n').length }).toEqual({
+    code: 64,
+    stdout: '',
+    lines: 1,
+  });
 });

@@ -1,6 +1,7 @@
 /**
- * The tarball that `bin/pack` makes in a new clone, installed and run by each package manager with the commands of docs/install.md. A release is
- * tested this way before it is published: REDLOCK_CHAOS_PACKAGE names its tarball.
+ * The tarball that `bin/pack` makes in a new clone, installed and run by each package manager with
+ * the commands of docs/install.md. A release is tested this way before it is published:
+ * REDLOCK_CHAOS_PACKAGE names its tarball.
  */
 // @module-tag nightly
 // @module-tag long
@@ -9,13 +10,24 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { cloneTo, expectFailover, INSTALL_LIMIT, NODE_BINARIES, npmInstall, ROOT, registryAnswers, run } from './installed.fixture.ts';
+import {
+  cloneTo,
+  expectFailover,
+  INSTALL_LIMIT,
+  NODE_BINARIES,
+  npmInstall,
+  ROOT,
+  registryAnswers,
+  run,
+} from './installed.fixture.ts';
 
 const BUN = `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : 'x64-baseline'}`;
 
 /** The commands of docs/install.md that install and run the package. */
 const MANAGERS = [
-  ...readFileSync(join(ROOT, 'docs/install.md'), 'utf8').matchAll(/^\| (\w+) \| `(.+) \S*redlock-chaos\S*` \| `(.+)` \|$/gm),
+  ...readFileSync(join(ROOT, 'docs/install.md'), 'utf8').matchAll(
+    /^\| (\w+) \| `(.+) \S*redlock-chaos\S*` \| `(.+)` \|$/gm,
+  ),
 ].map(([, name = '', install = '', command = '']) => ({ name, install, command }));
 
 it('docs/install.md names four package managers', () => {
@@ -24,13 +36,21 @@ it('docs/install.md names four package managers', () => {
 
 let tarball = process.env['REDLOCK_CHAOS_PACKAGE'] ?? '';
 
-// The other package managers cannot use npm's cache, so they need a registry. The test of a release is never skipped.
+// The other package managers cannot use npm's cache, so they need a registry. The test of a release
+// is never skipped.
 describe.skipIf(!registryAnswers && tarball === '')('the tarball', () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const tools = join(folder, 'tools');
 
   beforeAll(() => {
-    npmInstall(tools, ['--ignore-scripts', 'npm@12', 'pnpm@12', '@yarnpkg/cli-dist@4', `${BUN}@1`, `${NODE_BINARIES}@24`]);
+    npmInstall(tools, [
+      '--ignore-scripts',
+      'npm@12',
+      'pnpm@12',
+      '@yarnpkg/cli-dist@4',
+      `${BUN}@1`,
+      `${NODE_BINARIES}@24`,
+    ]);
     if (tarball !== '') return;
     const clone = join(folder, 'clone');
     cloneTo(clone);
@@ -39,24 +59,36 @@ describe.skipIf(!registryAnswers && tarball === '')('the tarball', () => {
 
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it.each(MANAGERS)('$name installs it', { timeout: INSTALL_LIMIT }, async ({ name, install, command }) => {
-    const programs = [`${NODE_BINARIES}/bin`, '.bin', `${BUN}/bin`].map((path) => join(tools, 'node_modules', path));
-    vi.stubEnv('PATH', [...programs, process.env['PATH']].join(delimiter));
-    try {
-      const app = join(folder, name);
-      mkdirSync(app);
-      writeFileSync(join(app, 'package.json'), '{}');
-      run(app, '/bin/sh', '-c', `${install} ${tarball}`);
-      await expectFailover(app, '/bin/sh', '-c', `${command} "$@"`, 'sh');
-    } finally {
-      vi.unstubAllEnvs();
-    }
-  });
+  it.each(MANAGERS)(
+    '$name installs it',
+    { timeout: INSTALL_LIMIT },
+    async ({ name, install, command }) => {
+      const programs = [`${NODE_BINARIES}/bin`, '.bin', `${BUN}/bin`].map((path) =>
+        join(tools, 'node_modules', path),
+      );
+      vi.stubEnv('PATH', [...programs, process.env['PATH']].join(delimiter));
+      try {
+        const app = join(folder, name);
+        mkdirSync(app);
+        writeFileSync(join(app, 'package.json'), '{}');
+        run(app, '/bin/sh', '-c', `${install} ${tarball}`);
+        await expectFailover(app, '/bin/sh', '-c', `${command} "$@"`, 'sh');
+      } finally {
+        vi.unstubAllEnvs();
+      }
+    },
+  );
 
   it('runs on the oldest Node.js that package.json names', { timeout: INSTALL_LIMIT }, async () => {
-    const { engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { engines: { node: string } };
+    const { engines } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+      engines: { node: string };
+    };
     const app = join(folder, 'oldest');
     npmInstall(app, [tarball, `${NODE_BINARIES}@${engines.node.replace('>=', '')}`]);
-    await expectFailover(app, `node_modules/${NODE_BINARIES}/bin/node`, 'node_modules/redlock-chaos/dist/bin/redlock-chaos.js');
+    await expectFailover(
+      app,
+      `node_modules/${NODE_BINARIES}/bin/node`,
+      'node_modules/redlock-chaos/dist/bin/redlock-chaos.js',
+    );
   });
 });

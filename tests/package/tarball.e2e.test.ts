@@ -1,13 +1,25 @@
-/** The tarball of the current build, installed by npm. The other tests here build it from a clone, which takes minutes. */
+/**
+ * The tarball of the current build, installed by npm. The other tests here build it from a clone,
+ * which takes minutes.
+ */
 // @module-tag quick
 // @module-tag outside
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { cloneTo, expectFailover, INSTALL_LIMIT, npmInstall, ROOT, run } from './installed.fixture.ts';
+import {
+  cloneTo,
+  expectFailover,
+  INSTALL_LIMIT,
+  npmInstall,
+  ROOT,
+  run,
+} from './installed.fixture.ts';
 
-it('runs a failover, and exports the API with its types', { timeout: INSTALL_LIMIT }, async (context) => {
+it('runs a failover, and exports the API with its types', {
+  timeout: INSTALL_LIMIT,
+}, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   context.onTestFinished(() => rmSync(folder, { recursive: true }));
   const [clone, app] = [join(folder, 'clone'), join(folder, 'app')];
@@ -23,6 +35,9 @@ it('runs a failover, and exports the API with its types', { timeout: INSTALL_LIM
   // Its types need neither Node's types nor a `lib` setting.
   writeFileSync(join(app, 'use.mts'), "export { startServers } from 'redlock-chaos';");
   const compilerOptions = { module: 'nodenext', target: 'es2022', types: [], noEmit: true };
-  writeFileSync(join(app, 'tsconfig.json'), JSON.stringify({ compilerOptions, files: ['use.mts'] }));
+  writeFileSync(
+    join(app, 'tsconfig.json'),
+    JSON.stringify({ compilerOptions, files: ['use.mts'] }),
+  );
   run(app, join(ROOT, 'node_modules/typescript/bin/tsc'));
 });

@@ -26,10 +26,19 @@ const resultOf = (stdout: string): CaseRun => {
 };
 
 /** Runs a built-in scenario by name, or one that the test has written. */
-const runCase = async (nameOrScenario: string | Scenario, lock: string, ...flags: readonly string[]): Promise<CaseRun> => {
-  const files: Readonly<Record<string, string>> = typeof nameOrScenario === 'string' ? {} : { 'case.yaml': JSON.stringify(nameOrScenario) };
+const runCase = async (
+  nameOrScenario: string | Scenario,
+  lock: string,
+  ...flags: readonly string[]
+): Promise<CaseRun> => {
+  const files: Readonly<Record<string, string>> =
+    typeof nameOrScenario === 'string' ? {} : { 'case.yaml': JSON.stringify(nameOrScenario) };
   const name = typeof nameOrScenario === 'string' ? nameOrScenario : 'case.yaml';
-  using command = new RunningCommand(['run', '-s', name, '-l', lock, '--infra', 'local', '--retries', '0', '--json', ...flags], {}, files);
+  using command = new RunningCommand(
+    ['run', '-s', name, '-l', lock, '--infra', 'local', '--retries', '0', '--json', ...flags],
+    {},
+    files,
+  );
   const { stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
   return resultOf(stdout);
@@ -44,7 +53,13 @@ const caseOf = (topology: keyof Scenario['stories'], story: Story): Scenario => 
   stories: { [topology]: story },
 });
 
-const workload = { contenders: 3, ttl: 2_000, hold: [20, 40], think: [10, 30], retry: [10, 30] } as const;
+const workload = {
+  contenders: 3,
+  ttl: 2_000,
+  hold: [20, 40],
+  think: [10, 30],
+  retry: [10, 30],
+} as const;
 
 expectNoLeftovers();
 
@@ -76,7 +91,12 @@ describe('lock libraries', () => {
   });
 
   it('a lock that needs only one node has two holders without any fault', async () => {
-    const ran = await runCase('baseline', 'redlock-one-vote', '--expect', 'violated:mutual-exclusion:split-brain');
+    const ran = await runCase(
+      'baseline',
+      'redlock-one-vote',
+      '--expect',
+      'violated:mutual-exclusion:split-brain',
+    );
     expectRun(ran.run, { verdict: 'violated', asExpected: true });
     expect(ofType(ran.history, 'fault')).toEqual([]);
     const first = ran.run.checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0];
@@ -87,7 +107,8 @@ describe('lock libraries', () => {
     const story: Story = {
       workload: { ...workload, ttl: 8_000, waiting: ['c1'], roles: { c1: { hold: [200, 200] } } },
       steps: [
-        // Another contender holds the lock when the next step is armed. It must not be detained, or c1 would never get its turn.
+        // Another contender holds the lock when the next step is armed. It must not be detained, or
+        // c1 would never get its turn.
         { name: 'taken', when: { on: 'event', type: 'enter' }, let: ['c1'] },
         {
           name: 'gone',
@@ -106,10 +127,15 @@ describe('lock libraries', () => {
     const ran = await runCase(caseOf('independent', story), 'redlock');
     expectRun(ran.run, { verdict: 'holds', asExpected: true, doubts: [] });
     const failed = ran.history.filter(
-      (event) => (event.type === 'info' || event.type === 'fail') && event.f === 'release' && event.writer === 'c1',
+      (event) =>
+        (event.type === 'info' || event.type === 'fail') &&
+        event.f === 'release' &&
+        event.writer === 'c1',
     );
     expect(failed.length).toBeGreaterThan(0);
-    const longest = Number(ran.run.checks.find(({ name }) => name === 'liveness')?.values['longestWithoutGrantMillis']);
+    const longest = Number(
+      ran.run.checks.find(({ name }) => name === 'liveness')?.values['longestWithoutGrantMillis'],
+    );
     expect(longest).toBeGreaterThan(7_000);
   });
 });
@@ -117,7 +143,8 @@ describe('lock libraries', () => {
 // They wait for elections most of the time.
 describe.concurrent('Sentinel', () => {
   it('a client with failoverDetector leaves the frozen primary, and gets the lock while that is frozen', async () => {
-    // One replica has the holder's key before the primary freezes, and that one takes its place: it must keep others out.
+    // One replica has the holder's key before the primary freezes, and that one takes its place: it
+    // must keep others out.
     const options = ['--lock-option', 'failoverDetector=yes', '--lock-option', 'wait=1'];
     const sentinelStory = SCENARIOS.find(({ name }) => name === 'frozen-primary')?.stories.sentinel;
     if (!sentinelStory) throw new Error('there is no such story');
@@ -127,7 +154,13 @@ describe.concurrent('Sentinel', () => {
       workload: { ...sentinelStory.workload, ttl: 15_000 },
       recovery: { ...sentinelStory.recovery, within: 30_000 },
     };
-    const { run } = await runCase(caseOf('sentinel', story), 'sentinel', ...options, '--expect', 'holds');
+    const { run } = await runCase(
+      caseOf('sentinel', story),
+      'sentinel',
+      ...options,
+      '--expect',
+      'holds',
+    );
     expectRun(run, { verdict: 'holds', asExpected: true });
   });
 
@@ -135,13 +168,22 @@ describe.concurrent('Sentinel', () => {
     options: { onReadonly },
     workload: { ...workload, ttl: 6_000, hold: [80, 160] },
     steps: [1, 2, 3].flatMap((turn): Story['steps'] => [
-      { name: `exchange-${turn}`, when: { on: 'event', type: 'exit', count: 3 }, inject: { kind: 'planned-failover' }, limit: 60_000 },
+      {
+        name: `exchange-${turn}`,
+        when: { on: 'event', type: 'exit', count: 3 },
+        inject: { kind: 'planned-failover' },
+        limit: 60_000,
+      },
       { name: `promotion-${turn}`, when: { on: 'previous' }, await: 'promotion', limit: 60_000 },
       { name: `demotion-${turn}`, when: { on: 'previous' }, await: 'demotion', limit: 60_000 },
     ]),
     recovery: { grants: 6, within: 15_000 },
     coverage: { faultsMeetLiveLock: true },
-    expect: { kind: 'violations', required: [], allowed: [{ check: 'mutual-exclusion', class: 'split-brain' }] },
+    expect: {
+      kind: 'violations',
+      required: [],
+      allowed: [{ check: 'mutual-exclusion', class: 'split-brain' }],
+    },
   });
 
   it.each(['reconnect', 'stay'])(
@@ -151,11 +193,16 @@ describe.concurrent('Sentinel', () => {
       expectRun(ran.run, { asExpected: true, doubts: [], exitCode: 0 });
       const promoted = ofType(ran.history, 'milestone').filter(({ what }) => what === 'promoted');
       expect(promoted).toHaveLength(3);
-      // After the last one every contender talks to the real primary, which grants or refuses the lock.
+      // After the last one every contender talks to the real primary, which grants or refuses the
+      // lock.
       const last = new Map(
         ran.history
           .filter((event) => event.type === 'ok' || event.type === 'fail')
-          .filter(({ f, answers }) => f === 'acquire' && answers?.some(({ said }) => said === 'granted' || said === 'refused'))
+          .filter(
+            ({ f, answers }) =>
+              f === 'acquire' &&
+              answers?.some(({ said }) => said === 'granted' || said === 'refused'),
+          )
           .map(({ writer, answers }) => [writer, answers?.[0]?.node]),
       );
       expect([...last.keys()].sort()).toEqual(['c1', 'c2', 'c3']);
@@ -170,7 +217,11 @@ describe.concurrent('Sentinel', () => {
       const story: Story = {
         workload: { ...workload, ttl: 6_000, hold: [80, 160] },
         steps: [
-          { name: 'end', when: { on: 'event', type: 'exit', count: 2 }, inject: { kind: 'kill', nodes: 'primary', how } },
+          {
+            name: 'end',
+            when: { on: 'event', type: 'exit', count: 2 },
+            inject: { kind: 'kill', nodes: 'primary', how },
+          },
           { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 60_000 },
           { name: 'back', when: { on: 'previous' }, heal: ['end'] },
           { name: 'demotion', when: { on: 'previous' }, await: 'demotion', limit: 60_000 },
@@ -181,7 +232,9 @@ describe.concurrent('Sentinel', () => {
       };
       const ran = await runCase(caseOf('sentinel', story), 'sentinel');
       expectRun(ran.run, { asExpected: true, doubts: [] });
-      expect(ofType(ran.history, 'milestone').filter(({ what }) => what === 'demoted')).toMatchObject([{ node: 'redis-6' }]);
+      expect(
+        ofType(ran.history, 'milestone').filter(({ what }) => what === 'demoted'),
+      ).toMatchObject([{ node: 'redis-6' }]);
     },
   );
 });
@@ -191,7 +244,11 @@ describe('clocks', () => {
     const story: Story = {
       workload,
       steps: [
-        { name: 'off', when: { on: 'gate', gate: 'acquire', after: 2 }, inject: { kind: 'step-clock', nodes: 'all', by: 3_000 } },
+        {
+          name: 'off',
+          when: { on: 'gate', gate: 'acquire', after: 2 },
+          inject: { kind: 'step-clock', nodes: 'all', by: 3_000 },
+        },
         { name: 'turns', when: { on: 'event', type: 'exit', count: 10 }, let: [] },
         { name: 'right', when: { on: 'gate', gate: 'acquire', after: 0 }, heal: ['off'] },
       ],
@@ -199,7 +256,10 @@ describe('clocks', () => {
       coverage: { faultsMeetLiveLock: true },
       expect: holds('all clocks have the same offset'),
     };
-    expectRun((await runCase(caseOf('independent', story), 'redlock')).run, { verdict: 'holds', doubts: [] });
+    expectRun((await runCase(caseOf('independent', story), 'redlock')).run, {
+      verdict: 'holds',
+      doubts: [],
+    });
   });
 });
 
@@ -208,7 +268,11 @@ describe('inconclusive runs', () => {
     const story: Story = {
       workload: { ...workload, ttl: 6_000 },
       steps: [
-        { name: 'stand', when: { on: 'event', type: 'exit', count: 2 }, inject: { kind: 'pause', nodes: 'sentinels' } },
+        {
+          name: 'stand',
+          when: { on: 'event', type: 'exit', count: 2 },
+          inject: { kind: 'pause', nodes: 'sentinels' },
+        },
         { name: 'go', when: { on: 'previous', plus: 2_600 }, heal: ['stand'] },
         { name: 'kill', when: { on: 'previous' }, inject: { kind: 'kill', nodes: 'redis-6' } },
         { name: 'promotion', when: { on: 'previous' }, await: 'promotion', limit: 4_000 },
@@ -219,7 +283,9 @@ describe('inconclusive runs', () => {
     };
     const { run } = await runCase(caseOf('sentinel', story), 'sentinel');
     expectRun(run, { verdict: 'inconclusive', exitCode: 3 });
-    expect(run.doubts.join(' ')).toMatch(/no replica was promoted within 4000 ms: in TILT, .*: sentinel-1, sentinel-2, sentinel-3/);
+    expect(run.doubts.join(' ')).toMatch(
+      /no replica was promoted within 4000 ms: in TILT, .*: sentinel-1, sentinel-2, sentinel-3/,
+    );
   });
 
   it('a replica that goes around its proxy: the cut of replication is not proved, and the run does not count', async () => {
@@ -231,34 +297,67 @@ describe('inconclusive runs', () => {
     );
     expect(lying).not.toBe(original);
     using command = new RunningCommand(
-      ['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'local', '--json', '--topology-file', 'lying.yml'],
+      [
+        'run',
+        '-s',
+        'failover',
+        '-l',
+        'sentinel',
+        '--infra',
+        'local',
+        '--json',
+        '--topology-file',
+        'lying.yml',
+      ],
       {},
       { 'lying.yml': lying },
     );
     const { run } = resultOf((await command.finished).stdout);
     expectRun(run, { verdict: 'inconclusive', exitCode: 3 });
-    expect(run.doubts.join(' ')).toMatch(/The fault of step "cut" was not proved: a marker written on redis-6 reached redis-7/);
+    expect(run.doubts.join(' ')).toMatch(
+      /The fault of step "cut" was not proved: a marker written on redis-6 reached redis-7/,
+    );
   });
 
-  it.runIf(MODES.includes('docker'))('a killed container that is restarted from outside: the fault did not last', async () => {
-    const docker = await connectEngine();
-    const ofOurs = ['redlock-chaos.run', 'com.docker.compose.service=redis-1'];
-    const events = (await docker.getEvents({ filters: { event: ['die'], label: ofOurs } })) as Readable;
-    events.once('data', (line) => void docker.getContainer((JSON.parse(String(line)) as { id: string }).id).start(() => {}));
-    const story: Story = {
-      workload,
-      steps: [
-        { name: 'crash', when: { on: 'gate', gate: 'acquire', after: 2 }, inject: { kind: 'kill', nodes: 'redis-1' } },
-        { name: 'return', when: { on: 'previous', plus: 1_500 }, heal: ['crash'] },
-      ],
-      recovery: { grants: 3, within: 5_000 },
-      coverage: { faultsMeetLiveLock: false },
-      expect: holds('nobody held it'),
-    };
-    const { run } = await runCase(caseOf('independent', story), 'redlock', '--infra', 'docker').finally(() => events.destroy());
-    expectRun(run, { verdict: 'inconclusive', exitCode: 3 });
-    expect(run.doubts.join(' ')).toMatch(/The fault of step "crash" was not (proved|healed): redis-1/);
-  });
+  it.runIf(MODES.includes('docker'))(
+    'a killed container that is restarted from outside: the fault did not last',
+    async () => {
+      const docker = await connectEngine();
+      const ofOurs = ['redlock-chaos.run', 'com.docker.compose.service=redis-1'];
+      const events = (await docker.getEvents({
+        filters: { event: ['die'], label: ofOurs },
+      })) as Readable;
+      events.once(
+        'data',
+        (line) =>
+          void docker.getContainer((JSON.parse(String(line)) as { id: string }).id).start(() => {}),
+      );
+      const story: Story = {
+        workload,
+        steps: [
+          {
+            name: 'crash',
+            when: { on: 'gate', gate: 'acquire', after: 2 },
+            inject: { kind: 'kill', nodes: 'redis-1' },
+          },
+          { name: 'return', when: { on: 'previous', plus: 1_500 }, heal: ['crash'] },
+        ],
+        recovery: { grants: 3, within: 5_000 },
+        coverage: { faultsMeetLiveLock: false },
+        expect: holds('nobody held it'),
+      };
+      const { run } = await runCase(
+        caseOf('independent', story),
+        'redlock',
+        '--infra',
+        'docker',
+      ).finally(() => events.destroy());
+      expectRun(run, { verdict: 'inconclusive', exitCode: 3 });
+      expect(run.doubts.join(' ')).toMatch(
+        /The fault of step "crash" was not (proved|healed): redis-1/,
+      );
+    },
+  );
 
   it('a run without any grant never passes', async () => {
     const story: Story = {
@@ -279,7 +378,14 @@ describe('inconclusive runs', () => {
   it('a trigger that never fires is named, and makes the run inconclusive', async () => {
     const story: Story = {
       workload,
-      steps: [{ name: 'never', when: { on: 'event', type: 'death' }, limit: 300, inject: { kind: 'kill', nodes: 'redis-1' } }],
+      steps: [
+        {
+          name: 'never',
+          when: { on: 'event', type: 'death' },
+          limit: 300,
+          inject: { kind: 'kill', nodes: 'redis-1' },
+        },
+      ],
       recovery: { grants: 1, within: 5_000 },
       coverage: { faultsMeetLiveLock: false },
       expect: violates('mutual-exclusion', 'never'),
@@ -308,7 +414,11 @@ it('the current holder is not detained by a step that waits for the next `enter`
   };
   const ran = await runCase(caseOf('independent', story), 'redlock');
   expectRun(ran.run, { verdict: 'holds', doubts: [] });
-  const [entered, left, fault] = [ofType(ran.history, 'enter')[0], ofType(ran.history, 'exit')[0], ofType(ran.history, 'fault')[0]];
+  const [entered, left, fault] = [
+    ofType(ran.history, 'enter')[0],
+    ofType(ran.history, 'exit')[0],
+    ofType(ran.history, 'fault')[0],
+  ];
   expect(left?.writer).toBe(entered?.writer);
   // A detained holder would leave after the fault.
   expect(left?.at).toBeLessThan(fault?.at ?? 0);

@@ -1,4 +1,7 @@
-/** The stories on servers that have no built-in lock, with the verdict for the program that runs them. */
+/**
+ * The stories on servers that have no built-in lock, with the verdict for the program that runs
+ * them.
+ */
 import type { Verdict } from '../../src/model/verdict.ts';
 
 /** The story has a test of its own, with other options or further assertions. */
@@ -60,7 +63,9 @@ interface Batch {
 }
 
 export const batchesOf = (stories: Stories): readonly Batch[] => {
-  const all = Object.entries(stories).flatMap(([scenario, verdict]) => (verdict === ELSEWHERE ? [] : [{ scenario, verdict }]));
+  const all = Object.entries(stories).flatMap(([scenario, verdict]) =>
+    verdict === ELSEWHERE ? [] : [{ scenario, verdict }],
+  );
   return Array.from({ length: Math.ceil(all.length / STORIES_PER_COMMAND) }, (_, index) => {
     const results = all.slice(index * STORIES_PER_COMMAND, (index + 1) * STORIES_PER_COMMAND);
     return { names: results.map(({ scenario }) => scenario).join(), results };

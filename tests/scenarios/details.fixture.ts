@@ -12,10 +12,13 @@ export const historyOf = ({ folder }: RunResult): readonly HistoryEvent[] =>
     .split('\n')
     .map((line) => JSON.parse(line));
 
-export const ofType = <T extends HistoryEvent['type']>(history: readonly HistoryEvent[], type: T): EventOf<T>[] =>
-  history.filter((event): event is EventOf<T> => event.type === type);
+export const ofType = <T extends HistoryEvent['type']>(
+  history: readonly HistoryEvent[],
+  type: T,
+): EventOf<T>[] => history.filter((event): event is EventOf<T> => event.type === type);
 
-export const checkOf = (run: RunResult | undefined, check: string) => run?.checks.find(({ name }) => name === check);
+export const checkOf = (run: RunResult | undefined, check: string) =>
+  run?.checks.find(({ name }) => name === check);
 
 const explanationOf = ({ outcome }: RunResult): string => outcome.join(' ');
 
@@ -24,7 +27,11 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   'ghost-acquire on redlock-release-granted': (run) => {
     expectRun(run, { verdict: 'unavailable' });
     const nodes = ofType(historyOf(run), 'observed').at(-1)?.nodes ?? {};
-    expect(Object.keys(nodes).filter((name) => nodes[name] !== null)).toEqual(['redis-3', 'redis-4', 'redis-5']);
+    expect(Object.keys(nodes).filter((name) => nodes[name] !== null)).toEqual([
+      'redis-3',
+      'redis-4',
+      'redis-5',
+    ]);
   },
   'crash-while-acquiring on single-setnx-pexpire': (run) => {
     expectRun(run, { verdict: 'unavailable' });
@@ -32,7 +39,10 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   },
   // The overlap of two contenders that were not paused has a class of its own.
   'late-release on single-plain-del': (run) => {
-    const overlaps = checkOf(run, 'mutual-exclusion')?.findings.map((finding) => [finding.class, finding.contenders]);
+    const overlaps = checkOf(run, 'mutual-exclusion')?.findings.map((finding) => [
+      finding.class,
+      finding.contenders,
+    ]);
     expect(overlaps).toContainEqual(['overrun', ['c1', 'c2']]);
     expect(overlaps).toContainEqual(['chained', ['c2', 'c3']]);
   },
@@ -43,7 +53,9 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
     expect(others).toMatchObject({ chained: 0, 'split-brain': 0 });
   },
   'pause-holder on redlock': (run) => {
-    expect(explanationOf(run)).toMatch(/c1 was paused from \d+\.\d\d s to \d+\.\d\d s, and its lease ended meanwhile/);
+    expect(explanationOf(run)).toMatch(
+      /c1 was paused from \d+\.\d\d s to \d+\.\d\d s, and its lease ended meanwhile/,
+    );
     expect(explanationOf(run)).toMatch(/So c2 rightly got the lock at/);
   },
   // The clock steps by 60 s, and the proof measures that to within a second.
@@ -57,7 +69,9 @@ export const DETAILS: Readonly<Record<string, (run: RunResult) => void>> = {
   'late-turn on etcd-service': (run) => {
     expect(run.versions['etcd']).toMatch(/^3\.\d+\.\d+/);
     expectRun(run, { verdict: /^3\.4\./.test(run.versions['etcd'] ?? '') ? 'violated' : 'holds' });
-    if (run.verdict === 'violated') expect(explanationOf(run)).toMatch(/entered after its place in the queue was gone/);
+    if (run.verdict === 'violated') {
+      expect(explanationOf(run)).toMatch(/entered after its place in the queue was gone/);
+    }
   },
   'late-turn on etcd-one-lease': (run) => {
     expectRun(run, { verdict: 'violated' });

@@ -1,4 +1,7 @@
-/** Each kind of server in Docker, and the faults that work differently there: power loss, stepped clocks and cut links. */
+/**
+ * Each kind of server in Docker, and the faults that work differently there: power loss, stepped
+ * clocks and cut links.
+ */
 // @module-tag long
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';
@@ -24,9 +27,14 @@ const PAIRS = [
   ['failover', 'consul'],
 ] as const;
 
-for (const [scenario, lock] of PAIRS)
-  it(`${scenario} on ${lock}`, { tags: LARGE_IMAGES.includes(lock) ? ['nightly'] : [] }, async ({ skip }) => {
+for (const [scenario, lock] of PAIRS) {
+  it(`${scenario} on ${lock}`, { tags: LARGE_IMAGES.includes(lock) ? ['nightly'] : [] }, async ({
+    skip,
+  }) => {
     skip(!MODES.includes('docker') || !hasServersFor(lock));
-    if (LARGE_IMAGES.includes(lock)) expect(await redlockChaos('images', 'build', lock)).toMatchObject({ code: 0 });
+    if (LARGE_IMAGES.includes(lock)) {
+      expect(await redlockChaos('images', 'build', lock)).toMatchObject({ code: 0 });
+    }
     await expectPairs([pairOf(scenario, lock)], 'docker');
   });
+}

@@ -21,8 +21,14 @@ const python = ownLock('leader-election-python');
 
 expectNoLeftovers();
 
-const run = async ({ words, env }: StarterLock, ...options: readonly string[]): Promise<readonly RunResult[]> => {
-  using command = new RunningCommand(['run', ...options, '--on', 'kubernetes', ...ONCE, ...words], env);
+const run = async (
+  { words, env }: StarterLock,
+  ...options: readonly string[]
+): Promise<readonly RunResult[]> => {
+  using command = new RunningCommand(
+    ['run', ...options, '--on', 'kubernetes', ...ONCE, ...words],
+    env,
+  );
   return await runsOf(command);
 };
 
@@ -30,7 +36,12 @@ it.runIf(hasServer && go.there).concurrent(
   'client-go: a woken leader overlaps with its successor, and one that is cut off leaves in time',
   { tags: ['nightly'] },
   async () => {
-    const runs = await run(go, `cut-off-holder,${starterFile('kubernetes', 'woken-leader.yaml')}`, '--infra', 'local');
+    const runs = await run(
+      go,
+      `cut-off-holder,${starterFile('kubernetes', 'woken-leader.yaml')}`,
+      '--infra',
+      'local',
+    );
     expectRuns(runs, [
       { scenario: 'cut-off-holder', verdict: 'holds' },
       { scenario: 'woken-leader', verdict: 'violated' },
@@ -47,35 +58,59 @@ it.runIf(hasServer && python.there).concurrent(
   { tags: ['nightly'] },
   async () => {
     const mode = MODES.includes('docker') ? 'docker' : 'local';
-    if (mode === 'docker') expect(await redlockChaos('images', 'build', 'kube-apiserver')).toMatchObject({ code: 0 });
+    if (mode === 'docker') {
+      expect(await redlockChaos('images', 'build', 'kube-apiserver')).toMatchObject({ code: 0 });
+    }
     const runs = await run(python, 'fenced-holder', '--ttl', '6000', '--infra', mode);
     expectRuns(runs, [{ asExpected: true, topology: 'kubernetes' }]);
-    expect(['ledger', 'fencing'].map((name) => checkOf(runs[0], name)?.verdict)).toEqual(['pass', 'pass']);
+    expect(['ledger', 'fencing'].map((name) => checkOf(runs[0], name)?.verdict)).toEqual([
+      'pass',
+      'pass',
+    ]);
   },
 );
 
 const LOCAL = ['--ttl', '6000', '--infra', 'local'];
 
-it.runIf(hasServer && python.there).concurrent('Python: a paused leader overlaps with its successor', async () => {
-  expectRuns(await run(python, 'pause-holder', ...LOCAL), [{ verdict: 'violated', topology: 'kubernetes' }]);
-});
+it.runIf(hasServer && python.there).concurrent(
+  'Python: a paused leader overlaps with its successor',
+  async () => {
+    expectRuns(await run(python, 'pause-holder', ...LOCAL), [
+      { verdict: 'violated', topology: 'kubernetes' },
+    ]);
+  },
+);
 
 it.runIf(hasServer && python.there).concurrent(
   'Python: the Lease survives a restart of the API server',
   { tags: ['nightly'] },
   async () => {
     // The hold is a share of the lease, and must outlast the restart.
-    expectRuns(await run(python, 'crash-restart', '--ttl', '45000', '--infra', 'local'), [{ verdict: 'holds' }]);
+    expectRuns(await run(python, 'crash-restart', '--ttl', '45000', '--infra', 'local'), [
+      { verdict: 'holds' },
+    ]);
   },
 );
 
 it.runIf(hasServer).concurrent('a module gets no Lease while the API server is down', async () => {
-  const words = ['run', 'node-crash-majority', '--on', 'kubernetes', '--lock', './lock.mjs', ...LOCAL, ...ONCE];
+  const words = [
+    'run',
+    'node-crash-majority',
+    '--on',
+    'kubernetes',
+    '--lock',
+    './lock.mjs',
+    ...LOCAL,
+    ...ONCE,
+  ];
   using command = new RunningCommand(words, {}, { 'lock.mjs': LEASE_MODULE });
   expectRuns(await runsOf(command), [{ verdict: 'unavailable', asExpected: true }]);
 });
 
-for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.kubernetes))
-  it.runIf(hasServer && python.there).concurrent(`Python: ${names}`, { tags: ['nightly'] }, async () =>
-    expectRuns(await run(python, names, ...LOCAL), results),
+for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.kubernetes)) {
+  it.runIf(hasServer && python.there).concurrent(
+    `Python: ${names}`,
+    { tags: ['nightly'] },
+    async () => expectRuns(await run(python, names, ...LOCAL), results),
   );
+}

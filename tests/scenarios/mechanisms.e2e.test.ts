@@ -28,11 +28,17 @@ stories:
 `;
 
 it.concurrent('steps wait for a set time and for a random delay', async () => {
-  using command = new RunningCommand(['run', './it.yaml', '--infra', 'local', ...ONCE], {}, { 'it.yaml': BY_THE_CLOCK });
+  using command = new RunningCommand(
+    ['run', './it.yaml', '--infra', 'local', ...ONCE],
+    {},
+    { 'it.yaml': BY_THE_CLOCK },
+  );
   const runs = await runsOf(command);
   expectRuns(runs, [{ verdict: 'holds', asExpected: true }]);
   const faults = ofType(historyOf(runs[0] as RunResult), 'fault');
-  const [injected = 0, healed = 0] = [faults[0], faults.at(-1)].map((fault) => Number(fault?.at) / 1e6);
+  const [injected = 0, healed = 0] = [faults[0], faults.at(-1)].map(
+    (fault) => Number(fault?.at) / 1e6,
+  );
   // Lower bounds only: a busy machine makes both later.
   expect(injected).toBeGreaterThanOrEqual(1_000);
   expect(healed - injected).toBeGreaterThanOrEqual(800);

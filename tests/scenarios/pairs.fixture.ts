@@ -1,4 +1,7 @@
-/** Every pair of scenario and built-in lock that the tests run, and the file that runs it. No pair is in two files. */
+/**
+ * Every pair of scenario and built-in lock that the tests run, and the file that runs it. No pair
+ * is in two files.
+ */
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { dependsOnTiming } from '../../src/cli/scheduling/timed.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
@@ -14,7 +17,15 @@ export interface Pair {
 }
 
 /** Each group has a file of its name. */
-export type Group = 'mechanisms' | 'timed' | 'redis' | 'redlock' | 'etcd' | 'postgresql' | 'zookeeper' | 'consul';
+export type Group =
+  | 'mechanisms'
+  | 'timed'
+  | 'redis'
+  | 'redlock'
+  | 'etcd'
+  | 'postgresql'
+  | 'zookeeper'
+  | 'consul';
 
 interface Servers {
   readonly group: Group;
@@ -44,7 +55,10 @@ const SERVERS: Readonly<Partial<Record<TopologyKind, Servers>>> = {
   'consul-single': CONSUL,
 };
 
-/** The pairs of the default check: short runs that together use every kind of server, fault and trigger. */
+/**
+ * The pairs of the default check: short runs that together use every kind of server, fault and
+ * trigger.
+ */
 export const MECHANISMS = [
   'partition on etcd',
   'failover on cluster',
@@ -82,35 +96,53 @@ const UNFIT = ['late-release on postgres-session', 'delayed-release on postgres-
 
 export const nameOf = ({ scenario, lock }: Pair): string => `${scenario.name} on ${lock}`;
 
-const topologiesOf = (lock: string): readonly TopologyKind[] => LOCKS.find(({ name }) => name === lock)?.topologies ?? [];
+const topologiesOf = (lock: string): readonly TopologyKind[] =>
+  LOCKS.find(({ name }) => name === lock)?.topologies ?? [];
 
 /** The servers that `run SCENARIO --lock LOCK` starts. */
-const usualTopology = ({ stories }: Scenario, lock: string): TopologyKind | undefined => topologiesOf(lock).find((kind) => stories[kind]);
+const usualTopology = ({ stories }: Scenario, lock: string): TopologyKind | undefined =>
+  topologiesOf(lock).find((kind) => stories[kind]);
 
-export const isOnUsualTopology = ({ scenario, lock, topology }: Pair): boolean => topology === usualTopology(scenario, lock);
+export const isOnUsualTopology = ({ scenario, lock, topology }: Pair): boolean =>
+  topology === usualTopology(scenario, lock);
 
 /** @throws Error if the scenario has no story for the lock */
 export const pairOf = (name: string, lock: string): Pair => {
   const scenario = SCENARIOS.find((one) => one.name === name);
   const topology = scenario && usualTopology(scenario, lock);
-  if (!scenario || !topology) throw new Error(`there is no scenario ${name} with a story for ${lock}`);
+  if (!scenario || !topology) {
+    throw new Error(`there is no scenario ${name} with a story for ${lock}`);
+  }
   return { scenario, lock, topology };
 };
 
 const pairsOf = (scenario: Scenario): Pair[] => {
   const { name, locks, broken = [], expect = {}, stories } = scenario;
-  const named = [...locks, ...broken.map(({ lock }) => lock), ...Object.keys(expect), ...(FURTHER_LOCKS[name] ?? [])];
+  const named = [
+    ...locks,
+    ...broken.map(({ lock }) => lock),
+    ...Object.keys(expect),
+    ...(FURTHER_LOCKS[name] ?? []),
+  ];
   const forOtherStories = (Object.keys(stories) as TopologyKind[]).flatMap((topology) => {
     if (locks.some((lock) => usualTopology(scenario, lock) === topology)) return [];
     const ownLock = locks.find((lock) => topologiesOf(lock).includes(topology));
-    return (ownLock ? [ownLock] : (SERVERS[topology]?.locks ?? [])).map((lock) => ({ scenario, lock, topology }));
+    return (ownLock ? [ownLock] : (SERVERS[topology]?.locks ?? [])).map((lock) => ({
+      scenario,
+      lock,
+      topology,
+    }));
   });
   const all = [...named.map((lock) => pairOf(name, lock)), ...forOtherStories];
   return [...new Map(all.map((pair) => [`${pair.lock} ${pair.topology}`, pair])).values()];
 };
 
-/** No built-in lock has a program or work of its own. tests/services/deploys.e2e.test.ts runs these scenarios. */
-export const needsProgram = ({ stories }: Scenario): boolean => Object.values(stories).some((story) => hasFault(story, 'sparesLock'));
+/**
+ * No built-in lock has a program or work of its own. tests/services/deploys.e2e.test.ts runs these
+ * scenarios.
+ */
+export const needsProgram = ({ stories }: Scenario): boolean =>
+  Object.values(stories).some((story) => hasFault(story, 'sparesLock'));
 
 export const PAIRS: readonly Pair[] = SCENARIOS.filter((scenario) => !needsProgram(scenario))
   .flatMap(pairsOf)
@@ -131,7 +163,12 @@ const featuresOf = ({ scenario, lock, topology }: Pair): string[] => [
 ];
 
 const chooseSample = (): ReadonlySet<Pair> => {
-  const sample = new Set(PAIRS.filter((pair) => groupOf(pair) === 'mechanisms' || (isOnUsualTopology(pair) && nameOf(pair) in DETAILS)));
+  const sample = new Set(
+    PAIRS.filter(
+      (pair) =>
+        groupOf(pair) === 'mechanisms' || (isOnUsualTopology(pair) && nameOf(pair) in DETAILS),
+    ),
+  );
   for (const pair of PAIRS) {
     const covered = [...sample].flatMap(featuresOf);
     if (featuresOf(pair).some((feature) => !covered.includes(feature))) sample.add(pair);
@@ -139,5 +176,8 @@ const chooseSample = (): ReadonlySet<Pair> => {
   return sample;
 };
 
-/** The pairs of the full check: each feature once, and each pair with assertions of its own. The nightly check runs all. */
+/**
+ * The pairs of the full check: each feature once, and each pair with assertions of its own. The
+ * nightly check runs all.
+ */
 export const SAMPLE = chooseSample();

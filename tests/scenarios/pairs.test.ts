@@ -6,12 +6,22 @@ import { ARRANGEMENTS } from '../../src/model/topology.ts';
 import { kindsOf } from '../../src/servers/kinds.ts';
 import { CUSTOM_LOCK_STORIES } from './custom-lock-stories.fixture.ts';
 import { DETAILS } from './details.fixture.ts';
-import { groupOf, MECHANISMS, nameOf, needsProgram, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
+import {
+  groupOf,
+  MECHANISMS,
+  nameOf,
+  needsProgram,
+  PAIRS,
+  type Pair,
+  SAMPLE,
+} from './pairs.fixture.ts';
 
 it('runs every story on every kind of server', () => {
   const run = new Set([
     ...PAIRS.filter(groupOf).map(({ scenario, topology }) => `${scenario.name} on ${topology}`),
-    ...Object.entries(CUSTOM_LOCK_STORIES).flatMap(([topology, stories]) => Object.keys(stories).map((name) => `${name} on ${topology}`)),
+    ...Object.entries(CUSTOM_LOCK_STORIES).flatMap(([topology, stories]) =>
+      Object.keys(stories).map((name) => `${name} on ${topology}`),
+    ),
   ]);
   const all = SCENARIOS.filter((scenario) => !needsProgram(scenario)).flatMap(({ name, stories }) =>
     Object.keys(stories).map((topology) => `${name} on ${topology}`),
@@ -25,7 +35,9 @@ it('leaves no file of stories empty in the full check', () => {
 
 it('names only pairs that run', () => {
   const names = PAIRS.map(nameOf);
-  expect([...MECHANISMS, ...Object.keys(DETAILS)].filter((name) => !names.includes(name))).toEqual([]);
+  expect([...MECHANISMS, ...Object.keys(DETAILS)].filter((name) => !names.includes(name))).toEqual(
+    [],
+  );
 });
 
 const mechanismsOf = ({ scenario, topology }: Pair): string[] => {
@@ -39,10 +51,18 @@ const mechanismsOf = ({ scenario, topology }: Pair): string[] => {
 };
 
 it('uses every kind of server, fault and trigger in the default check', () => {
-  const used = new Set(PAIRS.filter((pair) => groupOf(pair) === 'mechanisms').flatMap(mechanismsOf));
-  expect([...new Set(PAIRS.flatMap(mechanismsOf))].filter((mechanism) => !used.has(mechanism))).toEqual([]);
+  const used = new Set(
+    PAIRS.filter((pair) => groupOf(pair) === 'mechanisms').flatMap(mechanismsOf),
+  );
+  expect(
+    [...new Set(PAIRS.flatMap(mechanismsOf))].filter((mechanism) => !used.has(mechanism)),
+  ).toEqual([]);
 });
 
 it('has a known-broken lock in each scenario that has built-in locks', () => {
-  expect(SCENARIOS.filter(({ locks, broken = [] }) => locks.length > 0 && broken.length === 0).map(({ name }) => name)).toEqual([]);
+  expect(
+    SCENARIOS.filter(({ locks, broken = [] }) => locks.length > 0 && broken.length === 0).map(
+      ({ name }) => name,
+    ),
+  ).toEqual([]);
 });

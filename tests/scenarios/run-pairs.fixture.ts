@@ -10,7 +10,15 @@ import type { RunResult } from '../../src/model/verdict.ts';
 import type { JsonDocument } from '../../src/report/formats/json.ts';
 import { withDrawnFaults } from '../../src/run/planning/drawn-faults.ts';
 import { DETAILS } from './details.fixture.ts';
-import { type Group, groupOf, isOnUsualTopology, nameOf, PAIRS, type Pair, SAMPLE } from './pairs.fixture.ts';
+import {
+  type Group,
+  groupOf,
+  isOnUsualTopology,
+  nameOf,
+  PAIRS,
+  type Pair,
+  SAMPLE,
+} from './pairs.fixture.ts';
 
 /** Tests already run in parallel, and the product must not repeat an inconclusive run unseen. */
 export const ONCE = ['--jobs', '1', '--retries', '0', '--json'];
@@ -32,22 +40,45 @@ export const expectNoLeftovers = (): void =>
 /** A seed that draws no fault which needs a calm machine: other tests run at the same time. */
 const seedFor = (scenario: Scenario): string => {
   const seed = newSeed();
-  return Object.values(scenario.stories).some((story) => story.random && runsAlone(withDrawnFaults(story, seed)))
+  return Object.values(scenario.stories).some(
+    (story) => story.random && runsAlone(withDrawnFaults(story, seed)),
+  )
     ? seedFor(scenario)
     : seed;
 };
 
-/** Pairs that one command can run: of one scenario, and either all on their usual topology or all on the same other one. */
+/**
+ * Pairs that one command can run: of one scenario, and either all on their usual topology or all on
+ * the same other one.
+ */
 type Batch = readonly [Pair, ...Pair[]];
 
 export const expectPairs = async (pairs: Batch, mode: 'local' | 'docker'): Promise<void> => {
   const [first] = pairs;
   const { scenario, topology } = first;
   const locks = pairs.map(({ lock }) => lock);
-  // A lock takes the first topology that has a story, so another story needs a file that has no other.
-  const narrowed = { ...scenario, locks, broken: [], stories: { [topology]: scenario.stories[topology] } };
-  const [name, files] = isOnUsualTopology(first) ? [scenario.name, {}] : ['./story.yaml', { 'story.yaml': JSON.stringify(narrowed) }];
-  const words = ['run', name, '--lock', locks.join(), '--infra', mode, '--seed', seedFor(scenario), ...ONCE];
+  // A lock takes the first topology that has a story, so another story needs a file that has no
+  // other.
+  const narrowed = {
+    ...scenario,
+    locks,
+    broken: [],
+    stories: { [topology]: scenario.stories[topology] },
+  };
+  const [name, files] = isOnUsualTopology(first)
+    ? [scenario.name, {}]
+    : ['./story.yaml', { 'story.yaml': JSON.stringify(narrowed) }];
+  const words = [
+    'run',
+    name,
+    '--lock',
+    locks.join(),
+    '--infra',
+    mode,
+    '--seed',
+    seedFor(scenario),
+    ...ONCE,
+  ];
   using command = new RunningCommand(words, {}, files);
   const runs = await runsOf(command);
   expectRuns(
@@ -55,7 +86,9 @@ export const expectPairs = async (pairs: Batch, mode: 'local' | 'docker'): Promi
     pairs.map(({ lock, topology }) => ({ lock, topology, asExpected: true })),
   );
   expect((await command.finished).code).toBe(0);
-  for (const [index, pair] of pairs.entries()) if (isOnUsualTopology(pair)) DETAILS[nameOf(pair)]?.(runs[index] as RunResult);
+  for (const [index, pair] of pairs.entries()) {
+    if (isOnUsualTopology(pair)) DETAILS[nameOf(pair)]?.(runs[index] as RunResult);
+  }
 };
 
 const batchesOf = (group: Group, isWanted: (pair: Pair) => boolean): readonly Batch[] => {
@@ -63,7 +96,9 @@ const batchesOf = (group: Group, isWanted: (pair: Pair) => boolean): readonly Ba
   for (const pair of PAIRS.filter((one) => groupOf(one) === group && isWanted(one))) {
     // A machine may lack the servers of one mechanism, so each is a test of its own.
     const key =
-      group === 'mechanisms' ? nameOf(pair) : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology} ${SAMPLE.has(pair)}`;
+      group === 'mechanisms'
+        ? nameOf(pair)
+        : `${pair.scenario.name} ${isOnUsualTopology(pair) || pair.topology} ${SAMPLE.has(pair)}`;
     const earlier = batches.get(key);
     batches.set(key, earlier ? [...earlier, pair] : [pair]);
   }
@@ -77,8 +112,10 @@ export const testPairs = (group: Group, isWanted: (pair: Pair) => boolean = () =
     const [first] = pairs;
     const locks = pairs.map(({ lock }) => lock);
     const title = `${first.scenario.name} on ${locks.join(', ')}${isOnUsualTopology(first) ? '' : ` (${first.topology})`}`;
-    it.runIf(locks.every(hasServersFor))(title, { concurrent: group !== 'timed', tags: SAMPLE.has(first) ? [] : ['nightly'] }, () =>
-      expectPairs(pairs, 'local'),
+    it.runIf(locks.every(hasServersFor))(
+      title,
+      { concurrent: group !== 'timed', tags: SAMPLE.has(first) ? [] : ['nightly'] },
+      () => expectPairs(pairs, 'local'),
     );
   }
 };

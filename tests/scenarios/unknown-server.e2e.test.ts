@@ -1,4 +1,6 @@
-/** The stories on a server of an unknown kind: redis-py's lock, on a Redis that `--server` starts. */
+/**
+ * The stories on a server of an unknown kind: redis-py's lock, on a Redis that `--server` starts.
+ */
 // @module-tag nightly
 // @module-tag long
 // @module-tag prepared
@@ -52,8 +54,13 @@ const { there, env } = ownLock('python');
 
 expectNoLeftovers();
 
-for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.other))
+for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.other)) {
   it.runIf(there).concurrent(names, async () => {
-    using command = new RunningCommand(['run', names, ...SERVER, ...ONCE, '--', 'python3', 'worker.py'], env, { 'worker.py': WORKER });
+    using command = new RunningCommand(
+      ['run', names, ...SERVER, ...ONCE, '--', 'python3', 'worker.py'],
+      env,
+      { 'worker.py': WORKER },
+    );
     expectRuns(await runsOf(command), results);
   });
+}

@@ -1,5 +1,8 @@
 // @module-tag quick
-/** The cells of the table of classic bugs whose bug needs no fault, so that `test` ends early. `npm run bench:classic-bugs` runs all cells. */
+/**
+ * The cells of the table of classic bugs whose bug needs no fault, so that `test` ends early.
+ * `npm run bench:classic-bugs` runs all cells.
+ */
 import { expect, it } from 'vitest';
 import { answerIn, CELLS } from '../../bench/classic-bugs/table.ts';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';

@@ -6,11 +6,16 @@ import { expectRuns } from '../../src/cli/expect-run.fixture.ts';
 
 const runsOf = async (cell: string, ...scenarios: string[]) => {
   const args = CELLS.find(({ lock, way }) => `${lock}.${way}` === cell)?.args ?? [];
-  return JSON.parse((await redlockChaos('run', ...scenarios, '--json', '--retries', '0', ...args)).stdout).runs;
+  return JSON.parse(
+    (await redlockChaos('run', ...scenarios, '--json', '--retries', '0', ...args)).stdout,
+  ).runs;
 };
 
 it('passes a service that finishes its work under its lock', { timeout: 240_000 }, async () => {
-  expectRuns(await runsOf('graceful.service', 'deploy', 'deploy-timeout', 'work-fails'), Array(3).fill({ verdict: 'holds' }));
+  expectRuns(
+    await runsOf('graceful.service', 'deploy', 'deploy-timeout', 'work-fails'),
+    Array(3).fill({ verdict: 'holds' }),
+  );
 });
 
 it('names a program that releases its lock at SIGTERM', { timeout: 240_000 }, async () => {

@@ -1,4 +1,7 @@
-/** Runs one of the sample services as a user would. Each has one mistake, which the variable MISTAKE turns on. */
+/**
+ * Runs one of the sample services as a user would. Each has one mistake, which the variable MISTAKE
+ * turns on.
+ */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';
@@ -13,10 +16,25 @@ export const pathOf = (file: string): string => resolve('tests/services', file);
 export const isPrepared = (file: string): boolean => existsSync(pathOf(file));
 
 /** Python with the packages of this sample. */
-export const pythonOf = (sample: string): string[] => ['--env', `PYTHONPATH=${pathOf(`${sample}/lib`)}`, '--', 'python3'];
+export const pythonOf = (sample: string): string[] => [
+  '--env',
+  `PYTHONPATH=${pathOf(`${sample}/lib`)}`,
+  '--',
+  'python3',
+];
 
-export const runService = async (...words: readonly string[]): Promise<{ readonly runs: RunResult[]; readonly said: string }> => {
-  using command = new RunningCommand(['run', '--infra', 'local', '--retries', '0', '--json', ...words]);
+export const runService = async (
+  ...words: readonly string[]
+): Promise<{ readonly runs: RunResult[]; readonly said: string }> => {
+  using command = new RunningCommand([
+    'run',
+    '--infra',
+    'local',
+    '--retries',
+    '0',
+    '--json',
+    ...words,
+  ]);
   const { stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
   return { runs: JSON.parse(stdout).runs, said: stderr };

@@ -1,4 +1,7 @@
-/** Feeds damaged scenarios, compose files, run folders and histories: each is accepted, or refused in one clear line. */
+/**
+ * Feeds damaged scenarios, compose files, run folders and histories: each is accepted, or refused
+ * in one clear line.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -48,7 +51,11 @@ const kindsFor = (run: string): readonly Kind[] => [
   {
     file: 'compose.yml',
     whole: () => readFileSync(composePath(), 'utf8'),
-    read: async (path) => void planCluster(readComposeFile(path), { topologies: ['independent', 'sentinel'], apart: [] }),
+    read: async (path) =>
+      void planCluster(readComposeFile(path), {
+        topologies: ['independent', 'sentinel'],
+        apart: [],
+      }),
     words: ['up', '--infra', 'local', '--topology-file', 'compose.yml'],
   },
   {
@@ -60,7 +67,8 @@ const kindsFor = (run: string): readonly Kind[] => [
   {
     file: 'history.jsonl',
     whole: () => readFileSync(join(run, 'history.jsonl'), 'utf8'),
-    read: async (path) => void (await check([path], { report: [`json=${join(run, 'judged.json')}`] })),
+    read: async (path) =>
+      void (await check([path], { report: [`json=${join(run, 'judged.json')}`] })),
     words: ['check', 'history.jsonl'],
   },
 ];
@@ -73,23 +81,43 @@ const refusalOf = async (work: Promise<void>): Promise<string | undefined> => {
   } catch (error) {
     if (!(error instanceof RedlockChaosError)) throw error;
     const { sentence } = error;
-    if (sentence.includes('\n') || sentence.length > LONGEST_LINE) throw new Error(`not one clear line: ${sentence}`);
+    if (sentence.includes('\n') || sentence.length > LONGEST_LINE) {
+      throw new Error(`not one clear line: ${sentence}`);
+    }
     return sentence;
   }
 };
 
-const onTheCommandLine = async ({ file, words }: Kind, content: string, refusal: string): Promise<void> => {
+const onTheCommandLine = async (
+  { file, words }: Kind,
+  content: string,
+  refusal: string,
+): Promise<void> => {
   using command = new RunningCommand(words, {}, { [file]: content });
   const { code, stdout, stderr } = await command.finished;
-  const [firstLine = '', ...mistakes] = stderr.replaceAll(`${command.folder}/`, '').trimEnd().split('\n');
+  const [firstLine = '', ...mistakes] = stderr
+    .replaceAll(`${command.folder}/`, '')
+    .trimEnd()
+    .split('\n');
   // A scenario file may have several mistakes, each with a line below the first.
-  if (code !== 64 || stdout !== '' || mistakes.some((line) => !line.startsWith('  ')))
+  if (code !== 64 || stdout !== '' || mistakes.some((line) => !line.startsWith('  '))) {
     throw new Error(`exit ${code}, and not one line: ${stderr}${stdout}`);
-  if (!firstLine.startsWith('redlock-chaos: ')) throw new Error(`the command's error differs from "${refusal}": ${firstLine}`);
+  }
+  if (!firstLine.startsWith('redlock-chaos: ')) {
+    throw new Error(`the command's error differs from "${refusal}": ${firstLine}`);
+  }
 };
 
 export const badFiles: Part = async (soak) => {
-  using command = new RunningCommand(['run', '-s', 'failover', '-l', 'redlock', '--infra', 'local']);
+  using command = new RunningCommand([
+    'run',
+    '-s',
+    'failover',
+    '-l',
+    'redlock',
+    '--infra',
+    'local',
+  ]);
   await command.finished;
   const kinds = kindsFor(command.runs[0] ?? '');
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));

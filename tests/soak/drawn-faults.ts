@@ -1,4 +1,7 @@
-/** Draws overlapping faults at random. Each must be reported as proved or unproved, and none may abort the run. */
+/**
+ * Draws overlapping faults at random. Each must be reported as proved or unproved, and none may
+ * abort the run.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';
@@ -16,7 +19,17 @@ type Drawn = keyof typeof LOCKS;
 
 const NODES: Readonly<Record<Drawn, readonly string[]>> = {
   single: ['redis-1', 'all'],
-  independent: ['redis-1', 'redis-2', 'redis-3', 'all', 'a node', 'a vote', 'minority', 'majority', 'votes of c1'],
+  independent: [
+    'redis-1',
+    'redis-2',
+    'redis-3',
+    'all',
+    'a node',
+    'a vote',
+    'minority',
+    'majority',
+    'votes of c1',
+  ],
   sentinel: ['redis-6', 'redis-7', 'primary', 'a replica', 'replicas', 'all', 'a node'],
 };
 
@@ -29,7 +42,8 @@ const ONLY_SENTINEL: readonly FaultSpec[] = [
   { kind: 'pause', nodes: 'sentinels' },
 ];
 
-const between = ({ random }: Soak, least: number, most: number): number => Math.round(least + random() * (most - least));
+const between = ({ random }: Soak, least: number, most: number): number =>
+  Math.round(least + random() * (most - least));
 
 /** Draws one fault, of any kind and with random parameters. */
 const drawFault = (soak: Soak, topology: Drawn): FaultSpec => {
@@ -40,7 +54,13 @@ const drawFault = (soak: Soak, topology: Drawn): FaultSpec => {
   const direction = oneOf(soak, oneWay, 'both');
   return oneOf<FaultSpec>(
     soak,
-    { kind: 'latency', ...link, direction, latency: between(soak, 5, 80), jitter: between(soak, 0, 5) },
+    {
+      kind: 'latency',
+      ...link,
+      direction,
+      latency: between(soak, 5, 80),
+      jitter: between(soak, 0, 5),
+    },
     { kind: 'latency', ...link, direction: oneWay, latency: between(soak, 10, 40) },
     { kind: 'bandwidth', ...link, direction, rate: between(soak, 2, 500) },
     { kind: 'slow-close', ...link, delay: between(soak, 20, 400) },
@@ -79,7 +99,9 @@ const drawSteps = (soak: Soak, topology: Drawn): Step[] => {
       const [healed = ''] = lasting.splice(between(soak, 0, lasting.length - 1), 1);
       heal.push({ name: `heal-${index + 1}`, when, heal: [healed] });
     }
-    if (soak.random() < 0.5) return [...heal, { name, when, inject, for: between(soak, 50, 2_000) }];
+    if (soak.random() < 0.5) {
+      return [...heal, { name, when, inject, for: between(soak, 50, 2_000) }];
+    }
     lasting.push(name);
     return [...heal, { name, when, inject }];
   });
@@ -89,23 +111,46 @@ const drawSteps = (soak: Soak, topology: Drawn): Step[] => {
 const drawScenario = (soak: Soak, topology: Drawn): Scenario => {
   const story: Story = {
     servers: { redis: { appendonly: 'yes', appendfsync: 'everysec' } },
-    workload: { contenders: CONTENDERS, ttl: 1_500, hold: [20, 60], think: [10, 30], retry: [10, 40] },
+    workload: {
+      contenders: CONTENDERS,
+      ttl: 1_500,
+      hold: [20, 60],
+      think: [10, 30],
+      retry: [10, 40],
+    },
     steps: drawSteps(soak, topology),
     recovery: { grants: 2, within: 15_000 },
     coverage: { faultsMeetLiveLock: false },
     expect: { kind: 'any' },
   };
-  return { name: 'drawn', sentence: 'Drawn.', story: 'Drawn.', sources: [], locks: [LOCKS[topology]], stories: { [topology]: story } };
+  return {
+    name: 'drawn',
+    sentence: 'Drawn.',
+    story: 'Drawn.',
+    sources: [],
+    locks: [LOCKS[topology]],
+    stories: { [topology]: story },
+  };
 };
 
 /** Faults whose injection or healing has no recorded result. */
 const untold = (history: readonly HistoryEvent[]): string[] => {
   const faults = history.filter((event): event is EventOf<'fault'> => event.type === 'fault');
   const follows = ({ step, at }: EventOf<'fault'>, ...phases: readonly string[]): boolean =>
-    faults.some((later) => later.step === step && later.at >= at && phases.includes(later.phase) && later.detail !== '');
+    faults.some(
+      (later) =>
+        later.step === step &&
+        later.at >= at &&
+        phases.includes(later.phase) &&
+        later.detail !== '',
+    );
   return faults.flatMap((fault) => {
-    if (fault.phase === 'inject' && !follows(fault, 'proved', 'unproved')) return [`${fault.step}: neither proved nor unproved`];
-    if (fault.phase === 'heal' && !follows(fault, 'healed', 'unhealed')) return [`${fault.step}: neither healed nor unhealed`];
+    if (fault.phase === 'inject' && !follows(fault, 'proved', 'unproved')) {
+      return [`${fault.step}: neither proved nor unproved`];
+    }
+    if (fault.phase === 'heal' && !follows(fault, 'healed', 'unhealed')) {
+      return [`${fault.step}: neither healed nor unhealed`];
+    }
     return [];
   });
 };
@@ -117,11 +162,17 @@ export const drawnFaults: Part = async (soak) => {
     const topology = oneOf(soak, ...(Object.keys(LOCKS) as Drawn[]));
     const scenario = JSON.stringify(drawScenario(soak, topology), null, 1);
     soak.doing(`drawn faults ${round}, on ${topology}: ${scenario}`);
-    using command = new RunningCommand(['run', '-s', './drawn.yaml', '--infra', 'local', '--json'], {}, { 'drawn.yaml': scenario });
+    using command = new RunningCommand(
+      ['run', '-s', './drawn.yaml', '--infra', 'local', '--json'],
+      {},
+      { 'drawn.yaml': scenario },
+    );
     const { code, stdout, stderr } = await command.finished;
     if (code !== 0 && code !== 3) throw new Error(`exit ${code}: ${stderr}${stdout}`);
     const [run] = (JSON.parse(stdout) as { runs: readonly RunResult[] }).runs;
-    if (code === 3 && run?.doubts.length === 0) throw new Error(`inconclusive without a reason: ${stdout}`);
+    if (code === 3 && run?.doubts.length === 0) {
+      throw new Error(`inconclusive without a reason: ${stdout}`);
+    }
     const lines = readFileSync(join(command.runs[0] ?? '', 'history.jsonl'), 'utf8')
       .trimEnd()
       .split('\n');

@@ -9,14 +9,27 @@ import { MODES } from '../../src/servers/cluster.fixture.ts';
 import { oneOf, type Part, rounds, type Soak } from './soak.ts';
 
 const FULL = 100;
-/** A busy machine may need longer than the promised five seconds. The summary reports the longest time. */
+/**
+ * A busy machine may need longer than the promised five seconds. The summary reports the longest
+ * time.
+ */
 const GONE_LIMIT: Millis = 60_000;
 
-/** A stopped contender; a killed server and a cut link; clocks, which need folders of their own; a frozen server. */
-const RUNS = ['pause-holder redlock', 'failover sentinel', 'clock-jump redlock', 'pause-node redlock'] as const;
+/**
+ * A stopped contender; a killed server and a cut link; clocks, which need folders of their own; a
+ * frozen server.
+ */
+const RUNS = [
+  'pause-holder redlock',
+  'failover sentinel',
+  'clock-jump redlock',
+  'pause-node redlock',
+] as const;
 const WAYS = ['SIGKILL', 'SIGTERM', 'SIGINT', 'SIGINT twice'] as const;
 
-/** A run prints about twelve lines, one for each phase. The longest phase takes a second or more. */
+/**
+ * A run prints about twelve lines, one for each phase. The longest phase takes a second or more.
+ */
 const LINES = 12;
 const AFTER_LINE: Millis = 1_000;
 
@@ -34,7 +47,11 @@ const lines = async ({ child, finished }: RunningCommand, count: number): Promis
   while (said < count && child.stderr) await Promise.race([once(child.stderr, 'data'), ended]);
 };
 
-const end = async ({ child }: RunningCommand, way: (typeof WAYS)[number], soak: Soak): Promise<void> => {
+const end = async (
+  { child }: RunningCommand,
+  way: (typeof WAYS)[number],
+  soak: Soak,
+): Promise<void> => {
   if (way !== 'SIGINT twice') return void child.kill(way);
   child.kill('SIGINT');
   await pause(soak.random() * 500);
@@ -63,7 +80,9 @@ export const kills: Part = async (soak) => {
     const [run, mode] = [oneOf(soak, ...RUNS), oneOf(soak, ...MODES)];
     const way = WAYS[round % WAYS.length] ?? 'SIGKILL';
     const [line, after] = [Math.floor(soak.random() * (LINES + 1)), soak.random() * AFTER_LINE];
-    soak.doing(`kill ${round}: ${run}, ${mode} mode, ${way} ${duration(after)} after its line ${line}`);
+    soak.doing(
+      `kill ${round}: ${run}, ${mode} mode, ${way} ${duration(after)} after its line ${line}`,
+    );
     const [scenario = '', lock = ''] = run.split(' ');
     using command = new RunningCommand(['run', '-s', scenario, '-l', lock, '--infra', mode]);
     await lines(command, line);

@@ -1,6 +1,7 @@
 /**
- * Stress-tests the command and looks for leftovers. `npm run soak -- [--minutes 60] [--seed 5c6f] [--short] [--only kills]`.
- * After a failure it prints the seed and the current action, and exits with 1.
+ * Stress-tests the command and looks for leftovers. `npm run soak -- [--minutes 60] [--seed 5c6f]
+ * [--short] [--only kills]`. After a failure it prints the seed and the current action, and exits
+ * with 1.
  */
 import { parseArgs } from 'node:util';
 import { duration } from '../../src/model/phrases.ts';
@@ -13,7 +14,13 @@ import { outages } from './outages.ts';
 import { repeats } from './repeats.ts';
 import type { Part, Soak } from './soak.ts';
 
-const PARTS: Readonly<Record<string, Part>> = { files: badFiles, repeats, faults: drawnFaults, outages, kills };
+const PARTS: Readonly<Record<string, Part>> = {
+  files: badFiles,
+  repeats,
+  faults: drawnFaults,
+  outages,
+  kills,
+};
 
 const { values } = parseArgs({
   options: {
@@ -25,7 +32,8 @@ const { values } = parseArgs({
 });
 
 const clock = clockFrom(newOrigin());
-const say = (line: string): void => void process.stdout.write(`${duration(millis(clock.now())).padStart(7)}  ${line}\n`);
+const say = (line: string): void =>
+  void process.stdout.write(`${duration(millis(clock.now())).padStart(7)}  ${line}\n`);
 
 say(`seed ${values.seed}`);
 for (const [name, part] of Object.entries(PARTS)) {
@@ -42,7 +50,9 @@ for (const [name, part] of Object.entries(PARTS)) {
   try {
     say(`${name}: ${await part(soak)}`);
   } catch (error) {
-    say(`${name}: FAILED with seed ${values.seed}, at ${doing}\n${error instanceof Error ? error.stack : String(error)}`);
+    say(
+      `${name}: FAILED with seed ${values.seed}, at ${doing}\n${error instanceof Error ? error.stack : String(error)}`,
+    );
     process.exitCode = 1;
   }
 }

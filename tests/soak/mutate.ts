@@ -30,7 +30,12 @@ type Mutation = (text: string, random: () => number) => string;
 const place = (text: string, random: () => number): number => Math.floor(random() * text.length);
 
 /** Replaces one of the places that match. */
-const replaceOne = (text: string, pattern: RegExp, random: () => number, by: (found: string) => string): string => {
+const replaceOne = (
+  text: string,
+  pattern: RegExp,
+  random: () => number,
+  by: (found: string) => string,
+): string => {
   const found = [...text.matchAll(pattern)];
   if (found.length === 0) return text;
   const { 0: word, index } = drawOne(random, found);
@@ -55,15 +60,20 @@ const MUTATIONS: readonly Mutation[] = [
   // a line missing
   (text, random) => replaceOne(text, /^.+\n/gm, random, () => ''),
   // another value
-  (text, random) => replaceOne(text, /(?<=: ?)("[^"\n]*"|[\w.-]+)/g, random, () => drawOne(random, VALUES)),
+  (text, random) =>
+    replaceOne(text, /(?<=: ?)("[^"\n]*"|[\w.-]+)/g, random, () => drawOne(random, VALUES)),
   // another name
   (text, random) =>
-    replaceOne(text, /(?<![\w-])[\w-]+(?="?:)/g, random, (name) => drawOne(random, ['', '__proto__', 'x', name.toUpperCase()])),
+    replaceOne(text, /(?<![\w-])[\w-]+(?="?:)/g, random, (name) =>
+      drawOne(random, ['', '__proto__', 'x', name.toUpperCase()]),
+    ),
 ];
 
 /** One to three mutations of it. */
 export const mutate: Mutation = (text, random) => {
   let result = text;
-  for (let left = Math.ceil(random() * 3); left > 0; left -= 1) result = drawOne(random, MUTATIONS)(result, random);
+  for (let left = Math.ceil(random() * 3); left > 0; left -= 1) {
+    result = drawOne(random, MUTATIONS)(result, random);
+  }
   return result;
 };

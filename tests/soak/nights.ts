@@ -1,6 +1,7 @@
 /**
- * Runs the job of docs/ci.md night after night, beside a busy loop on each processor. It must be green with the lock of `init python`, and red once
- * that program releases with a plain DEL. `npx tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
+ * Runs the job of docs/ci.md night after night, beside a busy loop on each processor. It must be
+ * green with the lock of `init python`, and red once that program releases with a plain DEL. `npx
+ * tsx tests/soak/nights.ts [nights] [green|red|both] [servers]`
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +16,9 @@ import type { RunResult } from '../../src/model/verdict.ts';
 const [nights = '20', only, servers = 'sentinel'] = process.argv.slice(2);
 const COMMAND = new URL('../../dist/bin/redlock-chaos.js', import.meta.url).pathname;
 const JOB = ['test', '--on', servers];
-const REPORTS = ['terminal', 'github', 'junit=reports/junit.xml', 'json=reports/runs.json'].flatMap((report) => ['--report', report]);
+const REPORTS = ['terminal', 'github', 'junit=reports/junit.xml', 'json=reports/runs.json'].flatMap(
+  (report) => ['--report', report],
+);
 const PROGRAM = ['--', 'python3', 'worker.py'];
 const PLAIN_DEL = `        redis.lock(key, timeout=lease).acquire()
         say(f"enter {key}")
@@ -26,7 +29,10 @@ const folder = mkdtempSync(join(tmpdir(), 'nights-'));
 const env = { ...process.env, PYTHONPATH: join(ownLocks(), 'python', 'lib') };
 
 const exitCodeOf = async (...words: readonly string[]): Promise<number> => {
-  const [code] = await once(spawn(process.execPath, [COMMAND, ...words], { cwd: folder, env, stdio: 'ignore' }), 'exit');
+  const [code] = await once(
+    spawn(process.execPath, [COMMAND, ...words], { cwd: folder, env, stdio: 'ignore' }),
+    'exit',
+  );
   return code;
 };
 
@@ -38,24 +44,39 @@ const repeatJob = async (colour: string, wanted: number): Promise<boolean> => {
     const code = await exitCodeOf(...JOB, ...REPORTS, ...PROGRAM);
     const reports = join(folder, `${colour}-${night}`);
     renameSync(join(folder, 'reports'), reports);
-    const { runs } = JSON.parse(readFileSync(join(reports, 'runs.json'), 'utf8')) as { readonly runs: readonly RunResult[] };
-    const [seconds, repeated] = [Math.round(millis(clock.now()) / 1_000), runs.filter(({ tries }) => tries).length];
-    process.stdout.write(`night ${night}: exit code ${code} after ${seconds} s, ${runs.length} runs, ${repeated} repeated\n`);
+    const { runs } = JSON.parse(readFileSync(join(reports, 'runs.json'), 'utf8')) as {
+      readonly runs: readonly RunResult[];
+    };
+    const [seconds, repeated] = [
+      Math.round(millis(clock.now()) / 1_000),
+      runs.filter(({ tries }) => tries).length,
+    ];
+    process.stdout.write(
+      `night ${night}: exit code ${code} after ${seconds} s, ${runs.length} runs, ${repeated} repeated\n`,
+    );
     if (code === wanted) count += 1;
   }
   process.stdout.write(`${colour} in ${count} of ${nights} nights\n`);
   return count === Number(nights);
 };
 
-// Each loop has its own session, like a contender, so that the scheduler gives it as much time. It ends with this process.
-for (let loop = 0; loop < availableParallelism(); loop += 1)
-  spawn('sh', ['-c', `while kill -0 ${process.pid}; do :; done`], { detached: true, stdio: 'ignore' }).unref();
+// Each loop has its own session, like a contender, so that the scheduler gives it as much time. It
+// ends with this process.
+for (let loop = 0; loop < availableParallelism(); loop += 1) {
+  spawn('sh', ['-c', `while kill -0 ${process.pid}; do :; done`], {
+    detached: true,
+    stdio: 'ignore',
+  }).unref();
+}
 
 process.stdout.write(`Working in ${folder}, which stays if a night goes wrong.\n`);
 await exitCodeOf('init', 'python');
 const isGreen = only === 'red' || (await repeatJob('green', EXIT.asExpected));
 const worker = join(folder, 'worker.py');
-writeFileSync(worker, readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, PLAIN_DEL));
+writeFileSync(
+  worker,
+  readFileSync(worker, 'utf8').replace(/^ +with redis\.lock.*\n.*\n/m, PLAIN_DEL),
+);
 const isRed = only === 'green' || (await repeatJob('red', EXIT.violated));
 if (isGreen && isRed) rmSync(folder, { recursive: true });
 else process.exitCode = 1;

@@ -1,4 +1,7 @@
-/** Stops the Docker engine during runs and restarts it. Each run must exit with 4, and `clean` must remove its leftovers. */
+/**
+ * Stops the Docker engine during runs and restarts it. Each run must exit with 4, and `clean` must
+ * remove its leftovers.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Finished, leftBehind, RunningCommand } from '../../src/cli/command.fixture.ts';
 import type { Millis } from '../../src/model/time.ts';
@@ -23,19 +26,30 @@ export const outages: Part = async (soak) => {
   const done = await rounds(soak, FULL, async (round) => {
     const way = oneOf(soak, 'SIGTERM', 'SIGKILL');
     const moment = soak.random() * LONGEST;
-    soak.doing(`outage ${round}: ${way} to the engine ${Math.round(moment)} ms after the servers began to start`);
-    using command = new RunningCommand(['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'docker'], {}, {}, engine.inside);
+    soak.doing(
+      `outage ${round}: ${way} to the engine ${Math.round(moment)} ms after the servers began to start`,
+    );
+    using command = new RunningCommand(
+      ['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'docker'],
+      {},
+      {},
+      engine.inside,
+    );
     await command.says('servers starting');
     await pause(moment);
     await engine.stop(way);
     await engine.start();
     const { code, stdout, stderr } = await command.finished;
     const reason = /Failed: (.*)/.exec(stdout)?.[1];
-    if (code !== 4 || reason === undefined || /^ {4}at /m.test(stderr)) throw new Error(`exit ${code}: ${stderr}${stdout}`);
+    if (code !== 4 || reason === undefined || /^ {4}at /m.test(stderr)) {
+      throw new Error(`exit ${code}: ${stderr}${stdout}`);
+    }
     reasons.add(reason);
     const cleaned = await run('clean');
     const left = await leftBehind();
-    if (left.length > 0) throw new Error(`left behind: ${left.join('\n')}\n${cleaned.stdout}${cleaned.stderr}`);
+    if (left.length > 0) {
+      throw new Error(`left behind: ${left.join('\n')}\n${cleaned.stdout}${cleaned.stderr}`);
+    }
   });
   return `${done} runs lost their engine, and nothing left after clean; their errors: ${[...reasons].join(' | ')}`;
 };

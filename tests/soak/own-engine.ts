@@ -35,7 +35,11 @@ export class OwnEngine implements AsyncDisposable {
     process.env['DOCKER_HOST'] = engine.host;
     await once(engine.#holder, 'spawn');
     const network = (pid: number | string = ''): string => readlinkSync(`/proc/${pid}/ns/net`);
-    await until(START_LIMIT, 'a network of its own', async () => network(engine.#holder.pid) !== network('self') || undefined);
+    await until(
+      START_LIMIT,
+      'a network of its own',
+      async () => network(engine.#holder.pid) !== network('self') || undefined,
+    );
     engine.#run('ip', 'link', 'set', 'lo', 'up');
     await engine.start();
     return engine;
@@ -55,19 +59,37 @@ export class OwnEngine implements AsyncDisposable {
     const [program = '', ...words] = this.inside;
     const place = (name: string): string => join(this.#folder, name);
     const log = openSync(place('log'), 'a');
-    const folders = ['--data-root', place('data'), '--exec-root', place('exec'), '--pidfile', place('pid')];
+    const folders = [
+      '--data-root',
+      place('data'),
+      '--exec-root',
+      place('exec'),
+      '--pidfile',
+      place('pid'),
+    ];
     // systemd is in another PID namespace, and would not find our processes.
     const cgroups = ['--exec-opt', 'native.cgroupdriver=cgroupfs'];
-    this.#engine = spawn(program, [...words, 'dockerd', '--host', this.host, ...folders, ...cgroups], { stdio: ['ignore', log, log] });
+    this.#engine = spawn(
+      program,
+      [...words, 'dockerd', '--host', this.host, ...folders, ...cgroups],
+      { stdio: ['ignore', log, log] },
+    );
     closeSync(log);
-    await until(START_LIMIT, 'the engine answering', async () => (await engineAnswers()) || undefined, undefined, 100);
+    await until(
+      START_LIMIT,
+      'the engine answering',
+      async () => (await engineAnswers()) || undefined,
+      undefined,
+      100,
+    );
   }
 
   async stop(signal: NodeJS.Signals): Promise<void> {
     const ended = this.#engine && once(this.#engine, 'exit');
     this.#engine?.kill(signal);
     await ended;
-    // Its containerd ends with it, but looks alive to the next engine if no process reaps orphans (a container without an init).
+    // Its containerd ends with it, but looks alive to the next engine if no process reaps orphans
+    // (a container without an init).
     rmSync(join(this.#folder, 'exec/containerd/containerd.pid'), { force: true });
   }
 
@@ -76,7 +98,9 @@ export class OwnEngine implements AsyncDisposable {
     this.#holder.kill();
     if (this.#before === undefined) delete process.env['DOCKER_HOST'];
     else process.env['DOCKER_HOST'] = this.#before;
-    for (const mounted of ['data', 'exec/netns/default']) spawnSync('umount', [join(this.#folder, mounted)], { stdio: 'ignore' });
+    for (const mounted of ['data', 'exec/netns/default']) {
+      spawnSync('umount', [join(this.#folder, mounted)], { stdio: 'ignore' });
+    }
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }

@@ -1,4 +1,7 @@
-/** Many short runs in one process, one after another: the number of open files, processes, containers and networks must not grow. */
+/**
+ * Many short runs in one process, one after another: the number of open files, processes,
+ * containers and networks must not grow.
+ */
 import { readdirSync } from 'node:fs';
 import { leftBehind, RunningCommand } from '../../src/cli/command.fixture.ts';
 import type { Millis } from '../../src/model/time.ts';
@@ -14,7 +17,10 @@ const LOOK_EVERY: Millis = 20;
 const inEngine = async (): Promise<string> => {
   if (!MODES.includes('docker')) return 'no engine';
   const docker = await connectEngine();
-  const [containers, networks] = await Promise.all([docker.listContainers({ all: true }), docker.listNetworks()]);
+  const [containers, networks] = await Promise.all([
+    docker.listContainers({ all: true }),
+    docker.listNetworks(),
+  ]);
   return `${containers.length} containers, ${networks.length} networks`;
 };
 
@@ -27,7 +33,10 @@ const openFiles = (pid: number | undefined): number => {
 };
 
 /** The fewest open files that a command had during each of its runs: its idle level. */
-const openFilesByRun = async ({ child, finished }: RunningCommand, runs: number): Promise<number[]> => {
+const openFilesByRun = async (
+  { child, finished }: RunningCommand,
+  runs: number,
+): Promise<number[]> => {
   const fewest = Array.from({ length: runs }, () => Number.POSITIVE_INFINITY);
   let run = 0;
   child.stderr?.on('data', (chunk) => {
@@ -48,15 +57,29 @@ export const repeats: Part = async (soak) => {
   for (const mode of soak.short ? (['local'] as const) : MODES) {
     soak.doing(`${runs} runs in a row, ${mode} mode`);
     const before = await inEngine();
-    using command = new RunningCommand(['run', '-s', 'baseline', '-l', 'single', '--infra', mode, '--trials', String(runs)]);
+    using command = new RunningCommand([
+      'run',
+      '-s',
+      'baseline',
+      '-l',
+      'single',
+      '--infra',
+      mode,
+      '--trials',
+      String(runs),
+    ]);
     const files = await openFilesByRun(command, runs);
     const [atFirst, atLast] = [files.slice(0, 3), files.slice(-3)];
-    if (Math.min(...atLast) > Math.max(...atFirst)) throw new Error(`open files grow: ${files.join(' ')}`);
+    if (Math.min(...atLast) > Math.max(...atFirst)) {
+      throw new Error(`open files grow: ${files.join(' ')}`);
+    }
     const after = await inEngine();
     if (after !== before) throw new Error(`before: ${before}; after: ${after}`);
     const left = await leftBehind();
     if (left.length > 0) throw new Error(`left behind: ${left.join('\n')}`);
-    summaries.push(`${runs} runs in ${mode} mode, ${Math.min(...atFirst)} open files at first and ${Math.min(...atLast)} at last`);
+    summaries.push(
+      `${runs} runs in ${mode} mode, ${Math.min(...atFirst)} open files at first and ${Math.min(...atLast)} at last`,
+    );
   }
   return summaries.join('; ');
 };

@@ -12,14 +12,21 @@ export interface Soak {
   readonly doing: (what: string) => void;
 }
 
-/** Resolves with a summary. @throws after a leftover or an unclear error message. */
+/**
+ * Resolves with a summary.
+ * @throws after a leftover or an unclear error message.
+ */
 export type Part = (soak: Soak) => Promise<string>;
 
 /** The share of all rounds that the short form runs. */
 const SHORT = 0.02;
 
 /** A fixed number of rounds in the short form, otherwise as many as fit into the time. */
-export const rounds = async ({ isOver, short }: Soak, full: number, one: (round: number) => Promise<void>): Promise<number> => {
+export const rounds = async (
+  { isOver, short }: Soak,
+  full: number,
+  one: (round: number) => Promise<void>,
+): Promise<number> => {
   const wanted = short ? Math.ceil(full * SHORT) : full;
   let round = 0;
   while (round < wanted && !isOver()) {

@@ -1,4 +1,7 @@
-/** Servers for tests: they can be broken and are gone afterwards, also if the test's process is killed. */
+/**
+ * Servers for tests: they can be broken and are gone afterwards, also if the test's process is
+ * killed.
+ */
 import { connect } from 'node:net';
 import { expect, it } from 'vitest';
 import { startServers } from '../../src/cli/api/start-servers.ts';
@@ -48,16 +51,32 @@ it('a test whose process is killed leaves no server', async () => {
 });
 
 it('up leaves servers for tests in any language, with faults over HTTP, until down', async () => {
-  const { stdout, stderr } = await redlockChaos('up', '--on', 'single', '--infra', 'local', '--json');
+  const { stdout, stderr } = await redlockChaos(
+    'up',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+  );
   const { name, control, env, nodes } = JSON.parse(stdout) as ServersDescription;
   const address = nodes[0]?.address ?? '';
   expect(stderr).toContain(`redlock-chaos down ${name}`);
   expect(env['REDIS_URL']).toMatch(/^redis:/);
   const restarted = await fetch(`${control}/restart/redis-1`, { method: 'POST' });
-  expect([restarted.status, await restarted.text()]).toEqual([200, 'redis-1: another process, 0 keys\n']);
+  expect([restarted.status, await restarted.text()]).toEqual([
+    200,
+    'redis-1: another process, 0 keys\n',
+  ]);
   const refused = await fetch(`${control}/kill/primary`, { method: 'POST' });
-  expect([refused.status, await refused.text()]).toEqual([400, expect.stringContaining('The servers are redis-1.')]);
+  expect([refused.status, await refused.text()]).toEqual([
+    400,
+    expect.stringContaining('The servers are redis-1.'),
+  ]);
   expect(await accepts(address)).toBe(true);
-  expect(await redlockChaos('down', name)).toMatchObject({ code: 0, stdout: expect.stringContaining(`Removed ${name}.`) });
+  expect(await redlockChaos('down', name)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining(`Removed ${name}.`),
+  });
   expect(await accepts(address)).toBe(false);
 });

@@ -1,18 +1,23 @@
-// `box-office.mjs FORM` serves one of forms.mjs, with its lock in Redis and its data in PostgreSQL or MySQL. `box-office.mjs migrate` makes the tables.
+// `box-office.mjs FORM` serves one of forms.mjs, with its lock in Redis and its data in PostgreSQL
+// or MySQL. `box-office.mjs migrate` makes the tables.
 import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { FORMS } from './forms.mjs';
 
 const [form, url] = [process.argv[2], process.env.DATABASE_URL];
 const isMysql = url.startsWith('mysql');
-const pool = isMysql ? (await import('mysql2/promise')).createPool(url) : new (await import('pg')).default.Pool({ connectionString: url });
+const pool = isMysql
+  ? (await import('mysql2/promise')).createPool(url)
+  : new (await import('pg')).default.Pool({ connectionString: url });
 pool.on('error', () => {});
 
 const withSql = async (use) => {
   const connection = await (isMysql ? pool.getConnection() : pool.connect());
   const sql = async (text) => {
     const result = await connection.query(text);
-    const [row, count] = isMysql ? [result[0][0], result[0].affectedRows] : [result.rows[0], result.rowCount];
+    const [row, count] = isMysql
+      ? [result[0][0], result[0].affectedRows]
+      : [result.rows[0], result.rowCount];
     return row ? Number(Object.values(row)[0]) : count;
   };
   return use(sql).finally(() => connection.release());
@@ -35,7 +40,9 @@ const RELEASE = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call('DE
 const locked = async (work, key = 'show:1') => {
   const owner = randomUUID();
   if (!(await redis.set(key, owner, 'PX', LEASE, 'NX'))) return;
-  await work(async () => (await redis.get(key)) === owner).finally(() => redis.eval(RELEASE, 1, key, owner));
+  await work(async () => (await redis.get(key)) === owner).finally(() =>
+    redis.eval(RELEASE, 1, key, owner),
+  );
 };
 
 const atomicOn = (sql) => async (work) => {
@@ -47,6 +54,8 @@ const atomicOn = (sql) => async (work) => {
 };
 
 createServer(async (_, response) => {
-  await withSql((sql) => FORMS[form]({ locked, atomic: atomicOn(sql), sql })).catch(() => response.writeHead(500));
+  await withSql((sql) => FORMS[form]({ locked, atomic: atomicOn(sql), sql })).catch(() =>
+    response.writeHead(500),
+  );
   response.end();
 }).listen(process.env.PORT);

@@ -1,4 +1,7 @@
-/** The rows of the table that are judged by their data. A row is a form in forms.mjs, and a column is a way to start its database. */
+/**
+ * The rows of the table that are judged by their data. A row is a form in forms.mjs, and a column
+ * is a way to start its database.
+ */
 import { join } from 'node:path';
 
 const [RACE, STALE] = ['data:race', 'data:stale-holder'];
@@ -34,16 +37,25 @@ const SERVERS = {
   ],
 };
 const CALL = [
-  ...['--setup', `node '${PROGRAM}' migrate`, '--env', 'PORT={listen}', '--load', 'curl -s -X POST http://127.0.0.1:{listen}/'],
+  ...[
+    '--setup',
+    `node '${PROGRAM}' migrate`,
+    '--env',
+    'PORT={listen}',
+    '--load',
+    'curl -s -X POST http://127.0.0.1:{listen}/',
+  ],
   ...['--verify-sql', 'select seats + (select count(*) from tickets) = 500 from shows'],
   ...['--verify-sql', 'select count(*) <= 1 from redemptions'],
 ];
 
 export const DATA_CELLS = Object.entries(CAUSES).flatMap(([form, causes]) =>
-  Object.entries(form === 'release-before-commit' ? SERVERS : { data: SERVERS.data }).map(([way, servers]) => ({
-    lock: form,
-    way,
-    args: [...servers, ...CALL, '--', 'node', PROGRAM, form],
-    expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
-  })),
+  Object.entries(form === 'release-before-commit' ? SERVERS : { data: SERVERS.data }).map(
+    ([way, servers]) => ({
+      lock: form,
+      way,
+      args: [...servers, ...CALL, '--', 'node', PROGRAM, form],
+      expected: { exitCode: causes.length > 0 ? 1 : 0, causes },
+    }),
+  ),
 );

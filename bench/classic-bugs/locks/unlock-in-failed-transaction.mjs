@@ -1,4 +1,5 @@
-// Bug: after a failed statement it unlocks before it rolls back. PostgreSQL refuses that, and the pooled connection keeps the lock.
+// Bug: after a failed statement it unlocks before it rolls back. PostgreSQL refuses that, and the
+// pooled connection keeps the lock.
 import { isTrue, withConnection } from '../postgres.mjs';
 
 const IN_FAILED_TRANSACTION = '25P02';
@@ -9,6 +10,8 @@ export const withLock = (work) =>
     await client.query('BEGIN');
     await work(lost);
     await client.query('SELECT count(*) FROM leases').catch(() => {});
-    await client.query('SELECT pg_advisory_unlock(7)').catch((error) => error.code === IN_FAILED_TRANSACTION || Promise.reject(error));
+    await client
+      .query('SELECT pg_advisory_unlock(7)')
+      .catch((error) => error.code === IN_FAILED_TRANSACTION || Promise.reject(error));
     await client.query('END');
   });

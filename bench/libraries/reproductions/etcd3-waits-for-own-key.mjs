@@ -1,4 +1,5 @@
-// etcd3: a candidate waits for its own key after its transaction was retried. Use an etcd that nothing else uses.
+// etcd3: a candidate waits for its own key after its transaction was retried. Use an etcd that
+// nothing else uses.
 //   npm install etcd3@1.1.2
 //   node etcd3-waits-for-own-key.mjs 127.0.0.1:2379
 import { once } from 'node:events';
@@ -29,7 +30,9 @@ const proxy = createServer((client) => {
 });
 await once(proxy.listen(0, '127.0.0.1'), 'listening');
 
-const campaign = new Etcd3({ hosts: `127.0.0.1:${proxy.address().port}` }).election(name, 5).campaign('only-candidate');
+const campaign = new Etcd3({ hosts: `127.0.0.1:${proxy.address().port}` })
+  .election(name, 5)
+  .campaign('only-candidate');
 const outcome = await Promise.race([
   campaign.wait().then(
     () => 'elected',

@@ -1,4 +1,7 @@
-/** `npm run bench:production`: runs `test` on each report of `reports.yaml` and on its control, and says which of them fail with the reported symptom. */
+/**
+ * `npm run bench:production`: runs `test` on each report of `reports.yaml` and on its control, and
+ * says which of them fail with the reported symptom.
+ */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { join } from 'node:path';
@@ -27,31 +30,68 @@ const reportSchema = z.strictObject({
 type Report = z.output<typeof reportSchema>;
 
 const subjectsOf = (report: Report) =>
-  (['buggy', 'control'] as const).map((side) => ({ report, subject: `${report.name}.${side}`, side: report[side] }));
+  (['buggy', 'control'] as const).map((side) => ({
+    report,
+    subject: `${report.name}.${side}`,
+    side: report[side],
+  }));
 
-const main = async (names: readonly string[], flags: { for: string; buildOnly?: true }): Promise<void> => {
-  const reports = z.array(reportSchema).parse(parse(readFileSync(join(import.meta.dirname, 'reports.yaml'), 'utf8')));
-  const chosen = choose(reports.flatMap(subjectsOf), names, ({ report, subject }) => [report.name, subject]);
+const main = async (
+  names: readonly string[],
+  flags: { for: string; buildOnly?: true },
+): Promise<void> => {
+  const reports = z
+    .array(reportSchema)
+    .parse(parse(readFileSync(join(import.meta.dirname, 'reports.yaml'), 'utf8')));
+  const chosen = choose(reports.flatMap(subjectsOf), names, ({ report, subject }) => [
+    report.name,
+    subject,
+  ]);
   await each(chosen, 1, async ({ report, subject, side: [version, ...variants] }) => {
     const { path } = buildWorker(report.worker, version);
     if (flags.buildOnly) return;
     const [build, start] = [identifyBuild(), performance.now()];
     const options = report.options.map((option) => option.replace('{worker}', shellWords([path])));
     const { stdout, exitCode } = await invoke({
-      args: ['test', '--for', flags.for, '--seed', '1', '--infra', 'local', ...options, '--json', '--', path, ...variants],
+      args: [
+        'test',
+        '--for',
+        flags.for,
+        '--seed',
+        '1',
+        '--infra',
+        'local',
+        ...options,
+        '--json',
+        '--',
+        path,
+        ...variants,
+      ],
       folder: join(ROOT, '.redlock-chaos', 'bench', 'production', subject),
       signal: interruption.signal,
     });
-    const { bugs = [], precautions = [] } = stdout === '' ? {} : testSchema.parse(JSON.parse(stdout)).groups;
+    const { bugs = [], precautions = [] } =
+      stdout === '' ? {} : testSchema.parse(JSON.parse(stdout)).groups;
     const { names: prefixes, scenario } = report.symptom;
     const hasSymptom = bugs.some(
-      ({ name, scenarios }) => prefixes.some((prefix) => name?.startsWith(prefix)) && (!scenario || scenarios.includes(scenario)),
+      ({ name, scenarios }) =>
+        prefixes.some((prefix) => name?.startsWith(prefix)) &&
+        (!scenario || scenarios.includes(scenario)),
     );
     const took = Math.round(performance.now() - start);
-    const method = { build, for: flags.for, date: new Date().toISOString(), cores: availableParallelism(), load: loadavg()[1], took };
+    const method = {
+      build,
+      for: flags.for,
+      date: new Date().toISOString(),
+      cores: availableParallelism(),
+      load: loadavg()[1],
+      took,
+    };
     const result = { subject, exitCode, hasSymptom, bugs, precautions, ...method };
     appendFileSync(join(import.meta.dirname, 'results.jsonl'), `${JSON.stringify(result)}\n`);
-    console.log(`${subject}: exit code ${exitCode}, ${hasSymptom ? 'with' : 'without'} the symptom`);
+    console.log(
+      `${subject}: exit code ${exitCode}, ${hasSymptom ? 'with' : 'without'} the symptom`,
+    );
   });
 };
 

@@ -2,10 +2,25 @@
 - name: pgqueuer-stuck-job
   report: https://github.com/janbjorge/pgqueuer/issues/475
   symptom: { names: [delivery:overdue, liveness], scenario: kill-holder }
-  options: &postgres-queue [--on, postgresql-single, --setup, "{worker} setup", --delivery, at-least-once, --job-deadline, 20s]
+  options:
+    &postgres-queue [
+      --on,
+      postgresql-single,
+      --setup,
+      "{worker} setup",
+      --delivery,
+      at-least-once,
+      --job-deadline,
+      20s,
+    ]
   buggy: ["0.25.0", limited]
   control: ["0.25.1", limited]
-  worker: &pgqueuer { sources: [pgqueuer_app.py, work_address.py], package: pgqueuer, with: { asyncpg: "0.30.0", aiohttp: "3.9.5" } }
+  worker:
+    &pgqueuer {
+      sources: [pgqueuer_app.py, work_address.py],
+      package: pgqueuer,
+      with: { asyncpg: "0.30.0", aiohttp: "3.9.5" },
+    }
 - name: bull-stuck-after-reconnect
   report: https://github.com/OptimalBits/bull/issues/1873
   symptom: { names: [liveness] }
@@ -20,14 +35,20 @@
   options: *redis-queue
   buggy: ["1.0.5"]
   control: ["1.0.8", reclaim]
-  worker: { sources: [taskiq_app.py, work_address.py], package: taskiq-redis, with: { taskiq: "0.11.17", aiohttp: "3.9.5" } }
+  worker:
+    {
+      sources: [taskiq_app.py, work_address.py],
+      package: taskiq-redis,
+      with: { taskiq: "0.11.17", aiohttp: "3.9.5" },
+    }
 - name: dramatiq-lost-job
   report: https://github.com/Bogdanp/dramatiq/issues/64
   symptom: { names: [delivery:overdue], scenario: kill-holder }
   options: *redis-queue
   buggy: ["1.0.0"]
   control: ["1.2.0", reclaim]
-  worker: { sources: [dramatiq_app.py, work_address.py], package: dramatiq, with: { redis: "2.10.6" } }
+  worker:
+    { sources: [dramatiq_app.py, work_address.py], package: dramatiq, with: { redis: "2.10.6" } }
 
 - name: arq-cron-twice
   report: https://github.com/python-arq/arq/issues/196
@@ -69,7 +90,8 @@
   options: [--on, single]
   buggy: ["6.6.1"]
   control: ["6.7.0"]
-  worker: { sources: [coredis_app.py, work_address.py], package: coredis, with: { aiohttp: "3.9.5" } }
+  worker:
+    { sources: [coredis_app.py, work_address.py], package: coredis, with: { aiohttp: "3.9.5" } }
 - name: pglocks-kept-after-error
   report: https://github.com/Xof/django-pglocks/issues/21
   symptom: { names: [residue, liveness], scenario: work-fails }
@@ -95,7 +117,12 @@
   options: *redis-queue
   buggy: ["0.12.8"]
   control: ["0.13.2"]
-  worker: { sources: [saq_app.py, work_address.py], package: saq, with: { redis: "4.6.0", aiohttp: "3.9.5" } }
+  worker:
+    {
+      sources: [saq_app.py, work_address.py],
+      package: saq,
+      with: { redis: "4.6.0", aiohttp: "3.9.5" },
+    }
 - name: knex-migration-twice
   report: https://github.com/knex/knex/issues/4495
   symptom: { names: [delivery:repeated] }

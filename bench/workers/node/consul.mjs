@@ -1,4 +1,7 @@
-/** node-consul's lock, which renews its session and emits `end` at a loss. `short-wait` keeps its blocking queries shorter than the session. */
+/**
+ * node-consul's lock, which renews its session and emits `end` at a loss. `short-wait` keeps its
+ * blocking queries shorter than the session.
+ */
 import connect from 'consul';
 import { KEY, LEASE, serve, VARIANTS, work } from './protocol.mjs';
 
@@ -7,10 +10,16 @@ const client = connect({ host, port });
 const wait = VARIANTS.includes('short-wait') ? { lockWaitTime: '1s' } : {};
 
 await serve(async () => {
-  const lock = client.lock({ key: KEY, session: { ttl: `${Math.ceil(LEASE / 1000)}s`, lockdelay: '1s' }, ...wait });
+  const lock = client.lock({
+    key: KEY,
+    session: { ttl: `${Math.ceil(LEASE / 1000)}s`, lockdelay: '1s' },
+    ...wait,
+  });
   const loss = new AbortController();
   lock.on('error', console.error).on('end', () => loss.abort());
-  const [grant, end] = ['acquire', 'end'].map((event) => new Promise((resolve) => lock.once(event, resolve)));
+  const [grant, end] = ['acquire', 'end'].map(
+    (event) => new Promise((resolve) => lock.once(event, resolve)),
+  );
   lock.acquire();
   await Promise.race([grant, end]);
   if (loss.signal.aborted) return;

@@ -1,4 +1,5 @@
-// A Graphile Worker. `setup` creates its tables. With `abort`, a job gives up half a second after SIGTERM.
+// A Graphile Worker. `setup` creates its tables. With `abort`, a job gives up half a second after
+// SIGTERM.
 import { run } from 'graphile-worker';
 import { supply, work } from './work-address.mjs';
 

@@ -1,4 +1,5 @@
-// One Knex migration. `setup` creates only the tables of Knex, and `transaction` runs the migration in one.
+// One Knex migration. `setup` creates only the tables of Knex, and `transaction` runs the migration
+// in one.
 import knex from 'knex';
 import { work } from './work-address.mjs';
 
@@ -7,7 +8,11 @@ await knex({ client: 'pg', connection: process.env.DATABASE_URL }).migrate.lates
   migrationSource: {
     getMigrations: async () => (variant === 'setup' ? [] : ['add-credits']),
     getMigrationName: String,
-    getMigration: (name) => ({ up: () => work(name), down() {}, config: { transaction: variant === 'transaction' } }),
+    getMigration: (name) => ({
+      up: () => work(name),
+      down() {},
+      config: { transaction: variant === 'transaction' },
+    }),
   },
 });
 process.exit();

@@ -1,4 +1,7 @@
-/** mongo-leader's election. Old versions cannot resign, so each candidate has its own client, and leaves by closing it. */
+/**
+ * mongo-leader's election. Old versions cannot resign, so each candidate has its own client, and
+ * leaves by closing it.
+ */
 import { once } from 'node:events';
 import election from 'mongo-leader';
 import mongodb from 'mongodb';
@@ -10,7 +13,9 @@ process.on('unhandledRejection', (error) => {
 });
 
 await serve(async () => {
-  const client = await mongodb.MongoClient.connect(process.env.MONGODB_URI, { useUnifiedTopology: true });
+  const client = await mongodb.MongoClient.connect(process.env.MONGODB_URI, {
+    useUnifiedTopology: true,
+  });
   const leader = new election.Leader(client.db('test'), { key: KEY, ttl: LEASE, wait: LEASE / 5 });
   const loss = new AbortController();
   leader.on('revoked', () => loss.abort()).on('error', console.error);

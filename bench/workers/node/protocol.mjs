@@ -1,4 +1,7 @@
-/** The program protocol for the Node.js workers. Like a service, a worker logs an exception and lives on. */
+/**
+ * The program protocol for the Node.js workers. Like a service, a worker logs an exception and
+ * lives on.
+ */
 import { createInterface } from 'node:readline';
 
 export const KEY = process.env.LOCK_KEY;

@@ -5,4 +5,5 @@ export const work = async (key, signal) => {
 };
 
 /** Submits a job each second. */
-export const supply = (enqueue) => setInterval(() => enqueue({ key: crypto.randomUUID() }).catch(console.error), 1_000);
+export const supply = (enqueue) =>
+  setInterval(() => enqueue({ key: crypto.randomUUID() }).catch(console.error), 1_000);

@@ -1,16 +1,23 @@
-/** Checks the arguments of the test API. No compiler checks tests in JavaScript, and an ignored argument would let a test pass that ran too little. */
+/**
+ * Checks the arguments of the test API. No compiler checks tests in JavaScript, and an ignored
+ * argument would let a test pass that ran too little.
+ */
 import { UsageError } from '../../model/errors.ts';
 
 type OptionRule = readonly [expected: string, isValid: (value: unknown) => boolean];
 export type OptionRules<Options> = Readonly<Record<keyof Options, OptionRule>>;
 
 /** Does not use `instanceof`: jest runs tests in another realm. */
-const isPlainObject = (value: unknown): value is Record<string, unknown> => Object.prototype.toString.call(value) === '[object Object]';
+const isPlainObject = (value: unknown): value is Record<string, unknown> =>
+  Object.prototype.toString.call(value) === '[object Object]';
 
 export const isNames = (value: unknown): boolean =>
   Array.isArray(value) && value.length > 0 && value.every((name) => typeof name === 'string');
 
-export const SIGNAL: OptionRule = ['an AbortSignal', (value) => typeof (value as AbortSignal | null)?.throwIfAborted === 'function'];
+export const SIGNAL: OptionRule = [
+  'an AbortSignal',
+  (value) => typeof (value as AbortSignal | null)?.throwIfAborted === 'function',
+];
 
 export const INFRA_RULE: OptionRule = [
   "'auto', 'docker' or 'local'",
@@ -25,36 +32,56 @@ export const wholeNumberFrom = (least: number): OptionRule => [
 /** `types`: of its values, as `typeof` names them. */
 export const recordOf = (expected: string, types: readonly string[]): OptionRule => [
   expected,
-  (value) => isPlainObject(value) && Object.values(value).every((one) => one === undefined || types.includes(typeof one)),
+  (value) =>
+    isPlainObject(value) &&
+    Object.values(value).every((one) => one === undefined || types.includes(typeof one)),
 ];
 
 /** @throws UsageError for an unknown option, and for a value of the wrong type */
-export const checkOptions = <Options>(callee: string, options: unknown, rules: OptionRules<Options>): void => {
+export const checkOptions = <Options>(
+  callee: string,
+  options: unknown,
+  rules: OptionRules<Options>,
+): void => {
   const hint = `Its options: { ${Object.keys(rules).join(', ')} }.`;
-  if (!isPlainObject(options)) throw new UsageError(`${callee}: its options must be an object`, { hint });
+  if (!isPlainObject(options)) {
+    throw new UsageError(`${callee}: its options must be an object`, { hint });
+  }
   for (const [name, value] of Object.entries(options)) {
-    if (!Object.hasOwn(rules, name)) throw new UsageError(`${callee} has no option "${name}"`, { hint });
+    if (!Object.hasOwn(rules, name)) {
+      throw new UsageError(`${callee} has no option "${name}"`, { hint });
+    }
     const [expected, isValid] = rules[name as keyof Options];
-    if (value !== undefined && !isValid(value)) throw new UsageError(`${callee}: ${name} must be ${expected}`);
+    if (value !== undefined && !isValid(value)) {
+      throw new UsageError(`${callee}: ${name} must be ${expected}`);
+    }
   }
 };
 
 /** @throws UsageError if there are extra arguments */
 export const checkNoMore = (callee: string, extra: readonly unknown[], hint: string): void => {
-  if (extra.some((argument) => argument !== undefined)) throw new UsageError(`${callee}: too many arguments`, { hint });
+  if (extra.some((argument) => argument !== undefined)) {
+    throw new UsageError(`${callee}: too many arguments`, { hint });
+  }
 };
 
 type Method = (...parameters: never[]) => Promise<unknown>;
 
 /**
- * Makes methods reject the name of a server where they take none: `kill('redis-1', 'redis-2')`, `heal('redis-1')`. Other extra arguments pass, since
- * `map` and the hooks of test runners add their own.
+ * Makes methods reject the name of a server where they take none: `kill('redis-1', 'redis-2')`,
+ * `heal('redis-1')`. Other extra arguments pass, since `map` and the hooks of test runners add
+ * their own.
  */
-export const refusingExtraNames = <Methods extends Record<string, Method>>(methods: Methods): Methods => {
+export const refusingExtraNames = <Methods extends Record<string, Method>>(
+  methods: Methods,
+): Methods => {
   const guarded = Object.entries(methods).map(([name, method]) => {
-    const hint = method.length === 0 ? 'It takes none.' : 'It takes one. Pass several servers as a list.';
+    const hint =
+      method.length === 0 ? 'It takes none.' : 'It takes one. Pass several servers as a list.';
     const call: Method = async (...parameters) => {
-      if (isNames([parameters[method.length]].flat())) throw new UsageError(`${name}: too many arguments`, { hint });
+      if (isNames([parameters[method.length]].flat())) {
+        throw new UsageError(`${name}: too many arguments`, { hint });
+      }
       return await method(...parameters);
     };
     return [name, call];

@@ -12,12 +12,16 @@ abstract class LockTestError extends Error {
   }
 }
 
-/** The lock failed: two were inside at once, it was lost, or nobody got it any more. Do not repeat the test: a later run that passes proves nothing. */
+/**
+ * The lock failed: two were inside at once, it was lost, or nobody got it any more. Do not repeat
+ * the test: a later run that passes proves nothing.
+ */
 export class LockFailedError extends LockTestError {}
 
 /**
- * The runs proved nothing, for example because the machine was too busy. The test may be repeated. The message begins with `Inconclusive:`, since
- * some test runners choose by the message what they repeat.
+ * The runs proved nothing, for example because the machine was too busy. The test may be repeated.
+ * The message begins with `Inconclusive:`, since some test runners choose by the message what they
+ * repeat.
  */
 export class InconclusiveError extends LockTestError {
   constructor(message: string, runs: readonly RunResult[]) {

@@ -10,7 +10,9 @@ const testFile = join(project, 'tests', 'orders.test.ts');
 
 beforeAll(() => {
   mkdirSync(join(project, 'tests'));
-  for (const file of ['lock.mjs', 'tests/lock.mjs', 'other.mjs']) writeFileSync(join(project, file), '');
+  for (const file of ['lock.mjs', 'tests/lock.mjs', 'other.mjs']) {
+    writeFileSync(join(project, file), '');
+  }
   vi.spyOn(process, 'cwd').mockReturnValue(project);
 });
 

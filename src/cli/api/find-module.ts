@@ -1,4 +1,7 @@
-/** Finds a lock's module from its test: beside the test's file, as an import would, or in the working folder. */
+/**
+ * Finds a lock's module from its test: beside the test's file, as an import would, or in the
+ * working folder.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +23,12 @@ export const callerOf = (callee: (...words: never[]) => unknown): string | undef
 /** @throws UsageError that names the places where it is not */
 export const findModule = (module: string | URL, testFile: string | undefined): string => {
   if (module instanceof URL || module.startsWith('file:')) return fileURLToPath(module);
-  const places = [...new Set([...(testFile === undefined ? [] : [resolve(dirname(testFile), module)]), resolve(module)])];
+  const places = [
+    ...new Set([
+      ...(testFile === undefined ? [] : [resolve(dirname(testFile), module)]),
+      resolve(module),
+    ]),
+  ];
   const found = places.find((place) => existsSync(place));
   if (found !== undefined) return found;
   throw new UsageError(`there is no lock at ${places.join(', nor at ')}`);

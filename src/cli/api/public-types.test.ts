@@ -1,4 +1,7 @@
-/** Mistakes that an editor shows: the compiler reads this file, and `npm run lint` fails if one of them is no error any more. */
+/**
+ * Mistakes that an editor shows: the compiler reads this file, and `npm run lint` fails if one of
+ * them is no error any more.
+ */
 
 import { expectTypeOf, it } from 'vitest';
 import { defineLock } from '../../index.ts';
@@ -10,7 +13,9 @@ it('knows scenarios, servers, and what each kind of server can do', () => {
   expectTypeOf<StartedServers<'consul'>>().toHaveProperty('promoted');
   expectTypeOf<StartedServers<'consul'>>().not.toHaveProperty('failOver');
   expectTypeOf<StartedServers<'single'>>().not.toHaveProperty('cutReplication');
-  expectTypeOf({ 'pause-holder': 'jobs are idempotent', orders: 'a scenario of our own' }).toExtend<SurvivesOptions['accept']>();
+  expectTypeOf({ 'pause-holder': 'jobs are idempotent', orders: 'a scenario of our own' }).toExtend<
+    SurvivesOptions['accept']
+  >();
   const _mistakes = async (): Promise<void> => {
     // @ts-expect-error there is no such scenario
     await testLock({ module: './lock.mjs' }).survives('failver');

@@ -1,4 +1,7 @@
-/** The scenarios that come with redlock-chaos, so that editors complete their names. A test compares them with the catalogue. */
+/**
+ * The scenarios that come with redlock-chaos, so that editors complete their names. A test compares
+ * them with the catalogue.
+ */
 export const SCENARIO_NAMES = [
   'aftermath',
   'aof-restart',
@@ -77,4 +80,9 @@ export const SCENARIO_NAMES = [
 export type CatalogueName = (typeof SCENARIO_NAMES)[number];
 
 /** A scenario of the catalogue, or a file of your own, from the working folder. */
-export type ScenarioName = CatalogueName | `${string}.yaml` | `${string}.yml` | `${string}.ts` | `${string}.mjs`;
+export type ScenarioName =
+  | CatalogueName
+  | `${string}.yaml`
+  | `${string}.yml`
+  | `${string}.ts`
+  | `${string}.mjs`;

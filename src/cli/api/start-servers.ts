@@ -5,8 +5,19 @@ import type { Address, TopologyKind } from '../../model/topology.ts';
 import type { FaultRequest, ServersDescription, StartRequest } from '../server-host/protocol.ts';
 import { checkOptions, INFRA_RULE, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
-/** A server's name, several names, or a role that servers have now. `primary` is also the leader of etcd, ZooKeeper or Consul. */
-export type ServerSelector = 'primary' | 'replicas' | 'a replica' | 'all' | 'minority' | 'majority' | (string & {}) | readonly string[];
+/**
+ * A server's name, several names, or a role that servers have now. `primary` is also the leader of
+ * etcd, ZooKeeper or Consul.
+ */
+export type ServerSelector =
+  | 'primary'
+  | 'replicas'
+  | 'a replica'
+  | 'all'
+  | 'minority'
+  | 'majority'
+  | (string & {})
+  | readonly string[];
 
 /** What ioredis takes: `new Redis(servers.options)`. */
 export interface RedisOptions extends Address {}
@@ -34,28 +45,40 @@ interface ClientOptions {
   readonly 'postgresql-pooled': PostgresOptions;
 }
 
-/** On all servers. Each method resolves when what it does has taken effect, and rejects if it had none. */
+/**
+ * On all servers. Each method resolves when what it does has taken effect, and rejects if it had
+ * none.
+ */
 interface AnyServers extends AsyncDisposable {
   /**
-   * For clients that take one address. With Sentinel and PostgreSQL it leads each new connection to the current primary, and with Consul to a server
-   * that answers. For etcd, Redis Cluster and Redlock use `urls`: this is only the first of them.
+   * For clients that take one address. With Sentinel and PostgreSQL it leads each new connection to
+   * the current primary, and with Consul to a server that answers. For etcd, Redis Cluster and
+   * Redlock use `urls`: this is only the first of them.
    */
   readonly url: string;
   /** Each server that keeps data. */
   readonly urls: readonly string[];
-  /** Variables for programs, such as `REDIS_URL`, `REDIS_SENTINELS`, `ETCD_ENDPOINTS` or `DATABASE_URL`. */
+  /**
+   * Variables for programs, such as `REDIS_URL`, `REDIS_SENTINELS`, `ETCD_ENDPOINTS` or
+   * `DATABASE_URL`.
+   */
   readonly env: Readonly<Record<string, string>>;
   /** Each server, with its address past Toxiproxy. */
   readonly nodes: ServersDescription['nodes'];
   /** Ends servers at once, as SIGKILL does. `heal` starts them again. */
   kill(servers: ServerSelector): Promise<void>;
-  /** Stops servers without ending them: connections stay open, and nothing is answered until `heal`. */
+  /**
+   * Stops servers without ending them: connections stay open, and nothing is answered until `heal`.
+   */
   pause(servers: ServerSelector): Promise<void>;
   /** Ends servers and starts them again, with what they have on disk. */
   restart(servers: ServerSelector): Promise<void>;
   /** Cuts clients off from servers until `heal`. Connections stay open, and nothing passes. */
   cut(servers: ServerSelector): Promise<void>;
-  /** Any other fault of servers or links, as in a scenario file: `{ kind: 'latency', nodes: 'primary', latency: 200 }`, in milliseconds. */
+  /**
+   * Any other fault of servers or links, as in a scenario file: `{ kind: 'latency', nodes:
+   * 'primary', latency: 200 }`, in milliseconds.
+   */
   inject(fault: FaultSpec): Promise<void>;
   /** Ends all faults, and starts killed servers again. */
   heal(): Promise<void>;
@@ -72,19 +95,27 @@ interface ServersWithPrimary {
 }
 
 interface ServersWithHandover {
-  /** Has another server made the primary, also if the old one is gone. Only etcd needs its old leader for that, and else elects another by itself. */
+  /**
+   * Has another server made the primary, also if the old one is gone. Only etcd needs its old
+   * leader for that, and else elects another by itself.
+   */
   failOver(): Promise<void>;
 }
 
 interface ServersWithReplication {
-  /** Keeps from the replicas what is written to the primary from now on, until `heal`. Clients and sentinels notice nothing. */
+  /**
+   * Keeps from the replicas what is written to the primary from now on, until `heal`. Clients and
+   * sentinels notice nothing.
+   */
   cutReplication(): Promise<void>;
 }
 
 /** Running servers of one kind. Methods that the kind does not support are missing. */
 export type StartedServers<On extends TopologyKind = TopologyKind> = AnyServers &
   (On extends keyof ClientOptions ? { readonly options: ClientOptions[On] } : unknown) &
-  (On extends 'sentinel' | 'cluster' | 'etcd' | 'zookeeper' | 'consul' | 'postgresql' ? ServersWithPrimary : unknown) &
+  (On extends 'sentinel' | 'cluster' | 'etcd' | 'zookeeper' | 'consul' | 'postgresql'
+    ? ServersWithPrimary
+    : unknown) &
   (On extends 'sentinel' | 'cluster' | 'etcd' | 'postgresql' ? ServersWithHandover : unknown) &
   (On extends 'sentinel' | 'cluster' | 'postgresql' ? ServersWithReplication : unknown);
 
@@ -96,15 +127,18 @@ export interface StartServersOptions {
 }
 
 /**
- * Starts real servers behind Toxiproxy: `await using servers = await startServers('sentinel')`. They are removed at the end of the block, and if
- * this process ends in any other way.
+ * Starts real servers behind Toxiproxy: `await using servers = await startServers('sentinel')`.
+ * They are removed at the end of the block, and if this process ends in any other way.
  * @throws if a server does not start, or its program is not installed
  */
 export const startServers = async <On extends TopologyKind>(
   on: On,
   startOptions: StartServersOptions = {},
 ): Promise<StartedServers<On>> => {
-  checkOptions<StartServersOptions>('startServers', startOptions, { infra: INFRA_RULE, signal: SIGNAL });
+  checkOptions<StartServersOptions>('startServers', startOptions, {
+    infra: INFRA_RULE,
+    signal: SIGNAL,
+  });
   const { infra = 'auto', signal } = startOptions;
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
@@ -138,8 +172,17 @@ export const startServers = async <On extends TopologyKind>(
     cutReplication: () => inject({ kind: 'cut-replication' }),
   } satisfies Partial<StartedServers<'sentinel'>>;
   try {
-    const { url, urls, env, options, nodes } = await call<ServersDescription>({ start: { on, infra, stays: false } });
-    return { url, urls, env, options, nodes, ...refusingExtraNames(methods) } as unknown as StartedServers<On>;
+    const { url, urls, env, options, nodes } = await call<ServersDescription>({
+      start: { on, infra, stays: false },
+    });
+    return {
+      url,
+      urls,
+      env,
+      options,
+      nodes,
+      ...refusingExtraNames(methods),
+    } as unknown as StartedServers<On>;
   } catch (error) {
     await stop();
     throw error;

@@ -8,13 +8,24 @@ import type { ServiceOptions } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { checkNoMore, checkOptions, INFRA_RULE, isNames, type OptionRules, recordOf, SIGNAL, wholeNumberFrom } from './check-arguments.ts';
+import {
+  checkNoMore,
+  checkOptions,
+  INFRA_RULE,
+  isNames,
+  type OptionRules,
+  recordOf,
+  SIGNAL,
+  wholeNumberFrom,
+} from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
 import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
-/** `load`, `key`, `enter`, `exit` and the options of `call` are for a `command` that is a service. */
+/**
+ * `load`, `key`, `enter`, `exit` and the options of `call` are for a `command` that is a service.
+ */
 interface LockOptions extends ServiceOptions, ContractFlags {
   /** The lease to ask for, in milliseconds. Default: the scenario's. */
   readonly ttl?: Millis;
@@ -24,7 +35,10 @@ interface LockOptions extends ServiceOptions, ContractFlags {
   readonly setup?: string;
   /** A server for the data, beside those of the lock: `postgresql`, `mysql`, or a start command. */
   readonly data?: string;
-  /** Where its servers run. Default: in Docker if an engine answers, else as processes of this machine. */
+  /**
+   * Where its servers run. Default: in Docker if an engine answers, else as processes of this
+   * machine.
+   */
   readonly infra?: 'auto' | 'docker' | 'local';
 }
 
@@ -39,7 +53,10 @@ export type LockToTest = LockOptions &
         readonly on?: TopologyKind;
       }
     | {
-        /** The program and its arguments, such as `['python', 'worker.py']`. It runs in the working folder. */
+        /**
+         * The program and its arguments, such as `['python', 'worker.py']`. It runs in the working
+         * folder.
+         */
         readonly command: readonly [program: string, ...words: string[]];
         readonly module?: never;
         /** The servers that it needs. */
@@ -48,13 +65,19 @@ export type LockToTest = LockOptions &
   );
 
 export interface SurvivesOptions {
-  /** Ends the runs early, and removes their servers and processes. Pass the test's own, so that nothing keeps running after a timeout. */
+  /**
+   * Ends the runs early, and removes their servers and processes. Pass the test's own, so that
+   * nothing keeps running after a timeout.
+   */
   readonly signal?: AbortSignal;
   /**
-   * Scenarios in which the lock may fail, each with the reason: `{ 'pause-holder': 'our jobs are idempotent' }`. For your own scenario, use the
-   * name in its file.
+   * Scenarios in which the lock may fail, each with the reason:
+   * `{ 'pause-holder': 'our jobs are idempotent' }`. For your own scenario, use the name in its
+   * file.
    */
-  readonly accept?: { readonly [Name in CatalogueName]?: string } & { readonly [name: string]: string | undefined };
+  readonly accept?: { readonly [Name in CatalogueName]?: string } & {
+    readonly [name: string]: string | undefined;
+  };
   /** How often a run that proved nothing is repeated. Default: 2. */
   readonly retries?: number;
 }
@@ -71,19 +94,24 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
 export interface LockTest {
   /**
    * Does what `redlock-chaos test` does. Resolves to the results if there is nothing to fix.
-   * @throws LockFailedError for a bug, a failure of unknown cause, or a required question that it does not survive: the message is the report
+   * @throws LockFailedError for a bug, a failure of unknown cause, or a required question that it
+   *   does not survive: the message is the report
    * @throws InconclusiveError if there is no full answer
    * @throws the signal's reason if it was aborted
    */
   test(options?: TestOptions): Promise<readonly RunResult[]>;
   /**
    * Runs these scenarios. Resolves to the results if the lock holds in each.
-   * @throws LockFailedError if it failed: the message says why, and has the command that repeats the run
+   * @throws LockFailedError if it failed: the message says why, and has the command that repeats
+   *   the run
    * @throws InconclusiveError if the runs proved nothing, even when repeated
    * @throws UsageError for a wrong argument, and for a scenario that does not fit the lock
    * @throws the signal's reason if it was aborted
    */
-  survives(scenarios: ScenarioName | readonly ScenarioName[], options?: SurvivesOptions): Promise<readonly RunResult[]>;
+  survives(
+    scenarios: ScenarioName | readonly ScenarioName[],
+    options?: SurvivesOptions,
+  ): Promise<readonly RunResult[]>;
 }
 
 const BOOLEAN = ['true or false', (value: unknown) => typeof value === 'boolean'] as const;
@@ -107,7 +135,10 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
   exit: ["a list of messages, such as ['END job {key}']", isNames],
   call: ["a route, such as 'POST /orders/{key}/charge'", (value) => typeof value === 'string'],
   callKey: ["a field, such as 'body.order'", (value) => typeof value === 'string'],
-  delivery: [`one of ${DELIVERIES.join(', ')}`, (value) => DELIVERIES.some((promise) => promise === value)],
+  delivery: [
+    `one of ${DELIVERIES.join(', ')}`,
+    (value) => DELIVERIES.some((promise) => promise === value),
+  ],
   jobDeadline: ["a time, such as '2m'", (value) => typeof value === 'string'],
   grace: ["a time, such as '30s'", (value) => typeof value === 'string'],
   data: ["'postgresql', 'mysql' or a start command", (value) => typeof value === 'string'],
@@ -119,11 +150,15 @@ const LOCK_OPTIONS: OptionRules<LockToTest> = {
 
 const SURVIVES_OPTIONS: OptionRules<SurvivesOptions> = {
   signal: SIGNAL,
-  accept: recordOf("an object with reasons, such as { 'pause-holder': 'our jobs are idempotent' }", ['string']),
+  accept: recordOf(
+    "an object with reasons, such as { 'pause-holder': 'our jobs are idempotent' }",
+    ['string'],
+  ),
   retries: wholeNumberFrom(0),
 };
 
-const isList = (value: unknown): boolean => Array.isArray(value) && value.every((name) => typeof name === 'string');
+const isList = (value: unknown): boolean =>
+  Array.isArray(value) && value.every((name) => typeof name === 'string');
 
 const TEST_OPTIONS: OptionRules<TestOptions> = {
   signal: SIGNAL,
@@ -133,23 +168,43 @@ const TEST_OPTIONS: OptionRules<TestOptions> = {
   for: wholeNumberFrom(1),
 };
 
-const SEVERAL_SCENARIOS = "Pass several scenarios as a list: survives(['failover', 'pause-holder']).";
+const SEVERAL_SCENARIOS =
+  "Pass several scenarios as a list: survives(['failover', 'pause-holder']).";
 
 const checkScenarios = (scenarios: unknown, options: unknown): void => {
-  if (!isNames([scenarios].flat())) throw new UsageError('survives: the first argument must name a scenario', { hint: SEVERAL_SCENARIOS });
-  if (isNames([options].flat()))
-    throw new UsageError('survives: the second argument is for options, not for a scenario', { hint: SEVERAL_SCENARIOS });
+  if (!isNames([scenarios].flat())) {
+    throw new UsageError('survives: the first argument must name a scenario', {
+      hint: SEVERAL_SCENARIOS,
+    });
+  }
+  if (isNames([options].flat())) {
+    throw new UsageError('survives: the second argument is for options, not for a scenario', {
+      hint: SEVERAL_SCENARIOS,
+    });
+  }
 };
 
-/** A lock of your own, to be tested on real servers: `await testLock({ module: './lock.mjs', on: 'sentinel' }).survives('failover', { signal })`. */
+/**
+ * A lock of your own, to be tested on real servers: `await testLock({ module: './lock.mjs', on:
+ * 'sentinel' }).survives('failover', { signal })`.
+ */
 export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): LockTest => {
-  checkNoMore('testLock', extra, "Pass one object: { command: ['python', 'worker.py'], on: 'sentinel' }.");
+  checkNoMore(
+    'testLock',
+    extra,
+    "Pass one object: { command: ['python', 'worker.py'], on: 'sentinel' }.",
+  );
   checkOptions('testLock', lockToTest, LOCK_OPTIONS);
   const { module, command, ...options } = lockToTest;
-  if (module !== undefined && command !== undefined) throw new UsageError('testLock: name a module or a command, not both');
+  if (module !== undefined && command !== undefined) {
+    throw new UsageError('testLock: name a module or a command, not both');
+  }
   const lock = module === undefined ? command : findModule(module, callerOf(testLock));
-  if (!lock)
-    throw new UsageError("testLock: which lock? Name its module, or its command: { command: ['python', 'worker.py'], on: 'sentinel' }");
+  if (!lock) {
+    throw new UsageError(
+      "testLock: which lock? Name its module, or its command: { command: ['python', 'worker.py'], on: 'sentinel' }",
+    );
+  }
   return {
     async test(testOptions = {}, ...extra: readonly never[]) {
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
@@ -162,17 +217,27 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkNoMore('survives', extra, SEVERAL_SCENARIOS);
       checkOptions('survives', survivesOptions, SURVIVES_OPTIONS);
       const { signal, ...more } = survivesOptions;
-      return runsOf(await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...more }, signal));
+      return runsOf(
+        await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...more }, signal),
+      );
     },
   };
 };
 
 const runsOf = ({ runs, failure }: LockTestAnswer): readonly RunResult[] => {
-  if (failure) throw new (failure.kind === 'lock failed' ? LockFailedError : InconclusiveError)(failure.message, runs);
+  if (failure) {
+    throw new (failure.kind === 'lock failed' ? LockFailedError : InconclusiveError)(
+      failure.message,
+      runs,
+    );
+  }
   return runs;
 };
 
-const makeRuns = async (request: LockTestRequest, signal: AbortSignal | undefined): Promise<LockTestAnswer> => {
+const makeRuns = async (
+  request: LockTestRequest,
+  signal: AbortSignal | undefined,
+): Promise<LockTestAnswer> => {
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
   await using program = new ChildProgram('bin/run-for-test');

@@ -33,7 +33,12 @@ describe('a file as people save it is read like a clean one', () => {
     ['with a mark at its beginning', `\ufeff${CLEAN}`],
     ['with line ends of Windows', CLEAN.replaceAll('\n', '\r\n')],
     ['from PowerShell', Buffer.from(`\ufeff${CLEAN}`.replaceAll('\n', '\r\n'), 'utf16le')],
-    ['with capital letters', CLEAN.replace('scenario', 'Scenario').replace('unavailable', 'Unavailable').replace('reason', 'REASON')],
+    [
+      'with capital letters',
+      CLEAN.replace('scenario', 'Scenario')
+        .replace('unavailable', 'Unavailable')
+        .replace('reason', 'REASON'),
+    ],
     ['with a date of another form', CLEAN.replace('2026-12-21', '21.12.2026')],
     ['with words in a row', CLEAN.replace(/\[.*\]/, 'unavailable, violated:release')],
     ['as JSON', JSON.stringify([ENTRY])],
@@ -41,22 +46,40 @@ describe('a file as people save it is read like a clean one', () => {
     ['with one entry and no dash', CLEAN.replace('- ', '  ')],
   ])('%s', (_, content) => expect(readBaseline(saved(content))).toEqual({ entries: [ENTRY] }));
 
-  it('an empty one accepts nothing', () => expect(readBaseline(saved('# nothing yet\n'))).toEqual({ entries: [] }));
+  it('an empty one accepts nothing', () =>
+    expect(readBaseline(saved('# nothing yet\n'))).toEqual({ entries: [] }));
 });
 
 describe('a mistake is reported in one line', () => {
   it.each([
     [CLEAN.replace('lock: redlock', ''), /known\.yaml, entry 1: lock: .*Such as: \{ scenario/],
     // Without it the entry would be about every kind of servers.
-    [CLEAN.replace('  reason', '  topolgy: single\n  reason'), /entry 1: the entry: Unrecognized key: "topolgy"/],
-    [CLEAN.replace('unavailable', 'unavailible'), /entry 1: accepts: "unavailible": not known\. Write holds, violated/],
-    [CLEAN.replace('unavailable', 'holds'), /a lock that holds has no failure to accept\. Remove the entry/],
-    [CLEAN.replace('2026-12-21', '3/4/2026'), /date: "3\/4\/2026" is ambiguous, or cannot be read as a date\. Write it as 2026-12-21/],
-    [CLEAN.replace('nobody waits', 'known: see above'), /known\.yaml: Nested mappings .*line 4, column/],
+    [
+      CLEAN.replace('  reason', '  topolgy: single\n  reason'),
+      /entry 1: the entry: Unrecognized key: "topolgy"/,
+    ],
+    [
+      CLEAN.replace('unavailable', 'unavailible'),
+      /entry 1: accepts: "unavailible": not known\. Write holds, violated/,
+    ],
+    [
+      CLEAN.replace('unavailable', 'holds'),
+      /a lock that holds has no failure to accept\. Remove the entry/,
+    ],
+    [
+      CLEAN.replace('2026-12-21', '3/4/2026'),
+      /date: "3\/4\/2026" is ambiguous, or cannot be read as a date\. Write it as 2026-12-21/,
+    ],
+    [
+      CLEAN.replace('nobody waits', 'known: see above'),
+      /known\.yaml: Nested mappings .*line 4, column/,
+    ],
     [`${CLEAN}- knownScenarios: all`, /known\.yaml: knownScenarios: .*Remove knownScenarios/],
     ['just text', /known\.yaml, entry 1: the entry: /],
   ])('%#', (content, message) => {
-    expect(() => readBaseline(saved(content))).toThrow(expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(message) }));
+    expect(() => readBaseline(saved(content))).toThrow(
+      expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(message) }),
+    );
   });
 });
 
@@ -65,11 +88,15 @@ describe('written again', () => {
   const next: Accepted = { ...ENTRY, lock: 'single', reason: '' };
 
   it("it keeps the user's comments", () => {
-    const file = saved(`# ask the payments people\n${CLEAN.replace('  reason', '  # see the runbook\n  reason')}`);
+    const file = saved(
+      `# ask the payments people\n${CLEAN.replace('  reason', '  # see the runbook\n  reason')}`,
+    );
     const [before] = readBaseline(file).entries;
     const after = { ...ENTRY, accepts: ['unavailable'], date: '2027-01-01' };
     writeBaseline(file, [{ before: before as Accepted, after }, { after: next }], knownScenarios);
-    expect(readFileSync(file, 'utf8')).toMatch(/^# ask the payments people\n[\s\S]*# see the runbook\n {2}reason: nobody waits/);
+    expect(readFileSync(file, 'utf8')).toMatch(
+      /^# ask the payments people\n[\s\S]*# see the runbook\n {2}reason: nobody waits/,
+    );
     expect(readBaseline(file)).toEqual({ entries: [after, next], knownScenarios });
     writeBaseline(file, [{ before: after }, { before: next, after: next }], knownScenarios);
     expect(readBaseline(file)).toEqual({ entries: [next], knownScenarios });
@@ -88,7 +115,12 @@ describe('written again', () => {
       writeBaseline(file, [{ after: ENTRY }], knownScenarios);
       expect(readBaseline(file)).toEqual({ entries: [ENTRY], knownScenarios });
     }
-    expect(readFileSync(join(folder, 'new/known.yaml'), 'utf8')).toMatch(/^# Accepted failures of these locks\.\n/);
-    expect(JSON.parse(readFileSync(join(folder, 'new/known.json'), 'utf8'))).toEqual([ENTRY, { knownScenarios }]);
+    expect(readFileSync(join(folder, 'new/known.yaml'), 'utf8')).toMatch(
+      /^# Accepted failures of these locks\.\n/,
+    );
+    expect(JSON.parse(readFileSync(join(folder, 'new/known.json'), 'utf8'))).toEqual([
+      ENTRY,
+      { knownScenarios },
+    ]);
   });
 });

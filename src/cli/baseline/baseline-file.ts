@@ -11,9 +11,12 @@ import { readYaml } from '../../model/read-yaml.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { writtenDate } from './written-date.ts';
 
-const EXAMPLE = "Such as: { scenario: failover, lock: redlock, accepts: unavailable, reason: 'jobs can wait', date: 2026-12-21 }.";
+const EXAMPLE =
+  "Such as: { scenario: failover, lock: redlock, accepts: unavailable, reason: 'jobs can wait', date: 2026-12-21 }.";
 
-const text = z.union([z.string(), z.number(), z.boolean(), z.null()]).transform((value) => (value === null ? '' : String(value)).trim());
+const text = z
+  .union([z.string(), z.number(), z.boolean(), z.null()])
+  .transform((value) => (value === null ? '' : String(value)).trim());
 
 const entrySchema = z.strictObject({
   scenario: text.refine((name) => name !== '', 'the name is empty'),
@@ -26,15 +29,22 @@ const entrySchema = z.strictObject({
 
 /** `Scenario:` is `scenario:`. */
 const withLowerCaseKeys = (entry: unknown): unknown =>
-  isRecord(entry) ? Object.fromEntries(Object.entries(entry).map(([name, value]) => [name.trim().toLowerCase(), value])) : entry;
+  isRecord(entry)
+    ? Object.fromEntries(
+        Object.entries(entry).map(([name, value]) => [name.trim().toLowerCase(), value]),
+      )
+    : entry;
 
 const entryOf = (value: unknown, where: string): Accepted => {
   const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
   if (error) throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: EXAMPLE });
   const { scenario, lock, topology, reason, date } = data;
   const day = date === '' ? '' : writtenDate(date);
-  if (day === undefined)
-    throw new UsageError(`${where}: date: "${date}" is ambiguous, or cannot be read as a date`, { hint: 'Write it as 2026-12-21.' });
+  if (day === undefined) {
+    throw new UsageError(`${where}: date: "${date}" is ambiguous, or cannot be read as a date`, {
+      hint: 'Write it as 2026-12-21.',
+    });
+  }
   return {
     scenario,
     lock,
@@ -47,7 +57,10 @@ const entryOf = (value: unknown, where: string): Accepted => {
 
 export interface BaselineFile {
   readonly entries: readonly Accepted[];
-  /** The built-in scenarios that existed when the file was last updated. Older files have no such record. */
+  /**
+   * The built-in scenarios that existed when the file was last updated. Older files have no such
+   * record.
+   */
   readonly knownScenarios?: readonly string[];
 }
 
@@ -55,11 +68,16 @@ export interface BaselineFile {
 const RECORD = 'knownScenarios';
 const recordSchema = z.strictObject({ [RECORD]: z.array(z.string()) });
 
-const isScenarioRecord = (item: unknown): boolean => typeof item === 'object' && item !== null && RECORD in item;
+const isScenarioRecord = (item: unknown): boolean =>
+  typeof item === 'object' && item !== null && RECORD in item;
 
 const scenariosIn = (record: unknown, file: string): string[] => {
   const { data, error } = recordSchema.safeParse(record);
-  if (error) throw new UsageError(`${file}: ${firstIssue(error, RECORD)}`, { hint: `Remove ${RECORD}, and run --update-baseline.` });
+  if (error) {
+    throw new UsageError(`${file}: ${firstIssue(error, RECORD)}`, {
+      hint: `Remove ${RECORD}, and run --update-baseline.`,
+    });
+  }
   return data[RECORD];
 };
 
@@ -73,9 +91,16 @@ export const readBaseline = (file: string): BaselineFile => {
     throw unreadable(file, cause);
   }
   const items = [content ?? []].flat();
-  const entries = items.flatMap((item, at) => (isScenarioRecord(item) ? [] : entryOf(item, `${file}, entry ${at + 1}`)));
+  const entries = items.flatMap((item, at) =>
+    isScenarioRecord(item) ? [] : entryOf(item, `${file}, entry ${at + 1}`),
+  );
   const records = items.filter(isScenarioRecord);
-  return { entries, ...(records.length > 0 && { knownScenarios: records.flatMap((record) => scenariosIn(record, file)) }) };
+  return {
+    entries,
+    ...(records.length > 0 && {
+      knownScenarios: records.flatMap((record) => scenariosIn(record, file)),
+    }),
+  };
 };
 
 const HEAD = ` Accepted failures of these locks.
@@ -85,29 +110,41 @@ const fieldOf = (entry: YAMLMap, name: string): { value: unknown } | undefined =
   entry.items.find(({ key }) => String(key).trim().toLowerCase() === name);
 
 /** Keeps the user's comments, and the order and form of the entries. */
-const changedEntries = (document: Document, entries: readonly unknown[], changes: readonly BaselineChange[]): unknown[] =>
+const changedEntries = (
+  document: Document,
+  entries: readonly unknown[],
+  changes: readonly BaselineChange[],
+): unknown[] =>
   changes.flatMap(({ before, after }, at) => {
     if (!after) return [];
     const item = before && entries[at];
     if (!isMap(item)) return [document.createNode(after)];
-    if (after !== before)
-      for (const name of (['accepts', 'reason', 'date'] as const).filter((one) => after[one] !== before?.[one])) {
+    if (after !== before) {
+      for (const name of (['accepts', 'reason', 'date'] as const).filter(
+        (one) => after[one] !== before?.[one],
+      )) {
         const [field, value] = [fieldOf(item, name), document.createNode(after[name])];
         if (field) field.value = value;
         else item.set(name, value);
       }
+    }
     return [item];
   });
 
 const isRecordNode = (item: unknown): item is YAMLMap => isMap(item) && item.has(RECORD);
 
-const RECORD_COMMENT = ' Scenarios that are missing here came with an upgrade. They fail nothing until the next --update-baseline.';
+const RECORD_COMMENT =
+  ' Scenarios that are missing here came with an upgrade. They fail nothing until the next --update-baseline.';
 
 const newRecord = (document: Document): YAMLMap =>
   Object.assign(document.createNode({}), { spaceBefore: true, commentBefore: RECORD_COMMENT });
 
 /** `changes`: one for each entry of the file in order, and then the new entries. */
-export const writeBaseline = (file: string, changes: readonly BaselineChange[], knownScenarios: readonly string[]): void => {
+export const writeBaseline = (
+  file: string,
+  changes: readonly BaselineChange[],
+  knownScenarios: readonly string[],
+): void => {
   const document: Document = parseDocument(existsSync(file) ? readSaved(file) : '');
   if (document.contents === null) document.commentBefore ??= HEAD;
   if (!isSeq(document.contents)) document.contents = document.createNode([]);
@@ -118,5 +155,8 @@ export const writeBaseline = (file: string, changes: readonly BaselineChange[], 
   list.items = [...changedEntries(document, entries, changes), record];
   const isJson = /\.json$/i.test(file);
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, isJson ? `${JSON.stringify(document.toJS(), null, 2)}\n` : document.toString({ lineWidth: 0 }));
+  writeFileSync(
+    file,
+    isJson ? `${JSON.stringify(document.toJS(), null, 2)}\n` : document.toString({ lineWidth: 0 }),
+  );
 };

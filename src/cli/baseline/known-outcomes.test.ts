@@ -27,9 +27,27 @@ const WITHOUT_RECORD = `- scenario: pause-holder
 `;
 
 const scenario = (name: string, expectation: Expectation = holds('')): Scenario => {
-  const workload = { contenders: 2, ttl: 1_000, hold: [10, 10], think: [10, 10], retry: [10, 10] } as const;
-  const story = { workload, steps: [], recovery: { grants: 2, within: 1_000 }, coverage: { faultsMeetLiveLock: false } };
-  return { name, sentence: '', story: '', sources: [], locks: [], stories: { single: { ...story, expect: expectation } } };
+  const workload = {
+    contenders: 2,
+    ttl: 1_000,
+    hold: [10, 10],
+    think: [10, 10],
+    retry: [10, 10],
+  } as const;
+  const story = {
+    workload,
+    steps: [],
+    recovery: { grants: 2, within: 1_000 },
+    coverage: { faultsMeetLiveLock: false },
+  };
+  return {
+    name,
+    sentence: '',
+    story: '',
+    sources: [],
+    locks: [],
+    stories: { single: { ...story, expect: expectation } },
+  };
 };
 const TODAY = [
   scenario('failover'),
@@ -39,16 +57,22 @@ const TODAY = [
 const UPGRADED = [...TODAY, scenario('from-the-future')];
 
 const traits = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false };
-const lock = customLockDefinition({ source: { kind: 'program', command: ['python3', 'worker.py'] }, on: 'single', traits });
+const lock = customLockDefinition({
+  source: { kind: 'program', command: ['python3', 'worker.py'] },
+  on: 'single',
+  traits,
+});
 
 const NODES = { nodes: ['redis-1'] };
-const holding = (ttl = 60_000) => new HistoryBuilder({ ttl }).acquireAndEnter('c1', NODES).refused('c3');
+const holding = (ttl = 60_000) =>
+  new HistoryBuilder({ ttl }).acquireAndEnter('c1', NODES).refused('c3');
 const withFault = (history: HistoryBuilder, kind: 'kill' | 'stop-contender', lasting: number) => {
   const target = kind === 'kill' ? {} : { fault: kind, nodes: [], targets: ['c1'] };
   history.fault(kind, 'inject', target).fault(kind, 'proved', target).wait(lasting);
   return history.fault(kind, 'heal', target).fault(kind, 'healed', target);
 };
-const joined = (history: HistoryBuilder) => history.acquireAndEnter('c2', NODES).exit('c1').exitAndRelease('c2');
+const joined = (history: HistoryBuilder) =>
+  history.acquireAndEnter('c2', NODES).exit('c1').exitAndRelease('c2');
 
 const HISTORIES = {
   'two holders without a fault': () => joined(holding()),
@@ -57,14 +81,31 @@ const HISTORIES = {
 };
 
 /** The exit code of a command with one run that has this history. */
-const exitCodeOf = async (name: string, history: keyof typeof HISTORIES, catalogue = UPGRADED, updateBaseline?: true) => {
-  const baseline = openBaseline({ baseline: FILE, ...(updateBaseline && { updateBaseline }) }, catalogue, clockFrom('0'));
+const exitCodeOf = async (
+  name: string,
+  history: keyof typeof HISTORIES,
+  catalogue = UPGRADED,
+  updateBaseline?: true,
+) => {
+  const baseline = openBaseline(
+    { baseline: FILE, ...(updateBaseline && { updateBaseline }) },
+    catalogue,
+    clockFrom('0'),
+  );
   const overrides = { lockOptions: {} };
   const cells = catalogue
     .filter((one) => one.name === name)
     .map((one) => ({ plan: planRun(one, lock, overrides, 's'), overrides, seed: 's' }));
-  const judged = await checkHistory(bytesOf(HISTORIES[history]().finish()), baseline.applyTo(cells)[0]?.plan.expectation);
-  const run = { ...judged, scenario: name, lock: lock.name, topology: 'single' } as unknown as RunResult;
+  const judged = await checkHistory(
+    bytesOf(HISTORIES[history]().finish()),
+    baseline.applyTo(cells)[0]?.plan.expectation,
+  );
+  const run = {
+    ...judged,
+    scenario: name,
+    lock: lock.name,
+    topology: 'single',
+  } as unknown as RunResult;
   return baseline.exitCodes({ runs: [run], skipped: [] }, () => {})[0];
 };
 
@@ -83,7 +124,10 @@ describe('a file without a record of scenarios', () => {
   });
 
   it('covers a scenario that it names with an empty entry', async () => {
-    writeFileSync(FILE, `- { scenario: delayed-release, lock: ${lock.name}, accepts: [], reason: nothing is accepted }`);
+    writeFileSync(
+      FILE,
+      `- { scenario: delayed-release, lock: ${lock.name}, accepts: [], reason: nothing is accepted }`,
+    );
     expect(await exitCodeOf('delayed-release', 'an overrun')).toBe(1);
   });
 });
@@ -111,16 +155,26 @@ describe('a file that was updated by one scenario', () => {
 });
 
 describe('the last lines of an update', () => {
-  const linesOf = async (history: keyof typeof HISTORIES, exitCode: number, updateBaseline = true) => {
+  const linesOf = async (
+    history: keyof typeof HISTORIES,
+    exitCode: number,
+    updateBaseline = true,
+  ) => {
     writeFileSync(FILE, '');
-    const baseline = openBaseline({ baseline: FILE, ...(updateBaseline && { updateBaseline }) }, TODAY, clockFrom('0'));
+    const baseline = openBaseline(
+      { baseline: FILE, ...(updateBaseline && { updateBaseline }) },
+      TODAY,
+      clockFrom('0'),
+    );
     const judged = await checkHistory(bytesOf(HISTORIES[history]().finish()), holds(''));
     const run = { ...judged, scenario: 'failover', lock: lock.name } as unknown as RunResult;
     return baseline.closingLines({ runs: [run], skipped: [] }, exitCode).join(' ');
   };
 
   it('name the accepted failures, and explain the exit code', async () => {
-    expect(await linesOf('an overrun', 0)).toMatch(/^Accepted now, in accepted.yaml: the failures of failover\..*so the exit code is 0/);
+    expect(await linesOf('an overrun', 0)).toMatch(
+      /^Accepted now, in accepted.yaml: the failures of failover\..*so the exit code is 0/,
+    );
     expect(await linesOf('an overrun', 3)).toContain('The exit code is 3 for another reason');
   });
 

@@ -1,4 +1,7 @@
-/** `--baseline` adds accepted failures to the expectations of runs, and `--update-baseline` accepts the failures of runs. */
+/**
+ * `--baseline` adds accepted failures to the expectations of runs, and `--update-baseline` accepts
+ * the failures of runs.
+ */
 
 import { existsSync } from 'node:fs';
 import {
@@ -35,24 +38,41 @@ type Say = (line: string) => void;
 export interface Baseline {
   /** The same cells. Their expectations include the failures that the baseline accepts. */
   applyTo(cells: readonly Cell[]): readonly Cell[];
-  /** Called after the last run: reports how the runs differ from the baseline, or writes a new one. @returns their exit codes */
+  /**
+   * Called after the last run: reports how the runs differ from the baseline, or writes a new one.
+   * @returns their exit codes
+   */
   exitCodes(made: CommandRuns, say: Say): number[];
-  /** The last lines of `--update-baseline`. The report above them shows failures, because the runs were judged before the update. */
+  /**
+   * The last lines of `--update-baseline`. The report above them shows failures, because the runs
+   * were judged before the update.
+   */
   closingLines(made: CommandRuns, exitCode: number): string[];
 }
 
-const namesOf = (all: readonly { readonly name: string }[]): string[] => all.map(({ name }) => name);
+const namesOf = (all: readonly { readonly name: string }[]): string[] =>
+  all.map(({ name }) => name);
 
 const checkFlags = ({ baseline: file, updateBaseline, reason }: BaselineFlags): void => {
-  if (updateBaseline && file === undefined)
-    throw new UsageError('--update-baseline needs --baseline', { hint: 'Such as --baseline accepted.yaml --update-baseline.' });
-  if (reason !== undefined && !updateBaseline)
-    throw new UsageError('--reason needs --update-baseline', { hint: 'Or write the reason into the file.' });
-  if (file !== undefined && !updateBaseline && !existsSync(file))
-    throw new UsageError(`--baseline ${file}: there is no such file`, { hint: '--update-baseline writes it.' });
+  if (updateBaseline && file === undefined) {
+    throw new UsageError('--update-baseline needs --baseline', {
+      hint: 'Such as --baseline accepted.yaml --update-baseline.',
+    });
+  }
+  if (reason !== undefined && !updateBaseline) {
+    throw new UsageError('--reason needs --update-baseline', {
+      hint: 'Or write the reason into the file.',
+    });
+  }
+  if (file !== undefined && !updateBaseline && !existsSync(file)) {
+    throw new UsageError(`--baseline ${file}: there is no such file`, {
+      hint: '--update-baseline writes it.',
+    });
+  }
 };
 
-const isAcceptedByUpdate = (run: RunResult): boolean => run.failure === undefined && !failsWithoutFault(run) && acceptable(run).length > 0;
+const isAcceptedByUpdate = (run: RunResult): boolean =>
+  run.failure === undefined && !failsWithoutFault(run) && acceptable(run).length > 0;
 
 const NO_BASELINE: Baseline = {
   applyTo: (cells) => cells,
@@ -60,19 +80,31 @@ const NO_BASELINE: Baseline = {
   closingLines: () => [],
 };
 
-/** `scenarios`: the catalogue. @throws UsageError if the file cannot be read, or an option lacks the one that it depends on */
-export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[], clock: Clock): Baseline => {
+/**
+ * `scenarios`: the catalogue.
+ * @throws UsageError if the file cannot be read, or an option lacks the one that it depends on
+ */
+export const openBaseline = (
+  flags: BaselineFlags,
+  scenarios: readonly Scenario[],
+  clock: Clock,
+): Baseline => {
   checkFlags(flags);
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
   const record = [...builtIns.scenarios, ...Object.keys(WIDENINGS)];
-  const { entries, knownScenarios } = existsSync(file) ? readBaseline(file) : { entries: [], knownScenarios: record };
+  const { entries, knownScenarios } = existsSync(file)
+    ? readBaseline(file)
+    : { entries: [], knownScenarios: record };
   const newlyFit: RunIdentity[] = [];
   const ageOf = (run: RunIdentity): ScenarioAge => {
     if (hasEntry(entries, run)) return 'covered';
     const age = scenarioAge(run, knownScenarios, builtIns);
-    return age === 'covered' && newlyFit.some(({ scenario, lock }) => scenario === run.scenario && lock === run.lock) ? 'undated' : age;
+    return age === 'covered' &&
+      newlyFit.some(({ scenario, lock }) => scenario === run.scenario && lock === run.lock)
+      ? 'undated'
+      : age;
   };
 
   const expectationOf = (plan: RunPlan): Expectation => {
@@ -80,32 +112,47 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
     if (isNewlyFit(plan, knownScenarios)) newlyFit.push(run);
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };
-    return age === 'undated' ? acceptingLimits(plan, `${file} may be older than this scenario`) : withAccepted(plan, run, entries);
+    return age === 'undated'
+      ? acceptingLimits(plan, `${file} may be older than this scenario`)
+      : withAccepted(plan, run, entries);
   };
 
   const compare = (runs: readonly RunResult[], say: Say): number[] => {
-    for (const entry of outgrown(entries, runs))
-      say(`${file}: ${titleOf(entry)} no longer shows ${entry.accepts.join(' or ')}. --update-baseline removes the entry.`);
+    for (const entry of outgrown(entries, runs)) {
+      say(
+        `${file}: ${titleOf(entry)} no longer shows ${entry.accepts.join(' or ')}. --update-baseline removes the entry.`,
+      );
+    }
     const newer = runs.filter((run) => ageOf(run) === 'newer');
-    if (newer.length > 0) say(`${scenariosOf(newer)}: newer than ${file}, so failures do not count until --update-baseline.`);
+    if (newer.length > 0) {
+      say(
+        `${scenariosOf(newer)}: newer than ${file}, so failures do not count until --update-baseline.`,
+      );
+    }
     const excused = runs.filter((run) => ageOf(run) === 'undated' && run.accepted !== undefined);
-    if (excused.length > 0)
+    if (excused.length > 0) {
       say(
         `${scenariosOf(excused)}: ${file} may be older, so overruns and limits of this kind of lock do not count until --update-baseline.`,
       );
+    }
     return runs.map((run) => (newer.includes(run) ? EXIT.asExpected : run.exitCode));
   };
 
   const update = (runs: readonly RunResult[], say: Say): number[] => {
     const date = clock.date().toISOString().slice(0, 10);
-    const changes = updated(entries, runs, { date, reason, isUncovered: (run) => ageOf(run) !== 'covered' });
+    const changes = updated(entries, runs, {
+      date,
+      reason,
+      isUncovered: (run) => ageOf(run) !== 'covered',
+    });
     writeBaseline(file, changes, [...new Set([...(knownScenarios ?? []), ...record])].toSorted());
     say(changesInWords(file, changes));
     const refused = runs.filter(failsWithoutFault);
-    if (refused.length > 0)
+    if (refused.length > 0) {
       say(
         `${file}: not accepted: ${titlesOf(refused)}. It fails without any fault, so the lock itself, or the program around it, is wrong.`,
       );
+    }
     return runs.map((run) => {
       if (refused.includes(run)) return ageOf(run) === 'newer' ? EXIT.violated : run.exitCode;
       return isAcceptedByUpdate(run) ? EXIT.asExpected : run.exitCode;
@@ -115,32 +162,48 @@ export const openBaseline = (flags: BaselineFlags, scenarios: readonly Scenario[
   return {
     applyTo: (cells) => cells.map((cell) => withExpectation(cell, expectationOf(cell.plan))),
     exitCodes({ runs, skipped, shard }, say) {
-      const requestedScenarios = [...runs, ...skipped, ...(shard?.runs ?? [])].map(({ scenario }) => scenario);
+      const requestedScenarios = [...runs, ...skipped, ...(shard?.runs ?? [])].map(
+        ({ scenario }) => scenario,
+      );
       const unmatched = strays(entries, runs, { ...builtIns, requestedScenarios });
-      if (unmatched.length > 0)
-        say(`${file}: no run is about ${titlesOf(unmatched)}. If it was renamed, change the name in the file. Otherwise remove the entry.`);
+      if (unmatched.length > 0) {
+        say(
+          `${file}: no run is about ${titlesOf(unmatched)}. If it was renamed, change the name in the file. Otherwise remove the entry.`,
+        );
+      }
       return updateBaseline ? update(runs, say) : compare(runs, say);
     },
     closingLines({ runs, isRepeat }, exitCode) {
-      const accepted = updateBaseline ? runs.filter((run) => !run.asExpected && isAcceptedByUpdate(run)) : [];
+      const accepted = updateBaseline
+        ? runs.filter((run) => !run.asExpected && isAcceptedByUpdate(run))
+        : [];
       if (accepted.length === 0) return [];
       return [
         `Accepted now, in ${file}: the failures of ${scenariosOf(accepted)}.`,
         exitCode === EXIT.asExpected
           ? `Accepted failures do not fail the command, so the exit code is 0. From now on, pass only --baseline ${file}.`
           : `Accepted failures do not fail the command. The exit code is ${exitCode} for another reason: see above.`,
-        ...(isRepeat ? [`Only earlier failures were repeated, so ${file} may lack others. Run all scenarios next.`] : []),
+        ...(isRepeat
+          ? [
+              `Only earlier failures were repeated, so ${file} may lack others. Run all scenarios next.`,
+            ]
+          : []),
       ];
     },
   };
 };
 
-const scenariosOf = (runs: readonly RunResult[]): string => list([...new Set(runs.map(({ scenario }) => scenario))]);
+const scenariosOf = (runs: readonly RunResult[]): string =>
+  list([...new Set(runs.map(({ scenario }) => scenario))]);
 
 const changesInWords = (file: string, changes: ReturnType<typeof updated>): string => {
   const added = changes.filter(({ before }) => !before).length;
   const gone = changes.filter(({ after }) => !after).length;
   const unexplained = changes.filter(({ after }) => after?.reason === '').length;
-  const parts = [`${added} new`, `${gone} not needed any more`, `${changes.length - added - gone} kept`];
+  const parts = [
+    `${added} new`,
+    `${gone} not needed any more`,
+    `${changes.length - added - gone} kept`,
+  ];
   return `${file}: ${parts.join(', ')}.${unexplained > 0 ? ` ${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.` : ''}`;
 };

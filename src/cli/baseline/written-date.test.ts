@@ -16,6 +16,7 @@ it.each([
 
 it('3.4.2026 is in April everywhere', () => expect(writtenDate('3.4.2026')).toBe('2026-04-03'));
 
-it.each(['3/4/2026', '30.2.2026', '2026-13-01', 'soon', '12', ''])('%s is none that is certain', (text) =>
-  expect(writtenDate(text)).toBeUndefined(),
+it.each(['3/4/2026', '30.2.2026', '2026-13-01', 'soon', '12', ''])(
+  '%s is none that is certain',
+  (text) => expect(writtenDate(text)).toBeUndefined(),
 );

@@ -8,10 +8,15 @@ const DAY = 86_400_000;
 
 const dayOf = (year: number, month: number, day: number): string | undefined => {
   const days = (Date.UTC(year, month, 1) - Date.UTC(year, month - 1, 1)) / DAY;
-  return month >= 1 && month <= 12 && day >= 1 && day <= days ? `${year}-${padded(month)}-${padded(day)}` : undefined;
+  return month >= 1 && month <= 12 && day >= 1 && day <= days
+    ? `${year}-${padded(month)}-${padded(day)}`
+    : undefined;
 };
 
-/** Converts `21.12.2026`, `12/21/2026` or `Dec 21, 2026` to `2026-12-21`. Undefined if the text is not a date, or ambiguous: `3/4/2026`. */
+/**
+ * Converts `21.12.2026`, `12/21/2026` or `Dec 21, 2026` to `2026-12-21`. Undefined if the text is
+ * not a date, or ambiguous: `3/4/2026`.
+ */
 export const writtenDate = (text: string): string | undefined => {
   const yearFirst = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ].*)?$/.exec(text.trim());
   if (yearFirst) return dayOf(Number(yearFirst[1]), Number(yearFirst[2]), Number(yearFirst[3]));
@@ -25,5 +30,7 @@ export const writtenDate = (text: string): string | undefined => {
   const words = text.toLowerCase().match(/[a-z]+|\d+/g) ?? [];
   const month = MONTHS.findIndex((name) => words.some((word) => word.startsWith(name))) + 1;
   const [day, year] = words.filter((word) => /^\d+$/.test(word)).map(Number);
-  return month > 0 && day !== undefined && year !== undefined && year > 1_000 ? dayOf(year, month, day) : undefined;
+  return month > 0 && day !== undefined && year !== undefined && year > 1_000
+    ? dayOf(year, month, day)
+    : undefined;
 };

@@ -15,8 +15,24 @@ import { type Millis, type Nanos, nanos } from '../../model/time.ts';
 import { readLogSources } from '../configuration/read-configuration.ts';
 import { checkLogs } from '../logs/check-logs.ts';
 import { logFlagOf } from '../logs/command-with.ts';
-import { anyText, clockError, EXPECTED, lengthOfTime, offering, RUN_FOLDERS, repeated, wholeNumber } from '../options.ts';
-import { clearReportFiles, REPORT, REPORT_NAMES, type RequestedReport, requestedReports, writeReports } from '../output/asked-reports.ts';
+import {
+  anyText,
+  clockError,
+  EXPECTED,
+  lengthOfTime,
+  offering,
+  RUN_FOLDERS,
+  repeated,
+  wholeNumber,
+} from '../options.ts';
+import {
+  clearReportFiles,
+  REPORT,
+  REPORT_NAMES,
+  type RequestedReport,
+  requestedReports,
+  writeReports,
+} from '../output/asked-reports.ts';
 import { reportOf, VERBOSE } from '../output/terminal.ts';
 import { judgedRun } from '../stored-runs/judged-run.ts';
 import { onlyLastRun } from '../stored-runs/last-command.ts';
@@ -67,7 +83,9 @@ const isHistory = async (source: LogFile): Promise<boolean> => {
 /** The history in a run folder stands for the folder. */
 const historyIn = (path: string): string => {
   try {
-    return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile() ? join(path, 'history.jsonl') : path;
+    return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile()
+      ? join(path, 'history.jsonl')
+      : path;
   } catch {
     return path;
   }
@@ -76,7 +94,10 @@ const historyIn = (path: string): string => {
 const TERMINAL = 'terminal';
 
 /** As `run` does, it prints the report for the terminal unless another one is printed. */
-const reportsFor = async ({ json, report = [] }: CheckFlags): Promise<readonly RequestedReport[]> => {
+const reportsFor = async ({
+  json,
+  report = [],
+}: CheckFlags): Promise<readonly RequestedReport[]> => {
   const requests = [...(json ? ['json'] : []), ...report];
   const isPrinted = requests.some((request) => !request.includes('='));
   const reports = await requestedReports(isPrinted ? requests : [TERMINAL, ...requests]);
@@ -87,9 +108,16 @@ const reportsFor = async ({ json, report = [] }: CheckFlags): Promise<readonly R
 /** Prints the verdict on one history. Resolves to the exit code. */
 const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Promise<number> => {
   const option = LOG_OPTIONS.find((name) => flags[name] !== undefined);
-  if (option !== undefined) throw new UsageError(`${logFlagOf(option)} is for logs of other programs, and ${path} is the history of a run`);
+  if (option !== undefined) {
+    throw new UsageError(
+      `${logFlagOf(option)} is for logs of other programs, and ${path} is the history of a run`,
+    );
+  }
   const requested = await reportsFor(flags);
-  const judged = await checkHistory(source.open(), flags.expect === undefined ? undefined : parseExpect(flags.expect));
+  const judged = await checkHistory(
+    source.open(),
+    flags.expect === undefined ? undefined : parseExpect(flags.expect),
+  );
   const isPipe = path === STANDARD_INPUT;
   const result = judgedRun(judged, isPipe ? undefined : path);
   const reports = requested.map((report) =>
@@ -101,7 +129,11 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
         }
       : report,
   );
-  const codes = await writeReports(reports, { runs: [result], skipped: [] }, { ...flags, historyOf: source.open });
+  const codes = await writeReports(
+    reports,
+    { runs: [result], skipped: [] },
+    { ...flags, historyOf: source.open },
+  );
   return combineExitCodes([judged.exitCode, ...codes]);
 };
 
@@ -110,7 +142,9 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
   const sources = logFiles(paths.map(historyIn), process.stdin);
   const [first] = sources;
   if (first && (await isHistory(first))) {
-    if (sources.length > 1) throw new UsageError(`${first.name} is the history of a run`, { hint: 'Judge it alone.' });
+    if (sources.length > 1) {
+      throw new UsageError(`${first.name} is the history of a run`, { hint: 'Judge it alone.' });
+    }
     return await judgeAgain(paths[0] ?? '', first, flags);
   }
   const { expect, report: _report, json: _json, ttl, ...options } = flags;
@@ -124,12 +158,16 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
   });
 };
 
-/** @throws UsageError if standard input is piped: a user who forgot the `-` would get the verdict on another history */
+/**
+ * @throws UsageError if standard input is piped: a user who forgot the `-` would get the verdict on
+ *   another history
+ */
 const lastHistory = (): string => {
-  if (isPiped(0))
+  if (isPiped(0)) {
     throw new UsageError('check: standard input is piped', {
       hint: 'To judge it: `redlock-chaos check -`. Else name the folder of a run.',
     });
+  }
   return onlyLastRun();
 };
 
@@ -154,16 +192,40 @@ export const addCheckCommand = (program: Command): void => {
     )
     .option('--who <field>', 'the field that names the worker, or a pattern for it')
     .option('--key <field>', 'the field that names the lock, or a pattern for it')
-    .option('--enter <what>', "the message that a worker got the lock: 'BEGIN job {key}', or event=acquired; may be repeated", repeated)
+    .option(
+      '--enter <what>',
+      "the message that a worker got the lock: 'BEGIN job {key}', or event=acquired; may be repeated",
+      repeated,
+    )
     .option('--exit <what>', 'the message that it gave it back; may be repeated', repeated)
-    .option('--holds <what>', 'the message that it still has it, such as a heartbeat; may be repeated', repeated)
+    .option(
+      '--holds <what>',
+      'the message that it still has it, such as a heartbeat; may be repeated',
+      repeated,
+    )
     .option('--source <name>', 'judge only the lines of this program, such as Patroni or Sidekiq')
-    .option('--clock-error <time>', 'by how much the clocks behind the logs may differ; 0ms: one machine (50ms)', clockError)
-    .option('--zone <name>', 'the time zone of times that name none, such as Europe/Berlin', timeZone)
-    .option('--once-per <period>', 'also find work that was done twice in one 1m, 1h or 1d', parsePeriod)
+    .option(
+      '--clock-error <time>',
+      'by how much the clocks behind the logs may differ; 0ms: one machine (50ms)',
+      clockError,
+    )
+    .option(
+      '--zone <name>',
+      'the time zone of times that name none, such as Europe/Berlin',
+      timeZone,
+    )
+    .option(
+      '--once-per <period>',
+      'also find work that was done twice in one 1m, 1h or 1d',
+      parsePeriod,
+    )
     .option('--permits <count>', 'how many may be inside at once (1)', wholeNumber('--permits'))
     .option('--ttl <time>', 'how long a lease lasts, such as 30s', lengthOfTime('--ttl'))
-    .option('--expect <what>', 'holds, violated[:check[:class]], unavailable or any', offering(EXPECTED, anyText))
+    .option(
+      '--expect <what>',
+      'holds, violated[:check[:class]], unavailable or any',
+      offering(EXPECTED, anyText),
+    )
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated))
     .option('--verbose', VERBOSE)
     .option('--json', 'print one JSON document in place of the report, as `run --json` does')

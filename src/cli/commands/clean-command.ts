@@ -16,5 +16,8 @@ const clean = async (): Promise<void> => {
 };
 
 export const addCleanCommand = (program: Command): void => {
-  program.command('clean').description('Remove leftovers of killed runs, but no live runs and no servers that were kept').action(clean);
+  program
+    .command('clean')
+    .description('Remove leftovers of killed runs, but no live runs and no servers that were kept')
+    .action(clean);
 };

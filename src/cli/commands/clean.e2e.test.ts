@@ -1,4 +1,7 @@
-/** What is left of a command that was killed: its watchdog removes it, else `clean` or the next run; nothing of anybody else is touched. */
+/**
+ * What is left of a command that was killed: its watchdog removes it, else `clean` or the next run;
+ * nothing of anybody else is touched.
+ */
 // @module-tag long
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -8,7 +11,10 @@ import { leftBehind, RunningCommand, redlockChaos } from '../command.fixture.ts'
 import { expectRuns } from '../expect-run.fixture.ts';
 
 const nothingLeft = (): Promise<void> =>
-  vi.waitFor(async () => expect(await leftBehind()).toEqual([]), { timeout: 120_000, interval: 100 });
+  vi.waitFor(async () => expect(await leftBehind()).toEqual([]), {
+    timeout: 120_000,
+    interval: 100,
+  });
 
 const childrenOf = ({ child }: RunningCommand, pattern: string): number[] =>
   execFileSync('pgrep', ['-P', String(child.pid), '-f', pattern], { encoding: 'utf8' })
@@ -23,11 +29,16 @@ const killWithWatchdog = async (command: RunningCommand): Promise<void> => {
   await command.finished;
 };
 
-const projectIn = (lines: readonly string[]): string => /redlock-chaos-[0-9a-f]{6}/.exec(lines.join('\n'))?.[0] ?? 'nothing';
+const projectIn = (lines: readonly string[]): string =>
+  /redlock-chaos-[0-9a-f]{6}/.exec(lines.join('\n'))?.[0] ?? 'nothing';
 
 /** As its contenders have it. */
 const projectOf = (command: RunningCommand): string =>
-  projectIn(childrenOf(command, 'contender/main').map((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8')));
+  projectIn(
+    childrenOf(command, 'contender/main').map((pid) =>
+      readFileSync(`/proc/${pid}/cmdline`, 'utf8'),
+    ),
+  );
 
 afterEach(async () => {
   expect(await leftBehind()).toEqual([]);
@@ -43,19 +54,31 @@ describe.each(MODES)('in %s mode', (mode) => {
   const start = (scenario: string): RunningCommand =>
     new RunningCommand(['run', '-s', scenario, '-l', 'redlock', '--ttl', '10000', '--infra', mode]);
 
-  for (const moment of MOMENTS[mode])
-    it(`nothing is left of a command killed while ${moment}`, { tags: /starting|step/.test(moment) ? ['quick'] : [] }, async () => {
+  for (const moment of MOMENTS[mode]) {
+    it(`nothing is left of a command killed while ${moment}`, {
+      tags: /starting|step/.test(moment) ? ['quick'] : [],
+    }, async () => {
       using command = start('pause-holder'); // the holder is stopped while it waits for "go"
       await command.says(moment);
       command.child.kill('SIGKILL');
       await command.finished;
       await nothingLeft();
     });
+  }
 
   it('clean removes what is left of a killed run, down what was kept, and neither touches a live run', async () => {
     const up = await redlockChaos('up', '--infra', mode);
     const kept = projectIn([up.stdout]);
-    using live = new RunningCommand(['run', '-s', 'failover', '-l', 'sentinel', '--infra', mode, '--keep']);
+    using live = new RunningCommand([
+      'run',
+      '-s',
+      'failover',
+      '-l',
+      'sentinel',
+      '--infra',
+      mode,
+      '--keep',
+    ]);
     // It removes what it finds, but not later than that.
     await live.says('(step ');
     using dead = start('pause-holder');
@@ -63,9 +86,17 @@ describe.each(MODES)('in %s mode', (mode) => {
     const killed = projectOf(dead);
     await killWithWatchdog(dead);
     const clean = await redlockChaos('clean');
-    expect(clean).toMatchObject({ code: 0, stdout: expect.stringContaining(`Removed ${killed}.\n`) });
-    expect(clean.stdout).toContain(`${kept} was left running on purpose. To remove it: redlock-chaos down ${kept}\n`);
-    expect(await redlockChaos('down', kept)).toMatchObject({ code: 0, stdout: `Removed ${kept}.\n` });
+    expect(clean).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining(`Removed ${killed}.\n`),
+    });
+    expect(clean.stdout).toContain(
+      `${kept} was left running on purpose. To remove it: redlock-chaos down ${kept}\n`,
+    );
+    expect(await redlockChaos('down', kept)).toMatchObject({
+      code: 0,
+      stdout: `Removed ${kept}.\n`,
+    });
     const { code, stderr } = await live.finished;
     expectRuns(live.results, [{ asExpected: true }]);
     expect(code).toBe(0);
@@ -76,7 +107,10 @@ describe.each(MODES)('in %s mode', (mode) => {
   it('down removes what `up` had started before it was killed', async () => {
     using up = new RunningCommand(['up', '--infra', mode]);
     await up.says('servers starting');
-    await vi.waitFor(async () => expect(await leftBehind()).not.toEqual([]), { timeout: 120_000, interval: 20 });
+    await vi.waitFor(async () => expect(await leftBehind()).not.toEqual([]), {
+      timeout: 120_000,
+      interval: 20,
+    });
     up.child.kill('SIGKILL');
     await up.finished;
     // What the engine was still making appears late.

@@ -1,4 +1,7 @@
-/** `redlock-chaos completion bash`: prints a script that completes command lines. At a Tab, the shell needs nothing else. */
+/**
+ * `redlock-chaos completion bash`: prints a script that completes command lines. At a Tab, the
+ * shell needs nothing else.
+ */
 import { Argument, type Command } from 'commander';
 import { bashCompletion } from '../completion/bash.ts';
 import { completedCommands } from '../completion/completed-command.ts';
@@ -14,5 +17,8 @@ export const addCompletionCommand = (program: Command): void => {
     .command('completion')
     .description('Print a script that completes commands, options and their values in your shell')
     .addArgument(new Argument('<shell>', NAMES.join(', ')).argParser(oneOf('completion', NAMES)))
-    .action((shell: keyof typeof SHELLS) => void process.stdout.write(SHELLS[shell](completedCommands(program))));
+    .action(
+      (shell: keyof typeof SHELLS) =>
+        void process.stdout.write(SHELLS[shell](completedCommands(program))),
+    );
 };

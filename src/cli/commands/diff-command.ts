@@ -10,28 +10,41 @@ import { terminalOptions } from '../output/terminal.ts';
 import { runsAt } from '../stored-runs/runs-at.ts';
 
 const inWords = ({ before, after, ...change }: RunChange): string => {
-  const outcome = before !== undefined && after !== undefined ? `${after}; it was: ${before}` : `${after ?? before}`;
+  const outcome =
+    before !== undefined && after !== undefined
+      ? `${after}; it was: ${before}`
+      : `${after ?? before}`;
   return `${change.kind.padEnd(6)}  ${titleOf(change)}: ${outcome}`;
 };
 
 export const addDiffCommand = (program: Command): void => {
   program
     .command('diff')
-    .description('Compare two reports, and list the changes, the worst first; the exit code is 1 if something got worse')
+    .description(
+      'Compare two reports, and list the changes, the worst first; the exit code is 1 if something got worse',
+    )
     .argument('<before>', 'what --report json=FILE has written, or a folder of runs')
     .argument('<after>', 'a later report or folder')
     .action(async (before: string, after: string) => {
       const [earlierRuns, laterRuns] = [await runsAt(before), await runsAt(after)];
       const changes = compareRuns(earlierRuns, laterRuns);
       const style = styleOf(terminalOptions());
-      const same = changes.length === 0 ? [`No change in ${plural(laterRuns.runs.length, 'run')}.`] : [];
-      for (const line of [...changes.map(inWords), ...same]) process.stdout.write(`${style.text(line)}\n`);
+      const same =
+        changes.length === 0 ? [`No change in ${plural(laterRuns.runs.length, 'run')}.`] : [];
+      for (const line of [...changes.map(inWords), ...same]) {
+        process.stdout.write(`${style.text(line)}\n`);
+      }
       for (const [path, { failure }] of [
         [before, earlierRuns],
         [after, laterRuns],
-      ] as const)
+      ] as const) {
         if (failure !== undefined) say(`${path} is incomplete: ${failure}`);
+      }
       const worse = changes.some(({ counts }) => counts);
-      process.exitCode = worse ? EXIT.violated : laterRuns.failure === undefined ? EXIT.asExpected : EXIT.infrastructure;
+      process.exitCode = worse
+        ? EXIT.violated
+        : laterRuns.failure === undefined
+          ? EXIT.asExpected
+          : EXIT.infrastructure;
     });
 };

@@ -2,19 +2,30 @@
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';
-import { endHost, findLeftovers, isLeftToUser, type Leftover } from '../../servers/runtime/leftovers.ts';
+import {
+  endHost,
+  findLeftovers,
+  isLeftToUser,
+  type Leftover,
+} from '../../servers/runtime/leftovers.ts';
 import { ownerState } from '../../servers/runtime/owner.ts';
 import { listRemainingServers } from './what-stays.ts';
 
-/** Without a name: servers that were left to the user on purpose. With a name: that project, unless its run is alive. */
+/**
+ * Without a name: servers that were left to the user on purpose. With a name: that project, unless
+ * its run is alive.
+ */
 const isSelected =
   (name: string | undefined) =>
   (leftover: Leftover): boolean =>
     name === undefined
       ? isLeftToUser(leftover)
-      : leftover.project === name && (isLeftToUser(leftover) || ownerState(leftover.owner) !== 'alive');
+      : leftover.project === name &&
+        (isLeftToUser(leftover) || ownerState(leftover.owner) !== 'alive');
 
-const projectsOf = (all: readonly Leftover[]): string[] => [...new Set(all.map(({ project }) => project))];
+const projectsOf = (all: readonly Leftover[]): string[] => [
+  ...new Set(all.map(({ project }) => project)),
+];
 
 const down = async (name: string | undefined): Promise<void> => {
   const mode = (await engineAnswers()) ? 'docker' : 'local';
@@ -22,11 +33,19 @@ const down = async (name: string | undefined): Promise<void> => {
   const chosen = all.filter(isSelected(name));
   if (name !== undefined && chosen.length === 0) {
     const keptProjects = projectsOf(all.filter((one) => one.kept));
-    throw new UsageError(`nothing of the name ${name} was left running${mode === 'local' ? ', and no Docker engine answers' : ''}`, {
-      hint: keptProjects.length === 0 ? 'Nothing is left running at all.' : `Left running: ${keptProjects.join(', ')}.`,
-    });
+    throw new UsageError(
+      `nothing of the name ${name} was left running${mode === 'local' ? ', and no Docker engine answers' : ''}`,
+      {
+        hint:
+          keptProjects.length === 0
+            ? 'Nothing is left running at all.'
+            : `Left running: ${keptProjects.join(', ')}.`,
+      },
+    );
   }
-  if (mode === 'local') process.stdout.write('No Docker engine answers: looking on this machine only.\n');
+  if (mode === 'local') {
+    process.stdout.write('No Docker engine answers: looking on this machine only.\n');
+  }
   for (const one of chosen) {
     await endHost(one);
     await one.remove();
@@ -37,5 +56,9 @@ const down = async (name: string | undefined): Promise<void> => {
 };
 
 export const addDownCommand = (program: Command): void => {
-  program.command('down').description('Remove what `up` or `run --keep` left running').argument('[project]', 'only this one').action(down);
+  program
+    .command('down')
+    .description('Remove what `up` or `run --keep` left running')
+    .argument('[project]', 'only this one')
+    .action(down);
 };

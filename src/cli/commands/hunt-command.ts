@@ -25,7 +25,14 @@ import { loadCustomLock, sourcesOf } from '../custom-lock/load-lock.ts';
 import { addDataOption } from '../data-options.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
+import {
+  addBedOptions,
+  addEnvOption,
+  addTimeOption,
+  type HuntBed,
+  onHuntBed,
+  type TimedFlags,
+} from '../hunt/hunt-bed.ts';
 import {
   exitCodeOfHunt,
   overallInWords,
@@ -54,33 +61,59 @@ interface HuntFlags extends TimedFlags {
   readonly only?: (typeof PARTS)[number];
 }
 
-const lockFor = async (command: readonly string[], { flags, progress, say, signal }: CommandContext): Promise<LockDefinition> => {
+const lockFor = async (
+  command: readonly string[],
+  { flags, progress, say, signal }: CommandContext,
+): Promise<LockDefinition> => {
   const [source, ...otherSources] = sourcesOf(flags, command);
   if (source && otherSources.length === 0) {
     using line = progress.ofRun(sourceInWords(source));
     return await loadCustomLock(source, flags, { say, signal, doing: line.doing });
   }
   const [name, ...others] = flags.lock ?? [];
-  if (name === undefined || others.length > 0)
-    throw new UsageError('hunt: which lock?', { hint: 'Name one: --lock ./lock.mjs, or --on sentinel -- python worker.py.' });
+  if (name === undefined || others.length > 0) {
+    throw new UsageError('hunt: which lock?', {
+      hint: 'Name one: --lock ./lock.mjs, or --on sentinel -- python worker.py.',
+    });
+  }
   const lock = findByName('lock', name, LOCKS);
   const asked = contractIn(flags);
   return lock.contract || asked ? { ...lock, contract: contractOf(lock, asked) } : lock;
 };
 
-/** A hunt makes its stories as it goes. One sample stands in for them here: planning it refuses wrong options, and shows which servers to prepare. */
-const selectSample = async (command: readonly string[], context: CommandContext): Promise<Selection> => {
+/**
+ * A hunt makes its stories as it goes. One sample stands in for them here: planning it refuses
+ * wrong options, and shows which servers to prepare.
+ */
+const selectSample = async (
+  command: readonly string[],
+  context: CommandContext,
+): Promise<Selection> => {
   const { flags } = context;
   const { infra, server, ttl, lockOption, composeFile } = flags;
-  if (infra === 'external' && !server)
-    throw new UsageError('hunt kills Redis servers, and so cannot use those of --own-redis', { hint: 'Add --infra auto.' });
+  if (infra === 'external' && !server) {
+    throw new UsageError('hunt kills Redis servers, and so cannot use those of --own-redis', {
+      hint: 'Add --infra auto.',
+    });
+  }
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
   const profile = huntProfileOf(lock, ttl);
-  const { scenario } = planStory(storyOf(drawSchedule(profile, seed, 0), profile), { lock, topology: profile.topology }, seed);
+  const { scenario } = planStory(
+    storyOf(drawSchedule(profile, seed, 0), profile),
+    { lock, topology: profile.topology },
+    seed,
+  );
   const overrides = { lockOptions: lockOption };
   const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
-  return { cells, skipped: [], maySkip: () => true, infra, usersServers: usersServersIn(flags, lock.customLock?.source), composeFile };
+  return {
+    cells,
+    skipped: [],
+    maySkip: () => true,
+    infra,
+    usersServers: usersServersIn(flags, lock.customLock?.source),
+    composeFile,
+  };
 };
 
 const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
@@ -129,20 +162,42 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
   }
   const summary = { seed, tally, known, finds, failure: bed.record.runs.failure };
   const exitCode = exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
-  const data = { ...summaryAsData(summary), ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }) };
-  process.stdout.write(flags.json ? `${JSON.stringify(data, null, 2)}\n` : summaryInWords(summary, terminalOptions()));
+  const data = {
+    ...summaryAsData(summary),
+    ...(flags.shard && { huntPart: { ...flags.shard, lock: lock.name, topology, exitCode } }),
+  };
+  process.stdout.write(
+    flags.json ? `${JSON.stringify(data, null, 2)}\n` : summaryInWords(summary, terminalOptions()),
+  );
   return exitCode;
 };
 
-/** `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a configuration has. */
-export const addHuntCommand = (program: Command, run: Command, scenarios: readonly Scenario[], command: readonly string[]): void => {
-  const [lockNames, causeNames] = [LOCKS.map(({ name }) => name), [...new Set(CAUSES.map(({ name }) => name))]];
+/**
+ * `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a
+ * configuration has.
+ */
+export const addHuntCommand = (
+  program: Command,
+  run: Command,
+  scenarios: readonly Scenario[],
+  command: readonly string[],
+): void => {
+  const [lockNames, causeNames] = [
+    LOCKS.map(({ name }) => name),
+    [...new Set(CAUSES.map(({ name }) => name))],
+  ];
   const huntCommand = program
     .command('hunt')
     .usage('[options] [-- program...]')
-    .description('Try every fault at every request of a lock, and write a small scenario for each bug')
+    .description(
+      'Try every fault at every request of a lock, and write a small scenario for each bug',
+    )
     .optionsGroup('Most used:')
-    .option('-l, --lock <name>', 'the lock: a module of your own (./lock.mjs), or a built-in one', offering(lockNames, names))
+    .option(
+      '-l, --lock <name>',
+      'the lock: a module of your own (./lock.mjs), or a built-in one',
+      offering(lockNames, names),
+    )
     .option('--on <servers>', ON, onlyServers);
   addTimeOption(addEnvOption(huntCommand))
     .option('--resume', 'continue the last hunt in this folder')
@@ -157,19 +212,37 @@ export const addHuntCommand = (program: Command, run: Command, scenarios: readon
       'single: one fault at each request; further: pairs, long waits and faults of servers; drawn: schedules',
       oneOf('--only', PARTS),
     )
-    .option('--shard <i/n>', 'make part i of n, on one machine of several; `merge` joins their --json', shard)
-    .option('--any-failure', 'also count what no lock of this kind survives, such as a holder that is stopped past its lease')
+    .option(
+      '--shard <i/n>',
+      'make part i of n, on one machine of several; `merge` joins their --json',
+      shard,
+    )
+    .option(
+      '--any-failure',
+      'also count what no lock of this kind survives, such as a holder that is stopped past its lease',
+    )
     .option('--seed <text>', 'repeat the schedules of a hunt; default: a new seed')
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
-    .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'));
-  addBedOptions(addContractOptions(addDataOption(addServiceOptions(huntCommand)))).action((typed: Partial<HuntFlags>) => {
-    for (const name of typed.ignore ?? []) if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
-    const configured = withConfiguration({ flags: typed, command }, readConfiguration(run.options, scenarios));
-    const flags: HuntFlags = withDefaults(configured.flags);
-    return onHuntBed(
-      flags,
-      (context) => selectSample(configured.command, context),
-      (bed, sample) => huntOn(bed, sample, flags),
+    .option(
+      '--lock-option <name=value>',
+      'an option of the lock; may be repeated',
+      nameAndValue('--lock-option'),
     );
-  });
+  addBedOptions(addContractOptions(addDataOption(addServiceOptions(huntCommand)))).action(
+    (typed: Partial<HuntFlags>) => {
+      for (const name of typed.ignore ?? []) {
+        if (!CAUSES.some(({ breach }) => breach === name)) oneOf('--ignore', causeNames)(name);
+      }
+      const configured = withConfiguration(
+        { flags: typed, command },
+        readConfiguration(run.options, scenarios),
+      );
+      const flags: HuntFlags = withDefaults(configured.flags);
+      return onHuntBed(
+        flags,
+        (context) => selectSample(configured.command, context),
+        (bed, sample) => huntOn(bed, sample, flags),
+      );
+    },
+  );
 };

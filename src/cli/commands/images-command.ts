@@ -16,7 +16,9 @@ const pull = async (flags: { composeFile?: string }): Promise<void> => {
   const { services } = readComposeFile(flags.composeFile ?? composePath());
   const docker = await connectEngine();
   const optional = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
-  const images = new Map(Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]));
+  const images = new Map(
+    Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
+  );
   for (const [image, role] of images) {
     try {
       const { name, id } = await chooseImage(docker, image, say);
@@ -29,7 +31,10 @@ const pull = async (flags: { composeFile?: string }): Promise<void> => {
 };
 
 export const addImagesCommand = (program: Command): void => {
-  const images = program.command('images').description('Get the images that docker mode needs').exitOverride();
+  const images = program
+    .command('images')
+    .description('Get the images that docker mode needs')
+    .exitOverride();
   addTopologyFileOption(images.command('pull'))
     .description('Pull the missing images, except those that `images build` has made')
     .action(pull);
@@ -38,6 +43,10 @@ export const addImagesCommand = (program: Command): void => {
     .description("Make images of this machine's own programs, under our own names")
     .argument('[names...]', 'only these, such as redis or toxiproxy')
     .action(async (names: readonly string[]) => {
-      await buildImages(await connectEngine(), { recipes: [...new Set(KINDS.map(({ image }) => image))], names }, say);
+      await buildImages(
+        await connectEngine(),
+        { recipes: [...new Set(KINDS.map(({ image }) => image))], names },
+        say,
+      );
     });
 };

@@ -17,18 +17,33 @@ const write = (folder: string, file: string): void => {
   }
 };
 
-const ELSEWHERE = 'For a lock on Sentinel, or on several independent Redis, say --on sentinel or --on independent.\n';
+const ELSEWHERE =
+  'For a lock on Sentinel, or on several independent Redis, say --on sentinel or --on independent.\n';
 
 const init = (language: string): void => {
-  const { folder = language, files = [], uses, prepare, servers, run, lesson } = STARTERS[language] ?? {};
+  const {
+    folder = language,
+    files = [],
+    uses,
+    prepare,
+    servers,
+    run,
+    lesson,
+  } = STARTERS[language] ?? {};
   const existingFiles = files.filter((file) => existsSync(file));
-  if (existingFiles.length > 0)
-    throw new UsageError(`${list(existingFiles)} ${existingFiles.length === 1 ? 'exists' : 'exist'} already`, {
-      hint: 'Nothing was written. Go to another folder, or move it away.',
-    });
+  if (existingFiles.length > 0) {
+    throw new UsageError(
+      `${list(existingFiles)} ${existingFiles.length === 1 ? 'exists' : 'exist'} already`,
+      {
+        hint: 'Nothing was written. Go to another folder, or move it away.',
+      },
+    );
+  }
   for (const file of files) write(folder, file);
   if (lesson) {
-    process.stdout.write(`${list(files)}: a service with ${uses}. Then:\n\n  ${prepare}\n  npx redlock-chaos test\n\n${lesson}\n`);
+    process.stdout.write(
+      `${list(files)}: a service with ${uses}. Then:\n\n  ${prepare}\n  npx redlock-chaos test\n\n${lesson}\n`,
+    );
     return;
   }
   const text = `${list(files)}: a lock with ${uses}. Put yours in its place. Then:
@@ -46,6 +61,8 @@ export const addInitCommand = (program: Command): void => {
   program
     .command('init')
     .description('Write a small program to start from, to test a lock of your own')
-    .addArgument(new Argument('<language>', languages.join(', ')).argParser(oneOf('init', languages)))
+    .addArgument(
+      new Argument('<language>', languages.join(', ')).argParser(oneOf('init', languages)),
+    )
     .action(init);
 };

@@ -36,11 +36,15 @@ const overview = (scenarios: readonly Scenario[]): string =>
   ].join('\n');
 
 const lockInWords = ({ name, sentence, broken, options }: LockDefinition): string => {
-  const meanings = Object.entries(options).map(([option, { meaning }]): ListEntry => [option, meaning]);
+  const meanings = Object.entries(options).map(
+    ([option, { meaning }]): ListEntry => [option, meaning],
+  );
   return [
     `${name}: ${broken === undefined ? sentence : `known to be broken, since ${broken}.`}`,
     '',
-    ...(meanings.length > 0 ? rows('Options, with their defaults (--lock-option name=value)', meanings) : []),
+    ...(meanings.length > 0
+      ? rows('Options, with their defaults (--lock-option name=value)', meanings)
+      : []),
   ].join('\n');
 };
 
@@ -68,9 +72,15 @@ export const addListCommand = (program: Command, scenarios: readonly Scenario[])
     )
     .option('--markdown', 'every scenario as one Markdown page')
     .action(async (name: string | undefined, { markdown }: { readonly markdown?: true }) => {
-      const text = markdown ? renderScenariosPage(scenarios) : name === undefined ? overview(scenarios) : await describe(name, scenarios);
+      const text = markdown
+        ? renderScenariosPage(scenarios)
+        : name === undefined
+          ? overview(scenarios)
+          : await describe(name, scenarios);
       // Elsewhere lines stay whole, for grep.
       const { isTTY, columns } = process.stdout;
-      process.stdout.write(isTTY && columns > 0 && !markdown ? wrapUnderColumns(text, columns) : text);
+      process.stdout.write(
+        isTTY && columns > 0 && !markdown ? wrapUnderColumns(text, columns) : text,
+      );
     });
 };

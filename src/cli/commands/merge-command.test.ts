@@ -29,14 +29,27 @@ afterEach(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const LOCKS = ['single', 'redlock', 'sentinel'];
-const RUNS: Shard['runs'] = LOCKS.map((lock, at) => ({ scenario: 'failover', lock, shard: at + 1 }));
+const RUNS: Shard['runs'] = LOCKS.map((lock, at) => ({
+  scenario: 'failover',
+  lock,
+  shard: at + 1,
+}));
 
 /** As an upload leaves them: each in a folder of its own. */
-const write = (index: number, more: Partial<RunResult> = {}, options: Shard['options'] = {}): string => {
+const write = (
+  index: number,
+  more: Partial<RunResult> = {},
+  options: Shard['options'] = {},
+): string => {
   const place = join(parts, `${index}`);
   mkdirSync(place, { recursive: true });
   const runs = [result({ lock: LOCKS[index - 1] ?? '', ...more })];
-  const text = renderJson({ version: packageVersion(), runs, skipped: [], shard: { index, total: 3, options, runs: RUNS } });
+  const text = renderJson({
+    version: packageVersion(),
+    runs,
+    skipped: [],
+    shard: { index, total: 3, options, runs: RUNS },
+  });
   writeFileSync(join(place, 'runs.json'), text);
   return join(place, 'runs.json');
 };
@@ -53,7 +66,10 @@ it('all parts are one report, which has the runs’ folders where they are now',
   cpSync(RECORDED, join(parts, '3', '.redlock-chaos', 'clock-jump'), { recursive: true });
   writeFileSync(join(parts, 'package.json'), '{}');
   const { code, document } = await merged(parts);
-  expect(document).toMatchObject({ totals: { runs: 3, asExpected: 3 }, runs: LOCKS.map((lock) => ({ lock })) });
+  expect(document).toMatchObject({
+    totals: { runs: 3, asExpected: 3 },
+    runs: LOCKS.map((lock) => ({ lock })),
+  });
   expect(document).not.toHaveProperty('failure');
   expect(document).not.toHaveProperty('shard');
   expect(document.runs[2]?.folder).toBe(join(parts, '3', '.redlock-chaos', 'clock-jump'));
@@ -91,7 +107,9 @@ it('a file that is not there, or no part, is named', async () => {
   writeFileSync(plain, renderJson({ version: packageVersion(), runs: [result()], skipped: [] }));
   const { code, document } = await merged(...files, plain, join(folder, 'no.json'));
   expect(code).toBe(4);
-  expect(document.failure).toMatch(/plain\.json: no part of a command: it was made without --shard\. .*no\.json: there is no such file/);
+  expect(document.failure).toMatch(
+    /plain\.json: no part of a command: it was made without --shard\. .*no\.json: there is no such file/,
+  );
   await expect(merged(plain)).rejects.toMatchObject({ exitCode: 64 });
 });
 
@@ -100,8 +118,16 @@ it('what came out is accepted from then on', async () => {
   const file = join(folder, 'known.yaml');
   for (const index of [1, 2]) write(index, {}, options);
   write(3, { asExpected: false, exitCode: 1 }, options);
-  expect(await merge([parts], { report: [], baseline: file, updateBaseline: true, reason: 'we know' }, [])).toBe(0);
-  expect(readFileSync(file, 'utf8')).toMatch(/lock: sentinel[\s\S]*violated:mutual-exclusion:split-brain[\s\S]*reason: we know/);
+  expect(
+    await merge(
+      [parts],
+      { report: [], baseline: file, updateBaseline: true, reason: 'we know' },
+      [],
+    ),
+  ).toBe(0);
+  expect(readFileSync(file, 'utf8')).toMatch(
+    /lock: sentinel[\s\S]*violated:mutual-exclusion:split-brain[\s\S]*reason: we know/,
+  );
   write(3, { verdict: 'holds', checks: [] }, options);
   said.length = 0;
   expect(await merge([parts], { report: [], baseline: file }, [])).toBe(0);
@@ -110,11 +136,16 @@ it('what came out is accepted from then on', async () => {
 
 it('an entry of the baseline that has lost its lock is named, and left to its user', async () => {
   const file = join(folder, 'old.yaml');
-  const old = '- { scenario: failover, lock: sentinel-2, accepts: any, reason: jobs are idempotent }\n';
+  const old =
+    '- { scenario: failover, lock: sentinel-2, accepts: any, reason: jobs are idempotent }\n';
   writeFileSync(file, old);
   for (const index of [1, 2, 3]) write(index, {}, { baseline: 'old.yaml' });
   expect(await merge([parts], { report: [], baseline: file }, [])).toBe(0);
-  expect(said).toEqual([expect.stringMatching(/old\.yaml: no run is about failover on sentinel-2\. If it was renamed, change the name/)]);
+  expect(said).toEqual([
+    expect.stringMatching(
+      /old\.yaml: no run is about failover on sentinel-2\. If it was renamed, change the name/,
+    ),
+  ]);
   await merge([parts], { report: [], baseline: file, updateBaseline: true }, []);
   expect(readFileSync(file, 'utf8')).toContain(old);
 });
@@ -123,7 +154,13 @@ it('a limit that no part could measure was not kept', async () => {
   const options = { threshold: '["recovery.max < 1 s"]' };
   for (const index of [1, 2, 3]) write(index, {}, options);
   expect((await merged(parts)).code).toBe(3);
-  expect(said).toEqual([expect.stringContaining('--threshold "recovery.max < 1 s": no run could measure this')]);
-  write(2, { checks: [{ ...check('liveness', 'pass', '', ''), values: { longestRecoveryMillis: 90 } }] }, options);
+  expect(said).toEqual([
+    expect.stringContaining('--threshold "recovery.max < 1 s": no run could measure this'),
+  ]);
+  write(
+    2,
+    { checks: [{ ...check('liveness', 'pass', '', ''), values: { longestRecoveryMillis: 90 } }] },
+    options,
+  );
   expect((await merged(parts)).code).toBe(0);
 });

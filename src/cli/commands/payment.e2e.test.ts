@@ -1,4 +1,6 @@
-/** `init payment`: a pause breaks the lock, and only payments with an idempotency key are made once. */
+/**
+ * `init payment`: a pause breaks the lock, and only payments with an idempotency key are made once.
+ */
 // @module-tag prepared
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,12 +13,27 @@ import { ownLock } from '../own-locks.fixture.ts';
 const { there, env } = ownLock('python');
 
 it.runIf(there)('an order is paid twice without a key, and once with it', async () => {
-  const words = ['run', 'pause-holder', '--on', 'single', '--infra', 'local', '--env', 'PYTHONPATH', '--', 'python3', 'worker.py'];
-  using command = new RunningCommand(words, env, { 'worker.py': readFileSync(starterFile('payment', 'worker.py'), 'utf8') });
+  const words = [
+    'run',
+    'pause-holder',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--env',
+    'PYTHONPATH',
+    '--',
+    'python3',
+    'worker.py',
+  ];
+  using command = new RunningCommand(words, env, {
+    'worker.py': readFileSync(starterFile('payment', 'worker.py'), 'utf8'),
+  });
   const { code } = await command.finished;
   expectRuns(command.results, [{ verdict: 'violated', asExpected: false }]);
   expect(code).toBe(1);
-  const paymentsIn = (book: string): string[] => readFileSync(join(command.folder, book), 'utf8').trimEnd().split('\n');
+  const paymentsIn = (book: string): string[] =>
+    readFileSync(join(command.folder, book), 'utf8').trimEnd().split('\n');
   const [without, withKey] = [paymentsIn('without-key.txt'), paymentsIn('with-key.txt')];
   expect(without.length).toBeGreaterThan(new Set(without).size);
   expect(withKey).toEqual([...new Set(without)]);

@@ -5,7 +5,13 @@ import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { offering, RUN_FOLDERS, repeated } from '../options.ts';
-import { clearReportFiles, REPORT, REPORT_NAMES, requestedReports, writeReports } from '../output/asked-reports.ts';
+import {
+  clearReportFiles,
+  REPORT,
+  REPORT_NAMES,
+  requestedReports,
+  writeReports,
+} from '../output/asked-reports.ts';
 import { say } from '../output/output.ts';
 import { OPEN, openPage, withPage } from '../output/page.ts';
 import { VERBOSE } from '../output/terminal.ts';
@@ -22,7 +28,11 @@ export const addReportCommand = (program: Command): void => {
   program
     .command('report')
     .description('Report runs that are over: as the terminal showed them, or in other forms')
-    .argument('[runs...]', 'run folders; default: all runs of the last command', offering([RUN_FOLDERS], repeated))
+    .argument(
+      '[runs...]',
+      'run folders; default: all runs of the last command',
+      offering([RUN_FOLDERS], repeated),
+    )
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated))
     .option('--open', OPEN)
     .option('--verbose', VERBOSE)
@@ -31,11 +41,23 @@ export const addReportCommand = (program: Command): void => {
       const requests = withPage(report, open);
       const reports = await requestedReports(requests);
       const { folders, removed } = named.length > 0 ? { folders: named, removed: 0 } : lastRuns();
-      if (removed > 0) say(`${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`);
+      if (removed > 0) {
+        say(
+          `${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`,
+        );
+      }
       const runs: RunResult[] = [];
-      for (const folder of new Set(folders.map((one) => resolve(one)))) runs.push(await storedRun(folder));
+      for (const folder of new Set(folders.map((one) => resolve(one)))) {
+        runs.push(await storedRun(folder));
+      }
       const { skipped = [], isRepeat, test, failure } = named.length > 0 ? {} : readLastCommand();
-      const made = { runs, skipped, ...(isRepeat && { isRepeat }), ...(test && { test }), ...(failure !== undefined && { failure }) };
+      const made = {
+        runs,
+        skipped,
+        ...(isRepeat && { isRepeat }),
+        ...(test && { test }),
+        ...(failure !== undefined && { failure }),
+      };
       clearReportFiles(reports);
       process.exitCode = combineExitCodes(await writeReports(reports, made, flags));
       if (open) await openPage(requests, say);

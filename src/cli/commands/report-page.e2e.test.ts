@@ -15,7 +15,10 @@ let browser: TestBrowser;
 let page: Page;
 
 beforeAll(async () => {
-  expect(await redlockChaos('report', RECORDED, '--report', `html=${file}`)).toMatchObject({ code: 0, stderr: '' });
+  expect(await redlockChaos('report', RECORDED, '--report', `html=${file}`)).toMatchObject({
+    code: 0,
+    stderr: '',
+  });
   browser = await startBrowser();
   page = await browser.open(file);
 });
@@ -51,7 +54,9 @@ it('describes the bar under the pointer', async () => {
   const lanes = page.locator('.u-over').first();
   const { width = 0 } = (await lanes.boundingBox()) ?? {};
   await lanes.hover({ position: { x: width / 2, y: 10 } });
-  expect(await page.locator('.caption').textContent()).toMatch(/^refuse c1 > redis-4 and redis-5, from .* s, for [\d.]+ ms$/);
+  expect(await page.locator('.caption').textContent()).toMatch(
+    /^refuse c1 > redis-4 and redis-5, from .* s, for [\d.]+ ms$/,
+  );
 });
 
 it('shows only the lanes that are asked for', async () => {

@@ -31,20 +31,37 @@ interface CommandLine {
 }
 
 /**
- * `run failover -- python worker.py`: a custom lock's program stands behind the first `--`, and its options are not ours. Where only scenarios
- * follow, by their names or endings, `--` has its usual meaning: no options come after it.
+ * `run failover -- python worker.py`: a custom lock's program stands behind the first `--`, and its
+ * options are not ours. Where only scenarios follow, by their names or endings, `--` has its usual
+ * meaning: no options come after it.
  */
-export const splitProgram = (argv: readonly string[], scenarios: readonly Scenario[]): CommandLine => {
+export const splitProgram = (
+  argv: readonly string[],
+  scenarios: readonly Scenario[],
+): CommandLine => {
   const at = argv.indexOf('--');
   const behind = argv.slice(at + 1);
   const isScenario = (word: string): boolean =>
-    word.split(',').every((name) => name === ALL || scenarios.some((scenario) => scenario.name === name) || isScenarioFile(basename(name)));
-  if (at < 0 || !WITH_PROGRAM.includes(argv[2] ?? '') || behind.every(isScenario)) return { argv, command: [] };
+    word
+      .split(',')
+      .every(
+        (name) =>
+          name === ALL ||
+          scenarios.some((scenario) => scenario.name === name) ||
+          isScenarioFile(basename(name)),
+      );
+  if (at < 0 || !WITH_PROGRAM.includes(argv[2] ?? '') || behind.every(isScenario)) {
+    return { argv, command: [] };
+  }
   return { argv: argv.slice(0, at), command: behind };
 };
 
 /** `command`: a lock's program, as it stood behind `--`. */
-export const addRunCommand = (program: Command, scenarios: readonly Scenario[], command: readonly string[]): Command => {
+export const addRunCommand = (
+  program: Command,
+  scenarios: readonly Scenario[],
+  command: readonly string[],
+): Command => {
   const scenarioNames = offering([ALL, ...scenarios.map(({ name }) => name)], names);
   const runCommand = program
     .command('run')
@@ -52,20 +69,36 @@ export const addRunCommand = (program: Command, scenarios: readonly Scenario[], 
     .summary('Run scenarios against locks on real servers, and report what happened')
     .description(DESCRIPTION)
     .argument('[scenarios...]', 'short for --scenario', scenarioNames);
-  return addRunOptions(runCommand, scenarioNames).action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
-    const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
-    const repeats = lastFailed === true || flags.replay !== undefined;
-    const serverOption = () => (flags.replay === undefined ? serverOptionOfLast(flags.infra) : serverOptionOf(flags.replay, flags.infra));
-    const configured = withConfiguration({ flags, command }, readConfiguration(run.options, scenarios), repeats ? serverOption : undefined);
-    if (watch) {
-      if (lastFailed)
-        throw new UsageError('--watch runs first what failed, also without --last-failed', { hint: 'Leave out --last-failed.' });
-      process.exitCode = await watchRuns({ ...configured, typed: wordsWithout('--watch'), unstored: flags });
-      return;
-    }
-    const repeated = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
-    await runAll(withDefaults(repeated.flags), scenarios, repeated.command);
-  });
+  return addRunOptions(runCommand, scenarioNames).action(
+    async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
+      const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
+      const repeats = lastFailed === true || flags.replay !== undefined;
+      const serverOption = () =>
+        flags.replay === undefined
+          ? serverOptionOfLast(flags.infra)
+          : serverOptionOf(flags.replay, flags.infra);
+      const configured = withConfiguration(
+        { flags, command },
+        readConfiguration(run.options, scenarios),
+        repeats ? serverOption : undefined,
+      );
+      if (watch) {
+        if (lastFailed) {
+          throw new UsageError('--watch runs first what failed, also without --last-failed', {
+            hint: 'Leave out --last-failed.',
+          });
+        }
+        process.exitCode = await watchRuns({
+          ...configured,
+          typed: wordsWithout('--watch'),
+          unstored: flags,
+        });
+        return;
+      }
+      const repeated = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
+      await runAll(withDefaults(repeated.flags), scenarios, repeated.command);
+    },
+  );
 };
 
 /** What stands behind `run`. The words of a custom lock's program stay. */
@@ -76,11 +109,16 @@ const wordsWithout = (flag: string): readonly string[] => {
 };
 
 /** As the command line gives them. */
-type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & { readonly lastFailed?: true; readonly watch?: true };
+type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & {
+  readonly lastFailed?: true;
+  readonly watch?: true;
+};
 
 /** Without defaults, to distinguish them from what was typed. */
 const typedFlags = (run: Command, positionalScenarios: readonly string[]): TypedFlags => {
-  const flags: TypedFlags = Object.fromEntries(Object.entries(run.opts()).filter(([name]) => run.getOptionValueSource(name) === 'cli'));
+  const flags: TypedFlags = Object.fromEntries(
+    Object.entries(run.opts()).filter(([name]) => run.getOptionValueSource(name) === 'cli'),
+  );
   const scenario = [...(flags.scenario ?? []), ...positionalScenarios];
   return { ...flags, ...(scenario.length > 0 && { scenario }) };
 };

@@ -44,15 +44,26 @@ const REDIS_SERVERS: Readonly<Record<string, string>> = {
 
 const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL];
 
-/** A later `--on` may replace one for the same kind of server, as in a script with a default. @throws UsageError */
+/**
+ * A later `--on` may replace one for the same kind of server, as in a script with a default.
+ * @throws UsageError
+ */
 export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
   const on = oneOf('--on', ON_CHOICES)(text);
-  const [one, other] = [earlier, on].map((name) => CUSTOM_LOCK_SERVERS.find((kind) => kind === name));
-  if (earlier === undefined || earlier === on || (one && other && isSameKindOfServer(one, other))) return on;
-  const database = DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
-  throw new UsageError(`--on is given twice, as ${earlier} and ${on}, and names only the servers of the lock`, {
-    hint: `For a second server with the data, write --on ${earlier.startsWith(database) ? on : earlier} --data ${database}.`,
-  });
+  const [one, other] = [earlier, on].map((name) =>
+    CUSTOM_LOCK_SERVERS.find((kind) => kind === name),
+  );
+  if (earlier === undefined || earlier === on || (one && other && isSameKindOfServer(one, other))) {
+    return on;
+  }
+  const database =
+    DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
+  throw new UsageError(
+    `--on is given twice, as ${earlier} and ${on}, and names only the servers of the lock`,
+    {
+      hint: `For a second server with the data, write --on ${earlier.startsWith(database) ? on : earlier} --data ${database}.`,
+    },
+  );
 });
 
 export const ON = `the servers to start for your lock: ${ON_CHOICES.map((name) => REDIS_SERVERS[name] ?? name).join(', ')}`;
@@ -60,7 +71,11 @@ export const ON = `the servers to start for your lock: ${ON_CHOICES.map((name) =
 const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =>
   run
     .optionsGroup('Most used:')
-    .option('-s, --scenario <names>', `scenario to run, several with commas, "${ALL}", or a file of your own (.yaml, .ts)`, scenarioNames)
+    .option(
+      '-s, --scenario <names>',
+      `scenario to run, several with commas, "${ALL}", or a file of your own (.yaml, .ts)`,
+      scenarioNames,
+    )
     .option(
       '-l, --lock <names>',
       "built-in locks to test, or modules of your own (./a.mjs,./b.mjs); default: the scenario's locks. Of several locks and scenarios, the pairs that fit are run; each name must run at least once",
@@ -79,21 +94,45 @@ const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =
 
 export const addServiceOptions = (command: Command): Command =>
   command
-    .optionsGroup('An application, tested as it is (its work requests $WORK_URL/KEY; {listen} is a free port):')
-    .option('--load <command>', "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'")
-    .option('--key <pattern>', "the keys of its lock on Redis, such as 'order:*'; default: found in its requests")
-    .option('--enter <what>', "its log message for a grant, as for check: 'BEGIN job {key}'; may be repeated", repeated)
+    .optionsGroup(
+      'An application, tested as it is (its work requests $WORK_URL/KEY; {listen} is a free port):',
+    )
+    .option(
+      '--load <command>',
+      "a shell command that makes a copy take its lock: 'curl -X POST http://127.0.0.1:{listen}/orders/7/ship'",
+    )
+    .option(
+      '--key <pattern>',
+      "the keys of its lock on Redis, such as 'order:*'; default: found in its requests",
+    )
+    .option(
+      '--enter <what>',
+      "its log message for a grant, as for check: 'BEGIN job {key}'; may be repeated",
+      repeated,
+    )
     .option('--exit <what>', 'its log message for the end of the work; may be repeated', repeated)
-    .option('--call <route>', "with --env API_URL={work}: the call that it makes under its lock, such as 'POST /orders/{key}/charge'")
-    .option('--call-key <field>', 'where that call has the key, if not in its path: body.order.id, query.id or header.X-Order')
+    .option(
+      '--call <route>',
+      "with --env API_URL={work}: the call that it makes under its lock, such as 'POST /orders/{key}/charge'",
+    )
+    .option(
+      '--call-key <field>',
+      'where that call has the key, if not in its path: body.order.id, query.id or header.X-Order',
+    )
     .option('--call-answer <body>', 'the body of every answer of the work address; default: {}')
     .option(
       '--delivery <promise>',
       `each key is a job, which must be done ${DELIVERIES.join(', ')}; {job} in --load submits one`,
       oneOf('--delivery', DELIVERIES),
     )
-    .option('--job-deadline <time>', 'how long a job may wait for its next try, such as 2m; default: 65s, or two leases')
-    .option('--grace <time>', 'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s');
+    .option(
+      '--job-deadline <time>',
+      'how long a job may wait for its next try, such as 2m; default: 65s, or two leases',
+    )
+    .option(
+      '--grace <time>',
+      'the time from SIGTERM to SIGKILL, for work that outlasts it; default: 2s',
+    );
 
 const addOwnServerOptions = (run: Command): void => {
   run
@@ -105,15 +144,20 @@ const addOwnServerOptions = (run: Command): void => {
     );
   addRenamedOption(run, 'servers', {
     value: '<compose file>',
-    description: 'your compose file; may be repeated. Each run starts a copy of the services that --env names: URL=http://{service}',
+    description:
+      'your compose file; may be repeated. Each run starts a copy of the services that --env names: URL=http://{service}',
     parse: repeated,
   });
   addRenamedOption(run, 'nodes', {
     value: '<addresses>',
-    description: 'Redis servers that are already running, also for built-in locks: redis://user:password@host:port/db, several with commas',
+    description:
+      'Redis servers that are already running, also for built-in locks: redis://user:password@host:port/db, several with commas',
     parse: names,
   });
-  run.option('--yes', 'continue even if the servers of --own-redis hold other data, or those of --server are on other machines');
+  run.option(
+    '--yes',
+    'continue even if the servers of --own-redis hold other data, or those of --server are on other machines',
+  );
 };
 
 const addSelectionOptions = (run: Command, scenarioNames: ScenarioNames): Command =>
@@ -127,29 +171,59 @@ const addSelectionOptions = (run: Command, scenarioNames: ScenarioNames): Comman
       offering(['last', RUN_FOLDERS], anyText),
     )
     .option('--watch', 'run again when the lock changes: first what failed, then the rest')
-    .option('--trials <n>', 'repeat each run, and report how often it came out as expected', wholeNumber('--trials'))
-    .option('--until-violation', 'with --trials: stop repeating a scenario on a lock once it was violated')
-    .option('--retries <n>', 'repeat an inconclusive run up to n times (default: 2); 0 turns this off', wholeNumber('--retries'));
+    .option(
+      '--trials <n>',
+      'repeat each run, and report how often it came out as expected',
+      wholeNumber('--trials'),
+    )
+    .option(
+      '--until-violation',
+      'with --trials: stop repeating a scenario on a lock once it was violated',
+    )
+    .option(
+      '--retries <n>',
+      'repeat an inconclusive run up to n times (default: 2); 0 turns this off',
+      wholeNumber('--retries'),
+    );
 
 const addWorkloadOptions = (run: Command): Command =>
   run
     .optionsGroup('The lock and its workload:')
-    .option('--setup <command>', "a shell command that prepares the servers of --on or --server, such as './app migrate'")
+    .option(
+      '--setup <command>',
+      "a shell command that prepares the servers of --on or --server, such as './app migrate'",
+    )
     .option('--ttl <ms>', 'the lease to ask for, in milliseconds', wholeNumber('--ttl'))
     .option('--work <time>', 'how long each holder works, such as 30s (at most 10m)', workTime)
     .option('--contenders <n>', 'how many processes contend', wholeNumber('--contenders'))
-    .option('--lock-option <name=value>', 'an option of the lock; may be repeated', nameAndValue('--lock-option'))
+    .option(
+      '--lock-option <name=value>',
+      'an option of the lock; may be repeated',
+      nameAndValue('--lock-option'),
+    )
     .option('--seed <text>', 'repeat the random choices of a run; default: a new seed');
 
 const addPassOptions = (run: Command): Command =>
   run
     .optionsGroup('What passes:')
-    .option('--accept <scenario: reason>', 'accept what goes wrong in a scenario, and say why; may be repeated', acceptance)
+    .option(
+      '--accept <scenario: reason>',
+      'accept what goes wrong in a scenario, and say why; may be repeated',
+      acceptance,
+    )
     .option('--baseline <file>', 'a list of accepted failures: only what is worse counts')
     .option('--update-baseline', 'accept the failures of these runs, and write them to that file')
     .option('--reason <text>', 'with --update-baseline: why new entries are accepted')
-    .option('--expect <what>', 'holds, violated[:check[:class]], unavailable or any', offering(EXPECTED, anyText))
-    .option('--threshold <limit>', 'a limit such as "wait.p99 < 500 ms" or "success > 20 %"; may be repeated', repeated);
+    .option(
+      '--expect <what>',
+      'holds, violated[:check[:class]], unavailable or any',
+      offering(EXPECTED, anyText),
+    )
+    .option(
+      '--threshold <limit>',
+      'a limit such as "wait.p99 < 500 ms" or "success > 20 %"; may be repeated',
+      repeated,
+    );
 
 const addCiOptions = (run: Command): Command =>
   run
@@ -164,7 +238,11 @@ const addCiOptions = (run: Command): Command =>
       'run the most informative scenarios that fit into this time, such as 20m, and skip the others',
       lengthOfTime('--budget'),
     )
-    .option('--earlier <report>', 'with --budget: what was run before (a JSON report, or a folder of runs); may be repeated', repeated)
+    .option(
+      '--earlier <report>',
+      'with --budget: what was run before (a JSON report, or a folder of runs); may be repeated',
+      repeated,
+    )
     .option(
       '--shard <i/n>',
       'run one of n parts, for n machines: 2/4 is the second of four; `redlock-chaos merge` puts their reports together',
@@ -175,7 +253,10 @@ const addInfraOptions = (run: Command): void => {
   run
     .optionsGroup('Where the servers run:')
     .addOption(
-      new Option('--infra <where>', 'docker, local (processes on this machine), auto, or external (servers that you have)')
+      new Option(
+        '--infra <where>',
+        'docker, local (processes on this machine), auto, or external (servers that you have)',
+      )
         .default(DEFAULTS.infra)
         .argParser(oneOf('--infra', INFRA)),
     )
@@ -194,7 +275,11 @@ const addOutputOptions = (run: Command): Command =>
     .option('--open', OPEN)
     .option('--verbose', VERBOSE)
     .option('--json', 'print one JSON document in place of the report: short for --report json')
-    .option('--folders <which>', 'which run folders to keep: all (default), or failed', oneOf('--folders', ['all', 'failed']))
+    .option(
+      '--folders <which>',
+      'which run folders to keep: all (default), or failed',
+      oneOf('--folders', ['all', 'failed']),
+    )
     .helpOption('-h, --help', 'display help for command');
 
 /** `scenarioNames`: the parser of a list of scenarios. */

@@ -1,11 +1,20 @@
-/** `redlock-chaos setup`: what a machine needs to run servers without Docker. Fetches Toxiproxy, and names the packages with the rest. */
+/**
+ * `redlock-chaos setup`: what a machine needs to run servers without Docker. Fetches Toxiproxy, and
+ * names the packages with the rest.
+ */
 import type { Command } from 'commander';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { ServerKind } from '../../servers/kind.ts';
 import { KINDS } from '../../servers/kinds.ts';
 import { fetchToxiproxy } from '../../servers/runtime/fetch-toxiproxy.ts';
 import { installHint } from '../../servers/runtime/install-hint.ts';
-import { checkLocalMode, LOCAL_MODE, lookForProgram, ownProgram, type Program } from '../../servers/runtime/programs.ts';
+import {
+  checkLocalMode,
+  LOCAL_MODE,
+  lookForProgram,
+  ownProgram,
+  type Program,
+} from '../../servers/runtime/programs.ts';
 import { say } from '../output/output.ts';
 
 /** `ready`, or how to get what is missing. */
@@ -27,20 +36,34 @@ const stateOf = async (kind: ServerKind): Promise<string> => {
 };
 
 const setup = async (): Promise<void> => {
-  if (process.platform !== 'linux')
-    throw new UsageError('without Docker, servers run on Linux only', { hint: 'Install Docker and start it: nothing else is needed.' });
-  const states = await Promise.all(KINDS.map(async (kind) => `${kind.name.padEnd(16)}  ${await stateOf(kind)}\n`));
+  if (process.platform !== 'linux') {
+    throw new UsageError('without Docker, servers run on Linux only', {
+      hint: 'Install Docker and start it: nothing else is needed.',
+    });
+  }
+  const states = await Promise.all(
+    KINDS.map(async (kind) => `${kind.name.padEnd(16)}  ${await stateOf(kind)}\n`),
+  );
   // Two kinds are Redis.
   process.stdout.write([...new Set(states)].join(''));
   const toxiproxy = lookForProgram('toxiproxy-server') ?? (await fetchToxiproxy(say));
   process.stdout.write(`toxiproxy-server  ${toxiproxy}\n\n`);
-  for (const name of LOCAL_MODE)
-    if (lookForProgram(name) === undefined)
-      throw new InfrastructureError(`${name} is missing, and every run needs it`, { hint: `To install it: ${installHint(name)}` });
+  for (const name of LOCAL_MODE) {
+    if (lookForProgram(name) === undefined) {
+      throw new InfrastructureError(`${name} is missing, and every run needs it`, {
+        hint: `To install it: ${installHint(name)}`,
+      });
+    }
+  }
   await checkLocalMode();
-  process.stdout.write('Ready. Try: npx redlock-chaos run failover --lock sentinel,redlock --infra local\n');
+  process.stdout.write(
+    'Ready. Try: npx redlock-chaos run failover --lock sentinel,redlock --infra local\n',
+  );
 };
 
 export const addSetupCommand = (program: Command): void => {
-  program.command('setup').description('Get what this machine needs to run servers without Docker').action(setup);
+  program
+    .command('setup')
+    .description('Get what this machine needs to run servers without Docker')
+    .action(setup);
 };

@@ -1,4 +1,6 @@
-/** `redlock-chaos shrink`: writes the smallest scenario in which a lock fails as it did in a run. */
+/**
+ * `redlock-chaos shrink`: writes the smallest scenario in which a lock fails as it did in a run.
+ */
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT, UsageError } from '../../model/errors.ts';
@@ -10,17 +12,30 @@ import type { RunPlan } from '../../workloads/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { handBack } from '../hunt/hand-back.ts';
-import { addBedOptions, addEnvOption, addTimeOption, type HuntBed, onHuntBed, type TimedFlags } from '../hunt/hunt-bed.ts';
+import {
+  addBedOptions,
+  addEnvOption,
+  addTimeOption,
+  type HuntBed,
+  onHuntBed,
+  type TimedFlags,
+} from '../hunt/hunt-bed.ts';
 import { exitCodeOf, findAsData, frequencyInWords } from '../hunt/hunt-report.ts';
 import { anyText, offering, RUN_FOLDERS } from '../options.ts';
 import { withDefaults } from '../run-flags.ts';
 import { selectReplay, serverOptionOf, storedRunFolder } from '../selection/replay.ts';
 import { storedRun } from '../stored-runs/stored-run.ts';
 
-/** The story of a run, for any lock. What our own lock does in it may happen in a smaller story, but need not. */
+/**
+ * The story of a run, for any lock. What our own lock does in it may happen in a smaller story, but
+ * need not.
+ */
 const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunPlan): Story => {
   const usual = reference?.expectation ?? story.expect;
-  const expect = usual.kind === 'violations' ? { ...usual, required: [], allowed: [...usual.required, ...usual.allowed] } : usual;
+  const expect =
+    usual.kind === 'violations'
+      ? { ...usual, required: [], allowed: [...usual.required, ...usual.allowed] }
+      : usual;
   return withLockOptions({ ...story, expect }, lockOptions);
 };
 
@@ -30,18 +45,24 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   line[Symbol.dispose]();
   if (find === 'shared') return shrinkOn(bed, failure, 'any');
   const finds = find.isRepeatable ? [await handBack(find, bed)] : [];
-  if (bed.flags.json) process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
-  else if (finds.length === 0)
+  if (bed.flags.json) {
+    process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);
+  } else if (finds.length === 0) {
     process.stdout.write(
       find.isCutShort
         ? ' Ended before the run was repeated.\n'
         : ` ${frequencyInWords(find)} That is too rare to reduce it to fewer steps.\n`,
     );
+  }
   return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
 };
 
 /** `run`: the command whose options a configuration has. */
-export const addShrinkCommand = (program: Command, run: Command, scenarios: readonly Scenario[]): void => {
+export const addShrinkCommand = (
+  program: Command,
+  run: Command,
+  scenarios: readonly Scenario[],
+): void => {
   addBedOptions(addEnvOption(addTimeOption(program.command('shrink'))))
     .description('Write the smallest scenario in which a lock fails as it did in a run')
     .argument('<run>', 'the folder of a run, or last', offering(['last', RUN_FOLDERS], anyText))
@@ -50,11 +71,16 @@ export const addShrinkCommand = (program: Command, run: Command, scenarios: read
       const result = await storedRun(resolve(folder));
       const scope = huntCauseOf(result, 'own') ? 'own' : 'any';
       const cause = huntCauseOf(result, scope);
-      if (!cause)
-        throw new UsageError(`${folder}: the lock did not fail in this run`, { hint: 'Name a run that was not safe, or unavailable.' });
+      if (!cause) {
+        throw new UsageError(`${folder}: the lock did not fail in this run`, {
+          hint: 'Name a run that was not safe, or unavailable.',
+        });
+      }
       const configuration = readConfiguration(run.options, scenarios);
       const flags = withDefaults(
-        withConfiguration({ flags: typed, command: [] }, configuration, () => serverOptionOf(folder, typed.infra)).flags,
+        withConfiguration({ flags: typed, command: [] }, configuration, () =>
+          serverOptionOf(folder, typed.infra),
+        ).flags,
       );
       await onHuntBed(
         flags,

@@ -1,4 +1,7 @@
-/** Programs and modules to start from, one for each language: what stands in `starters/`, and what to type next. */
+/**
+ * Programs and modules to start from, one for each language: what stands in `starters/`, and what
+ * to type next.
+ */
 
 export interface Starter {
   /** Its folder in `starters/`, if that has another name. */
@@ -44,7 +47,12 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: GO,
     run: program('./worker'),
   },
-  etcd: { files: ['worker.go'], uses: "etcd's own client for Go", prepare: GO, run: program('./worker', 'etcd') },
+  etcd: {
+    files: ['worker.go'],
+    uses: "etcd's own client for Go",
+    prepare: GO,
+    run: program('./worker', 'etcd'),
+  },
   cluster: {
     files: ['worker.py'],
     uses: "redis-py's lock on Redis Cluster",
@@ -63,7 +71,12 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: 'pip install kazoo',
     run: program('python worker.py', 'zookeeper'),
   },
-  consul: { files: ['worker.sh'], uses: '`consul lock`', prepare: 'chmod +x worker.sh', run: program('./worker.sh', 'consul') },
+  consul: {
+    files: ['worker.sh'],
+    uses: '`consul lock`',
+    prepare: 'chmod +x worker.sh',
+    run: program('./worker.sh', 'consul'),
+  },
   'leader-election': {
     folder: 'kubernetes',
     files: ['worker.go', 'go.mod', 'woken-leader.yaml'],
@@ -98,7 +111,12 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: 'cargo build --release',
     run: program('target/release/worker'),
   },
-  ruby: { files: ['worker.rb'], uses: 'the gem redis', prepare: 'gem install redis', run: program('ruby worker.rb') },
+  ruby: {
+    files: ['worker.rb'],
+    uses: 'the gem redis',
+    prepare: 'gem install redis',
+    run: program('ruby worker.rb'),
+  },
   php: {
     files: ['worker.php'],
     uses: "Symfony's Lock and Predis",
@@ -111,7 +129,12 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     prepare: 'composer require predis/predis',
     run: program('php worker.php'),
   },
-  shell: { files: ['worker.sh'], uses: 'redis-cli', prepare: 'chmod +x worker.sh', run: program('./worker.sh') },
+  shell: {
+    files: ['worker.sh'],
+    uses: 'redis-cli',
+    prepare: 'chmod +x worker.sh',
+    run: program('./worker.sh'),
+  },
   payment: {
     files: ['worker.py'],
     uses: "redis-py's lock around a payment",

@@ -1,4 +1,7 @@
-/** `redlock-chaos test`: the scenarios and the sweep on your own lock, with one report and one exit code. */
+/**
+ * `redlock-chaos test`: the scenarios and the sweep on your own lock, with one report and one exit
+ * code.
+ */
 import type { Command, Option } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -32,20 +35,45 @@ const MORE = `
 \`run --help\` explains the others, such as --permits, --read-write, --leader,
 --once-per, --ttl, --stack, --skip, --shard and --verbose.`;
 
-/** They choose or repeat single runs, or decide what passes. `test` passes over them in the configuration. */
+/**
+ * They choose or repeat single runs, or decide what passes. `test` passes over them in the
+ * configuration.
+ */
 const ONLY_OF_RUN = [
-  ...['scenario', 'lastFailed', 'replay', 'watch', 'trials', 'untilViolation', 'budget', 'earlier', 'keep'],
+  ...[
+    'scenario',
+    'lastFailed',
+    'replay',
+    'watch',
+    'trials',
+    'untilViolation',
+    'budget',
+    'earlier',
+    'keep',
+  ],
   ...['accept', 'baseline', 'updateBaseline', 'reason', 'expect', 'threshold'],
 ];
 
 const forTest = (option: Option): Option => {
   const description = SHOWN[option.long ?? ''];
-  const changes = { description, hidden: description === undefined, helpGroupHeading: undefined, defaultValue: undefined };
+  const changes = {
+    description,
+    hidden: description === undefined,
+    helpGroupHeading: undefined,
+    defaultValue: undefined,
+  };
   return Object.assign(Object.create(Object.getPrototypeOf(option)), option, changes);
 };
 
-/** `command`: a lock's program, as it stood behind `--`. `run`: the command whose options it shares. */
-export const addTestCommand = (program: Command, run: Command, scenarios: readonly Scenario[], command: readonly string[]): void => {
+/**
+ * `command`: a lock's program, as it stood behind `--`. `run`: the command whose options it shares.
+ */
+export const addTestCommand = (
+  program: Command,
+  run: Command,
+  scenarios: readonly Scenario[],
+  command: readonly string[],
+): void => {
   const test = program
     .command('test')
     .usage('[options] -- program...')
@@ -53,16 +81,30 @@ export const addTestCommand = (program: Command, run: Command, scenarios: readon
     .description(DESCRIPTION)
     .allowExcessArguments()
     .addHelpText('after', MORE);
-  const shared = run.options.filter((option) => !ONLY_OF_RUN.includes(option.attributeName())).map(forTest);
+  const shared = run.options
+    .filter((option) => !ONLY_OF_RUN.includes(option.attributeName()))
+    .map(forTest);
   for (const option of [...shared, ...testOptions()]) test.addOption(option);
   test.action(async (typed: Partial<TestFlags>) => {
     const [stray] = test.args;
-    if (stray !== undefined)
-      throw new UsageError(`test: "${stray}" is no option`, { hint: 'Put -- before your program. For one scenario, use `run`.' });
+    if (stray !== undefined) {
+      throw new UsageError(`test: "${stray}" is no option`, {
+        hint: 'Put -- before your program. For one scenario, use `run`.',
+      });
+    }
     const { flags, ofTest, ...configuration } = readConfiguration(run.options, scenarios);
-    const usable = Object.fromEntries(Object.entries(flags).filter(([name]) => !ONLY_OF_RUN.includes(name)));
-    const configured = withConfiguration({ flags: typed, command }, { ...configuration, flags: { ...usable, ...ofTest } });
+    const usable = Object.fromEntries(
+      Object.entries(flags).filter(([name]) => !ONLY_OF_RUN.includes(name)),
+    );
+    const configured = withConfiguration(
+      { flags: typed, command },
+      { ...configuration, flags: { ...usable, ...ofTest } },
+    );
     const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
-    process.exitCode = await testAll({ ...withDefaults(configured.flags), scenario }, scenarios, configured.command);
+    process.exitCode = await testAll(
+      { ...withDefaults(configured.flags), scenario },
+      scenarios,
+      configured.command,
+    );
   });
 };

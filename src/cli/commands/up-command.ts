@@ -1,4 +1,7 @@
-/** `redlock-chaos up`: Redis and Sentinel, or the servers that `--on` names, left running, with how to reach them. */
+/**
+ * `redlock-chaos up`: Redis and Sentinel, or the servers that `--on` names, left running, with how
+ * to reach them.
+ */
 
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
@@ -12,7 +15,13 @@ import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { type ClusterPlan, CONTROL_PORT } from '../../servers/runtime/plan.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
-import { chooseMode, INFRA_CHOICES, type InfraChoice, newProject, openRuntime } from '../../testbed/choose-mode.ts';
+import {
+  chooseMode,
+  INFRA_CHOICES,
+  type InfraChoice,
+  newProject,
+  openRuntime,
+} from '../../testbed/choose-mode.ts';
 import { CUSTOM_LOCK_SERVERS } from '../custom-lock/load-lock.ts';
 import { ipAddress, oneOf, PUBLISH_ADDRESS } from '../options.ts';
 import { addTopologyFileOption } from '../renamed-options.ts';
@@ -46,11 +55,20 @@ export const connectionsInWords = ({ independent, sentinel, toxiproxies }: Conne
 
 const describe = (cluster: Cluster): string => {
   const rows = [...cluster.addresses].map(([name, address]): string[] => {
-    const link = cluster.links.find((candidate) => candidate.from === 'contenders' && candidate.to === name);
-    return [name, cluster.node(name).role, hostAndPort(address), link ? hostAndPort(link.address) : '-'];
+    const link = cluster.links.find(
+      (candidate) => candidate.from === 'contenders' && candidate.to === name,
+    );
+    return [
+      name,
+      cluster.node(name).role,
+      hostAndPort(address),
+      link ? hostAndPort(link.address) : '-',
+    ];
   });
   const table = [['NODE', 'ROLE', 'DIRECT', 'THROUGH TOXIPROXY'], ...rows];
-  const widths = [0, 1, 2].map((column) => Math.max(...table.map((row) => row[column]?.length ?? 0)));
+  const widths = [0, 1, 2].map((column) =>
+    Math.max(...table.map((row) => row[column]?.length ?? 0)),
+  );
   return table
     .map((row) =>
       row
@@ -64,14 +82,19 @@ const describe = (cluster: Cluster): string => {
 const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
   const { nodes, natMap, ...servers } = cluster.serversFor('contenders');
   const independent = nodes.filter(({ name }) => cluster.node(name).role === 'independent');
-  const ofClients = plan.namespaces.filter(({ links }) => links.some(({ from }) => from === 'contenders'));
+  const ofClients = plan.namespaces.filter(({ links }) =>
+    links.some(({ from }) => from === 'contenders'),
+  );
   return {
     independent: independent.map(({ address }) => address),
     // Sentinels only report the servers that they monitor.
     sentinel: {
       ...servers,
       natMap: Object.fromEntries(
-        Object.entries(natMap).filter(([reportedAddress]) => !independent.some(({ name }) => reportedAddress.startsWith(`${name}:`))),
+        Object.entries(natMap).filter(
+          ([reportedAddress]) =>
+            !independent.some(({ name }) => reportedAddress.startsWith(`${name}:`)),
+        ),
       ),
     },
     toxiproxies: ofClients.map(({ name }) => cluster.runtime.address(name, CONTROL_PORT)),
@@ -94,9 +117,20 @@ const upRedis = async (flags: UpFlags): Promise<void> => {
   const project = newProject();
   using run = progress.ofRun();
   run.doing('servers starting');
-  const runtime = await openRuntime(mode, { project, outlivesUs: true, file: compose.path, say, publishAddress: flags.publishAddress });
+  const runtime = await openRuntime(mode, {
+    project,
+    outlivesUs: true,
+    file: compose.path,
+    say,
+    publishAddress: flags.publishAddress,
+  });
   try {
-    await using cluster = await startCluster({ runtime, plan, signal: interrupt.signal, doing: run.doing });
+    await using cluster = await startCluster({
+      runtime,
+      plan,
+      signal: interrupt.signal,
+      doing: run.doing,
+    });
     run[Symbol.dispose]();
     process.stdout.write(
       `${describe(cluster)}\n\n${connectionsInWords(connectionsOf(cluster, plan))}\n\n${runtime.hint}\nRemove it with: redlock-chaos down ${project}\n`,
@@ -113,8 +147,14 @@ const asVariables = ({ env }: ServersDescription): string =>
     .map(([name, value]) => `${name}=${value}`)
     .join('\n');
 
-/** The servers stay with a process that has the relays for their clients, and injects faults on request. */
-const upOn = async (on: TopologyKind, { json, ...flags }: UpFlags & { readonly json?: true }): Promise<void> => {
+/**
+ * The servers stay with a process that has the relays for their clients, and injects faults on
+ * request.
+ */
+const upOn = async (
+  on: TopologyKind,
+  { json, ...flags }: UpFlags & { readonly json?: true },
+): Promise<void> => {
   using progress = new Progress(clockFrom(newOrigin()));
   const say = (line: string): void => progress.say(line);
   using interrupt = listenForInterrupt(say);
@@ -123,7 +163,9 @@ const upOn = async (on: TopologyKind, { json, ...flags }: UpFlags & { readonly j
   using run = progress.ofRun();
   run.doing('servers starting');
   try {
-    const servers = await host.call<ServersDescription>({ start: { on, stays: true, ...flags } } satisfies StartRequest);
+    const servers = await host.call<ServersDescription>({
+      start: { on, stays: true, ...flags },
+    } satisfies StartRequest);
     host.release();
     run[Symbol.dispose]();
     process.stdout.write(`${json ? JSON.stringify(servers, null, 2) : asVariables(servers)}\n`);
@@ -135,17 +177,31 @@ const upOn = async (on: TopologyKind, { json, ...flags }: UpFlags & { readonly j
   }
 };
 
-const up = async ({ on, json, ...flags }: UpFlags & { readonly on?: TopologyKind; readonly json?: true }): Promise<void> => {
+const up = async ({
+  on,
+  json,
+  ...flags
+}: UpFlags & { readonly on?: TopologyKind; readonly json?: true }): Promise<void> => {
   if (on !== undefined) return upOn(on, { ...flags, ...(json && { json }) });
-  if (json) throw new UsageError('up --json: which servers?', { hint: `--on ${CUSTOM_LOCK_SERVERS.join(', or --on ')}.` });
+  if (json) {
+    throw new UsageError('up --json: which servers?', {
+      hint: `--on ${CUSTOM_LOCK_SERVERS.join(', or --on ')}.`,
+    });
+  }
   return upRedis(flags);
 };
 
 export const addUpCommand = (program: Command): void => {
   const command = program
     .command('up')
-    .description('Start servers, and leave them running: Redis and Sentinel, or those that --on names')
-    .option('--on <servers>', `${CUSTOM_LOCK_SERVERS.join(', ')}`, oneOf('--on', CUSTOM_LOCK_SERVERS))
+    .description(
+      'Start servers, and leave them running: Redis and Sentinel, or those that --on names',
+    )
+    .option(
+      '--on <servers>',
+      `${CUSTOM_LOCK_SERVERS.join(', ')}`,
+      oneOf('--on', CUSTOM_LOCK_SERVERS),
+    )
     .option('--json', 'with --on: print addresses and variables as JSON')
     .option('--infra <where>', 'docker, local or auto', oneOf('--infra', INFRA_CHOICES), 'auto')
     .option('--publish-address <ip>', PUBLISH_ADDRESS, ipAddress('--publish-address'));

@@ -1,4 +1,7 @@
-/** Lists the servers that `clean` and `down` do not remove, with the command that removes them. Live runs are not listed. */
+/**
+ * Lists the servers that `clean` and `down` do not remove, with the command that removes them. Live
+ * runs are not listed.
+ */
 
 import { findLeftovers, isLeftToUser, type Leftover } from '../../servers/runtime/leftovers.ts';
 import { ownerInWords, ownerState } from '../../servers/runtime/owner.ts';
@@ -15,7 +18,9 @@ const reason = (leftover: Leftover): string | undefined => {
 export const listRemainingServers = async (mode: Runtime['mode']): Promise<void> => {
   const lines = (await findLeftovers(mode)).flatMap((leftover) => {
     const why = reason(leftover);
-    return why === undefined ? [] : [`${leftover.project} ${why}. To remove it: redlock-chaos down ${leftover.project}\n`];
+    return why === undefined
+      ? []
+      : [`${leftover.project} ${why}. To remove it: redlock-chaos down ${leftover.project}\n`];
   });
   for (const line of new Set(lines)) process.stdout.write(line);
 };

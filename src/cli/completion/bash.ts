@@ -8,7 +8,11 @@ const wordsOf = (values: readonly string[]): string => `'${inShell(values, FOLDE
 
 const casesOf = ({ name, flags, values }: CompletedCommand): string[] => [
   ...flags.flatMap(({ names, values: offered }) =>
-    offered ? [`    ${names.map((flag) => `'${name} ${flag}'`).join(' | ')}) offered=${wordsOf(offered)} ;;`] : [],
+    offered
+      ? [
+          `    ${names.map((flag) => `'${name} ${flag}'`).join(' | ')}) offered=${wordsOf(offered)} ;;`,
+        ]
+      : [],
   ),
   `    '${name} -') offered=${wordsOf(flags.flatMap(({ names }) => names[0] ?? []))} ;;`,
   ...(values.length > 0 ? [`    '${name} '*) offered=${wordsOf(values)} ;;`] : []),

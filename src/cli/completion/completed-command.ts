@@ -22,7 +22,8 @@ const valuesOf = ({ parseArg }: Option | Argument): readonly string[] =>
   parseArg && 'values' in parseArg ? (parseArg.values as readonly string[]) : [];
 
 /** The first clause, for a line beside others. */
-const inShort = (description: string): string => description.split(/[;:.(]\s|[;:.(]$/)[0]?.trim() ?? '';
+const inShort = (description: string): string =>
+  description.split(/[;:.(]\s|[;:.(]$/)[0]?.trim() ?? '';
 
 const flagOf = (option: Option): CompletedFlag => ({
   names: [option.long, option.short].filter((name) => name !== undefined && name !== null),

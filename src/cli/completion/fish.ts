@@ -5,21 +5,26 @@ const FOLDERS = '(__redlock_chaos_runs)';
 
 const quoted = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'`;
 
-const offer = (values: readonly string[]): string => quoted(`(__redlock_chaos_offer ${inShell(values, FOLDERS)})`);
+const offer = (values: readonly string[]): string =>
+  quoted(`(__redlock_chaos_offer ${inShell(values, FOLDERS)})`);
 
 const linesOf = ({ name, meaning, flags, values }: CompletedCommand): string[] => {
   const inside = `complete -c redlock-chaos -n '__redlock_chaos_in ${name}'`;
   return [
     `complete -c redlock-chaos -n 'test (count (commandline -opc)) -eq 1' -a ${name} -d ${quoted(meaning)}`,
     ...flags.map(({ names, meaning: flagMeaning, values: offered }) => {
-      const words = names.map((flag) => (flag.startsWith('--') ? `-l ${flag.slice(2)}` : `-s ${flag.slice(1)}`));
+      const words = names.map((flag) =>
+        flag.startsWith('--') ? `-l ${flag.slice(2)}` : `-s ${flag.slice(1)}`,
+      );
       return `${inside} ${words.join(' ')} -d ${quoted(flagMeaning)}${offered ? ` -x -a ${offer(offered)}` : ''}`;
     }),
     `${inside} -a ${offer(values)}`,
   ];
 };
 
-export const fishCompletion = (commands: readonly CompletedCommand[]): string => `function __redlock_chaos_in
+export const fishCompletion = (
+  commands: readonly CompletedCommand[],
+): string => `function __redlock_chaos_in
     set -l words (commandline -opc)
     test (count $words) -gt 1; and test $words[2] = $argv[1]; and not contains -- -- $words
 end

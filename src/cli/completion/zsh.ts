@@ -5,20 +5,25 @@ const FOLDERS = '.redlock-chaos/*(/N)';
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 
-const offer = (values: readonly string[]): string => `_redlock_chaos_offer ${inShell(values, FOLDERS)}`.trimEnd();
+const offer = (values: readonly string[]): string =>
+  `_redlock_chaos_offer ${inShell(values, FOLDERS)}`.trimEnd();
 
 const flagSpecs = ({ names, meaning, values }: CompletedFlag): string[] =>
   names.map((name) => {
     const explained = `[${meaning.replaceAll(/[\]\\[]/g, '\\$&')}]`;
     if (!values) return quoted(`${name}${explained}`);
-    return quoted(`*${name}${name.startsWith('--') ? '=' : '+'}${explained}:value:${offer(values)}`);
+    return quoted(
+      `*${name}${name.startsWith('--') ? '=' : '+'}${explained}:value:${offer(values)}`,
+    );
   });
 
 const caseOf = ({ name, flags, values }: CompletedCommand): string =>
   `    ${name}) _arguments -S ${[...flags.flatMap(flagSpecs), quoted(`*:value:${offer(values)}`)].join(' ')} ;;`;
 
 /** Works in a folder of \`fpath\`, and where it is sourced. */
-export const zshCompletion = (commands: readonly CompletedCommand[]): string => `#compdef redlock-chaos
+export const zshCompletion = (
+  commands: readonly CompletedCommand[],
+): string => `#compdef redlock-chaos
 _redlock_chaos_offer() {
   compset -P '*[,=]'
   compadd "$@" || _files

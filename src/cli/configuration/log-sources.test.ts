@@ -2,7 +2,11 @@ import { expect, it } from 'vitest';
 import { logSourcesIn } from './log-sources.ts';
 
 it('takes one message or a list', () => {
-  expect(logSourcesIn({ billing: { kind: 'leader', enter: 'GO {key}', 'exit-if-held': ['STOP', 'HALT'] } })).toEqual([
+  expect(
+    logSourcesIn({
+      billing: { kind: 'leader', enter: 'GO {key}', 'exit-if-held': ['STOP', 'HALT'] },
+    }),
+  ).toEqual([
     { name: 'billing', kind: 'leader', enter: ['GO {key}'], exitIfHeld: ['STOP', 'HALT'] },
   ]);
 });

@@ -4,16 +4,27 @@ import { literalsOf } from '../../logs/wording/template.ts';
 import { UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 
-const EXAMPLE = "Such as `sources: { billing: { enter: 'BEGIN job {key}', exit: 'END job {key}' } }`.";
+const EXAMPLE =
+  "Such as `sources: { billing: { enter: 'BEGIN job {key}', exit: 'END job {key}' } }`.";
 
 /** `exitIfHeld` is written `exit-if-held`. */
-const KEYS = new Map(MESSAGE_KINDS.map((kind) => [kind.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`), kind]));
+const KEYS = new Map(
+  MESSAGE_KINDS.map((kind) => [
+    kind.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
+    kind,
+  ]),
+);
 
 const messagesOf = (place: string, value: unknown): string[] =>
   [value].flat().map((message) => {
-    if (typeof message !== 'string') throw new UsageError(`${place}: not a text`, { hint: 'Put a message with { or : in quotes.' });
-    if (!literalsOf(message).some((text) => text.trim() !== ''))
+    if (typeof message !== 'string') {
+      throw new UsageError(`${place}: not a text`, {
+        hint: 'Put a message with { or : in quotes.',
+      });
+    }
+    if (!literalsOf(message).some((text) => text.trim() !== '')) {
       throw new UsageError(`${place}: "${message}" has no fixed text`, { hint: EXAMPLE });
+    }
     return message;
   });
 
@@ -22,14 +33,22 @@ const sourceOf = (name: string, entry: unknown): LogSource => {
   if (!isRecord(entry)) throw new UsageError(`${place}: it has no messages`, { hint: EXAMPLE });
   const { kind: typed = 'lock', ...messages } = entry;
   const kind = SOURCE_KINDS.find((one) => one === typed);
-  if (!kind) throw new UsageError(`${place}.kind: there is no kind "${typed}"`, { hint: `One of: ${SOURCE_KINDS.join(', ')}.` });
+  if (!kind) {
+    throw new UsageError(`${place}.kind: there is no kind "${typed}"`, {
+      hint: `One of: ${SOURCE_KINDS.join(', ')}.`,
+    });
+  }
   const lists = Object.entries(messages).map(([key, value]) => {
-    if (!KEYS.has(key))
-      throw new UsageError(`${place}: there is no key "${key}"`, { hint: `One of: kind, ${[...KEYS.keys()].toReversed().join(', ')}.` });
+    if (!KEYS.has(key)) {
+      throw new UsageError(`${place}: there is no key "${key}"`, {
+        hint: `One of: kind, ${[...KEYS.keys()].toReversed().join(', ')}.`,
+      });
+    }
     return [KEYS.get(key), messagesOf(`${place}.${key}`, value)];
   });
-  if (messages['enter'] === undefined && messages['holds'] === undefined)
+  if (messages['enter'] === undefined && messages['holds'] === undefined) {
     throw new UsageError(`${place}: it needs enter or holds`, { hint: EXAMPLE });
+  }
   return { name, kind, ...Object.fromEntries(lists) };
 };
 

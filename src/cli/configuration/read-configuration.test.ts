@@ -50,25 +50,34 @@ it('has the options of `run`, as a command line would give them', () => {
 });
 
 it.each([
-  ['env:\n  PORT: {listen} # free\n  HOSTS: ["a"]\n  EMPTY: ""', { flags: { env: { PORT: '{listen}', HOSTS: '["a"]', EMPTY: '' } } }],
+  [
+    'env:\n  PORT: {listen} # free\n  HOSTS: ["a"]\n  EMPTY: ""',
+    { flags: { env: { PORT: '{listen}', HOSTS: '["a"]', EMPTY: '' } } },
+  ],
   ['command: [app, --port, {listen}]', { command: ['app', '--port', '{listen}'] }],
-  ['call-answer: {"status": "paid", "n": 1}', { flags: { callAnswer: '{"status": "paid", "n": 1}' } }],
-  ...['\n  PATH:', `\n  PATH: \${PATH}`, ' [PATH=$PATH]', ' {PATH}'].map((form): [string, object] => [
-    `env:${form}`,
-    { flags: { env: { PATH: process.env['PATH'] } } },
-  ]),
+  [
+    'call-answer: {"status": "paid", "n": 1}',
+    { flags: { callAnswer: '{"status": "paid", "n": 1}' } },
+  ],
+  ...['\n  PATH:', `\n  PATH: \${PATH}`, ' [PATH=$PATH]', ' {PATH}'].map(
+    (form): [string, object] => [`env:${form}`, { flags: { env: { PATH: process.env['PATH'] } } }],
+  ),
 ])('reads %j as it is meant', (text, configuration) => {
   writeFileSync('redlock-chaos.yaml', text);
   expect(read()).toMatchObject(configuration);
 });
 
-it.each(['env:\n  URL: {work}/v1', 'command: [app, --port={listen}]', 'env:\n  A:\n    b: c', 'call-answer:\n  status: paid'])(
-  'asks for quotes in %j',
-  (text) => {
-    writeFileSync('redlock-chaos.yaml', text);
-    expect(read).toThrow(expect.objectContaining({ sentence: expect.stringMatching(/line \d.* in quotes/) }));
-  },
-);
+it.each([
+  'env:\n  URL: {work}/v1',
+  'command: [app, --port={listen}]',
+  'env:\n  A:\n    b: c',
+  'call-answer:\n  status: paid',
+])('asks for quotes in %j', (text) => {
+  writeFileSync('redlock-chaos.yaml', text);
+  expect(read).toThrow(
+    expect.objectContaining({ sentence: expect.stringMatching(/line \d.* in quotes/) }),
+  );
+});
 
 it('may end in .yml, unless both files exist', () => {
   writeFileSync('redlock-chaos.yml', 'jobs: 2');
@@ -78,10 +87,18 @@ it('may end in .yml, unless both files exist', () => {
 });
 
 it('may stand in package.json, but not in both', () => {
-  writeFileSync('package.json', JSON.stringify({ name: 'shop', 'redlock-chaos': { command: ['sh', '-c', 'x y'], jobs: 2, yes: true } }));
+  writeFileSync(
+    'package.json',
+    JSON.stringify({
+      name: 'shop',
+      'redlock-chaos': { command: ['sh', '-c', 'x y'], jobs: 2, yes: true },
+    }),
+  );
   expect(read()).toEqual({ command: ['sh', '-c', 'x y'], flags: { jobs: 2, yes: true } });
   writeFileSync('redlock-chaos.yaml', 'jobs: 2\n');
-  expect(read).toThrow(/^redlock-chaos\.yaml and the key redlock-chaos in package\.json both have options/);
+  expect(read).toThrow(
+    /^redlock-chaos\.yaml and the key redlock-chaos in package\.json both have options/,
+  );
 });
 
 it.each([
@@ -107,12 +124,17 @@ it.each([
 
 it('leaves out a scenario of its own that the command line skips', () => {
   writeFileSync('redlock-chaos.yaml', 'scenario: [baseline, latency]');
-  expect(withConfiguration({ flags: { skip: ['latency'] }, command: [] }, read()).flags.scenario).toEqual(['baseline']);
+  expect(
+    withConfiguration({ flags: { skip: ['latency'] }, command: [] }, read()).flags.scenario,
+  ).toEqual(['baseline']);
 });
 
 it('gives way to the command line', () => {
   writeFileSync('redlock-chaos.yaml', YAML);
-  const { flags, command } = withConfiguration({ flags: { scenario: ['latency'], ttl: 1_000, lock: ['redlock'] }, command: [] }, read());
+  const { flags, command } = withConfiguration(
+    { flags: { scenario: ['latency'], ttl: 1_000, lock: ['redlock'] }, command: [] },
+    read(),
+  );
   expect({ ...flags, command }).toMatchObject({
     scenario: ['latency'],
     skip: ['late-release'],
@@ -125,7 +147,9 @@ it('gives way to the command line', () => {
     flags: { on: 'sentinel' },
     command: ['./mine'],
   });
-  expect(withConfiguration({ flags: { replay: 'last' }, command: [] }, read(), () => undefined)).toEqual({
+  expect(
+    withConfiguration({ flags: { replay: 'last' }, command: [] }, read(), () => undefined),
+  ).toEqual({
     flags: { replay: 'last', env: { MODE: 'test' } },
     command: [],
   });
@@ -135,7 +159,8 @@ it('leaves out configured servers where the command line names others', () => {
   const server = ['127.0.0.1:4222'];
   const nodes = ['redis://127.0.0.1:6379'];
   const merged = (typed: Configuration['flags'], configured: Configuration['flags']) =>
-    withConfiguration({ flags: typed, command: ['./mine'] }, { flags: configured, command: [] }).flags;
+    withConfiguration({ flags: typed, command: ['./mine'] }, { flags: configured, command: [] })
+      .flags;
   expect(merged({ server }, { on: 'sentinel' })).toEqual({ server });
   expect(merged({ server }, { infra: 'external', nodes })).toEqual({ server });
   expect(merged({ on: 'sentinel' }, { server })).toEqual({ on: 'sentinel' });
@@ -147,16 +172,20 @@ it('leaves out configured servers where the command line names others', () => {
 it('names the servers of a repeated run only where it needs them', () => {
   const server = ['127.0.0.1:4222'];
   const repeated = (option: 'nodes' | 'server' | undefined) =>
-    withConfiguration({ flags: { replay: 'last' }, command: [] }, { flags: { server }, command: [] }, () => option).flags;
+    withConfiguration(
+      { flags: { replay: 'last' }, command: [] },
+      { flags: { server }, command: [] },
+      () => option,
+    ).flags;
   expect(repeated('server')).toEqual({ replay: 'last', server });
   expect(repeated('nodes')).toEqual({ replay: 'last' });
   expect(repeated(undefined)).toEqual({ replay: 'last' });
 });
 
-it.each(['stack: a.yml\nown-redis: redis://h\ntopology-file: b.yml\n', 'servers: a.yml\nnodes: redis://h\ncompose-file: b.yml\n'])(
-  'takes a renamed option under either name: %j',
-  (text) => {
-    writeFileSync('redlock-chaos.yaml', text);
-    expect(read().flags).toEqual({ servers: ['a.yml'], nodes: ['redis://h'], composeFile: 'b.yml' });
-  },
-);
+it.each([
+  'stack: a.yml\nown-redis: redis://h\ntopology-file: b.yml\n',
+  'servers: a.yml\nnodes: redis://h\ncompose-file: b.yml\n',
+])('takes a renamed option under either name: %j', (text) => {
+  writeFileSync('redlock-chaos.yaml', text);
+  expect(read().flags).toEqual({ servers: ['a.yml'], nodes: ['redis://h'], composeFile: 'b.yml' });
+});

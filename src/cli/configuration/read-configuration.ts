@@ -1,4 +1,7 @@
-/** `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json: options of `run` and `test` that need not be typed. */
+/**
+ * `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json: options of `run` and `test`
+ * that need not be typed.
+ */
 
 import { existsSync } from 'node:fs';
 import type { Option } from 'commander';
@@ -48,14 +51,29 @@ interface Entry {
 const entriesOfFile = (file: string): Entry[] => {
   const [source, lines] = [readSaved(file), new LineCounter()];
   // Every value is the text that a command line would have.
-  const document = parseDocument(source, { schema: 'failsafe', lineCounter: lines, logLevel: 'error' });
+  const document = parseDocument(source, {
+    schema: 'failsafe',
+    lineCounter: lines,
+    logLevel: 'error',
+  });
   const [problem] = [...document.errors, ...document.warnings];
-  if (problem && /(?<!["'].*)\{[\w.-]+\}/.test(source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? ''))
-    throw new UsageError(unreadable(file, problem).message, { hint: 'Put a value with a placeholder in quotes.', cause: problem });
+  if (
+    problem &&
+    /(?<!["'].*)\{[\w.-]+\}/.test(source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? '')
+  ) {
+    throw new UsageError(unreadable(file, problem).message, {
+      hint: 'Put a value with a placeholder in quotes.',
+      cause: problem,
+    });
+  }
   if (problem) throw unreadable(file, problem);
   const { contents } = document;
   if (contents === null) return [];
-  if (!isMap(contents)) throw new UsageError(`${file}: not a list of options`, { hint: 'Write one on each line, such as `on: sentinel`.' });
+  if (!isMap(contents)) {
+    throw new UsageError(`${file}: not a list of options`, {
+      hint: 'Write one on each line, such as `on: sentinel`.',
+    });
+  }
   restoreTexts(document, source);
   const values = document.toJS() as Readonly<Record<string, unknown>>;
   return contents.items.map(({ key }) => {
@@ -69,74 +87,130 @@ const entriesOfPackage = (): Entry[] => {
   const content = readJson(PACKAGE);
   const options = isRecord(content) ? content[KEY] : undefined;
   if (options === undefined) return [];
-  if (!isRecord(options)) throw new UsageError(`${PACKAGE}: ${KEY}: not an object`, { hint: 'Such as { "on": "sentinel" }.' });
-  return Object.entries(options).map(([name, value]) => ({ name, value, place: `${PACKAGE}, ${KEY}.${name}` }));
+  if (!isRecord(options)) {
+    throw new UsageError(`${PACKAGE}: ${KEY}: not an object`, {
+      hint: 'Such as { "on": "sentinel" }.',
+    });
+  }
+  return Object.entries(options).map(([name, value]) => ({
+    name,
+    value,
+    place: `${PACKAGE}, ${KEY}.${name}`,
+  }));
 };
 
 const readEntries = (): Entry[] => {
   const ofPackage = existsSync(PACKAGE) ? entriesOfPackage() : [];
   const [file, second] = CONFIGURATION_FILES.filter(existsSync);
   if (file === undefined) return ofPackage;
-  if (second !== undefined) throw new UsageError(`${file} and ${second} both exist`, { hint: 'Remove one of them.' });
-  if (ofPackage.length > 0)
-    throw new UsageError(`${file} and the key ${KEY} in ${PACKAGE} both have options`, { hint: 'Remove one of them.' });
+  if (second !== undefined) {
+    throw new UsageError(`${file} and ${second} both exist`, { hint: 'Remove one of them.' });
+  }
+  if (ofPackage.length > 0) {
+    throw new UsageError(`${file} and the key ${KEY} in ${PACKAGE} both have options`, {
+      hint: 'Remove one of them.',
+    });
+  }
   return entriesOfFile(file);
 };
 
 const textOf = (name: string, value: unknown): string => {
-  if ([value].flat().some(isRecord)) throw new UsageError(`${name}: it takes text, not a map`, { hint: 'Put the value in quotes.' });
+  if ([value].flat().some(isRecord)) {
+    throw new UsageError(`${name}: it takes text, not a map`, { hint: 'Put the value in quotes.' });
+  }
   return String(value ?? '');
 };
 
 /** As in a compose file, a variable whose value refers to itself is taken from the environment. */
-const withoutSelfReference = (text: string): string => text.replace(/^(\w+)=\$(?:\1|\{\1\})$/, '$1');
+const withoutSelfReference = (text: string): string =>
+  text.replace(/^(\w+)=\$(?:\1|\{\1\})$/, '$1');
 
 /** A list is an option that is repeated, and a map one that takes `name=value`. */
 const textsOf = (name: string, value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap((one) => textsOf(name, one));
   if (!isRecord(value) || name === 'call-answer') return [textOf(`--${name}`, value)];
   return Object.entries(value).map(([key, one]) =>
-    one === null ? key : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, one)}`,
+    one === null
+      ? key
+      : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, one)}`,
   );
 };
 
-/** Undefined for `false`. @throws UsageError if the option does not take the value */
+/**
+ * Undefined for `false`.
+ * @throws UsageError if the option does not take the value
+ */
 const parsedValue = (option: Option, { name, value }: Entry): unknown => {
-  const texts = textsOf(name, value).map((one) => (name === 'env' ? withoutSelfReference(one) : one));
+  const texts = textsOf(name, value).map((one) =>
+    name === 'env' ? withoutSelfReference(one) : one,
+  );
   const [text = ''] = texts;
-  if (!option.required && /^(?:true|false)$/i.test(text)) return text.toLowerCase() === 'true' || undefined;
-  if (!option.required && !option.optional) throw new UsageError(`--${name} ${text}: neither true nor false`);
+  if (!option.required && /^(?:true|false)$/i.test(text)) {
+    return text.toLowerCase() === 'true' || undefined;
+  }
+  if (!option.required && !option.optional) {
+    throw new UsageError(`--${name} ${text}: neither true nor false`);
+  }
   if (texts.every((one) => one === '')) throw new UsageError(`--${name}: it has no value`);
-  const parse = (one: string, before: unknown): unknown => (option.parseArg ? option.parseArg(one, before) : one);
+  const parse = (one: string, before: unknown): unknown =>
+    option.parseArg ? option.parseArg(one, before) : one;
   const parsed = texts.reduce<unknown>((before, one) => parse(one, before), undefined);
-  if (texts.length > 1 && typeof parsed !== 'object') throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
+  if (texts.length > 1 && typeof parsed !== 'object') {
+    throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
+  }
   return parsed;
 };
 
 /** What a command line leaves for later. Here the place in the file is still known. */
-const checkNames = ({ scenario = [], lock = [], expect, threshold = [] }: Partial<RunFlags>, scenarios: readonly Scenario[]): void => {
-  for (const name of scenario) if (name !== ALL && !isScenarioFile(name)) findByName('scenario', name, scenarios);
-  for (const name of lock) if (!isModule(name)) findByName('lock', name, LOCKS);
+const checkNames = (
+  { scenario = [], lock = [], expect, threshold = [] }: Partial<RunFlags>,
+  scenarios: readonly Scenario[],
+): void => {
+  for (const name of scenario) {
+    if (name !== ALL && !isScenarioFile(name)) findByName('scenario', name, scenarios);
+  }
+  for (const name of lock) {
+    if (!isModule(name)) findByName('lock', name, LOCKS);
+  }
   if (expect !== undefined) parseExpect(expect);
   for (const limit of threshold) parseThreshold(limit);
 };
 
 const commandOf = (value: unknown): readonly string[] => {
-  const words = Array.isArray(value) ? value.map((word) => textOf(COMMAND, word)) : textOf(COMMAND, value).trim().split(/\s+/);
-  if (!Array.isArray(value) && /["'\\]/.test(String(value)))
-    throw new UsageError(`${COMMAND}: quotes are not read here`, { hint: 'Write a list of words: [python, worker.py].' });
-  if (!words[0]) throw new UsageError(`${COMMAND}: it names no program`, { hint: 'Such as `command: python worker.py`.' });
+  const words = Array.isArray(value)
+    ? value.map((word) => textOf(COMMAND, word))
+    : textOf(COMMAND, value).trim().split(/\s+/);
+  if (!Array.isArray(value) && /["'\\]/.test(String(value))) {
+    throw new UsageError(`${COMMAND}: quotes are not read here`, {
+      hint: 'Write a list of words: [python, worker.py].',
+    });
+  }
+  if (!words[0]) {
+    throw new UsageError(`${COMMAND}: it names no program`, {
+      hint: 'Such as `command: python worker.py`.',
+    });
+  }
   return words;
 };
 
-/** `options`: those of `run`. @throws UsageError naming the file, the place in it, and what is wrong there */
-export const readConfiguration = (options: readonly Option[], scenarios: readonly Scenario[]): Configuration => {
+/**
+ * `options`: those of `run`.
+ * @throws UsageError naming the file, the place in it, and what is wrong there
+ */
+export const readConfiguration = (
+  options: readonly Option[],
+  scenarios: readonly Scenario[],
+): Configuration => {
   const ofTest = testOptions();
-  const known = [...options, ...ofTest].filter(({ long }) => long && !ONLY_TYPED.includes(long.slice(2)));
+  const known = [...options, ...ofTest].filter(
+    ({ long }) => long && !ONLY_TYPED.includes(long.slice(2)),
+  );
   let configuration: Configuration = { flags: {}, command: [] };
   const entries = readEntries().filter(({ name }) => name !== SOURCES);
-  const hasScenarioFile = entries.some(({ name, value }) => name === 'scenario' && textsOf(name, value).some(isScenarioFile));
-  for (const entry of entries)
+  const hasScenarioFile = entries.some(
+    ({ name, value }) => name === 'scenario' && textsOf(name, value).some(isScenarioFile),
+  );
+  for (const entry of entries) {
     try {
       if (entry.name === COMMAND) {
         configuration = { ...configuration, command: commandOf(entry.value) };
@@ -149,12 +223,15 @@ export const readConfiguration = (options: readonly Option[], scenarios: readonl
       const flag: Partial<RunFlags> = { [option.attributeName()]: value };
       checkNames(flag, scenarios);
       // A scenario file may have other names.
-      if (!hasScenarioFile) for (const name of flag.skip ?? []) findByName('scenario', name, scenarios);
+      if (!hasScenarioFile) {
+        for (const name of flag.skip ?? []) findByName('scenario', name, scenarios);
+      }
       const part = ofTest.includes(option) ? 'ofTest' : 'flags';
       configuration = { ...configuration, [part]: { ...configuration[part], ...flag } };
     } catch (cause) {
       throw placed(entry, cause);
     }
+  }
   return configuration;
 };
 
@@ -171,13 +248,21 @@ export const readLogSources = (): LogSource[] => {
 
 const placed = ({ place }: Entry, cause: unknown): unknown =>
   cause instanceof UsageError
-    ? new UsageError(`${place}: ${cause.message}`, { ...(cause.hint !== undefined && { hint: cause.hint }), cause })
+    ? new UsageError(`${place}: ${cause.message}`, {
+        ...(cause.hint !== undefined && { hint: cause.hint }),
+        cause,
+      })
     : cause;
 
 const unknownOption = (name: string, known: readonly Option[]): UsageError => {
   if (ONLY_TYPED.includes(name)) return new UsageError(`--${name} is for the command line alone`);
-  const near = similarName(name, [COMMAND, SOURCES, ...known.filter(({ hidden }) => !hidden).map(({ long = '' }) => long.slice(2))]);
+  const near = similarName(name, [
+    COMMAND,
+    SOURCES,
+    ...known.filter(({ hidden }) => !hidden).map(({ long = '' }) => long.slice(2)),
+  ]);
   return new UsageError(`\`run\` has no option "${name}"`, {
-    hint: near === undefined ? '`redlock-chaos run --help` lists them all.' : `Did you mean ${near}?`,
+    hint:
+      near === undefined ? '`redlock-chaos run --help` lists them all.' : `Did you mean ${near}?`,
   });
 };

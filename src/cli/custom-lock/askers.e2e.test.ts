@@ -32,11 +32,15 @@ const { there, env } = ownLock('python');
 it.runIf(there)("Python's starter for asyncio", { tags: ['quick'] }, async () => {
   const options = ['--on', 'single', '--infra', 'local', '--retries', '0', '--json'];
   const program = ['python3', starterFile('python', 'async_worker.py')];
-  using command = new RunningCommand(['run', './askers.yaml', ...options, '--', ...program], env, { 'askers.yaml': SCENARIO });
+  using command = new RunningCommand(['run', './askers.yaml', ...options, '--', ...program], env, {
+    'askers.yaml': SCENARIO,
+  });
   const { runs } = JSON.parse((await command.finished).stdout);
   expectRuns(runs, [{ verdict: 'holds' }]);
   const lines = readFileSync(join(runs[0].folder, 'history.jsonl'), 'utf8').trimEnd().split('\n');
-  const events = lines.map((line) => JSON.parse(line)).filter(({ type }) => type === 'cancel' || type === 'death');
+  const events = lines
+    .map((line) => JSON.parse(line))
+    .filter(({ type }) => type === 'cancel' || type === 'death');
   expect(events).toMatchObject([
     { type: 'cancel', writer: 'c1/2', f: 'acquire' },
     { type: 'cancel', writer: 'c1/2', f: 'release' },

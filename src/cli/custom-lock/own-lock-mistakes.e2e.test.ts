@@ -20,7 +20,13 @@ afterAll(async () => {
 });
 
 it.concurrent.each([
-  ['ignores a refusal', 'baseline', loop(`${SET} >/dev/null`, FREE_OWN), 'split-brain', /entered, and no server had granted it the lock/],
+  [
+    'ignores a refusal',
+    'baseline',
+    loop(`${SET} >/dev/null`, FREE_OWN),
+    'split-brain',
+    /entered, and no server had granted it the lock/,
+  ],
   [
     'releases the lock of another holder',
     'late-release',
@@ -29,13 +35,28 @@ it.concurrent.each([
     /c\d deleted orders on redis-1, and the key was c\d's/,
   ],
 ])('a lock that %s', async (_, scenario, script, overlap, why) => {
-  const words = ['run', scenario, '--on', 'single', '--ttl', '5000', '--infra', 'local', '--json', '--', 'sh', 'worker.sh'];
+  const words = [
+    'run',
+    scenario,
+    '--on',
+    'single',
+    '--ttl',
+    '5000',
+    '--infra',
+    'local',
+    '--json',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
   using command = new RunningCommand(words, {}, { 'worker.sh': script });
   const { code, stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
   const { runs } = JSON.parse(stdout) as { runs: RunResult[] };
   expectRuns(runs, [{ verdict: 'violated', asExpected: false }]);
-  const overlaps = runs.flatMap(({ checks }) => checks.flatMap(({ findings }) => findings.map((finding) => finding.class)));
+  const overlaps = runs.flatMap(({ checks }) =>
+    checks.flatMap(({ findings }) => findings.map((finding) => finding.class)),
+  );
   expect(overlaps).toContain(overlap);
   expect(runs[0]?.outcome.join(' ')).toMatch(why);
   expect(code).toBe(1);
@@ -62,13 +83,26 @@ it.concurrent('a lock that takes an error for a grant', async () => {
   using command = new RunningCommand(words, {}, { 'worker.sh': script });
   const { runs } = JSON.parse((await command.finished).stdout) as { runs: RunResult[] };
   expectRuns(runs, [{ verdict: 'violated', exitCode: 1 }]);
-  expect(runs[0]?.outcome.join(' ')).toMatch(/entered while too few servers were running to grant the lock/);
+  expect(runs[0]?.outcome.join(' ')).toMatch(
+    /entered while too few servers were running to grant the lock/,
+  );
 });
 
 it.concurrent('a lock whose fencing counter expires grants a token twice, and the counter is not taken for its key', async () => {
   const count = `fencing=$(${REDIS} incr fence); ${REDIS} pexpire fence 300 >/dev/null`;
   const script = `while true; do turn=$((turn + 1)); echo "try orders"; read x; ${UNTIL_OURS}; ${count}; echo "enter orders fencing=$fencing"; read x; sleep 0.4; ${FREE_OWN}; done`;
-  const words = ['run', 'baseline', '--on', 'single', '--infra', 'local', '--json', '--', 'sh', 'worker.sh'];
+  const words = [
+    'run',
+    'baseline',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
   using command = new RunningCommand(words, {}, { 'worker.sh': script });
   const { runs } = JSON.parse((await command.finished).stdout) as { runs: RunResult[] };
   expectRuns(runs, [{ verdict: 'violated', exitCode: 1 }]);
@@ -104,10 +138,26 @@ it.concurrent('a lock that uses three of five servers is tested on three, where 
 });
 
 it.concurrent('a lock that uses one of five independent servers is refused', async () => {
-  const words = ['run', 'baseline', '--on', 'independent', '--infra', 'local', '--', 'sh', 'worker.sh'];
-  using command = new RunningCommand(words, {}, { 'worker.sh': `REDIS_URL=\${REDIS_URLS%%,*}\n${loop(UNTIL_OURS, FREE_OWN)}` });
+  const words = [
+    'run',
+    'baseline',
+    '--on',
+    'independent',
+    '--infra',
+    'local',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
+  using command = new RunningCommand(
+    words,
+    {},
+    { 'worker.sh': `REDIS_URL=\${REDIS_URLS%%,*}\n${loop(UNTIL_OURS, FREE_OWN)}` },
+  );
   const { code, stderr } = await command.finished;
-  expect(stderr).toMatch(/keeps its key only on redis-1, out of 5 independent Redis servers, and that is no majority.*--on single/);
+  expect(stderr).toMatch(
+    /keeps its key only on redis-1, out of 5 independent Redis servers, and that is no majority.*--on single/,
+  );
   expect(code).toBe(64);
 });
 
@@ -116,7 +166,17 @@ it.concurrent('a program that connects past its link is refused in the preflight
   const script = `address=\${REDIS_URL#redis://}
 exec 3<>"/dev/tcp/\${address%:*}/$(redis-cli -u "$REDIS_URL" config get port | tail -n 1)"
 ${loop(UNTIL_OURS, FREE_OWN)}`;
-  const words = ['run', 'baseline', '--on', 'single', '--infra', 'local', '--', 'bash', 'worker.sh'];
+  const words = [
+    'run',
+    'baseline',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--',
+    'bash',
+    'worker.sh',
+  ];
   using command = new RunningCommand(words, {}, { 'worker.sh': script });
   const { code, stderr } = await command.finished;
   expect(stderr).toMatch(/is connected to redis-1, but not by the address that it was given/);
@@ -143,11 +203,26 @@ stories:
 `;
 
 it.concurrent('a program that connects past its link after a cut ends the command, and is not run again', async () => {
-  const words = ['run', 'baseline,./cut-off.yaml', '--on', 'single', '--infra', 'local', '--env', 'SILENT=another-way'];
-  using command = new RunningCommand([...words, '--', 'node', 'worker.mjs'], {}, { 'worker.mjs': RENEWING_LOCK, 'cut-off.yaml': CUT_OFF });
+  const words = [
+    'run',
+    'baseline,./cut-off.yaml',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--env',
+    'SILENT=another-way',
+  ];
+  using command = new RunningCommand(
+    [...words, '--', 'node', 'worker.mjs'],
+    {},
+    { 'worker.mjs': RENEWING_LOCK, 'cut-off.yaml': CUT_OFF },
+  );
   const { code, stderr } = await command.finished;
   expect(stderr).toMatch(/c1 is connected to redis-1 past its link/);
-  expect(command.results.filter(({ scenario }) => scenario === 'cut-off')).toMatchObject([{ asExpected: false, exitCode: 64 }]);
+  expect(command.results.filter(({ scenario }) => scenario === 'cut-off')).toMatchObject([
+    { asExpected: false, exitCode: 64 },
+  ]);
   expect(code).toBe(64);
 });
 
@@ -202,7 +277,9 @@ it.concurrent('a module on etcd that takes the lock from its holder', async () =
   const { runs } = JSON.parse(stdout) as { runs: RunResult[] };
   expectRuns(runs, [{ verdict: 'violated', asExpected: false }]);
   expect(runs[0]?.topology).toBe('etcd-single');
-  expect(runs[0]?.checks.flatMap(({ findings }) => findings.map((finding) => finding.class))).toContain('split-brain');
+  expect(
+    runs[0]?.checks.flatMap(({ findings }) => findings.map((finding) => finding.class)),
+  ).toContain('split-brain');
   expect(code).toBe(1);
 });
 

@@ -1,4 +1,7 @@
-/** Custom locks that fail in the preflight: the error names the mistake in one line, and nothing is left behind. */
+/**
+ * Custom locks that fail in the preflight: the error names the mistake in one line, and nothing is
+ * left behind.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { type Finished, leftBehind, RunningCommand } from '../command.fixture.ts';
@@ -6,7 +9,8 @@ import { expectRuns } from '../expect-run.fixture.ts';
 
 const SET = 'redis-cli -u "$REDIS_URL" set orders x NX PX 60000 | grep -q OK';
 
-const PERMIT = 'redis-cli -u "$REDIS_URL" eval "return redis.call(\'SET\', KEYS[1], (redis.call(\'GET\', KEYS[1]) or 3) - 1)" 1 permits';
+const PERMIT =
+  'redis-cli -u "$REDIS_URL" eval "return redis.call(\'SET\', KEYS[1], (redis.call(\'GET\', KEYS[1]) or 3) - 1)" 1 permits';
 
 afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
@@ -23,14 +27,33 @@ const commandOf = (pid: string): string => {
 };
 
 const runProgram = async (script: string, ...words: readonly string[]): Promise<Finished> => {
-  const line = ['run', 'baseline', '--on', 'single', '--infra', 'local', ...words, '--', 'sh', 'worker.sh'];
+  const line = [
+    'run',
+    'baseline',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    ...words,
+    '--',
+    'sh',
+    'worker.sh',
+  ];
   using command = new RunningCommand(line, {}, { 'worker.sh': script });
   const finished = await command.finished;
-  return { ...finished, stderr: finished.stderr.slice(finished.stderr.lastIndexOf('redlock-chaos: ')).trimEnd() };
+  return {
+    ...finished,
+    stderr: finished.stderr.slice(finished.stderr.lastIndexOf('redlock-chaos: ')).trimEnd(),
+  };
 };
 
 it.concurrent.each([
-  ['ends at once', 'echo "no such module" >&2; exit 3', 4, /it ended with code 3; its last line: no such module/],
+  [
+    'ends at once',
+    'echo "no such module" >&2; exit 3',
+    4,
+    /it ended with code 3; its last line: no such module/,
+  ],
   [
     'ends while it holds the lock',
     `echo "try orders"; read x; ${SET}; echo "enter orders"; echo "no longer mine" >&2; exit 3`,
@@ -75,7 +98,12 @@ it.concurrent.each([
     64,
     /entered orders with fencing=0x2g, and that is no whole number\. .*such as fencing=12/,
   ],
-  ['does not print `try`', `${SET}; echo "enter orders"; read x; sleep 7531`, 64, /printed `enter orders` without `try orders` before/],
+  [
+    'does not print `try`',
+    `${SET}; echo "enter orders"; read x; sleep 7531`,
+    64,
+    /printed `enter orders` without `try orders` before/,
+  ],
   [
     'releases its lock before it enters',
     `echo "try orders"; read x; ${SET}; redis-cli -u "$REDIS_URL" del orders; echo "enter orders"; read x; sleep 7531`,
@@ -124,7 +152,8 @@ it('a reentrant program whose inner release frees the lock is run, and is not sa
 });
 
 it('a program that does not renew its lease: a scenario about renewal is skipped, or refused if it is the only one', async () => {
-  const take = 'until redis-cli -u "$REDIS_URL" set orders $$ NX PX "$LOCK_TTL_MS" | grep -q OK; do sleep 0.01; done';
+  const take =
+    'until redis-cli -u "$REDIS_URL" set orders $$ NX PX "$LOCK_TTL_MS" | grep -q OK; do sleep 0.01; done';
   const script = `while true; do echo "try orders"; read x; ${take}; echo "enter orders"; read x; redis-cli -u "$REDIS_URL" del orders; done`;
   const run = async (scenarios: string) => {
     using command = new RunningCommand(
@@ -146,7 +175,10 @@ it('a program that does not renew its lease: a scenario about renewal is skipped
 
 it('a program that ignores SIGTERM, and leaves child processes behind', async () => {
   const turn = `echo "try orders"; read x; until ${SET}; do sleep 0.01; done; echo "enter orders"; read x; redis-cli -u "$REDIS_URL" del orders >/dev/null`;
-  const { stdout } = await runProgram(`trap '' TERM; sleep 7531 & while true; do ${turn}; done`, '--json');
+  const { stdout } = await runProgram(
+    `trap '' TERM; sleep 7531 & while true; do ${turn}; done`,
+    '--json',
+  );
   expectRuns(JSON.parse(stdout).runs, [{ verdict: 'holds', exitCode: 0 }]);
 });
 
@@ -157,7 +189,17 @@ module.exports = ({ url, contender }) => {
   return { acquire: (key) => redis.set(key, contender, 'PX', 60000, 'NX').then((ok) => ok && key), release: (key) => redis.del(key) };
 };`;
   const NODE_PATH = new URL('../../../node_modules', import.meta.url).pathname;
-  const words = ['run', 'baseline', '--lock', './lock.cjs', '--on', 'single', '--infra', 'local', '--json'];
+  const words = [
+    'run',
+    'baseline',
+    '--lock',
+    './lock.cjs',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+  ];
   using command = new RunningCommand(words, { NODE_PATH }, { 'lock.cjs': module });
   const { stdout, stderr } = await command.finished;
   if (stdout === '') throw new Error(stderr);
@@ -165,28 +207,53 @@ module.exports = ({ url, contender }) => {
 });
 
 it.each([
-  ['no such program', ['--on', 'single', '--', 'no-such-program'], /no-such-program: there is no such program/],
-  ['no --on', ['--', 'sh'], /which servers is this lock for\? --on single, or --on sentinel, or --on independent/],
-  ['--on without a custom lock', ['baseline', '--on', 'single'], /--on single: which lock\? Name a module/],
+  [
+    'no such program',
+    ['--on', 'single', '--', 'no-such-program'],
+    /no-such-program: there is no such program/,
+  ],
+  [
+    'no --on',
+    ['--', 'sh'],
+    /which servers is this lock for\? --on single, or --on sentinel, or --on independent/,
+  ],
+  [
+    '--on without a custom lock',
+    ['baseline', '--on', 'single'],
+    /--on single: which lock\? Name a module/,
+  ],
   ['no such module', ['--lock', './nowhere.mjs'], /nowhere\.mjs: there is no such file/],
-  ['a module without a lock', ['--lock', './empty.mjs'], /empty\.mjs: its default export is not a function/],
+  [
+    'a module without a lock',
+    ['--lock', './empty.mjs'],
+    /empty\.mjs: its default export is not a function/,
+  ],
   [
     '--accept without a reason',
     ['baseline', '--accept', 'baseline', '--on', 'single', '--', 'sh'],
     /--accept baseline: the reason is missing/,
   ],
 ])('%s', async (_, words, message) => {
-  using command = new RunningCommand(['run', ...words], {}, { 'empty.mjs': 'export const on = "single";' });
+  using command = new RunningCommand(
+    ['run', ...words],
+    {},
+    { 'empty.mjs': 'export const on = "single";' },
+  );
   const { code, stderr } = await command.finished;
   expect(stderr).toMatch(message);
   expect(code).toBe(64);
 });
 
 it.concurrent('the preflight says what it waits for while a program is always refused', async () => {
-  const script = 'while true; do echo "try orders"; read x; echo "READONLY replica"; echo "refused orders"; done';
+  const script =
+    'while true; do echo "try orders"; read x; echo "READONLY replica"; echo "refused orders"; done';
   const words = ['run', 'baseline', '--on', 'single', '--infra', 'local', '--', 'sh', 'worker.sh'];
   using command = new RunningCommand(words, {}, { 'worker.sh': script });
-  await command.says('is refused its lock, although no other copy has it. Its last line: READONLY replica');
+  await command.says(
+    'is refused its lock, although no other copy has it. Its last line: READONLY replica',
+  );
   command.child.kill('SIGINT');
-  expect((await command.finished).stderr).toContain('preflight, waiting for its first copy to get the lock');
+  expect((await command.finished).stderr).toContain(
+    'preflight, waiting for its first copy to get the lock',
+  );
 });

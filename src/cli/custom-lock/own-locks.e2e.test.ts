@@ -1,4 +1,6 @@
-/** Custom locks in several languages, each with a popular client: every run has the known verdict. */
+/**
+ * Custom locks in several languages, each with a popular client: every run has the known verdict.
+ */
 // @module-tag long
 // @module-tag prepared
 import { afterAll, expect, it } from 'vitest';
@@ -15,7 +17,10 @@ afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
-/** One lock runs every scenario that matters for programs. The others show that their client starts and finds its servers. */
+/**
+ * One lock runs every scenario that matters for programs. The others show that their client starts
+ * and finds its servers.
+ */
 const LOCKS = [
   ['python', 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
   ['node', 'sentinel', { failover: NOT_SAFE }],
@@ -32,7 +37,11 @@ const LOCKS = [
   ['predis', 'single', { baseline: SAFE, 'pause-holder': NOT_SAFE }],
   ['cluster', 'cluster', { failover: NOT_SAFE }],
   // The lock belongs to a connection: a stopped holder keeps it, and a standby has no copy of it.
-  ['postgres', 'postgresql-single', { baseline: SAFE, 'pause-holder': SAFE, 'crash-restart': NOT_SAFE }],
+  [
+    'postgres',
+    'postgresql-single',
+    { baseline: SAFE, 'pause-holder': SAFE, 'crash-restart': NOT_SAFE },
+  ],
   ['postgres', 'postgresql', { failover: NOT_SAFE }],
   ['zookeeper', 'zookeeper-single', { 'pause-holder': NOT_SAFE, 'cut-off-briefly': SAFE }],
   ['zookeeper', 'zookeeper', { failover: SAFE }],
@@ -53,19 +62,30 @@ const CLASSES: Readonly<Record<string, string>> = {
 };
 
 const classesOf = ({ checks }: RunResult): readonly string[] =>
-  checks.flatMap(({ findings }) => findings.flatMap((finding) => (finding.counts && finding.class ? [finding.class] : [])));
+  checks.flatMap(({ findings }) =>
+    findings.flatMap((finding) => (finding.counts && finding.class ? [finding.class] : [])),
+  );
 
-for (const mode of MODES)
+for (const mode of MODES) {
   for (const [language, on, outcomes] of LOCKS) {
-    // In Docker, servers have other addresses. A few clients are enough there: one for each way to find the servers.
-    const expected = Object.entries(outcomes).filter(([scenario]) => mode === 'local' || scenario === 'failover');
-    if (expected.length === 0 || (mode === 'docker' && !['python', 'module', 'postgres'].includes(language))) continue;
+    // In Docker, servers have other addresses. A few clients are enough there: one for each way to
+    // find the servers.
+    const expected = Object.entries(outcomes).filter(
+      ([scenario]) => mode === 'local' || scenario === 'failover',
+    );
+    if (
+      expected.length === 0 ||
+      (mode === 'docker' && !['python', 'module', 'postgres'].includes(language))
+    ) {
+      continue;
+    }
     const { there, words, env } = ownLock(language);
     const isQuick = mode === 'local' && QUICK.includes(`${language} on ${on}`);
     const isNightly =
       mode === 'docker'
         ? language !== 'python'
-        : NIGHTLY_STARTERS.includes(language) || LOCKS.some(([, other]) => other === `${on}-single`);
+        : NIGHTLY_STARTERS.includes(language) ||
+          LOCKS.some(([, other]) => other === `${on}-single`);
     it.runIf(there).concurrent(
       `${language} on ${on}, in ${mode} mode`,
       { tags: isQuick ? ['quick'] : isNightly ? ['nightly'] : [] },
@@ -74,7 +94,21 @@ for (const mode of MODES)
         // On a busy machine it takes a while to kill a server, and a hold must not end before that.
         const lease = on === 'independent' ? ['--ttl', '6000'] : [];
         using command = new RunningCommand(
-          ['run', scenarios, '--on', on, '--infra', mode, '--jobs', '1', '--retries', '0', '--json', ...lease, ...words],
+          [
+            'run',
+            scenarios,
+            '--on',
+            on,
+            '--infra',
+            mode,
+            '--jobs',
+            '1',
+            '--retries',
+            '0',
+            '--json',
+            ...lease,
+            ...words,
+          ],
           env,
         );
         const { code, stdout, stderr } = await command.finished;
@@ -84,7 +118,12 @@ for (const mode of MODES)
         const outcomesWanted = expected.map(([, outcome]) => outcome);
         expectRuns(runs, outcomesWanted);
         expect(code).toBe(outcomesWanted.includes(NOT_SAFE) ? 1 : 0);
-        for (const run of runs) if (run.verdict === 'violated') expect([...new Set(classesOf(run))]).toEqual([CLASSES[run.scenario]]);
+        for (const run of runs) {
+          if (run.verdict === 'violated') {
+            expect([...new Set(classesOf(run))]).toEqual([CLASSES[run.scenario]]);
+          }
+        }
       },
     );
   }
+}

@@ -23,13 +23,26 @@ it.each([
   ['nothing', ''],
   ['a process', `${CHILD} >/dev/null 2>&1 &\n`],
 ])('a program that ends and leaves %s behind', async (_, firstLine) => {
-  const words = ['run', 'pause-holder', '--on', 'single', '--infra', 'local', '--json', '--', 'sh', 'worker.sh'];
+  const words = [
+    'run',
+    'pause-holder',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
   using command = new RunningCommand(words, {}, { 'worker.sh': firstLine + PROGRAM });
   const { runs } = JSON.parse((await command.finished).stdout);
   expectRuns(runs, [{ verdict: 'violated' }]);
   const history = readFileSync(join(runs[0].folder, 'history.jsonl'), 'utf8').trimEnd().split('\n');
   const deaths = history.map((line) => JSON.parse(line)).filter(({ type }) => type === 'death');
   expect(deaths[0]).toMatchObject({ of: 1, code: null, signal: null });
-  expect([...processTable.commands().values()].filter((line) => line.startsWith(CHILD))).toEqual([]);
+  expect([...processTable.commands().values()].filter((line) => line.startsWith(CHILD))).toEqual(
+    [],
+  );
   expect(await leftBehind()).toEqual([]);
 });

@@ -1,4 +1,7 @@
-/** Real libraries that promise more than a mutex, as their starters use them: every run has the verdict that `docs/which-lock.md` states. */
+/**
+ * Real libraries that promise more than a mutex, as their starters use them: every run has the
+ * verdict that `docs/which-lock.md` states.
+ */
 // @module-tag nightly
 // @module-tag long
 // @module-tag prepared
@@ -13,7 +16,10 @@ const NOT_SAFE = { verdict: 'violated', asExpected: false } as const;
 
 const shedLock = ownLock('once-per');
 /** A failover must fit into half a period. */
-const slowShedLock = { ...shedLock, words: shedLock.words.with(shedLock.words.indexOf('--once-per') + 1, '15s') };
+const slowShedLock = {
+  ...shedLock,
+  words: shedLock.words.with(shedLock.words.indexOf('--once-per') + 1, '15s'),
+};
 
 afterAll(async () => {
   expect(await leftBehind()).toEqual([]);
@@ -21,15 +27,40 @@ afterAll(async () => {
 
 /** The first two mostly wait, for leases and periods of 15 s. */
 const LIBRARIES = [
-  ["client-go's election", ownLock('election'), 'kubernetes', { baseline: SAFE, 'pause-holder': NOT_SAFE }],
-  ['a job behind ShedLock, with a long period,', slowShedLock, 'postgresql', { failover: NOT_SAFE }],
-  ["Curator's semaphore", ownLock('curator'), 'zookeeper', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: SAFE }],
-  ["Redisson's read-write lock", ownLock('read-write'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
-  ["redis-semaphore's semaphore", ownLock('semaphore'), 'sentinel', { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE }],
+  [
+    "client-go's election",
+    ownLock('election'),
+    'kubernetes',
+    { baseline: SAFE, 'pause-holder': NOT_SAFE },
+  ],
+  [
+    'a job behind ShedLock, with a long period,',
+    slowShedLock,
+    'postgresql',
+    { failover: NOT_SAFE },
+  ],
+  [
+    "Curator's semaphore",
+    ownLock('curator'),
+    'zookeeper',
+    { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: SAFE },
+  ],
+  [
+    "Redisson's read-write lock",
+    ownLock('read-write'),
+    'sentinel',
+    { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE },
+  ],
+  [
+    "redis-semaphore's semaphore",
+    ownLock('semaphore'),
+    'sentinel',
+    { baseline: SAFE, 'pause-holder': NOT_SAFE, failover: NOT_SAFE },
+  ],
   ['a job behind ShedLock', shedLock, 'postgresql', { baseline: SAFE, 'pause-holder': SAFE }],
 ] as const;
 
-for (const [library, { there, words }, on, outcomes] of LIBRARIES)
+for (const [library, { there, words }, on, outcomes] of LIBRARIES) {
   it.runIf(there).concurrent(`${library} on ${on}`, async () => {
     const scenarios = Object.keys(outcomes).join();
     using command = new RunningCommand([
@@ -53,3 +84,4 @@ for (const [library, { there, words }, on, outcomes] of LIBRARIES)
     // Each failure is a limit of its servers or of leases, and no bug of the library.
     expect(runs.flatMap(({ mistakes = [] }) => mistakes)).toEqual([]);
   });
+}

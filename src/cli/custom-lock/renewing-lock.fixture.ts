@@ -1,6 +1,7 @@
 /**
- * A program with a correct lock on one Redis, which renews its lease early. SILENT decides what it does when its server is silent. By default it
- * keeps working. With `tells` it reports that the lock is lost. With `another-way` it connects past its link, to the server's own port.
+ * A program with a correct lock on one Redis, which renews its lease early. SILENT decides what it
+ * does when its server is silent. By default it keeps working. With `tells` it reports that the
+ * lock is lost. With `another-way` it connects past its link, to the server's own port.
  */
 export const RENEWING_LOCK = `
 import { connect } from 'node:net';

@@ -1,4 +1,7 @@
-/** A program that chooses its own keys passes only if its copies competed for a key, and if each job kept its lock. */
+/**
+ * A program that chooses its own keys passes only if its copies competed for a key, and if each job
+ * kept its lock.
+ */
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
@@ -19,10 +22,12 @@ done
 `;
 
 const baseline = (env: Readonly<Record<string, string>>): RunningCommand => {
-  const variables = Object.entries({ KEYS: '1000000000', LEASE: '20000', WORK: '0.6', ...env }).flatMap(([name, value]) => [
-    '--env',
-    `${name}=${value}`,
-  ]);
+  const variables = Object.entries({
+    KEYS: '1000000000',
+    LEASE: '20000',
+    WORK: '0.6',
+    ...env,
+  }).flatMap(([name, value]) => ['--env', `${name}=${value}`]);
   const words = [
     'run',
     'baseline',

@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { DEFAULTS, type RunFlags } from '../run-flags.ts';
 import { serviceOptionsIn, wordsOfService } from './service-options.ts';
 
-const optionsOf = (flags: Partial<RunFlags>, ...command: string[]) => serviceOptionsIn({ ...DEFAULTS, ...flags }, command);
+const optionsOf = (flags: Partial<RunFlags>, ...command: string[]) =>
+  serviceOptionsIn({ ...DEFAULTS, ...flags }, command);
 
 it('takes a program for a service if it has a port or an option of one', () => {
   expect(optionsOf({}, 'shop')).toBeUndefined();
@@ -13,7 +14,14 @@ it('takes a program for a service if it has a port or an option of one', () => {
 });
 
 it('writes the options for the command that repeats a find', () => {
-  expect(wordsOfService({ load: 'curl x', enter: ['a', 'b'] })).toEqual(['--load', 'curl x', '--enter', 'a', '--enter', 'b']);
+  expect(wordsOfService({ load: 'curl x', enter: ['a', 'b'] })).toEqual([
+    '--load',
+    'curl x',
+    '--enter',
+    'a',
+    '--enter',
+    'b',
+  ]);
 });
 
 it.each<[Partial<RunFlags>, string[], string]>([

@@ -3,8 +3,18 @@
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
 import { UsageError } from '../../model/errors.ts';
-import { hasInvariant, LISTEN, SERVICE_OPTIONS, type ServiceOptions, timeIn } from '../../model/service.ts';
-import { placeholderNamesIn, templatesOf, templateTextsOf } from '../../testbed/drivers/placeholders.ts';
+import {
+  hasInvariant,
+  LISTEN,
+  SERVICE_OPTIONS,
+  type ServiceOptions,
+  timeIn,
+} from '../../model/service.ts';
+import {
+  placeholderNamesIn,
+  templatesOf,
+  templateTextsOf,
+} from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
 import { routeOf } from '../../workloads/application/witness/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
@@ -13,59 +23,103 @@ import { anyServerOption, type RunFlags } from '../run-flags.ts';
 /** The options as they are typed. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
   SERVICE_OPTIONS.flatMap((name) =>
-    [options[name] ?? []].flat().flatMap((value) => [flagOf(name), typeof value === 'number' ? `${value / 1_000}s` : value]),
+    [options[name] ?? []]
+      .flat()
+      .flatMap((value) => [flagOf(name), typeof value === 'number' ? `${value / 1_000}s` : value]),
   );
 
 const checkInvariants = (flags: RunFlags): void => {
-  for (const name of ['verify', 'verifySql'] as const)
-    if (flags[name]?.some((text) => text.trim() === '')) throw new UsageError(`${flagOf(name)}: it is empty`);
-  if (flags.settle !== undefined && !hasInvariant(flags))
-    throw new UsageError('--settle is the time for an invariant, and none is given', { hint: 'Add --verify-sql or --verify.' });
-  if (hasInvariant(flags) && flags.infra === 'external')
-    throw new UsageError('each trial of an invariant needs fresh data, and your servers run already', {
-      hint: "Let the test start them: --on, --data, --server 'COMMAND' or --stack.",
+  for (const name of ['verify', 'verifySql'] as const) {
+    if (flags[name]?.some((text) => text.trim() === '')) {
+      throw new UsageError(`${flagOf(name)}: it is empty`);
+    }
+  }
+  if (flags.settle !== undefined && !hasInvariant(flags)) {
+    throw new UsageError('--settle is the time for an invariant, and none is given', {
+      hint: 'Add --verify-sql or --verify.',
     });
+  }
+  if (hasInvariant(flags) && flags.infra === 'external') {
+    throw new UsageError(
+      'each trial of an invariant needs fresh data, and your servers run already',
+      {
+        hint: "Let the test start them: --on, --data, --server 'COMMAND' or --stack.",
+      },
+    );
+  }
 };
 
 const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
 
-const checkJobOptions = ({ delivery, jobDeadline, grace, oncePer, leader, load = '' }: RunFlags): void => {
+const checkJobOptions = ({
+  delivery,
+  jobDeadline,
+  grace,
+  oncePer,
+  leader,
+  load = '',
+}: RunFlags): void => {
   timeIn('--job-deadline', jobDeadline);
   timeIn('--grace', grace);
-  if (delivery && (oncePer || leader))
-    throw new UsageError(`--delivery takes each key for one job, and with ${oncePer ? '--once-per' : '--leader'} a key recurs`, {
-      hint: "Leave out one of them. To count scheduled jobs, put each job's time into its key.",
-    });
-  if (load.includes(JOB) && /^\s*curl\s[^|]*$/.test(load) && !CURL_FAILS.test(load))
-    throw new UsageError(`--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`, {
-      hint: 'Add --fail to curl.',
-    });
+  if (delivery && (oncePer || leader)) {
+    throw new UsageError(
+      `--delivery takes each key for one job, and with ${oncePer ? '--once-per' : '--leader'} a key recurs`,
+      {
+        hint: "Leave out one of them. To count scheduled jobs, put each job's time into its key.",
+      },
+    );
+  }
+  if (load.includes(JOB) && /^\s*curl\s[^|]*$/.test(load) && !CURL_FAILS.test(load)) {
+    throw new UsageError(
+      `--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`,
+      {
+        hint: 'Add --fail to curl.',
+      },
+    );
+  }
 };
 
-/** @returns undefined if nothing says that the program is a service. The preflight may still find that out. @throws UsageError */
-export const serviceOptionsIn = (flags: RunFlags, command: readonly string[]): ServiceOptions | undefined => {
+/**
+ * @returns undefined if nothing says that the program is a service. The preflight may still find
+ *   that out.
+ * @throws UsageError
+ */
+export const serviceOptionsIn = (
+  flags: RunFlags,
+  command: readonly string[],
+): ServiceOptions | undefined => {
   const { load, key, env = {} } = flags;
   const named = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
-  const source = { kind: 'program', command, service: Object.fromEntries(named.map((name) => [name, flags[name]])) } as const;
+  const source = {
+    kind: 'program',
+    command,
+    service: Object.fromEntries(named.map((name) => [name, flags[name]])),
+  } as const;
   const templates = templatesOf(env, anyServerOption(flags) !== undefined);
   const hasServicePlaceholder =
-    placeholderNamesIn(templateTextsOf(source, templates)).some((name) => name === 'listen' || name === 'work') ||
-    command.some((word) => word.includes(WORK_URL));
+    placeholderNamesIn(templateTextsOf(source, templates)).some(
+      (name) => name === 'listen' || name === 'work',
+    ) || command.some((word) => word.includes(WORK_URL));
   const [first] = named;
-  if (command.length === 0 && first !== undefined)
+  if (command.length === 0 && first !== undefined) {
     throw new UsageError(`${flagOf(first)} is for a service`, {
       hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
     });
+  }
   if (command.length === 0 || (first === undefined && !hasServicePlaceholder)) return undefined;
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
   checkInvariants(flags);
   checkFreePorts(source, templates);
-  if (key !== undefined && (key === '' || key.split('*').length > 2))
-    throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, { hint: "Such as --key 'order:*'." });
-  if (flags.call === undefined && flags.callKey !== undefined)
+  if (key !== undefined && (key === '' || key.split('*').length > 2)) {
+    throw new UsageError(`--key ${key}: not a key, or a pattern with one *`, {
+      hint: "Such as --key 'order:*'.",
+    });
+  }
+  if (flags.call === undefined && flags.callKey !== undefined) {
     throw new UsageError('--call-key names a field of a call, and no call is named', {
       hint: "Add its route, such as --call 'POST /charge'.",
     });
+  }
   checkJobOptions(flags);
   routeOf(source.service);
   return source.service;

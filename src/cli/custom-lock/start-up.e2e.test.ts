@@ -23,8 +23,13 @@ done
 const OPTIONS = ['--infra', 'local', '--env', 'SETTINGS=@settings.sh', '--json'];
 
 const start = (setup: string, ...program: string[]): RunningCommand =>
-  new RunningCommand(['run', 'baseline', '--on', 'single', ...OPTIONS, '--setup', setup, '--', ...program], {}, FILES);
-const daemons = (): string[] => [...processTable.commands().values()].filter((line) => line.startsWith(DAEMON));
+  new RunningCommand(
+    ['run', 'baseline', '--on', 'single', ...OPTIONS, '--setup', setup, '--', ...program],
+    {},
+    FILES,
+  );
+const daemons = (): string[] =>
+  [...processTable.commands().values()].filter((line) => line.startsWith(DAEMON));
 
 it('prepares the servers of the preflight and of the run, and ends the daemons of the copies', async () => {
   using command = start('redis-cli -u "$REDIS_URL" incr schema', 'sh', 'worker.sh', '{folder}');
@@ -39,7 +44,9 @@ it('prepares the servers of the preflight and of the run, and ends the daemons o
 
 it('quotes the error of a setup that fails', async () => {
   using command = start(`printf 'Error: no table\\n    at main\\n'; exit 3`, 'sh', 'worker.sh');
-  expect((await command.finished).stderr).toContain('--setup failed with code 3; its last line: Error: no table');
+  expect((await command.finished).stderr).toContain(
+    '--setup failed with code 3; its last line: Error: no table',
+  );
 });
 
 const WAITING = `(env -i setsid ${DAEMON} &); sleep 1000`;

@@ -82,69 +82,103 @@ const startCommand = (): RunningCommand => {
 
 const missing = lookForCompose() ? !(await engineAnswers()) && 'a Docker engine' : 'Docker Compose';
 
-describe.skipIf(missing)(`a compose file${missing ? ` (skipped: it needs ${missing})` : ''}`, () => {
-  useWorkingFolder();
-  beforeEach(async () => {
-    const { name } = await chooseImage(await connectEngine(), ours.services['ledger']?.image ?? '', say);
-    writeFileSync('compose.yml', COMPOSE);
-    writeFileSync('.env', `IMAGE=${name}\nPASSWORD='${PASSWORD}'`);
-  });
+describe.skipIf(missing)(
+  `a compose file${missing ? ` (skipped: it needs ${missing})` : ''}`,
+  () => {
+    useWorkingFolder();
+    beforeEach(async () => {
+      const { name } = await chooseImage(
+        await connectEngine(),
+        ours.services['ledger']?.image ?? '',
+        say,
+      );
+      writeFileSync('compose.yml', COMPOSE);
+      writeFileSync('.env', `IMAGE=${name}\nPASSWORD='${PASSWORD}'`);
+    });
 
-  it("has a server that is paused, restarted and emptied, apart from the user's volume", async ({ signal }) => {
-    const docker = await connectEngine();
-    await docker.createVolume({ Name: USERS_VOLUME });
-    onTestFinished(() => docker.getVolume(USERS_VOLUME).remove());
-    const plan = useStack(
-      planCluster(ours, { topologies: ['independent'], apart: [] }),
-      chooseStack(readProject(['compose.yml']), ['store']),
-    );
-    await using runtime = await openRuntime('docker', { project: newProject(), outlivesUs: false, file: ours.path, say });
-    await using cluster = await startCluster({ runtime, plan, signal });
-    const { server } = cluster.node('store');
-    const link = ['-p', String(cluster.links[0]?.address.port), '-a', PASSWORD, '--no-auth-warning'];
-    /** Redis answers with an error while it loads its data. */
-    const count = () => vi.waitUntil(() => Number(execFileSync('redis-cli', [...link, 'incr', 'starts'], { encoding: 'utf8' })), 30_000);
-    expect(await runtime.has('store', '/disk/ready')).toBe(true);
-    expect(await count()).toBe(1);
-    expect(await docker.listContainers({ all: true, filters: { volume: [USERS_VOLUME] } })).toEqual([]);
+    it("has a server that is paused, restarted and emptied, apart from the user's volume", async ({
+      signal,
+    }) => {
+      const docker = await connectEngine();
+      await docker.createVolume({ Name: USERS_VOLUME });
+      onTestFinished(() => docker.getVolume(USERS_VOLUME).remove());
+      const plan = useStack(
+        planCluster(ours, { topologies: ['independent'], apart: [] }),
+        chooseStack(readProject(['compose.yml']), ['store']),
+      );
+      await using runtime = await openRuntime('docker', {
+        project: newProject(),
+        outlivesUs: false,
+        file: ours.path,
+        say,
+      });
+      await using cluster = await startCluster({ runtime, plan, signal });
+      const { server } = cluster.node('store');
+      const link = [
+        '-p',
+        String(cluster.links[0]?.address.port),
+        '-a',
+        PASSWORD,
+        '--no-auth-warning',
+      ];
+      /** Redis answers with an error while it loads its data. */
+      const count = () =>
+        vi.waitUntil(
+          () =>
+            Number(execFileSync('redis-cli', [...link, 'incr', 'starts'], { encoding: 'utf8' })),
+          30_000,
+        );
+      expect(await runtime.has('store', '/disk/ready')).toBe(true);
+      expect(await count()).toBe(1);
+      expect(
+        await docker.listContainers({ all: true, filters: { volume: [USERS_VOLUME] } }),
+      ).toEqual([]);
 
-    await runtime.pause('store', 'stop');
-    expect([await runtime.state('store'), await server.answers(100)]).toEqual(['stopped', false]);
-    await runtime.resume('store', 'stop');
+      await runtime.pause('store', 'stop');
+      expect([await runtime.state('store'), await server.answers(100)]).toEqual(['stopped', false]);
+      await runtime.resume('store', 'stop');
 
-    await runtime.kill('store', 'SIGTERM');
-    expect([await runtime.state('store'), await server.answers(100)]).toEqual(['exited', false]);
-    await runtime.start('store');
-    await server.answered(30_000);
-    expect(await count()).toBe(2);
+      await runtime.kill('store', 'SIGTERM');
+      expect([await runtime.state('store'), await server.answers(100)]).toEqual(['exited', false]);
+      await runtime.start('store');
+      await server.answered(30_000);
+      expect(await count()).toBe(2);
 
-    await runtime.kill('store');
-    await runtime.emptyDisk('store');
-    await runtime.start('store');
-    await server.answered(30_000);
-    await cluster.setup?.run();
-    expect(await runtime.has('store', '/disk/ready')).toBe(true);
-    expect(await count()).toBe(1);
-  });
+      await runtime.kill('store');
+      await runtime.emptyDisk('store');
+      await runtime.start('store');
+      await server.answered(30_000);
+      await cluster.setup?.run();
+      expect(await runtime.has('store', '/disk/ready')).toBe(true);
+      expect(await count()).toBe(1);
+    });
 
-  it('serves a lock that dials the name of a service, and stores no secret', async () => {
-    using command = startCommand();
-    const { stdout, stderr } = await command.finished;
-    expect(stderr).toContain('compose.yml: faults hit store:7379; setup: format and store-init; not started: app.');
-    expectRuns(command.results, [{ topology: 'other', infra: 'docker', verdict: 'holds', doubts: [] }]);
-    expect(command.results[0]?.failure).toBeUndefined();
-    const stored = readdirSync(join(command.folder, '.redlock-chaos'), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
-      .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
-    expect([stdout, stderr, ...stored].join()).not.toContain('sword-of-the-store');
-    expect(await leftBehind()).toEqual([]);
-  });
+    it('serves a lock that dials the name of a service, and stores no secret', async () => {
+      using command = startCommand();
+      const { stdout, stderr } = await command.finished;
+      expect(stderr).toContain(
+        'compose.yml: faults hit store:7379; setup: format and store-init; not started: app.',
+      );
+      expectRuns(command.results, [
+        { topology: 'other', infra: 'docker', verdict: 'holds', doubts: [] },
+      ]);
+      expect(command.results[0]?.failure).toBeUndefined();
+      const stored = readdirSync(join(command.folder, '.redlock-chaos'), {
+        recursive: true,
+        withFileTypes: true,
+      })
+        .filter((entry) => entry.isFile())
+        .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'));
+      expect([stdout, stderr, ...stored].join()).not.toContain('sword-of-the-store');
+      expect(await leftBehind()).toEqual([]);
+    });
 
-  it('leaves nothing when it is killed while Compose works', async () => {
-    using command = startCommand();
-    const patiently = { timeout: 120_000, interval: 300 };
-    await expect.poll(leftBehind, patiently).toContainEqual(expect.stringMatching(/-format-1$/));
-    command.child.kill('SIGKILL');
-    await expect.poll(leftBehind, patiently).toEqual([]);
-  });
-});
+    it('leaves nothing when it is killed while Compose works', async () => {
+      using command = startCommand();
+      const patiently = { timeout: 120_000, interval: 300 };
+      await expect.poll(leftBehind, patiently).toContainEqual(expect.stringMatching(/-format-1$/));
+      command.child.kill('SIGKILL');
+      await expect.poll(leftBehind, patiently).toEqual([]);
+    });
+  },
+);

@@ -11,9 +11,14 @@ const serversOf = (services: object, URL: string) =>
 const SERVERS = { servers: ['missing.yml'] };
 
 it('takes the services that --env names, or the only one', () => {
-  expect(serversOf({ db_1: {}, db_2: {}, app: {} }, '{db_1},{db_2.host}/app')).toEqual(['db_1', 'db_2']);
+  expect(serversOf({ db_1: {}, db_2: {}, app: {} }, '{db_1},{db_2.host}/app')).toEqual([
+    'db_1',
+    'db_2',
+  ]);
   expect(serversOf({ db: {} }, '{server}')).toEqual(['db']);
-  expect(() => serversOf({ db: {}, app: {} }, '{server}')).toThrow('--env names none of its services');
+  expect(() => serversOf({ db: {}, app: {} }, '{server}')).toThrow(
+    '--env names none of its services',
+  );
 });
 
 it.each<[Partial<RunFlags>, string]>([
@@ -24,19 +29,27 @@ it.each<[Partial<RunFlags>, string]>([
   expect(() => usersServersIn(withDefaults({ ...SERVERS, ...flags }))).toThrow(words);
 });
 
-it.each<Partial<RunFlags>>([{ infra: 'external', nodes: ['redis://127.0.0.1:1'] }, { server: ['127.0.0.1:1'] }, SERVERS])(
-  'runs no setup on %j, also no stored one',
-  (flags) => {
-    expect(() => usersServersIn(withDefaults(flags), { kind: 'program', command: ['app'], setup: 'init' })).toThrow('--setup prepares');
-  },
-);
+it.each<Partial<RunFlags>>([
+  { infra: 'external', nodes: ['redis://127.0.0.1:1'] },
+  { server: ['127.0.0.1:1'] },
+  SERVERS,
+])('runs no setup on %j, also no stored one', (flags) => {
+  expect(() =>
+    usersServersIn(withDefaults(flags), { kind: 'program', command: ['app'], setup: 'init' }),
+  ).toThrow('--setup prepares');
+});
 
 it('prefers typed servers to configured ones', () => {
   const merged = (typed: Partial<RunFlags>, flags: Partial<RunFlags>, repeated?: () => 'servers') =>
     withConfiguration({ flags: typed, command: [] }, { flags, command: [] }, repeated).flags;
-  expect(merged(SERVERS, { server: ['db {port}'], setup: 'init', infra: 'local' })).toEqual(SERVERS);
+  expect(merged(SERVERS, { server: ['db {port}'], setup: 'init', infra: 'local' })).toEqual(
+    SERVERS,
+  );
   expect(merged({ on: 'etcd' }, { server: ['db {port}'], setup: 'init' })).toEqual({ on: 'etcd' });
-  expect(merged({}, { on: 'postgresql', setup: 'init' })).toEqual({ on: 'postgresql', setup: 'init' });
+  expect(merged({}, { on: 'postgresql', setup: 'init' })).toEqual({
+    on: 'postgresql',
+    setup: 'init',
+  });
   expect(merged({ on: 'single' }, SERVERS)).toEqual({ on: 'single' });
   expect(merged({}, SERVERS, () => 'servers')).toEqual(SERVERS);
 });

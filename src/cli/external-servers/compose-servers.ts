@@ -7,22 +7,34 @@ import { list } from '../../model/phrases.ts';
 import { checkServerNames } from '../../servers/kinds/other/server-name.ts';
 import { fetchStackImages } from '../../servers/runtime/docker/stack-images.ts';
 import type { Project } from '../../servers/runtime/stack/project.ts';
-import { chooseStack, portOf, type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
+import {
+  chooseStack,
+  portOf,
+  type Stack,
+  stackInWords,
+} from '../../servers/runtime/stack/stack.ts';
 import { openHostNames } from '../../testbed/drivers/host-names.ts';
 import { serversNamedIn } from '../../testbed/placeholder-checks.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
 
-/** The only service of a file need not be named. @throws UsageError */
+/**
+ * The only service of a file need not be named.
+ * @throws UsageError
+ */
 export const stackFor = (project: Project, placeholders: readonly string[]): Stack => {
   const services = Object.keys(project.services);
   const option = `--stack ${project.file}`;
-  if (services.length === 0)
-    throw new UsageError(`${option}: it has no services`, { hint: 'If they have profiles, set COMPOSE_PROFILES.' });
+  if (services.length === 0) {
+    throw new UsageError(`${option}: it has no services`, {
+      hint: 'If they have profiles, set COMPOSE_PROFILES.',
+    });
+  }
   const servers = services.length === 1 ? services : serversNamedIn(placeholders, services);
-  if (servers.length === 0)
+  if (servers.length === 0) {
     throw new UsageError(`${option}: --env names none of its services, so the lock has no server`, {
       hint: `Write the service in the place of its address, as in --env 'URL=tcp://{service}'. There are ${list(services.map((name) => `{${name}}`))}.`,
     });
+  }
   checkServerNames(servers, option);
   return chooseStack(project, servers);
 };
@@ -33,13 +45,31 @@ export const withImages = async (
   say: (line: string) => void,
   signal: AbortSignal,
 ): Promise<UsersServers | undefined> =>
-  usersServers?.kind === 'compose' ? { ...usersServers, servers: await fetchStackImages(usersServers, say, signal) } : usersServers;
+  usersServers?.kind === 'compose'
+    ? { ...usersServers, servers: await fetchStackImages(usersServers, say, signal) }
+    : usersServers;
 
-/** Says which services were chosen, and warns if their names cannot lead to the links on this machine. */
-export const describeStack = async (stack: Stack, source: Source, say: (line: string) => void): Promise<void> => {
+/**
+ * Says which services were chosen, and warns if their names cannot lead to the links on this
+ * machine.
+ */
+export const describeStack = async (
+  stack: Stack,
+  source: Source,
+  say: (line: string) => void,
+): Promise<void> => {
   say(stackInWords(stack));
-  const unlinked = stack.servers.map((server) => ({ ...server, port: portOf(stack, server), link: { host: '127.0.0.1', port: 0 } }));
-  const { obstacle } = await openTogether((open, close) => openHostNames(unlinked, source, open).finally(close));
-  if (obstacle !== undefined)
-    say(`A client that dials the names that servers announce, as MongoDB's does, cannot connect here: ${obstacle}.`);
+  const unlinked = stack.servers.map((server) => ({
+    ...server,
+    port: portOf(stack, server),
+    link: { host: '127.0.0.1', port: 0 },
+  }));
+  const { obstacle } = await openTogether((open, close) =>
+    openHostNames(unlinked, source, open).finally(close),
+  );
+  if (obstacle !== undefined) {
+    say(
+      `A client that dials the names that servers announce, as MongoDB's does, cannot connect here: ${obstacle}.`,
+    );
+  }
 };

@@ -1,4 +1,7 @@
-/** Runs on servers that the user already has: what was there stays as it was, nothing of ours is left, and no password gets out. */
+/**
+ * Runs on servers that the user already has: what was there stays as it was, nothing of ours is
+ * left, and no password gets out.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -15,14 +18,24 @@ import { expectRuns } from '../expect-run.fixture.ts';
 const ON_OURS = ['--infra', 'external', '--json'];
 
 /** Docker is taken where there are no programs for processes. */
-const ENVIRONMENT = { local: {}, docker: { PATH: '/nowhere', XDG_CACHE_HOME: '/nowhere' } } as const;
+const ENVIRONMENT = {
+  local: {},
+  docker: { PATH: '/nowhere', XDG_CACHE_HOME: '/nowhere' },
+} as const;
 
-const runsOf = ({ stdout }: Finished): RunResult[] => (JSON.parse(stdout) as { runs: RunResult[] }).runs;
+const runsOf = ({ stdout }: Finished): RunResult[] =>
+  (JSON.parse(stdout) as { runs: RunResult[] }).runs;
 
 /** All that a command wrote, to its streams and into its run folders. */
 const everythingOf = ({ folder }: RunningCommand, { stdout, stderr }: Finished): string => {
-  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  return [stdout, stderr, ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8'))].join('\n');
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
+  return [
+    stdout,
+    stderr,
+    ...files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8')),
+  ].join('\n');
 };
 
 /** A user's module, with its own client. */
@@ -46,7 +59,14 @@ let before: Awaited<ReturnType<UserRedis['content']>>;
 beforeAll(async () => {
   own = await UserRedis.start();
   // The very key that the lock would have on a server of ours.
-  await own.redis.mset('lock:orders', 'somebody', 'lock:orders:fence', '7', 'redlock-chaos-notes', 'mine');
+  await own.redis.mset(
+    'lock:orders',
+    'somebody',
+    'lock:orders:fence',
+    '7',
+    'redlock-chaos-notes',
+    'mine',
+  );
   before = await own.content();
 });
 afterAll(() => own[Symbol.asyncDispose]());
@@ -71,7 +91,14 @@ describe.each(MODES)('beside them, ours in %s mode', (mode) => {
     using command = new RunningCommand(words, ENVIRONMENT[mode]);
     const finished = await command.finished;
     expectRuns(runsOf(finished), [
-      { scenario: 'latency', topology: 'single', infra: 'external', verdict: 'holds', asExpected: true, doubts: [] },
+      {
+        scenario: 'latency',
+        topology: 'single',
+        infra: 'external',
+        verdict: 'holds',
+        asExpected: true,
+        doubts: [],
+      },
       { scenario: 'pause-holder', verdict: 'violated', asExpected: true, doubts: [] },
       { scenario: 'fenced-holder', verdict: 'violated', asExpected: true, doubts: [] },
     ]);
@@ -84,7 +111,17 @@ describe.each(MODES)('beside them, ours in %s mode', (mode) => {
   });
 
   it("so does one for somebody's own lock, which knows no password", async () => {
-    const words = ['run', '-s', 'baseline,pause-holder', ...ON_OURS, '--yes', '--own-redis', own.address, '--lock', './lock.mjs'];
+    const words = [
+      'run',
+      '-s',
+      'baseline,pause-holder',
+      ...ON_OURS,
+      '--yes',
+      '--own-redis',
+      own.address,
+      '--lock',
+      './lock.mjs',
+    ];
     using command = new RunningCommand(words, ENVIRONMENT[mode], LOCK);
     const finished = await command.finished;
     expectRuns(runsOf(finished), [
@@ -98,18 +135,37 @@ describe.each(MODES)('beside them, ours in %s mode', (mode) => {
 });
 
 it("somebody's own lock that has other keys too, or takes everybody's scripts away, gets nowhere near them", async () => {
-  const connectionCount = async (): Promise<string> => /total_connections_received:\d+/.exec(await own.redis.info('stats'))?.[0] ?? '';
+  const connectionCount = async (): Promise<string> =>
+    /total_connections_received:\d+/.exec(await own.redis.info('stats'))?.[0] ?? '';
   const connections = await connectionCount();
-  const strays = "[['get', 'other'], ['script', 'flush']].map((words) => redis.call(...words).catch(() => {}))";
-  const files = { 'lock.mjs': LOCK['lock.mjs'].replace("'NX')) &&", `'NX')) && (await Promise.all(${strays})) &&`) };
+  const strays =
+    "[['get', 'other'], ['script', 'flush']].map((words) => redis.call(...words).catch(() => {}))";
+  const files = {
+    'lock.mjs': LOCK['lock.mjs'].replace(
+      "'NX')) &&",
+      `'NX')) && (await Promise.all(${strays})) &&`,
+    ),
+  };
   using command = new RunningCommand(
-    ['run', '-s', 'baseline', ...ON_OURS, '--yes', '--own-redis', own.address, '--lock', './lock.mjs'],
+    [
+      'run',
+      '-s',
+      'baseline',
+      ...ON_OURS,
+      '--yes',
+      '--own-redis',
+      own.address,
+      '--lock',
+      './lock.mjs',
+    ],
     {},
     files,
   );
   expect(await command.finished).toMatchObject({
     code: 64,
-    stderr: expect.stringMatching(/lock\.mjs uses the command SCRIPT\|FLUSH and the key other, but on your own servers/),
+    stderr: expect.stringMatching(
+      /lock\.mjs uses the command SCRIPT\|FLUSH and the key other, but on your own servers/,
+    ),
   });
   expect(await connectionCount()).toBe(connections);
 });
@@ -118,9 +174,13 @@ it('Redlock on three, and the same again, which wants the addresses again', asyn
   await using second = await UserRedis.start();
   await using third = await UserRedis.start();
   const REDLOCK_CHAOS_NODES = [own, second, third].map(({ address }) => address).join();
-  using command = new RunningCommand(['run', '-s', 'crash-while-acquiring', ...ON_OURS, '--yes'], { REDLOCK_CHAOS_NODES });
+  using command = new RunningCommand(['run', '-s', 'crash-while-acquiring', ...ON_OURS, '--yes'], {
+    REDLOCK_CHAOS_NODES,
+  });
   const finished = await command.finished;
-  expectRuns(runsOf(finished), [{ lock: 'redlock', topology: 'independent', verdict: 'holds', asExpected: true, doubts: [] }]);
+  expectRuns(runsOf(finished), [
+    { lock: 'redlock', topology: 'independent', verdict: 'holds', asExpected: true, doubts: [] },
+  ]);
   expect(JSON.parse(finished.stdout)).toMatchObject({
     skipped: [
       { lock: 'single', reason: 'lock "single" needs one Redis, and --own-redis names 3 servers' },
@@ -130,9 +190,14 @@ it('Redlock on three, and the same again, which wants the addresses again', asyn
   });
   const replay = ['run', '--replay', command.runs[0] ?? '', '--json', '--yes'];
   using without = new RunningCommand(replay);
-  expect(await without.finished).toMatchObject({ code: 64, stderr: expect.stringMatching(/no server is named.*--own-redis/) });
+  expect(await without.finished).toMatchObject({
+    code: 64,
+    stderr: expect.stringMatching(/no server is named.*--own-redis/),
+  });
   using again = new RunningCommand(replay, { REDLOCK_CHAOS_NODES });
-  expectRuns(runsOf(await again.finished), [{ infra: 'external', seed: runsOf(finished)[0]?.seed, verdict: 'holds' }]);
+  expectRuns(runsOf(await again.finished), [
+    { infra: 'external', seed: runsOf(finished)[0]?.seed, verdict: 'holds' },
+  ]);
   for (const server of [second, third]) expect(await server.content()).toEqual([]);
 });
 
@@ -160,7 +225,13 @@ it('a user with the rights that the docs name may do all that faults of links ne
     coverage: { faultsMeetLiveLock: false },
     expect: { kind: 'violations', required: [], allowed: [], why: 'links only' },
   };
-  const scenario = { name: 'links', sentence: '', story: '', locks: ['single-fenced', 'single-setnx-pexpire'], stories: { single: story } };
+  const scenario = {
+    name: 'links',
+    sentence: '',
+    story: '',
+    locks: ['single-fenced', 'single-setnx-pexpire'],
+    stories: { single: story },
+  };
   const address = own.address.replace('redis://:', 'redis://chaos:');
   const words = ['run', '-s', 'links.yaml', ...ON_OURS, '--yes', '--own-redis', address];
   using command = new RunningCommand(words, {}, { 'links.yaml': JSON.stringify(scenario) });
@@ -173,16 +244,54 @@ it('TLS passes the proxy, and certificates are checked by name', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
   const name = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost'];
-  execFileSync('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '2', ...name, '-keyout', key, '-out', cert], {
-    stdio: 'ignore',
-  });
+  execFileSync(
+    'openssl',
+    [
+      'req',
+      '-x509',
+      '-newkey',
+      'rsa:2048',
+      '-nodes',
+      '-days',
+      '2',
+      ...name,
+      '-keyout',
+      key,
+      '-out',
+      cert,
+    ],
+    {
+      stdio: 'ignore',
+    },
+  );
   await using server = await UserRedis.start(['--tls-auth-clients', 'no'], { cert, key });
-  const words = ['run', '-s', 'latency', '-l', 'single', ...ON_OURS, '--own-redis', server.address.replace('redis:', 'rediss:')];
+  const words = [
+    'run',
+    '-s',
+    'latency',
+    '-l',
+    'single',
+    ...ON_OURS,
+    '--own-redis',
+    server.address.replace('redis:', 'rediss:'),
+  ];
   using stranger = new RunningCommand(words);
-  expect(await stranger.finished).toMatchObject({ code: 4, stderr: expect.stringMatching(/self-signed certificate.*NODE_EXTRA_CA_CERTS/) });
+  expect(await stranger.finished).toMatchObject({
+    code: 4,
+    stderr: expect.stringMatching(/self-signed certificate.*NODE_EXTRA_CA_CERTS/),
+  });
   using command = new RunningCommand(words, { NODE_EXTRA_CA_CERTS: cert });
   expectRuns(runsOf(await command.finished), [{ verdict: 'holds', doubts: [] }]);
-  const ownLock = ['run', '-s', 'baseline', ...ON_OURS, '--own-redis', server.address.replace('redis:', 'rediss:'), '--lock', './lock.mjs'];
+  const ownLock = [
+    'run',
+    '-s',
+    'baseline',
+    ...ON_OURS,
+    '--own-redis',
+    server.address.replace('redis:', 'rediss:'),
+    '--lock',
+    './lock.mjs',
+  ];
   using run = new RunningCommand(ownLock, { NODE_EXTRA_CA_CERTS: cert }, LOCK);
   expectRuns(runsOf(await run.finished), [{ verdict: 'holds', doubts: [] }]);
   expect(await server.content()).toEqual([]);
@@ -208,15 +317,29 @@ it('Ctrl-C in the middle of it takes the keys away, and no process shows the pas
   expect(await own.redis.keys('redlock-chaos-*:lock:orders')).toHaveLength(1);
   const commands = execFileSync('ps', ['-axwwo', 'pid=,args=']).toString().split('\n');
   expect(commands.some((line) => line.includes('contender/main'))).toBe(true);
-  expect(commands.filter((line) => line.includes(SECRET) && !line.includes('redis-server'))).toEqual([]);
+  expect(
+    commands.filter((line) => line.includes(SECRET) && !line.includes('redis-server')),
+  ).toEqual([]);
   command.child.kill('SIGINT');
   expect((await command.finished).code).toBe(130);
 });
 
 describe('without being asked to, writes nothing to a server that holds other data', () => {
-  const words = (): string[] => ['run', '-s', 'baseline', '-l', 'single', '--infra', 'external', '--own-redis', own.address];
+  const words = (): string[] => [
+    'run',
+    '-s',
+    'baseline',
+    '-l',
+    'single',
+    '--infra',
+    'external',
+    '--own-redis',
+    own.address,
+  ];
   const written = async (): Promise<string[]> =>
-    (await own.commands()).filter((name) => !['auth', 'config|resetstat', 'get', 'info', 'keys', 'ping'].includes(name));
+    (await own.commands()).filter(
+      (name) => !['auth', 'config|resetstat', 'get', 'info', 'keys', 'ping'].includes(name),
+    );
 
   it('where there is nobody to ask', async () => {
     await own.redis.config('RESETSTAT');
@@ -237,7 +360,10 @@ describe('without being asked to, writes nothing to a server that holds other da
     await own.redis.config('RESETSTAT');
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
     const line = [process.execPath, BIN, ...words()].join(' ');
-    const terminal = spawn('script', ['-qec', line, '/dev/null'], { cwd: folder, stdio: ['pipe', 'pipe', 'inherit'] });
+    const terminal = spawn('script', ['-qec', line, '/dev/null'], {
+      cwd: folder,
+      stdio: ['pipe', 'pipe', 'inherit'],
+    });
     let text = '';
     terminal.stdout.on('data', (chunk) => {
       const hasQuestion = text.includes('Go on?');

@@ -1,6 +1,9 @@
 /** A lock server that ignores every request but its own, and a program with a lock on it. */
 
-/** `node server.mjs HOST PORT FOLDER`. Under root it drops its privileges before it writes to its folder. */
+/**
+ * `node server.mjs HOST PORT FOLDER`. Under root it drops its privileges before it writes to its
+ * folder.
+ */
 export const SILENT_SERVER = `
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -1,4 +1,7 @@
-/** A small store on loopback, of a kind that redlock-chaos does not know, and a program with a lock on it. */
+/**
+ * A small store on loopback, of a kind that redlock-chaos does not know, and a program with a lock
+ * on it.
+ */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
@@ -20,7 +23,10 @@ interface StoredObject {
   expiry: NodeJS.Timeout | undefined;
 }
 
-/** PUT creates an object, or renews the owner's own. DELETE removes the owner's own. `?lease=`: how long it lasts, in milliseconds. */
+/**
+ * PUT creates an object, or renews the owner's own. DELETE removes the owner's own. `?lease=`: how
+ * long it lasts, in milliseconds.
+ */
 export class Store implements AsyncDisposable {
   readonly #options: StoreOptions;
   readonly #server: Server;
@@ -33,7 +39,9 @@ export class Store implements AsyncDisposable {
     this.#server.on('connection', (socket) =>
       socket.on('close', () => {
         if (!options.ofConnection) return;
-        for (const [key, object] of this.#objects) if (object.socket === socket) this.#objects.delete(key);
+        for (const [key, object] of this.#objects) {
+          if (object.socket === socket) this.#objects.delete(key);
+        }
       }),
     );
   }
@@ -49,7 +57,10 @@ export class Store implements AsyncDisposable {
     return `127.0.0.1:${(this.#server.address() as AddressInfo).port}`;
   }
 
-  async #answer({ method, url = '', socket }: IncomingMessage, response: ServerResponse): Promise<void> {
+  async #answer(
+    { method, url = '', socket }: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<void> {
     const { pathname: key, searchParams } = new URL(url, 'http://store');
     const owner = searchParams.get('owner') ?? '';
     const taken = this.#objects.get(key);

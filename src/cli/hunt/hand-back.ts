@@ -18,14 +18,30 @@ import type { RunFlags } from '../run-flags.ts';
 import type { HuntBed } from './hunt-bed.ts';
 import { blanksInWords, findInWords, frequencyInWords, type WrittenFind } from './hunt-report.ts';
 
-export const handBack = async (find: Find, { runner, flags, progress, clock }: HuntBed): Promise<WrittenFind> => {
+export const handBack = async (
+  find: Find,
+  { runner, flags, progress, clock }: HuntBed,
+): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
   const [{ lock }, { topology }] = [runner.subject, result];
   runner.keep(result);
   const file = unusedFile(name);
-  const command = shellWords(['npx', 'redlock-chaos', 'run', `./${file}`, ...optionsFor(lock, flags)]);
-  const blanks = Object.entries(flags.env ?? {}).flatMap((variable) => (isBlank(variable, topology) ? [variable[0]] : []));
-  const scenario = { name, sentence: cause.sentence, story: result.outcome.join('\n'), stories: { [topology]: story } };
+  const command = shellWords([
+    'npx',
+    'redlock-chaos',
+    'run',
+    `./${file}`,
+    ...optionsFor(lock, flags),
+  ]);
+  const blanks = Object.entries(flags.env ?? {}).flatMap((variable) =>
+    isBlank(variable, topology) ? [variable[0]] : [],
+  );
+  const scenario = {
+    name,
+    sentence: cause.sentence,
+    story: result.outcome.join('\n'),
+    stories: { [topology]: story },
+  };
   writeIn(
     '.',
     file,
@@ -34,11 +50,20 @@ export const handBack = async (find: Find, { runner, flags, progress, clock }: H
       ...[command, ...blanksInWords(blanks)].map((line) => escapeText(line)),
     ]),
   );
-  const written = { ...find, file, command, blanks, folder: relative('.', result.folder), after: Math.round(millis(clock.now())) };
+  const written = {
+    ...find,
+    file,
+    command,
+    blanks,
+    folder: relative('.', result.folder),
+    after: Math.round(millis(clock.now())),
+  };
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
   // The proof of a breach says more than the report of its run.
-  const report = cause.breach ? '' : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
+  const report = cause.breach
+    ? ''
+    : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
   progress.aside(() => process.stdout.write(`${report}${findInWords(written, terminalOptions())}`));
   return written;
 };
@@ -54,12 +79,23 @@ const unusedFile = (name: string): string => {
 /** A value with nothing but placeholders is no secret. */
 export const isNoSecret = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
 
-/** A variable that is passed by its name alone is not filled in, so the user must type this value again. */
+/**
+ * A variable that is passed by its name alone is not filled in, so the user must type this value
+ * again.
+ */
 const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
   on === 'other' ||
-  (!isNoSecret(value) && process.env[name] !== value && (value.startsWith('@') || placeholderNamesIn([value]).length > 0));
+  (!isNoSecret(value) &&
+    process.env[name] !== value &&
+    (value.startsWith('@') || placeholderNamesIn([value]).length > 0));
 
-const promiseOptions = ({ permits, readWrite, reentrant, leader, oncePer }: Contract = MUTEX): string[] => [
+const promiseOptions = ({
+  permits,
+  readWrite,
+  reentrant,
+  leader,
+  oncePer,
+}: Contract = MUTEX): string[] => [
   ...(permits ? ['--permits', String(permits)] : []),
   ...(readWrite ? ['--read-write'] : []),
   ...(reentrant ? ['--reentrant'] : []),
@@ -67,7 +103,10 @@ const promiseOptions = ({ permits, readWrite, reentrant, leader, oncePer }: Cont
   ...(oncePer ? ['--once-per', oncePer.words] : []),
 ];
 
-/** The options of `run` that choose this lock. The values of its variables may be secret, and are left out. */
+/**
+ * The options of `run` that choose this lock. The values of its variables may be secret, and are
+ * left out.
+ */
 const optionsFor = (
   { name, customLock, contract }: LockDefinition,
   { env = {}, server = [], servers = [], setup = customLock?.source.setup, composeFile }: RunFlags,
@@ -84,9 +123,15 @@ const optionsFor = (
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [
       '--env',
-      isBlank([variable, value], on) ? `${variable}=…` : isNoSecret(value) ? `${variable}=${value}` : variable,
+      isBlank([variable, value], on)
+        ? `${variable}=…`
+        : isNoSecret(value)
+          ? `${variable}=${value}`
+          : variable,
     ]),
     ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
-    ...(source.kind === 'program' ? ['--', ...source.command] : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
+    ...(source.kind === 'program'
+      ? ['--', ...source.command]
+      : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];
 };

@@ -19,17 +19,29 @@ const DEFAULT_TIME: Millis = 600_000;
 const LONGEST_TIME: Millis = 7 * 24 * 3_600_000;
 
 export const addTimeOption = (command: Command): Command =>
-  command.option('--for <time>', 'how long at most, such as 10m (the default) or 1h', lengthOfTime('--for'));
+  command.option(
+    '--for <time>',
+    'how long at most, such as 10m (the default) or 1h',
+    lengthOfTime('--for'),
+  );
 
 export const addEnvOption = (command: Command): Command =>
-  command.option('--env <name[=value]>', 'a variable to pass to your lock; may be repeated', variable);
+  command.option(
+    '--env <name[=value]>',
+    'a variable to pass to your lock; may be repeated',
+    variable,
+  );
 
 /** The last groups in the help of both commands. */
 export const addBedOptions = (command: Command): Command => {
   command
     .optionsGroup('Your own servers (choose --server or --stack):')
     .option('--server <address or command>', 'a server of any kind, as for run', repeated);
-  return addRenamedOption(command, 'servers', { value: '<compose file>', description: 'your compose file, as for run', parse: repeated })
+  return addRenamedOption(command, 'servers', {
+    value: '<compose file>',
+    description: 'your compose file, as for run',
+    parse: repeated,
+  })
     .option('--setup <command>', 'prepare the servers of --on or --server, as for run')
     .option('--yes', 'continue even if the servers of --server are on other machines')
     .optionsGroup('Where it runs, and output:')
@@ -43,12 +55,16 @@ export type TimedFlags = RunFlags & { readonly for?: Millis };
 
 /** @throws UsageError */
 export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis => {
-  if (time > LONGEST_TIME)
-    throw new UsageError('--for: a command lasts a week at most', { hint: 'A hunt goes on with --resume after that.' });
+  if (time > LONGEST_TIME) {
+    throw new UsageError('--for: a command lasts a week at most', {
+      hint: 'A hunt goes on with --resume after that.',
+    });
+  }
   return time;
 };
 
-export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
+export interface HuntBed
+  extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
   readonly runner: StoryRunner;
   readonly jobs: number;
   /** For trials, which mostly wait. */
@@ -59,7 +75,10 @@ export interface HuntBed extends Pick<CommandContext, 'flags' | 'progress' | 'cl
   readonly timeLeft: () => Millis;
 }
 
-/** `select`: one run that is typical of all. `work` resolves to the exit code, which a signal overrides. */
+/**
+ * `select`: one run that is typical of all. `work` resolves to the exit code, which a signal
+ * overrides.
+ */
 export const onHuntBed = async (
   flags: TimedFlags,
   select: (context: CommandContext) => Selection | Promise<Selection>,
@@ -71,14 +90,31 @@ export const onHuntBed = async (
   const { clock, progress, signal, pool, record, onInternalError } = context;
   const { cells, compose, deployment } = await prepareRuns(await select(context), context);
   const [cell] = cells as [Cell];
-  using runner = new StoryRunner(cell.plan, { compose, deployment, environment, pool, onInternalError });
+  using runner = new StoryRunner(cell.plan, {
+    compose,
+    deployment,
+    environment,
+    pool,
+    onInternalError,
+  });
   const timeLeft = (): Millis => Math.max(0, time - millis(clock.now()));
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);
   // Drawn schedules have short leases, so no further ones start while the machine has room.
   const exitCode = await work(
-    { flags, progress, clock, record, onInternalError, runner, jobs: jobs.least, admit, signal: deadline.signal, timeLeft },
+    {
+      flags,
+      progress,
+      clock,
+      record,
+      onInternalError,
+      runner,
+      jobs: jobs.least,
+      admit,
+      signal: deadline.signal,
+      timeLeft,
+    },
     cell,
   );
   const { reason } = signal;

@@ -27,12 +27,24 @@ export const progressInWords = ({ runs, tried, nearest }: HuntTally, known: numb
   return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, closest call: ${call}`}`;
 };
 
-export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = { single: 'trying single faults', further: 'trying further faults' };
+export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = {
+  single: 'trying single faults',
+  further: 'trying further faults',
+};
 
 /** `timeLeft`: of the whole hunt. */
-export const overallInWords = (timeLeft: Millis, finds: readonly Find[], sweep?: SweepProgress): string => {
-  const stage = sweep ? `trial ${sweep.begun} of ${sweep.trials}, about ${roughly(sweep.timeLeft)} to the last; ` : '';
-  const found = finds.length === 0 ? 'nothing found so far' : `found so far: ${finds.map(({ cause }) => idOf(cause)).join(', ')}`;
+export const overallInWords = (
+  timeLeft: Millis,
+  finds: readonly Find[],
+  sweep?: SweepProgress,
+): string => {
+  const stage = sweep
+    ? `trial ${sweep.begun} of ${sweep.trials}, about ${roughly(sweep.timeLeft)} to the last; `
+    : '';
+  const found =
+    finds.length === 0
+      ? 'nothing found so far'
+      : `found so far: ${finds.map(({ cause }) => idOf(cause)).join(', ')}`;
   return `${stage}at most ${roughly(timeLeft)} left, ${found}`;
 };
 
@@ -53,7 +65,11 @@ export interface WrittenFind extends Find {
 }
 
 export const blanksInWords = (blanks: readonly string[]): string[] =>
-  blanks.length === 0 ? [] : [`Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`];
+  blanks.length === 0
+    ? []
+    : [
+        `Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`,
+      ];
 
 /** The sentence of a cause blames the lock. */
 const sentenceOf = ({ cause, result }: Pick<Find, 'cause' | 'result'>): string =>
@@ -66,10 +82,14 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   const breach = cause.breach && firstFindingOf(cause, result)?.breach;
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
-    ...(breach ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')] : []),
+    ...(breach
+      ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')]
+      : []),
     `   ${frequencyInWords(find)}${isShrunk ? '' : isCutShort ? ' The time ran out while reducing it to fewer steps.' : ' That is too rare to reduce it to fewer steps.'}`,
     ...(idOf(cause) === 'standstill'
-      ? [`   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`]
+      ? [
+          `   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`,
+        ]
       : []),
     `   Scenario  ${style.text(file)}   ${size}`,
     `   Again     ${style.text(command)}`,
@@ -103,7 +123,8 @@ export const sweepInWords = ({
   single,
   further,
 }: Pick<SweepTally, 'requests' | 'leftOut'> & Record<SweepStage, Share>): string => {
-  const share = ({ tried, trials }: Share): string => (tried === trials ? `all ${trials}` : `${tried} of ${trials}`);
+  const share = ({ tried, trials }: Share): string =>
+    tried === trials ? `all ${trials}` : `${tried} of ${trials}`;
   const all = single.tried === single.trials && requests > 1 ? 'all ' : '';
   const where = `${leftOut > 0 ? `${requests} of ` : all}${plural(requests + leftOut, 'request')}`;
   const stages = [
@@ -115,18 +136,29 @@ export const sweepInWords = ({
   return `The hunt tried ${stages.filter(Boolean).join(', and ') || 'no fault'}.${rest}`;
 };
 
-/** The answer of a hunt without a find. Faults that the sweep has not tried may still show a bug. */
+/**
+ * The answer of a hunt without a find. Faults that the sweep has not tried may still show a bug.
+ */
 export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): string =>
   sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and nothing found so far' : 'Nothing found';
 
 /** Trials and drawn runs that proved something. */
-const provedIn = ({ judged, sweep }: HuntTally): number => judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
+const provedIn = ({ judged, sweep }: HuntTally): number =>
+  judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
-export const summaryInWords = ({ failure, seed, tally, known, finds }: HuntSummary, options: TerminalOptions): string => {
+export const summaryInWords = (
+  { failure, seed, tally, known, finds }: HuntSummary,
+  options: TerminalOptions,
+): string => {
   const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
   const style = styleOf(options);
   const hasAnswer = provedIn(tally) > 0 && undecided.length === 0;
-  const outcome = finds.length > 0 ? plural(finds.length, 'find') : hasAnswer ? noFindInWords(sweep) : 'No answer';
+  const outcome =
+    finds.length > 0
+      ? plural(finds.length, 'find')
+      : hasAnswer
+        ? noFindInWords(sweep)
+        : 'No answer';
   const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
   const isSweepOpen = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
   const sentences = [
@@ -134,11 +166,17 @@ export const summaryInWords = ({ failure, seed, tally, known, finds }: HuntSumma
       ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
       : `${outcome} in ${plural(runs, 'run')} with seed ${seed}. They ${combinations}.`,
     sweep && runs > 0 && `${plural(runs, 'random run')} ${combinations}.`,
-    isSweepOpen && judged === runs && doubt !== undefined && `The last trial without an answer: ${doubt}`,
-    finds.length === 0 && nearestInWords(nearest) && `Closest call in a safe run: ${nearestInWords(nearest)}.`,
+    isSweepOpen &&
+      judged === runs &&
+      doubt !== undefined &&
+      `The last trial without an answer: ${doubt}`,
+    finds.length === 0 &&
+      nearestInWords(nearest) &&
+      `Closest call in a safe run: ${nearestInWords(nearest)}.`,
     shared > 0 &&
       `In ${plural(shared, 'run')} the lock failed where a correct lock of its kind fails too, as when a holder is paused past its lease. --any-failure shows such a run.`,
-    unconfirmed > 0 && `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
+    unconfirmed > 0 &&
+      `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
     undecided.length > 0 &&
       `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
     judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
@@ -151,17 +189,36 @@ export const summaryInWords = ({ failure, seed, tally, known, finds }: HuntSumma
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
 };
 
-export const exitCodeOf = ({ cause }: Find): number => (cause.isStandstill ? EXIT.unavailable : EXIT.violated);
+export const exitCodeOf = ({ cause }: Find): number =>
+  cause.isStandstill ? EXIT.unavailable : EXIT.violated;
 
 /** `before`: the tally with which the hunt was resumed. */
-export const exitCodeOfHunt = ({ tally, finds, failure }: HuntSummary, before: HuntTally): number => {
-  if (failure !== undefined) return combineExitCodes([EXIT.infrastructure, ...finds.map(exitCodeOf)]);
+export const exitCodeOfHunt = (
+  { tally, finds, failure }: HuntSummary,
+  before: HuntTally,
+): number => {
+  if (failure !== undefined) {
+    return combineExitCodes([EXIT.infrastructure, ...finds.map(exitCodeOf)]);
+  }
   if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
-  return provedIn(tally) > provedIn(before) && tally.undecided.length === 0 ? EXIT.asExpected : EXIT.inconclusive;
+  return provedIn(tally) > provedIn(before) && tally.undecided.length === 0
+    ? EXIT.asExpected
+    : EXIT.inconclusive;
 };
 
 /** For `--json`. */
-export const findAsData = ({ cause, file, command, folder, story, count, runs, isShrunk, result, after }: WrittenFind): object => ({
+export const findAsData = ({
+  cause,
+  file,
+  command,
+  folder,
+  story,
+  count,
+  runs,
+  isShrunk,
+  result,
+  after,
+}: WrittenFind): object => ({
   cause: cause.name,
   ...(cause.breach && { breach: firstFindingOf(cause, result)?.breach }),
   ...(result.causeUnknown && { causeUnknown: true }),
@@ -195,7 +252,12 @@ export const summaryAsData = ({
   known,
   nearest,
   ...(sweep && {
-    sweep: { requests: sweep.requests, ...(sweep.leftOut && { leftOut: sweep.leftOut }), ...sweep.single, further: sweep.further },
+    sweep: {
+      requests: sweep.requests,
+      ...(sweep.leftOut && { leftOut: sweep.leftOut }),
+      ...sweep.single,
+      further: sweep.further,
+    },
   }),
   finds: finds.map(findAsData),
 });

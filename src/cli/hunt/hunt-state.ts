@@ -8,7 +8,12 @@ import { topologyInWords } from '../../model/topology.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import { tallySchema } from '../../workloads/lock/hunt/tally.ts';
 
-const schema = z.object({ lock: z.string(), topology: z.string(), seed: z.string(), tally: tallySchema });
+const schema = z.object({
+  lock: z.string(),
+  topology: z.string(),
+  seed: z.string(),
+  tally: tallySchema,
+});
 export type StoredHunt = z.output<typeof schema>;
 
 const FILE = join(RUNS, 'hunt.json');
@@ -29,14 +34,23 @@ const contentOf = (file: string): unknown => {
   }
 };
 
-/** @throws UsageError if there is none for this lock, or it has another seed than the requested one */
+/**
+ * @throws UsageError if there is none for this lock, or it has another seed than the requested one
+ */
 export const readHunt = (lock: string, topology: string, seed: string | undefined): StoredHunt => {
-  if (!existsSync(FILE)) throw new UsageError('--resume: this folder has no hunt to resume', { hint: ANEW });
+  if (!existsSync(FILE)) {
+    throw new UsageError('--resume: this folder has no hunt to resume', { hint: ANEW });
+  }
   const { data: stored } = schema.safeParse(contentOf(FILE));
   if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: ANEW });
-  if (stored.lock !== lock || stored.topology !== topology)
-    throw new UsageError(`--resume: the last hunt here tested ${stored.lock} on ${topologyInWords(stored.topology)}`, { hint: ANEW });
-  if (seed !== undefined && seed !== stored.seed)
+  if (stored.lock !== lock || stored.topology !== topology) {
+    throw new UsageError(
+      `--resume: the last hunt here tested ${stored.lock} on ${topologyInWords(stored.topology)}`,
+      { hint: ANEW },
+    );
+  }
+  if (seed !== undefined && seed !== stored.seed) {
     throw new UsageError(`--resume: the last hunt here had seed ${stored.seed}`, { hint: ANEW });
+  }
   return stored;
 };

@@ -1,4 +1,7 @@
-/** `hunt` and `shrink` from the command line. Each test waits for what the command says, so that none depends on the speed of the machine. */
+/**
+ * `hunt` and `shrink` from the command line. Each test waits for what the command says, so that
+ * none depends on the speed of the machine.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -15,7 +18,16 @@ const interrupted = async (command: RunningCommand, words: string) => {
 };
 
 it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () => {
-  using hunt = new RunningCommand(['hunt', '--lock', 'single-same-token', '--seed', 'a', '--only', 'drawn', ...LOCAL]);
+  using hunt = new RunningCommand([
+    'hunt',
+    '--lock',
+    'single-same-token',
+    '--seed',
+    'a',
+    '--only',
+    'drawn',
+    ...LOCAL,
+  ]);
   const { finds } = await interrupted(hunt, 'fencing: shrinking');
   expect(finds).toMatchObject([{ cause: 'fencing', shrunk: false }]);
   expect(hunt.runs).toEqual([join(hunt.folder, finds[0].folder)]);
@@ -26,7 +38,13 @@ it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () 
   expect(find, stderr).toMatchObject({ cause: 'fencing', shrunk: true, runs: 10 });
   expect(code).toBe(1);
 
-  using run = new RunningCommand(['run', join(shrink.folder, find.file), '--lock', 'single-same-token', ...LOCAL]);
+  using run = new RunningCommand([
+    'run',
+    join(shrink.folder, find.file),
+    '--lock',
+    'single-same-token',
+    ...LOCAL,
+  ]);
   expect(JSON.parse((await run.finished).stdout).runs).toMatchObject([
     { verdict: 'violated', mistakes: expect.arrayContaining(['fencing']) },
   ]);
@@ -35,11 +53,25 @@ it('hands back what it has found on Ctrl-C, and `shrink` finishes it', async () 
 
 it('takes its lock from the configuration, and resumes with its seed and figures', async () => {
   const configuration = { 'redlock-chaos.yaml': 'lock: single\n' };
-  using first = new RunningCommand(['hunt', '--seed', 'b', '--only', 'drawn', ...LOCAL], {}, configuration);
+  using first = new RunningCommand(
+    ['hunt', '--seed', 'b', '--only', 'drawn', ...LOCAL],
+    {},
+    configuration,
+  );
   const { runs } = await interrupted(first, ': 1 run');
   const state = readFileSync(join(first.folder, '.redlock-chaos', 'hunt.json'), 'utf8');
-  const restored = ['sh', '-c', 'mkdir .redlock-chaos && mv hunt.json .redlock-chaos && exec "$@"', 'sh'];
-  using second = new RunningCommand(['hunt', '--resume', '--for', '1s', ...LOCAL], {}, { ...configuration, 'hunt.json': state }, restored);
+  const restored = [
+    'sh',
+    '-c',
+    'mkdir .redlock-chaos && mv hunt.json .redlock-chaos && exec "$@"',
+    'sh',
+  ];
+  using second = new RunningCommand(
+    ['hunt', '--resume', '--for', '1s', ...LOCAL],
+    {},
+    { ...configuration, 'hunt.json': state },
+    restored,
+  );
   const summary = JSON.parse((await second.finished).stdout);
   expect(summary).toMatchObject({ seed: 'b', finds: [] });
   expect(summary.runs).toBeGreaterThanOrEqual(runs);
@@ -48,7 +80,10 @@ it('takes its lock from the configuration, and resumes with its seed and figures
 
 it.each([
   [['hunt'], /^redlock-chaos: hunt: which lock\?/],
-  [['hunt', '--lock', 'single', '--resume', ...LOCAL], /^redlock-chaos: --resume: this folder has no hunt to resume/],
+  [
+    ['hunt', '--lock', 'single', '--resume', ...LOCAL],
+    /^redlock-chaos: --resume: this folder has no hunt to resume/,
+  ],
   [['hunt', '--lock', 'single', '--ignore', 'nothing'], /--ignore nothing.*stolen-key/],
   [['shrink', 'nowhere'], /nowhere: not the folder of a run/],
 ])('refuses %j in one line', async (words, message) => {

@@ -17,7 +17,11 @@ const part = (index: number, { exitCode = 0, finds = [] as object[], lock = 'min
 });
 
 const merged = (...parts: readonly object[]) =>
-  mergeHunts(new Map(parts.map((one, index) => [`${index}.json`, one])), { width: 200, color: false, unicode: true });
+  mergeHunts(new Map(parts.map((one, index) => [`${index}.json`, one])), {
+    width: 200,
+    color: false,
+    unicode: true,
+  });
 
 it('adds up what the parts have tried', () => {
   const { text, exitCode } = merged(part(2), part(1));
@@ -28,13 +32,19 @@ it('adds up what the parts have tried', () => {
 });
 
 it('tells a bug once, although two parts have found it', () => {
-  const { text, exitCode } = merged(part(1, { exitCode: 1, finds: [THEFT] }), part(2, { exitCode: 1, finds: [THEFT] }));
+  const { text, exitCode } = merged(
+    part(1, { exitCode: 1, finds: [THEFT] }),
+    part(2, { exitCode: 1, finds: [THEFT] }),
+  );
   expect(text.match(/release:foreign-delete/g)).toHaveLength(1);
   expect(exitCode).toBe(1);
 });
 
 it('has no answer while a part is missing', () => {
-  expect(merged(part(1))).toMatchObject({ text: expect.stringContaining('No answer in 1 part. Missing: part 2 of 2.'), exitCode: 4 });
+  expect(merged(part(1))).toMatchObject({
+    text: expect.stringContaining('No answer in 1 part. Missing: part 2 of 2.'),
+    exitCode: 4,
+  });
 });
 
 it.each([

@@ -13,7 +13,13 @@ import { noFindInWords, sweepInWords } from './hunt-report.ts';
 const count = z.number().int().nonnegative();
 const stage = z.object({ trials: count, tried: count });
 const partSchema = z.object({
-  huntPart: z.object({ index: count, total: count, lock: z.string(), topology: z.string(), exitCode: count }),
+  huntPart: z.object({
+    index: count,
+    total: count,
+    lock: z.string(),
+    topology: z.string(),
+    exitCode: count,
+  }),
   runs: count,
   sweep: stage.extend({ requests: count, leftOut: count.optional(), further: stage }).optional(),
   finds: z.array(
@@ -29,32 +35,54 @@ const partSchema = z.object({
 
 type HuntPart = z.output<typeof partSchema>;
 
-export const isHuntPart = (document: unknown): boolean => isRecord(document) && 'huntPart' in document;
+export const isHuntPart = (document: unknown): boolean =>
+  isRecord(document) && 'huntPart' in document;
 
 /** @throws UsageError naming a file that does not belong to the others */
 const partsIn = (documents: ReadonlyMap<string, unknown>): HuntPart[] => {
   const parts = new Map<number, HuntPart>();
   for (const [file, document] of documents) {
     const { data, error } = partSchema.safeParse(document);
-    if (error) throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, { hint: 'Give what `hunt --shard 1/4 --json` prints.' });
+    if (error) {
+      throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {
+        hint: 'Give what `hunt --shard 1/4 --json` prints.',
+      });
+    }
     const [first = data] = parts.values();
-    if ((['total', 'lock', 'topology'] as const).some((field) => first.huntPart[field] !== data.huntPart[field]))
-      throw new UsageError(`${file}: a part of another hunt`, { hint: 'All parts need the same lock, servers and number of parts.' });
-    if (parts.has(data.huntPart.index)) throw new UsageError(`${file}: part ${data.huntPart.index} is there twice`);
+    if (
+      (['total', 'lock', 'topology'] as const).some(
+        (field) => first.huntPart[field] !== data.huntPart[field],
+      )
+    ) {
+      throw new UsageError(`${file}: a part of another hunt`, {
+        hint: 'All parts need the same lock, servers and number of parts.',
+      });
+    }
+    if (parts.has(data.huntPart.index)) {
+      throw new UsageError(`${file}: part ${data.huntPart.index} is there twice`);
+    }
     parts.set(data.huntPart.index, data);
   }
   return [...parts.values()].toSorted((one, other) => one.huntPart.index - other.huntPart.index);
 };
 
 /** `documents`: by their files. */
-export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: TerminalOptions): { text: string; exitCode: number } => {
+export const mergeHunts = (
+  documents: ReadonlyMap<string, unknown>,
+  options: TerminalOptions,
+): { text: string; exitCode: number } => {
   const parts = partsIn(documents);
   const style = styleOf(options);
-  const sum = (figure: (part: HuntPart) => number | undefined): number => parts.reduce((all, part) => all + (figure(part) ?? 0), 0);
+  const sum = (figure: (part: HuntPart) => number | undefined): number =>
+    parts.reduce((all, part) => all + (figure(part) ?? 0), 0);
   const numbers = Array.from({ length: parts[0]?.huntPart.total ?? 0 }, (_, index) => index + 1);
-  const missing = numbers.filter((number) => !parts.some(({ huntPart }) => huntPart.index === number));
+  const missing = numbers.filter(
+    (number) => !parts.some(({ huntPart }) => huntPart.index === number),
+  );
   const finds = grouped(
-    parts.flatMap(({ finds, huntPart }) => finds.map((find) => ({ ...find, part: huntPart.index }))),
+    parts.flatMap(({ finds, huntPart }) =>
+      finds.map((find) => ({ ...find, part: huntPart.index })),
+    ),
     ({ breach, cause }) => breach?.name ?? cause,
   );
   const exitCode = combineExitCodes([
@@ -65,12 +93,22 @@ export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: Ter
     requests: Math.max(...parts.map(({ sweep }) => sweep?.requests ?? 0)),
     leftOut: Math.max(...parts.map(({ sweep }) => sweep?.leftOut ?? 0)),
     single: { trials: sum(({ sweep }) => sweep?.trials), tried: sum(({ sweep }) => sweep?.tried) },
-    further: { trials: sum(({ sweep }) => sweep?.further.trials), tried: sum(({ sweep }) => sweep?.further.tried) },
+    further: {
+      trials: sum(({ sweep }) => sweep?.further.trials),
+      tried: sum(({ sweep }) => sweep?.further.tried),
+    },
   };
-  const outcome = finds.size > 0 ? plural(finds.size, 'find') : exitCode === EXIT.asExpected ? noFindInWords(sweep) : 'No answer';
+  const outcome =
+    finds.size > 0
+      ? plural(finds.size, 'find')
+      : exitCode === EXIT.asExpected
+        ? noFindInWords(sweep)
+        : 'No answer';
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,
-    missing.length > 0 ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.` : sweepInWords(sweep),
+    missing.length > 0
+      ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.`
+      : sweepInWords(sweep),
     `The parts made ${plural(
       sum(({ runs }) => runs),
       'random run',
@@ -82,5 +120,8 @@ export const mergeHunts = (documents: ReadonlyMap<string, unknown>, options: Ter
     `   Again     ${style.text(command)}`,
     '',
   ]);
-  return { text: `${[...lines, ...wrap(summary.join(' '), style.width, ' ')].join('\n')}\n`, exitCode };
+  return {
+    text: `${[...lines, ...wrap(summary.join(' '), style.width, ' ')].join('\n')}\n`,
+    exitCode,
+  };
 };

@@ -1,4 +1,7 @@
-/** The sweep from the command line, on a lock whose release is two requests. Only a fault between them shows its bug. */
+/**
+ * The sweep from the command line, on a lock whose release is two requests. Only a fault between
+ * them shows its bug.
+ */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
@@ -23,15 +26,25 @@ export default ({ url, ttl }) => {
 };`;
 
 const TWO_REQUESTS = lockWith('(await redis.get(key)) === token && redis.del(key)');
-const ONE_SCRIPT = lockWith(`redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end", 1, key, token)`);
+const ONE_SCRIPT = lockWith(
+  `redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then redis.call('del', KEYS[1]) end", 1, key, token)`,
+);
 const OPTIONS = ['--lock', './lock.mjs', '--infra', 'local', '--json'];
 
 it('finds a release that compares and deletes in two requests, and its file passes the mended lock', async () => {
-  using hunt = new RunningCommand(['hunt', '--only', 'single', '--jobs', '4', ...OPTIONS], {}, { 'lock.mjs': TWO_REQUESTS });
+  using hunt = new RunningCommand(
+    ['hunt', '--only', 'single', '--jobs', '4', ...OPTIONS],
+    {},
+    { 'lock.mjs': TWO_REQUESTS },
+  );
   const { code, stdout, stderr } = await hunt.finished;
   const { finds, sweep } = JSON.parse(stdout);
-  expect(finds, stderr).toMatchObject([{ cause: 'stolen-key', breach: { name: 'release:foreign-delete' } }]);
-  expect(finds[0].breach.proof).toContainEqual(expect.objectContaining({ actor: 'c1', text: 'DEL orders' }));
+  expect(finds, stderr).toMatchObject([
+    { cause: 'stolen-key', breach: { name: 'release:foreign-delete' } },
+  ]);
+  expect(finds[0].breach.proof).toContainEqual(
+    expect.objectContaining({ actor: 'c1', text: 'DEL orders' }),
+  );
   expect(sweep.tried).toBeGreaterThan(40);
   expect(code).toBe(1);
 
@@ -39,7 +52,11 @@ it('finds a release that compares and deletes in two requests, and its file pass
     [TWO_REQUESTS, 1],
     [ONE_SCRIPT, 0],
   ] as const) {
-    using run = new RunningCommand(['run', join(hunt.folder, finds[0].file), ...OPTIONS], {}, { 'lock.mjs': lock });
+    using run = new RunningCommand(
+      ['run', join(hunt.folder, finds[0].file), ...OPTIONS],
+      {},
+      { 'lock.mjs': lock },
+    );
     const again = await run.finished;
     expect(again.code, again.stdout).toBe(exitCode);
   }

@@ -1,4 +1,7 @@
-/** Asks, in a terminal, how often a job is due. There is no default: a guess must not decide the verdict. */
+/**
+ * Asks, in a terminal, how often a job is due. There is no default: a guess must not decide the
+ * verdict.
+ */
 import { createInterface } from 'node:readline';
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Examined } from '../../logs/questions/examine-logs.ts';
@@ -17,7 +20,14 @@ export const askPeriod = async (
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
   const open = question.suggestions.find(({ answer }) => answer.oncePer === UNSTATED_PERIOD);
-  if (!open || judged.finder.holds === 0 || result.verdict !== 'inconclusive' || question.proposed) return undefined;
+  if (
+    !open ||
+    judged.finder.holds === 0 ||
+    result.verdict !== 'inconclusive' ||
+    question.proposed
+  ) {
+    return undefined;
+  }
   output.write(`\n The logs can be judged if ${escapeText(list(open.conditions))}.\n${PROMPT}`);
   const reader = createInterface({ input });
   try {

@@ -3,7 +3,11 @@
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { type LogFile, STANDARD_INPUT } from '../../logs/files/log-files.ts';
 import { type SuggestedOptions, withAnswer } from '../../logs/questions/answers.ts';
-import { type Examined, type ExamineOptions, examineLogs } from '../../logs/questions/examine-logs.ts';
+import {
+  type Examined,
+  type ExamineOptions,
+  examineLogs,
+} from '../../logs/questions/examine-logs.ts';
 import { drawnLog } from '../../logs/verdict/drawn-log.ts';
 import { overviewOf } from '../../logs/verdict/log-overview.ts';
 import { renderLogReport } from '../../report/terminal/log-report.ts';
@@ -34,33 +38,55 @@ const examine = async (files: readonly LogFile[], options: CheckLogsOptions): Pr
   );
 };
 
-const askMessages = async ({ judged, question }: Examined): Promise<SuggestedOptions | undefined> =>
-  judged.finder.holds === 0 && question.messages.length > 0 ? await pickMessages(question) : undefined;
+const askMessages = async ({
+  judged,
+  question,
+}: Examined): Promise<SuggestedOptions | undefined> =>
+  judged.finder.holds === 0 && question.messages.length > 0
+    ? await pickMessages(question)
+    : undefined;
 
 /** Prints the reports. Resolves to the exit code. */
-export const checkLogs = async (files: readonly LogFile[], options: CheckLogsOptions): Promise<number> => {
+export const checkLogs = async (
+  files: readonly LogFile[],
+  options: CheckLogsOptions,
+): Promise<number> => {
   let examined = await examine(files, options);
   let picked: SuggestedOptions = {};
-  const isAlone = options.reports.every(({ name, file }) => name === OWN_REPORT || file !== undefined);
+  const isAlone = options.reports.every(
+    ({ name, file }) => name === OWN_REPORT || file !== undefined,
+  );
   for (const ask of isAlone && canAsk() ? [askMessages, askPeriod] : []) {
     const answer = await ask(examined);
     if (!answer) continue;
     picked = { ...picked, ...answer };
     examined = await examine(files, withAnswer(options, picked));
   }
-  if (Object.keys(picked).length > 0) process.stderr.write(`\nNext time: ${escapeText(commandWith(options.words, picked))}\n`);
+  if (Object.keys(picked).length > 0) {
+    process.stderr.write(`\nNext time: ${escapeText(commandWith(options.words, picked))}\n`);
+  }
   return await report(examined, options, picked);
 };
 
 /** `picked`: what the user has chosen since the command began. */
-const report = async ({ judged, result, question }: Examined, options: CheckLogsOptions, picked: SuggestedOptions): Promise<number> => {
+const report = async (
+  { judged, result, question }: Examined,
+  options: CheckLogsOptions,
+  picked: SuggestedOptions,
+): Promise<number> => {
   const { reports, verbose, words } = options;
-  const commandOf = (answer: SuggestedOptions): string => commandWith(words, { ...picked, ...answer });
-  const commands = question.suggestions.map(({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`);
+  const commandOf = (answer: SuggestedOptions): string =>
+    commandWith(words, { ...picked, ...answer });
+  const commands = question.suggestions.map(
+    ({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`,
+  );
   // Other reports have no list of messages, to which the conditions of a suggestion may refer.
   const doubts =
     result.verdict === 'inconclusive'
-      ? [...result.doubts, ...commands.map((one) => one.replace(/^If message .*?: npx/, 'To try: npx'))]
+      ? [
+          ...result.doubts,
+          ...commands.map((one) => one.replace(/^If message .*?: npx/, 'To try: npx')),
+        ]
       : [];
   const full = doubts.length > 0 ? { ...result, doubts } : result;
   const drawn = drawnLog(judged, full);
@@ -73,7 +99,13 @@ const report = async ({ judged, result, question }: Examined, options: CheckLogs
       ...requested,
       render: ({ display }) =>
         renderLogReport(
-          { result, overview: overviewOf(judged), question, commandOf, isPiped: words.includes(STANDARD_INPUT) },
+          {
+            result,
+            overview: overviewOf(judged),
+            question,
+            commandOf,
+            isPiped: words.includes(STANDARD_INPUT),
+          },
           { ...display, ...(verbose && { verbose }) },
         ),
     };

@@ -16,7 +16,10 @@ const PROMPTS: Readonly<Record<AskedChange, string>> = {
 };
 
 export const canAsk = (): boolean =>
-  process.stdin.isTTY === true && process.stdout.isTTY === true && process.stderr.isTTY === true && !process.env['CI'];
+  process.stdin.isTTY === true &&
+  process.stdout.isTTY === true &&
+  process.stderr.isTTY === true &&
+  !process.env['CI'];
 
 export interface Terminal {
   readonly input: NodeJS.ReadableStream;
@@ -29,7 +32,9 @@ export const pickMessages = async (
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
   const { messages, proposed } = question;
-  output.write(`\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`);
+  output.write(
+    `\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`,
+  );
   output.write(' Type numbers, 0 for none, or Enter for those in brackets.\n');
   // Without an output the terminal stays as it is: Ctrl-C is a signal, and what is typed is shown.
   const reader = createInterface({ input });
@@ -39,13 +44,17 @@ export const pickMessages = async (
     const free = messages.filter((shape) => !Object.values(picks).flat().includes(shape));
     const usual = (proposed?.[change] ?? []).filter((shape) => free.includes(shape));
     for (;;) {
-      output.write(` ${PROMPTS[change]} [${usual.map((shape) => messages.indexOf(shape) + 1).join(' ') || 0}] `);
+      output.write(
+        ` ${PROMPTS[change]} [${usual.map((shape) => messages.indexOf(shape) + 1).join(' ') || 0}] `,
+      );
       const { value, done } = await lines.next();
       if (done) return undefined;
       const numbers = value.split(/[\s,]+/).filter((word) => word !== '');
       if (numbers.length === 0) return usual;
       if (numbers.join() === '0') return [];
-      const picked = numbers.flatMap((word) => free.find((shape) => shape === messages[Number(word) - 1]) ?? []);
+      const picked = numbers.flatMap(
+        (word) => free.find((shape) => shape === messages[Number(word) - 1]) ?? [],
+      );
       if (picked.length === numbers.length) return picked;
       output.write(` Type numbers from 1 to ${messages.length}, each for one question only.\n`);
     }

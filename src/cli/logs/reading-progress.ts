@@ -25,7 +25,13 @@ export class ReadingProgress implements Disposable {
         onRead(bytes);
       }
     }
-    return { name: file.name, bytes: file.bytes, ...(file.path !== undefined && { path: file.path }), open, onRead };
+    return {
+      name: file.name,
+      bytes: file.bytes,
+      ...(file.path !== undefined && { path: file.path }),
+      open,
+      onRead,
+    };
   }
 
   #show({ name, bytes: size }: LogFile, bytes: number): void {

@@ -24,9 +24,15 @@ describe('reports that are asked for', () => {
 
   it('are written each to its file, in the place of what was there', async () => {
     writeFileSync(at('runs.json'), 'of yesterday');
-    expect(await written(`json=${at('runs.json')}`, `terminal=${at('new/folder/runs.txt')}`)).toEqual([]);
-    expect(JSON.parse(readFileSync(at('runs.json'), 'utf8'))).toMatchObject({ runs: [{ scenario: 'clock-jump' }] });
-    expect(readFileSync(at('new/folder/runs.txt'), 'utf8')).toMatch(/TIMELINE {2}lock:orders[\s\S]*Verdict {2}KNOWN UNSAFE/);
+    expect(
+      await written(`json=${at('runs.json')}`, `terminal=${at('new/folder/runs.txt')}`),
+    ).toEqual([]);
+    expect(JSON.parse(readFileSync(at('runs.json'), 'utf8'))).toMatchObject({
+      runs: [{ scenario: 'clock-jump' }],
+    });
+    expect(readFileSync(at('new/folder/runs.txt'), 'utf8')).toMatch(
+      /TIMELINE {2}lock:orders[\s\S]*Verdict {2}KNOWN UNSAFE/,
+    );
   });
 
   it("leave alone what is behind a link: it may be the command's own output", async () => {
@@ -37,14 +43,19 @@ describe('reports that are asked for', () => {
   });
 
   it('may be modules of their users, which give a text or its pieces', async () => {
-    const whole = moduleWith('whole.mjs', 'export default async ({ runs }) => `${runs.length} ${runs[0].verdict}`;');
+    const whole = moduleWith(
+      'whole.mjs',
+      'export default async ({ runs }) => `${runs.length} ${runs[0].verdict}`;',
+    );
     const pieces = moduleWith(
       'pieces.mjs',
       'export default async function* ({ runs, historyOf }) { for await (const bytes of historyOf(runs[0])) yield String(bytes); }',
     );
     await written(`${whole}=${at('whole.txt')}`, `${pieces}=${at('pieces.txt')}`);
     expect(readFileSync(at('whole.txt'), 'utf8')).toBe('1 violated');
-    expect(readFileSync(at('pieces.txt'), 'utf8')).toBe(readFileSync(join(RECORDED, 'history.jsonl'), 'utf8'));
+    expect(readFileSync(at('pieces.txt'), 'utf8')).toBe(
+      readFileSync(join(RECORDED, 'history.jsonl'), 'utf8'),
+    );
   });
 
   it.each([

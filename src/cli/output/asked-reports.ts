@@ -1,5 +1,12 @@
 /** Finds, renders and writes the reports that the command line requests. */
-import { appendFileSync, createReadStream, existsSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
+import {
+  appendFileSync,
+  createReadStream,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  rmSync,
+} from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, messageOf, UsageError } from '../../model/errors.ts';
@@ -29,36 +36,58 @@ const EXAMPLE = 'Such as --report json=runs.json.';
 export const reportNamed = async (name: string): Promise<Report> => {
   const builtIn = Object.hasOwn(REPORTS, name) ? REPORTS[name] : undefined;
   if (builtIn) return builtIn();
-  if (!isModule(name))
-    throw new UsageError(`--report ${name}: there is no such report`, { hint: `One of: ${NAMES}; or a module of your own: ./report.mjs.` });
+  if (!isModule(name)) {
+    throw new UsageError(`--report ${name}: there is no such report`, {
+      hint: `One of: ${NAMES}; or a module of your own: ./report.mjs.`,
+    });
+  }
   const file = resolve(name);
   if (!existsSync(file)) throw new UsageError(`--report ${name}: there is no such file`);
   const { default: render } = await importFile(file);
-  if (typeof render !== 'function')
-    throw new UsageError(`${file}: its default export is not a function`, { hint: 'export default ({ runs }) => `${runs.length} runs`;' });
+  if (typeof render !== 'function') {
+    throw new UsageError(`${file}: its default export is not a function`, {
+      hint: 'export default ({ runs }) => `${runs.length} runs`;',
+    });
+  }
   return render as Report;
 };
 
-/** `junit=out/junit.xml` goes to that file, `junit` is printed. @throws UsageError */
+/**
+ * `junit=out/junit.xml` goes to that file, `junit` is printed.
+ * @throws UsageError
+ */
 export const requestedReports = async (requests: readonly string[]): Promise<RequestedReport[]> => {
   const reports: RequestedReport[] = [];
   for (const request of requests) {
     const at = request.indexOf('=');
-    const [name, file] = at === -1 ? [request, undefined] : [request.slice(0, at), request.slice(at + 1)];
-    if (name === '' || file === '') throw new UsageError(`--report ${request}: not name=file`, { hint: EXAMPLE });
-    if (file !== undefined && reports.some((other) => other.file !== undefined && resolve(other.file) === resolve(file)))
-      throw new UsageError(`--report ${request}: another report goes to that file`, { hint: 'Give each a file of its own.' });
+    const [name, file] =
+      at === -1 ? [request, undefined] : [request.slice(0, at), request.slice(at + 1)];
+    if (name === '' || file === '') {
+      throw new UsageError(`--report ${request}: not name=file`, { hint: EXAMPLE });
+    }
+    if (
+      file !== undefined &&
+      reports.some((other) => other.file !== undefined && resolve(other.file) === resolve(file))
+    ) {
+      throw new UsageError(`--report ${request}: another report goes to that file`, {
+        hint: 'Give each a file of its own.',
+      });
+    }
     reports.push({ name, render: await reportNamed(name), ...(file !== undefined && { file }) });
   }
   const printed = reports.filter(({ file }) => file === undefined);
-  if (printed.length > 1 && printed.some(({ name }) => name === 'json'))
-    throw new UsageError('a JSON document is printed alone', { hint: `Give the other reports files. ${EXAMPLE}` });
+  if (printed.length > 1 && printed.some(({ name }) => name === 'json')) {
+    throw new UsageError('a JSON document is printed alone', {
+      hint: `Give the other reports files. ${EXAMPLE}`,
+    });
+  }
   return reports;
 };
 
 /**
- * Checks that every file can be written, because a run may take hours. Removes old reports, so that nobody mistakes them for new ones.
- * Links such as /dev/stderr stay. @throws UsageError
+ * Checks that every file can be written, because a run may take hours. Removes old reports, so that
+ * nobody mistakes them for new ones. Links such as /dev/stderr stay.
+ * @throws UsageError
  */
 export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
   for (const { name, file } of reports) {
@@ -76,7 +105,8 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
   }
 };
 
-const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code ?? messageOf(error);
+const codeOf = (error: unknown): string =>
+  (error as NodeJS.ErrnoException).code ?? messageOf(error);
 
 async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
   const file = join(folder, 'history.jsonl');
@@ -86,40 +116,62 @@ async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
 /** A file has a fixed width and all details. */
 const IN_FILE = { width: 100, color: false, unicode: true, verbose: true };
 
-const print = (text: string): Promise<void> => new Promise((done) => void process.stdout.write(text, () => done()));
+const print = (text: string): Promise<void> =>
+  new Promise((done) => void process.stdout.write(text, () => done()));
 
 /** A report from a user's module may return anything. */
-const piecesOf = (text: string | AsyncIterable<string>): Iterable<string> | AsyncIterable<string> => {
+const piecesOf = (
+  text: string | AsyncIterable<string>,
+): Iterable<string> | AsyncIterable<string> => {
   if (typeof text === 'string') return [text];
   if (typeof text?.[Symbol.asyncIterator] === 'function') return text;
   throw new Error('it returned no text');
 };
 
-/** Appends each report to its file. If one fails, the others are still written. Resolves to the exit codes of the failures, which are already reported. */
+/**
+ * Appends each report to its file. If one fails, the others are still written. Resolves to the exit
+ * codes of the failures, which are already reported.
+ */
 export const writeReports = async (
   reports: readonly RequestedReport[],
   runs: Omit<Runs, 'version'>,
-  { verbose = false, historyOf = historyIn }: { readonly verbose?: boolean; readonly historyOf?: Reported['historyOf'] } = {},
+  {
+    verbose = false,
+    historyOf = historyIn,
+  }: { readonly verbose?: boolean; readonly historyOf?: Reported['historyOf'] } = {},
 ): Promise<number[]> => {
   const codes: number[] = [];
   for (const { name, file, render } of reports) {
-    const display = { ...(file === undefined ? { ...terminalOptions(), verbose } : IN_FILE), cwd: process.cwd() };
+    const display = {
+      ...(file === undefined ? { ...terminalOptions(), verbose } : IN_FILE),
+      cwd: process.cwd(),
+    };
     const reported: Reported = { ...runs, version: packageVersion(), historyOf, display };
     try {
       const pieces = piecesOf(await render(reported));
-      if (file !== undefined) await writeFile(file, pieces, { flag: 'a' });
-      else for await (const piece of pieces) await print(piece);
+      if (file !== undefined) {
+        await writeFile(file, pieces, { flag: 'a' });
+      } else {
+        for await (const piece of pieces) await print(piece);
+      }
     } catch (error) {
       const where = file === undefined ? name : `${name}=${file}`;
-      process.stderr.write(`redlock-chaos: --report ${escapeText(`${where}: ${messageOf(error)}`)}\n`);
+      process.stderr.write(
+        `redlock-chaos: --report ${escapeText(`${where}: ${messageOf(error)}`)}\n`,
+      );
       codes.push(EXIT.infrastructure);
     }
   }
   return codes;
 };
 
-/** Writes the summary that GitHub shows for a job. A failure is reported, but does not change the exit code. With `--shard`, only `merge` writes it. */
+/**
+ * Writes the summary that GitHub shows for a job. A failure is reported, but does not change the
+ * exit code. With `--shard`, only `merge` writes it.
+ */
 export const writeJobSummary = async (made: Omit<Runs, 'version'>): Promise<void> => {
   const file = process.env['GITHUB_STEP_SUMMARY'];
-  if (file && !made.shard) await writeReports([{ name: 'markdown', file, render: await reportNamed('markdown') }], made);
+  if (file && !made.shard) {
+    await writeReports([{ name: 'markdown', file, render: await reportNamed('markdown') }], made);
+  }
 };

@@ -1,4 +1,7 @@
-/** The output of `run`: the reports that are worth reading, a summary or scorecard at the end, and the requested reports. */
+/**
+ * The output of `run`: the reports that are worth reading, a summary or scorecard at the end, and
+ * the requested reports.
+ */
 
 import { createReadStream } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +13,13 @@ import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs } from '../../report/report.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
-import { clearReportFiles, type RequestedReport, requestedReports, writeJobSummary, writeReports } from './asked-reports.ts';
+import {
+  clearReportFiles,
+  type RequestedReport,
+  requestedReports,
+  writeJobSummary,
+  writeReports,
+} from './asked-reports.ts';
 import { say } from './output.ts';
 import { openPage, WATCHED_ROUND, withPage } from './page.ts';
 import { reportOf, terminalOptions } from './terminal.ts';
@@ -20,7 +29,10 @@ export type CommandRuns = Omit<Runs, 'version'>;
 
 export interface RunOutput {
   /** `isOnlyCell`: no other scenario or lock is run. */
-  ran(result: RunResult, how: { readonly isOnlyCell: boolean; readonly reference?: Reference | undefined }): Promise<void>;
+  ran(
+    result: RunResult,
+    how: { readonly isOnlyCell: boolean; readonly reference?: Reference | undefined },
+  ): Promise<void>;
   /** Resolves to the exit codes of reports that could not be written. */
   finish(made: CommandRuns): Promise<readonly number[]>;
   /** Called if the command could not make all runs. */
@@ -52,7 +64,9 @@ const liveReport = (
     return isOnlyCell || (!isCustomLock && (isUnexpected || verbose === true));
   };
   const printReport = async (result: RunResult): Promise<void> => {
-    const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), { verbose });
+    const report = await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {
+      verbose,
+    });
     printed.add(result.folder);
     aside(() => print(`${report}\n`));
   };
@@ -65,15 +79,25 @@ const liveReport = (
       const unprinted = (runs: readonly RunResult[]) =>
         isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printed.has(folder));
       for (const result of unprinted(teachingRuns(made.runs))) await printReport(result);
-      const isPartial = made.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
-      const options = { verbose, keepsOnlyFailed: folders === 'failed', hasAccepted: updateBaseline, isPartial, occasional };
+      const isPartial =
+        made.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
+      const options = {
+        verbose,
+        keepsOnlyFailed: folders === 'failed',
+        hasAccepted: updateBaseline,
+        isPartial,
+        occasional,
+      };
       print(renderConclusion(made, options, terminalOptions()));
-      if (unprinted(made.runs).length > 0 && folders !== 'failed') print(' All reports: npx redlock-chaos report --verbose\n');
+      if (unprinted(made.runs).length > 0 && folders !== 'failed') {
+        print(' All reports: npx redlock-chaos report --verbose\n');
+      }
     },
   };
 };
 
-const isLive = ({ name, file }: RequestedReport): boolean => name === 'terminal' && file === undefined;
+const isLive = ({ name, file }: RequestedReport): boolean =>
+  name === 'terminal' && file === undefined;
 
 /** @throws UsageError where a report is asked for that cannot be made, or written. */
 export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise<RunOutput> => {
@@ -81,7 +105,8 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
   const reports = await requestedReports(requests);
   clearReportFiles(reports);
   const printed = reports.filter(({ file }) => file === undefined);
-  const live = printed.length === 0 || printed.some(isLive) ? liveReport(flags, options) : undefined;
+  const live =
+    printed.length === 0 || printed.some(isLive) ? liveReport(flags, options) : undefined;
   const deferredReports = reports.filter((report) => !isLive(report));
   return {
     async ran(result, how) {

@@ -11,7 +11,8 @@ export const terminalOptions = (): TerminalOptions => {
   const locale = process.env['LC_ALL'] || process.env['LC_CTYPE'] || process.env['LANG'] || '';
   return {
     width: process.stdout.columns ?? Number(process.env['COLUMNS'] ?? 0),
-    color: process.stdout.isTTY === true && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
+    color:
+      process.stdout.isTTY === true && !process.env['NO_COLOR'] && process.env['TERM'] !== 'dumb',
     unicode: /utf-?8/i.test(locale) || process.platform === 'darwin',
     docs: docsFrom(process.cwd()),
   };

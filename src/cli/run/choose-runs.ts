@@ -4,7 +4,10 @@ import { rmSync } from 'node:fs';
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { newProject } from '../../testbed/choose-mode.ts';
-import { customLockDefinition, sourceInWords } from '../../workloads/lock/planning/custom-lock-definition.ts';
+import {
+  customLockDefinition,
+  sourceInWords,
+} from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { observeCustomLock } from '../custom-lock/load-lock.ts';
 import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';
@@ -17,7 +20,8 @@ import type { CommandContext } from './run-context.ts';
 
 /** The preflight, and the first runs. */
 const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
-  1 + Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
+  1 +
+  Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
 export const preflightOf = async (
   source: Source,
@@ -30,17 +34,27 @@ export const preflightOf = async (
   const loading = { scenarios: chosen, say, signal, doing: run.doing };
   // Contenders on external servers need another environment than spare ones have.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
-  const [processes, eachRun] = source.kind === 'program' ? [pool.supervisors, 1] : [pool.contenders, 2];
+  const [processes, eachRun] =
+    source.kind === 'program' ? [pool.supervisors, 1] : [pool.contenders, 2];
   using _ = processes.startSpares(newProject(), eachRun * firstRunsOf(chosen, flags));
   return await observeCustomLock(source, flags, { ...loading, pool, onForecast });
 };
 
-/** Notes the seed and the skipped runs. @returns the runs to make here: with `--shard`, only a part */
-export const recordSelection = (selection: Selection, { flags, record }: CommandContext): Selection => {
+/**
+ * Notes the seed and the skipped runs.
+ * @returns the runs to make here: with `--shard`, only a part
+ */
+export const recordSelection = (
+  selection: Selection,
+  { flags, record }: CommandContext,
+): Selection => {
   record.seed = selection.cells[0]?.seed;
   record.skip(selection.skipped);
   if (!flags.shard) return selection;
-  const { cells, shard } = partOf(selection.cells, trialsOf(flags), { ...flags, shard: flags.shard });
+  const { cells, shard } = partOf(selection.cells, trialsOf(flags), {
+    ...flags,
+    shard: flags.shard,
+  });
   record.shard = shard;
   return { ...selection, cells };
 };
@@ -54,8 +68,17 @@ export const chooseRuns = async (
   const preflights = sources.map((source) => async (chosen: readonly Scenario[]) => {
     const data = await preflightOfData(source, context, signal);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
-    return verifiedAfterRuns(customLockDefinition(await preflightOf(source, chosen, context, signal)), data?.calls);
+    return verifiedAfterRuns(
+      customLockDefinition(await preflightOf(source, chosen, context, signal)),
+      data?.calls,
+    );
   });
-  const requested = flags.replay === undefined ? await cellsOf(flags, scenarios, preflights) : selectReplay(flags.replay, flags);
-  return recordSelection(flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested, context);
+  const requested =
+    flags.replay === undefined
+      ? await cellsOf(flags, scenarios, preflights)
+      : selectReplay(flags.replay, flags);
+  return recordSelection(
+    flags.lastFailed ? onlyRuns(requested, flags.lastFailed) : requested,
+    context,
+  );
 };

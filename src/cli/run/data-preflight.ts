@@ -1,4 +1,7 @@
-/** The first run of a command with an invariant: calls in turn, before anything is known of the lock. */
+/**
+ * The first run of a command with an invariant: calls in turn, before anything is known of the
+ * lock.
+ */
 
 import { join, relative } from 'node:path';
 import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
@@ -30,34 +33,60 @@ export interface LearnedData {
   readonly execution: Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment };
 }
 
-/** Undefined without an invariant. @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the invariant */
-export const preflightOfData = async (source: Source, context: CommandContext, signal: AbortSignal): Promise<LearnedData | undefined> => {
+/**
+ * Undefined without an invariant.
+ * @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the
+ *   invariant
+ */
+export const preflightOfData = async (
+  source: Source,
+  context: CommandContext,
+  signal: AbortSignal,
+): Promise<LearnedData | undefined> => {
   if (!hasInvariant(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
   const { flags, progress, pool, onInternalError } = context;
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source.command[0] ?? '');
   const usersServers = usersServersIn(flags, source);
-  const on = usersServers ? 'other' : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
+  const on = usersServers
+    ? 'other'
+    : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on);
   using line = progress.ofRun('data');
   line.doing('making calls in turn');
   const deployment = await deploymentOf({ infra, usersServers, composeFile }, context);
-  const execution = { compose: readComposeFile(composeFile ?? composePath()), deployment, environment, pool, onInternalError };
+  const execution = {
+    compose: readComposeFile(composeFile ?? composePath()),
+    deployment,
+    environment,
+    pool,
+    onInternalError,
+  };
   const lease = ttl === undefined ? {} : { askedTtl: ttl };
   const lock = dataLockOf(source, on, lease);
   const [story, seed] = [storyOfCases([LEARNING], lock.customLock as CustomLock), seedIn(flags)];
-  const result = await execute(planStory(story, { lock, topology: topologyOfCases([], lock) }, seed, CALLS_IN_TURN), {
-    ...execution,
-    seed,
-    signal,
-  });
+  const result = await execute(
+    planStory(story, { lock, topology: topologyOfCases([], lock) }, seed, CALLS_IN_TURN),
+    {
+      ...execution,
+      seed,
+      signal,
+    },
+  );
   signal.throwIfAborted();
   const { profile: calls } = await outcomesIn(result);
   if (calls) return { lock: dataLockOf(source, on, { ...lease, calls }), calls, result, execution };
   if (result.failure === undefined) throw new StoppedWorkError(result);
   context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
-  throw result.exitCode === EXIT.usage ? new UsageError(result.failure) : new CrashError(result.failure, result.lastLines ?? []);
+  throw result.exitCode === EXIT.usage
+    ? new UsageError(result.failure)
+    : new CrashError(result.failure, result.lastLines ?? []);
 };
 
 /** The lock, so that the invariants are asked after each of its scenarios. */
-export const verifiedAfterRuns = (lock: LockDefinition, calls: CallProfile | undefined): LockDefinition =>
-  lock.customLock && calls ? { ...lock, customLock: { ...lock.customLock, traits: { ...lock.customLock.traits, calls } } } : lock;
+export const verifiedAfterRuns = (
+  lock: LockDefinition,
+  calls: CallProfile | undefined,
+): LockDefinition =>
+  lock.customLock && calls
+    ? { ...lock, customLock: { ...lock.customLock, traits: { ...lock.customLock.traits, calls } } }
+    : lock;

@@ -1,9 +1,15 @@
-/** A holder that leaves before the promotion cannot overlap with another, so the run does not prove that the lock holds. */
+/**
+ * A holder that leaves before the promotion cannot overlap with another, so the run does not prove
+ * that the lock holds.
+ */
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
 
-/** Sentinel takes longer than that to put another in its place, and the kill has landed by then, also on a busy machine. */
+/**
+ * Sentinel takes longer than that to put another in its place, and the kill has landed by then,
+ * also on a busy machine.
+ */
 const SHORT_STAY = `
 name: short-stay
 sentence: The primary dies, and the holder leaves before another has taken its place.
@@ -33,7 +39,9 @@ it('is inconclusive, whatever was expected', async () => {
       verdict: 'inconclusive',
       // Where the kill was proved before the holder left, the checks say so too.
       doubts: expect.arrayContaining([
-        expect.stringMatching(/^Step "kill": c\d had to leave before any server had answered another contender\. Try a longer --ttl/),
+        expect.stringMatching(
+          /^Step "kill": c\d had to leave before any server had answered another contender\. Try a longer --ttl/,
+        ),
       ]),
     },
   ]);

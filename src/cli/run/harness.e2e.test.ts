@@ -1,4 +1,7 @@
-/** What the run itself stands on hangs, ends or is restarted in the middle of it: exit 4, named, never held against the lock. */
+/**
+ * What the run itself stands on hangs, ends or is restarted in the middle of it: exit 4, named,
+ * never held against the lock.
+ */
 import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { pause } from '../../model/deadline.ts';
@@ -35,9 +38,24 @@ stories:
 // They wait for most of their time.
 describe.concurrent('in the middle of a run', () => {
   it.each([
-    ['a Toxiproxy that hangs', 'toxiproxy-server', 'SIGSTOP', 'toxiproxy, listing the links of nodes: no answer within 5000 ms'],
-    ['a Toxiproxy that ends', 'toxiproxy-server', 'SIGKILL', 'toxiproxy, listing the links of nodes: it has ended, or cannot be reached'],
-    ['a ledger that hangs', 'redis-server.*16400', 'SIGSTOP', 'ledger does not answer within 5000 ms'],
+    [
+      'a Toxiproxy that hangs',
+      'toxiproxy-server',
+      'SIGSTOP',
+      'toxiproxy, listing the links of nodes: no answer within 5000 ms',
+    ],
+    [
+      'a Toxiproxy that ends',
+      'toxiproxy-server',
+      'SIGKILL',
+      'toxiproxy, listing the links of nodes: it has ended, or cannot be reached',
+    ],
+    [
+      'a ledger that hangs',
+      'redis-server.*16400',
+      'SIGSTOP',
+      'ledger does not answer within 5000 ms',
+    ],
   ])('%s', async (_, server, signal, failure) => {
     using command = await steadyRun('local');
     process.kill(serverOf(command, server), signal);
@@ -50,7 +68,9 @@ describe.concurrent('in the middle of a run', () => {
     using command = await runOfTurns('local', 5_000);
     process.kill(serverOf(command, 'redis-server.*16401'), 'SIGSTOP');
     const { code, stdout } = await command.finished;
-    expectRuns(JSON.parse(stdout).runs, [{ failure: 'redis-1 does not answer within 5000 ms', verdict: 'unknown', exitCode: 4 }]);
+    expectRuns(JSON.parse(stdout).runs, [
+      { failure: 'redis-1 does not answer within 5000 ms', verdict: 'unknown', exitCode: 4 },
+    ]);
     expect(code).toBe(4);
   });
 
@@ -63,7 +83,9 @@ describe.concurrent('in the middle of a run', () => {
     await command.says('(step open)');
     process.kill(serverOf(command, 'toxiproxy-server'), 'SIGSTOP');
     const { code, stdout } = await command.finished;
-    expect(JSON.parse(stdout).runs[0].failure).toBe('toxiproxy, opening contenders>redis-1: no answer within 5000 ms');
+    expect(JSON.parse(stdout).runs[0].failure).toBe(
+      'toxiproxy, opening contenders>redis-1: no answer within 5000 ms',
+    );
     expect(code).toBe(4);
   });
 
@@ -78,14 +100,21 @@ describe.concurrent('in the middle of a run', () => {
     expect(code).toBe(0);
   });
 
-  it.skipIf(!MODES.includes('docker'))('a Toxiproxy that is restarted has lost its links', async () => {
-    using command = await steadyRun('docker');
-    const docker = await connectEngine();
-    const [toxiproxy] = await docker.listContainers({ filters: { label: ['com.docker.compose.service=toxiproxy-nodes'] } });
-    await docker.getContainer(toxiproxy?.Id ?? '').restart({ t: 0 });
-    const { code, stdout } = await command.finished;
-    // The second: it was just being restarted when it was looked at.
-    expect(JSON.parse(stdout).runs[0].failure).toMatch(/^toxiproxy.* of nodes: it (was restarted, and has lost its links|has ended)/);
-    expect(code).toBe(4);
-  });
+  it.skipIf(!MODES.includes('docker'))(
+    'a Toxiproxy that is restarted has lost its links',
+    async () => {
+      using command = await steadyRun('docker');
+      const docker = await connectEngine();
+      const [toxiproxy] = await docker.listContainers({
+        filters: { label: ['com.docker.compose.service=toxiproxy-nodes'] },
+      });
+      await docker.getContainer(toxiproxy?.Id ?? '').restart({ t: 0 });
+      const { code, stdout } = await command.finished;
+      // The second: it was just being restarted when it was looked at.
+      expect(JSON.parse(stdout).runs[0].failure).toMatch(
+        /^toxiproxy.* of nodes: it (was restarted, and has lost its links|has ended)/,
+      );
+      expect(code).toBe(4);
+    },
+  );
 });

@@ -1,4 +1,7 @@
-/** A command that is interrupted, or whose output is closed: the right exit code, a partial report, nothing left. */
+/**
+ * A command that is interrupted, or whose output is closed: the right exit code, a partial report,
+ * nothing left.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -8,8 +11,16 @@ import { MODES } from '../../servers/cluster.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
 
-/** A terminal of its own, as `script` makes it: what is written to its standard input is typed. Progress goes to standard error, a pipe. */
-const TERMINAL = ['sh', '-c', 'exec script --quiet --return --flush --command "exec $* 2>&3" /dev/null 3>&2', 'sh'];
+/**
+ * A terminal of its own, as `script` makes it: what is written to its standard input is typed.
+ * Progress goes to standard error, a pipe.
+ */
+const TERMINAL = [
+  'sh',
+  '-c',
+  'exec script --quiet --return --flush --command "exec $* 2>&3" /dev/null 3>&2',
+  'sh',
+];
 const CTRL_C = '\x03';
 
 const RUN = ['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'local'];
@@ -69,7 +80,15 @@ it('when one run is over and others are to come: the last is not made, and the e
 });
 
 it('when several runs are under way: all of them end, and none begins', async () => {
-  using command = new RunningCommand(['run', 'failover', '--infra', 'local', '--jobs', '2', '--json']);
+  using command = new RunningCommand([
+    'run',
+    'failover',
+    '--infra',
+    'local',
+    '--jobs',
+    '2',
+    '--json',
+  ]);
   await command.says('failover × redlock: waiting');
   command.child.kill('SIGINT');
   const { code, stdout } = await command.finished;
@@ -81,16 +100,22 @@ it('when several runs are under way: all of them end, and none begins', async ()
   expect(code).toBe(130);
 });
 
-it.skipIf(!MODES.includes('docker'))('while an image is pulled from a registry that says nothing', async () => {
-  const registry = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
-  await once(registry, 'listening');
-  const image = `127.0.0.1:${(registry.address() as AddressInfo).port}/redis:7`;
-  using command = new RunningCommand(['run', '-s', 'baseline', '-l', 'single', '--infra', 'docker'], { REDIS_IMAGE: image });
-  await command.says(`Pulling ${image}`);
-  command.child.kill('SIGINT');
-  expect((await command.finished).code).toBe(130);
-  registry.close();
-});
+it.skipIf(!MODES.includes('docker'))(
+  'while an image is pulled from a registry that says nothing',
+  async () => {
+    const registry = createServer((socket) => socket.on('error', () => {})).listen(0, '127.0.0.1');
+    await once(registry, 'listening');
+    const image = `127.0.0.1:${(registry.address() as AddressInfo).port}/redis:7`;
+    using command = new RunningCommand(
+      ['run', '-s', 'baseline', '-l', 'single', '--infra', 'docker'],
+      { REDIS_IMAGE: image },
+    );
+    await command.says(`Pulling ${image}`);
+    command.child.kill('SIGINT');
+    expect((await command.finished).code).toBe(130);
+    registry.close();
+  },
+);
 
 describe('standard output', () => {
   const BASELINE = ['run', '-s', 'baseline', '-l', 'single,always-granted', '--infra', 'local'];
@@ -105,9 +130,16 @@ describe('standard output', () => {
   });
 
   it('on a full disk: exit 4, and says so once', async () => {
-    using command = new RunningCommand(BASELINE, {}, {}, ['sh', '-c', 'exec "$@" >/dev/full', 'sh']);
+    using command = new RunningCommand(BASELINE, {}, {}, [
+      'sh',
+      '-c',
+      'exec "$@" >/dev/full',
+      'sh',
+    ]);
     const { code, stderr } = await command.finished;
-    expect(stderr.match(/^redlock-chaos: standard output cannot be written to: ENOSPC$/gm)).toHaveLength(1);
+    expect(
+      stderr.match(/^redlock-chaos: standard output cannot be written to: ENOSPC$/gm),
+    ).toHaveLength(1);
     expect(stderr).not.toContain('    at ');
     expect(code).toBe(4);
   });
@@ -121,6 +153,8 @@ describe('standard output', () => {
       'sh',
     ]);
     const { stdout } = await command.finished;
-    expect(stdout.replaceAll('\0', '')).toBe(readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8'));
+    expect(stdout.replaceAll('\0', '')).toBe(
+      readFileSync(new URL('../../../docs/scenarios.md', import.meta.url), 'utf8'),
+    );
   });
 });

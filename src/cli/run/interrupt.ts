@@ -8,14 +8,23 @@ export interface Interrupt extends Disposable {
 }
 
 /**
- * Ctrl-C, SIGTERM and a closed terminal: the first signal ends the run and cleans up; later ones only print a message.
- * `catchesErrors`: an uncaught error does the same. Otherwise Node would end the process at once, with the exit code of a violation.
+ * Ctrl-C, SIGTERM and a closed terminal: the first signal ends the run and cleans up; later ones
+ * only print a message. `catchesErrors`: an uncaught error does the same. Otherwise Node would end
+ * the process at once, with the exit code of a violation.
  */
-export const listenForInterrupt = (say: (line: string) => void, { catchesErrors = false } = {}): Interrupt => {
+export const listenForInterrupt = (
+  say: (line: string) => void,
+  { catchesErrors = false } = {},
+): Interrupt => {
   const controller = new AbortController();
   const onSignal = (name: (typeof SIGNALS)[number]): void => {
-    if (controller.signal.aborted) say('Already stopping: healing, then removing what this run started. It takes a few seconds.');
-    else say(`${name}: stopping, and removing what this run started.`);
+    if (controller.signal.aborted) {
+      say(
+        'Already stopping: healing, then removing what this run started. It takes a few seconds.',
+      );
+    } else {
+      say(`${name}: stopping, and removing what this run started.`);
+    }
     controller.abort(new InterruptedError(name));
   };
   const onError = (cause: unknown): void => {

@@ -1,4 +1,7 @@
-/** Runs all cells, and passes each result to the output. Stops early for `--budget` and `--until-violation`. */
+/**
+ * Runs all cells, and passes each result to the output. Stops early for `--budget` and
+ * `--until-violation`.
+ */
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
 import { millis } from '../../model/time.ts';
@@ -25,7 +28,10 @@ interface RunSettings {
   readonly earlier: readonly (readonly RunResult[])[];
 }
 
-/** Resolves to the pairs whose run showed that the scenario does not fit the lock. @throws the error of a run that could not start */
+/**
+ * Resolves to the pairs whose run showed that the scenario does not fit the lock.
+ * @throws the error of a run that could not start
+ */
 export const makeRuns = async (
   { cells: allCells, compose, deployment }: PreparedRuns,
   { trials, retries, jobs, earlier }: RunSettings,
@@ -33,7 +39,9 @@ export const makeRuns = async (
   { flags, clock, progress, say, record, pool, onInternalError, ...context }: CommandContext,
 ): Promise<readonly UnfitPair[]> => {
   const { budget, env: environment = {}, keep = 'never', untilViolation } = flags;
-  const affordable = budget ? withinBudget(allCells, { budget, trials, jobs: jobs.usual, earlier }) : undefined;
+  const affordable = budget
+    ? withinBudget(allCells, { budget, trials, jobs: jobs.usual, earlier })
+    : undefined;
   const cells = allCells.filter((cell) => affordable?.has(cell) ?? true);
   const scheduler = new Scheduler(jobs);
   const signal = AbortSignal.any([context.signal, scheduler.signal]);
@@ -58,15 +66,39 @@ export const makeRuns = async (
   };
 
   using batch = new BatchProgress(progress);
-  const execution = { compose, deployment, environment, keep: keep === true ? 'always' : keep, signal, pool, onInternalError } as const;
+  const execution = {
+    compose,
+    deployment,
+    environment,
+    keep: keep === true ? 'always' : keep,
+    signal,
+    pool,
+    onInternalError,
+  } as const;
   const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
   const namesLock = new Set(cells.map(({ plan }) => plan.lock.name)).size > 1;
-  const options = { execution, trials, retries, namesLock, batch, say, isNeeded, hasTime, onResult };
+  const options = {
+    execution,
+    trials,
+    retries,
+    namesLock,
+    batch,
+    say,
+    isNeeded,
+    hasTime,
+    onResult,
+  };
   const allTrials = Array.from({ length: trials }, (_, index) => index + 1);
-  await scheduler.runAll(cells.flatMap((cell) => (cell.trials ?? allTrials).map((trial) => trialTask(cell, trial, options))));
+  await scheduler.runAll(
+    cells.flatMap((cell) =>
+      (cell.trials ?? allTrials).map((trial) => trialTask(cell, trial, options)),
+    ),
+  );
 
   record.skip(unfit.values());
   const error = new UsageError('there was no time for it within --budget');
-  if (budget && !signal.aborted) record.skip([...unrun].map((cell) => ({ ...pairOf(cell), error })));
+  if (budget && !signal.aborted) {
+    record.skip([...unrun].map((cell) => ({ ...pairOf(cell), error })));
+  }
   return [...unfit.values()];
 };

@@ -7,7 +7,14 @@ import { unlessProvedBug } from './only-proved-bugs.ts';
 
 const judged = (more: Partial<RunResult>): RunResult =>
   unlessProvedBug(
-    result({ lock: 'worker', expected: 'holds', asExpected: false, exitCode: 1, mistakes: ['mutual-exclusion:split-brain'], ...more }),
+    result({
+      lock: 'worker',
+      expected: 'holds',
+      asExpected: false,
+      exitCode: 1,
+      mistakes: ['mutual-exclusion:split-brain'],
+      ...more,
+    }),
   );
 
 it('lets a bug fail the command', () => {
@@ -19,9 +26,12 @@ it('tolerates a missing precaution, and keeps its class', () => {
   expect([run.exitCode, failureClassOf(run)]).toEqual([EXIT.asExpected, 'precaution']);
 });
 
-it.each<Partial<RunResult>>([{ causeUnknown: true }, { verdict: 'inconclusive', exitCode: 3 }])('skips a run with %j', (more) => {
-  expect(judged({ ...more, doubts: ['Nobody asked.'] })).toMatchObject({
-    exitCode: EXIT.usage,
-    failure: expect.stringContaining('Nobody asked.'),
-  });
-});
+it.each<Partial<RunResult>>([{ causeUnknown: true }, { verdict: 'inconclusive', exitCode: 3 }])(
+  'skips a run with %j',
+  (more) => {
+    expect(judged({ ...more, doubts: ['Nobody asked.'] })).toMatchObject({
+      exitCode: EXIT.usage,
+      failure: expect.stringContaining('Nobody asked.'),
+    });
+  },
+);

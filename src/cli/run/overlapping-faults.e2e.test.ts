@@ -1,4 +1,7 @@
-/** Faults that overlap, healed in either order: each takes away what is its own, and none ends the run. */
+/**
+ * Faults that overlap, healed in either order: each takes away what is its own, and none ends the
+ * run.
+ */
 import { describe, expect, it } from 'vitest';
 import { checkFault } from '../../faults/catalogue.ts';
 import type { AimedFault } from '../../faults/fault.ts';
@@ -57,21 +60,25 @@ const untouched = async (cluster: Cluster): Promise<void> => {
 
 describe.each(MODES)('in %s mode', (mode) => {
   it('two on one node are both proved, and healed in the order of their injection or the other way round', async () => {
-    await withCluster(mode, { topologies: ['independent'], apart: [], processControls: true }, async (cluster) => {
-      for (const pair of PAIRS) {
-        for (const backward of [false, true]) {
-          const field = faultContextOn(cluster);
-          const faults: AimedFault[] = [];
-          for (const spec of pair) {
-            const fault = await checkFault(on1(spec)).aim(field);
-            await inject(fault);
-            faults.push(fault);
+    await withCluster(
+      mode,
+      { topologies: ['independent'], apart: [], processControls: true },
+      async (cluster) => {
+        for (const pair of PAIRS) {
+          for (const backward of [false, true]) {
+            const field = faultContextOn(cluster);
+            const faults: AimedFault[] = [];
+            for (const spec of pair) {
+              const fault = await checkFault(on1(spec)).aim(field);
+              await inject(fault);
+              faults.push(fault);
+            }
+            for (const fault of backward ? faults.reverse() : faults) await heal(fault);
+            await untouched(cluster);
           }
-          for (const fault of backward ? faults.reverse() : faults) await heal(fault);
-          await untouched(cluster);
         }
-      }
-    });
+      },
+    );
   });
 });
 
@@ -86,7 +93,9 @@ it('one that another is in the way of is refused with the reason, before anythin
     );
     const killed = await aim({ kind: 'kill' });
     await inject(killed);
-    for (const kind of ['pause', 'kill', 'refuse'] as const) await expect(aim({ kind })).rejects.toThrow(/^redis-1 does not run$/);
+    for (const kind of ['pause', 'kill', 'refuse'] as const) {
+      await expect(aim({ kind })).rejects.toThrow(/^redis-1 does not run$/);
+    }
     await heal(cut);
     await heal(killed);
     await untouched(cluster);
@@ -101,7 +110,13 @@ const run = async (story: Pick<Story, 'steps'> & Partial<Story>): Promise<RunRes
     expect: { kind: 'any' },
     ...story,
   };
-  const scenario = { name: 'overlapping', sentence: 'One.', story: 'Two.', locks: ['redlock'], stories: { independent: whole } };
+  const scenario = {
+    name: 'overlapping',
+    sentence: 'One.',
+    story: 'Two.',
+    locks: ['redlock'],
+    stories: { independent: whole },
+  };
   using command = new RunningCommand(
     ['run', './it.yaml', '--infra', 'local', '--retries', '0', '--json'],
     {},
@@ -115,7 +130,11 @@ describe('a run goes on', () => {
   it('where a contender starts again while the majority that its lock needs is away: it connects when that is back', async () => {
     const result = await run({
       steps: [
-        { name: 'kill', when: { on: 'event', type: 'enter' }, inject: { kind: 'kill-contender', contender: 'c1' } },
+        {
+          name: 'kill',
+          when: { on: 'event', type: 'enter' },
+          inject: { kind: 'kill-contender', contender: 'c1' },
+        },
         { name: 'away', when: { on: 'previous' }, inject: { kind: 'pause', nodes: 'majority' } },
         { name: 'again', when: { on: 'previous' }, heal: ['kill'] },
         { name: 'back', when: { on: 'previous' }, heal: ['away'] },
@@ -128,8 +147,16 @@ describe('a run goes on', () => {
   it('where a fault is aimed at a contender that is dead: named, and inconclusive', async () => {
     const result = await run({
       steps: [
-        { name: 'kill', when: { on: 'event', type: 'enter' }, inject: { kind: 'kill-contender', contender: 'c1' } },
-        { name: 'stop', when: { on: 'previous' }, inject: { kind: 'stop-contender', contender: 'c1' } },
+        {
+          name: 'kill',
+          when: { on: 'event', type: 'enter' },
+          inject: { kind: 'kill-contender', contender: 'c1' },
+        },
+        {
+          name: 'stop',
+          when: { on: 'previous' },
+          inject: { kind: 'stop-contender', contender: 'c1' },
+        },
       ],
     });
     expectRun(result, {

@@ -1,4 +1,7 @@
-/** Chooses where the servers run, and checks which runs this machine can make. Nothing is started yet. */
+/**
+ * Chooses where the servers run, and checks which runs this machine can make. Nothing is started
+ * yet.
+ */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
 import { checkNodes } from '../../run/planning/cluster-requirements.ts';
@@ -7,7 +10,11 @@ import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose
 import { cleanUp } from '../../servers/runtime/leftovers.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { type Deployment, modeFor } from '../../testbed/deployment.ts';
-import { comparedLeaseInWords, fixedLeaseInWords, longLeaseInWords } from '../../workloads/lock/planning/lease-time.ts';
+import {
+  comparedLeaseInWords,
+  fixedLeaseInWords,
+  longLeaseInWords,
+} from '../../workloads/lock/planning/lease-time.ts';
 import type { RunPlan } from '../../workloads/plan-run.ts';
 import { withImages } from '../external-servers/compose-servers.ts';
 import { agreeOnServers } from '../external-servers/external-servers.ts';
@@ -23,30 +30,45 @@ export interface PreparedRuns {
   readonly deployment: Deployment;
 }
 
-/** @throws UsageError or InfrastructureError if a run cannot be made here, and may not be skipped */
-export const prepareRuns = async (selection: Selection, context: Context): Promise<PreparedRuns> => {
+/**
+ * @throws UsageError or InfrastructureError if a run cannot be made here, and may not be skipped
+ */
+export const prepareRuns = async (
+  selection: Selection,
+  context: Context,
+): Promise<PreparedRuns> => {
   const { say, signal, record } = context;
   sayLeases(selection.cells, context);
   const compose = readComposeFile(selection.composeFile ?? composePath());
   const unfit = new Map<Cell, UnfitPair>();
   const remaining = (): Cell[] => selection.cells.filter((cell) => !unfit.has(cell));
-  const checkEach = async (check: (plan: RunPlan) => Promise<void> | void, fileErrors?: Selection['wrongNames']): Promise<void> => {
-    for (const cell of remaining())
+  const checkEach = async (
+    check: (plan: RunPlan) => Promise<void> | void,
+    fileErrors?: Selection['wrongNames'],
+  ): Promise<void> => {
+    for (const cell of remaining()) {
       try {
         await check(cell.plan);
       } catch (error) {
         if (!(error instanceof RedlockChaosError)) throw error;
         unfit.set(cell, { ...pairOf(cell), error, fileError: fileErrors?.get(cell.plan.scenario) });
-        const fatal = fatalError(selection.maySkip, selection.cells.map(pairOf), [...unfit.values()]);
+        const fatal = fatalError(selection.maySkip, selection.cells.map(pairOf), [
+          ...unfit.values(),
+        ]);
         if (fatal) throw fatal;
       }
+    }
   };
 
   // External servers are not in the compose file.
-  if (selection.usersServers?.kind !== 'external') await checkEach((plan) => checkNodes(plan, compose), selection.wrongNames);
+  if (selection.usersServers?.kind !== 'external') {
+    await checkEach((plan) => checkNodes(plan, compose), selection.wrongNames);
+  }
   const deployment = await deploymentOf(selection, context);
   void removeLeftovers(deployment.mode, say);
-  await checkEach(({ topology, needs }) => checkMode(deployment.mode, { topology, counters: needs.throttleCounts, compose, say, signal }));
+  await checkEach(({ topology, needs }) =>
+    checkMode(deployment.mode, { topology, counters: needs.throttleCounts, compose, say, signal }),
+  );
   record.skip(unfit.values());
   return { cells: remaining(), compose, deployment };
 };
@@ -54,8 +76,13 @@ export const prepareRuns = async (selection: Selection, context: Context): Promi
 /** How long the lease of a custom lock takes, and whether `--ttl` and `--work` change it. */
 const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Context): void => {
   const plans = cells.map(({ plan }) => plan);
-  for (const line of [fixedLeaseInWords(plans, ttl), comparedLeaseInWords(plans, work, ttl), longLeaseInWords(plans)])
+  for (const line of [
+    fixedLeaseInWords(plans, ttl),
+    comparedLeaseInWords(plans, work, ttl),
+    longLeaseInWords(plans),
+  ]) {
     if (line !== undefined) say(line);
+  }
 };
 
 export const deploymentOf = async (
@@ -64,14 +91,20 @@ export const deploymentOf = async (
 ): Promise<Deployment> => ({
   usersServers:
     usersServers?.kind === 'external'
-      ? { ...usersServers, servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }) }
+      ? {
+          ...usersServers,
+          servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }),
+        }
       : await withImages(usersServers, say, signal),
   mode: await modeFor(infra, { say, signal, publishAddress, composeFile }),
   publishAddress,
 });
 
 /** Works beside the first runs, and does not affect their results. */
-const removeLeftovers = async (mode: Deployment['mode'], say: (line: string) => void): Promise<void> => {
+const removeLeftovers = async (
+  mode: Deployment['mode'],
+  say: (line: string) => void,
+): Promise<void> => {
   try {
     const removed = await cleanUp(mode);
     if (removed.length > 0) say(`Removed what killed runs had left: ${removed.join(', ')}.`);

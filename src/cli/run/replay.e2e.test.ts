@@ -13,8 +13,23 @@ const STORY = {
   coverage: { faultsMeetLiveLock: false },
   expect: { kind: 'any' },
 };
-const SCENARIO = { name: 'mine', sentence: 'One.', story: 'Two.', sources: [], locks: ['single'], stories: { single: STORY } };
-const RECIPE = { recipe: 1, version: '0.1.0', infra: 'local', seed: 'abc', lock: 'single', lockOptions: {}, scenario: SCENARIO };
+const SCENARIO = {
+  name: 'mine',
+  sentence: 'One.',
+  story: 'Two.',
+  sources: [],
+  locks: ['single'],
+  stories: { single: STORY },
+};
+const RECIPE = {
+  recipe: 1,
+  version: '0.1.0',
+  infra: 'local',
+  seed: 'abc',
+  lock: 'single',
+  lockOptions: {},
+  scenario: SCENARIO,
+};
 
 describe('refuses what the run was not', () => {
   it.each([
@@ -23,18 +38,29 @@ describe('refuses what the run was not', () => {
     [['--lock', 'single,redlock'], '--lock redlock: . is a run with --lock single'],
     [['--seed', 'abd'], '--seed abd: . is a run with --seed abc'],
   ])('%j', async (more, line) => {
-    using command = new RunningCommand(['run', '--replay', '.', ...more], {}, { 'run.json': JSON.stringify(RECIPE) });
+    using command = new RunningCommand(
+      ['run', '--replay', '.', ...more],
+      {},
+      { 'run.json': JSON.stringify(RECIPE) },
+    );
     const { code, stdout, stderr } = await command.finished;
-    expect(stderr).toBe(`redlock-chaos: ${line}, and --replay runs the same again. Leave out ${line.split(' ')[0]}, or --replay.\n`);
+    expect(stderr).toBe(
+      `redlock-chaos: ${line}, and --replay runs the same again. Leave out ${line.split(' ')[0]}, or --replay.\n`,
+    );
     expect({ code, stdout }).toEqual({ code: 64, stdout: '' });
   });
 });
 
 it('takes what the run was, with the servers that it had', async () => {
-  const nodesOf = (folder: string): unknown => JSON.parse(readFileSync(join(folder, 'history.jsonl'), 'utf8').split('\n')[0] ?? '').nodes;
+  const nodesOf = (folder: string): unknown =>
+    JSON.parse(readFileSync(join(folder, 'history.jsonl'), 'utf8').split('\n')[0] ?? '').nodes;
   const own = readFileSync(composePath(), 'utf8').replaceAll('redis-1', 'node-1');
   const words = ['run', 'baseline', '--lock', 'single', '--infra', 'local'];
-  using command = new RunningCommand([...words, '--seed', 'abc', '--topology-file', 'own.yml'], {}, { 'own.yml': own });
+  using command = new RunningCommand(
+    [...words, '--seed', 'abc', '--topology-file', 'own.yml'],
+    {},
+    { 'own.yml': own },
+  );
   await command.finished;
   expectRuns(command.results, [{ verdict: 'holds' }]);
   rmSync(join(command.folder, 'own.yml'));

@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
 
-/** Unanswered requests are sent again after the restart, and their replies are ignored. That leaves an orphaned key. */
+/**
+ * Unanswered requests are sent again after the restart, and their replies are ignored. That leaves
+ * an orphaned key.
+ */
 const WORKER = `
 late=
 while :; do
@@ -36,15 +39,37 @@ stories:
 `;
 
 it('is one run of three tries, which ends with 3, and keeps the servers of the last', async () => {
-  const words = ['run', './late-request.yaml', '--on', 'single', '--infra', 'local', '--json', '--keep', '--', 'sh', 'worker.sh'];
-  using command = new RunningCommand(words, {}, { 'worker.sh': WORKER, 'late-request.yaml': SCENARIO });
+  const words = [
+    'run',
+    './late-request.yaml',
+    '--on',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+    '--keep',
+    '--',
+    'sh',
+    'worker.sh',
+  ];
+  using command = new RunningCommand(
+    words,
+    {},
+    { 'worker.sh': WORKER, 'late-request.yaml': SCENARIO },
+  );
   const { code, stdout, stderr } = await command.finished;
   const { runs } = JSON.parse(stdout);
   expectRuns(runs, [{ verdict: 'inconclusive', exitCode: 3 }]);
-  expect(runs[0].tries.map(({ verdict }: { verdict: string }) => verdict)).toEqual(['inconclusive', 'inconclusive', 'inconclusive']);
+  expect(runs[0].tries.map(({ verdict }: { verdict: string }) => verdict)).toEqual([
+    'inconclusive',
+    'inconclusive',
+    'inconclusive',
+  ]);
   expect(runs[0].doubts[0]).toContain('lost orders while its lease ran');
   expect(code).toBe(3);
-  const projects = [...stderr.matchAll(/redlock-chaos down (\S+)/g)].map(([, project = '']) => project);
+  const projects = [...stderr.matchAll(/redlock-chaos down (\S+)/g)].map(
+    ([, project = '']) => project,
+  );
   expect(projects).toHaveLength(1);
   expect((await redlockChaos('down', ...projects)).code).toBe(0);
   // Beside this command, others may be at work.

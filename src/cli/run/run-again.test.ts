@@ -4,8 +4,20 @@ import { check, result } from '../../report/result.fixture.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
 const run = (more: Partial<RunResult>): RunResult =>
-  result({ checks: [], outcome: ['It ran.'], doubts: [], asExpected: false, folder: more.verdict ?? '', ...more });
-const unproved = run({ verdict: 'inconclusive', exitCode: 3, doubts: ['The fault met no live lock.'], folder: 'unproved' });
+  result({
+    checks: [],
+    outcome: ['It ran.'],
+    doubts: [],
+    asExpected: false,
+    folder: more.verdict ?? '',
+    ...more,
+  });
+const unproved = run({
+  verdict: 'inconclusive',
+  exitCode: 3,
+  doubts: ['The fault met no live lock.'],
+  folder: 'unproved',
+});
 const lost = run({
   verdict: 'inconclusive',
   exitCode: 3,
@@ -17,10 +29,18 @@ const held = run({ verdict: 'holds', exitCode: 0 });
 const violated = run({ verdict: 'violated', exitCode: 1 });
 const unavailable = run({ verdict: 'unavailable', exitCode: 2 });
 const damaged = run({ verdict: 'unknown', exitCode: 3 });
-const failed = run({ verdict: 'inconclusive', exitCode: 4, folder: 'failed', failure: 'the disk is full' });
+const failed = run({
+  verdict: 'inconclusive',
+  exitCode: 4,
+  folder: 'failed',
+  failure: 'the disk is full',
+});
 
 /** The result of runs that come out in this way, one after the other. */
-const outcomeOf = async (runs: readonly RunResult[], { retries = 2, mayRepeat = (): boolean => true } = {}) => {
+const outcomeOf = async (
+  runs: readonly RunResult[],
+  { retries = 2, mayRepeat = (): boolean => true } = {},
+) => {
   const said: string[] = [];
   let made = 0;
   const make = async (number: number): Promise<RunResult> => {
@@ -30,55 +50,115 @@ const outcomeOf = async (runs: readonly RunResult[], { retries = 2, mayRepeat = 
     return one;
   };
   const onRepeat = (line: string): void => void said.push(line);
-  const { folder, exitCode, doubts, outcome, tries } = await repeatUntilAnswered(make, { retries, mayRepeat, onRepeat });
+  const { folder, exitCode, doubts, outcome, tries } = await repeatUntilAnswered(make, {
+    retries,
+    mayRepeat,
+    onRepeat,
+  });
   return { made, said, folder, exitCode, doubts, outcome, tries: tries?.map((one) => one.folder) };
 };
 
 describe('a run that proved nothing', () => {
-  it.each([held, violated, unavailable, damaged])('is repeated until there is an answer: $verdict', async (answer) => {
-    const settled = await outcomeOf([unproved, answer]);
-    expect(settled).toMatchObject({ made: 2, folder: answer.folder, exitCode: answer.exitCode, tries: ['unproved', answer.folder] });
-    expect(settled.outcome).toEqual(['It ran.', 'Before this run, 1 run proved nothing.']);
-    expect(settled.said).toEqual(['failover on sentinel: the run proved nothing. Run 2 of at most 3. Reason: The fault met no live lock.']);
-  });
+  it.each([held, violated, unavailable, damaged])(
+    'is repeated until there is an answer: $verdict',
+    async (answer) => {
+      const settled = await outcomeOf([unproved, answer]);
+      expect(settled).toMatchObject({
+        made: 2,
+        folder: answer.folder,
+        exitCode: answer.exitCode,
+        tries: ['unproved', answer.folder],
+      });
+      expect(settled.outcome).toEqual(['It ran.', 'Before this run, 1 run proved nothing.']);
+      expect(settled.said).toEqual([
+        'failover on sentinel: the run proved nothing. Run 2 of at most 3. Reason: The fault met no live lock.',
+      ]);
+    },
+  );
 
   it('stays inconclusive after the last retry', async () => {
     const settled = await outcomeOf([unproved, unproved, unproved]);
-    expect(settled).toMatchObject({ made: 3, exitCode: 3, tries: ['unproved', 'unproved', 'unproved'] });
-    expect(settled.doubts).toEqual(['The fault met no live lock.', 'It was run 3 times, and no run proved anything.']);
+    expect(settled).toMatchObject({
+      made: 3,
+      exitCode: 3,
+      tries: ['unproved', 'unproved', 'unproved'],
+    });
+    expect(settled.doubts).toEqual([
+      'The fault met no live lock.',
+      'It was run 3 times, and no run proved anything.',
+    ]);
   });
 
   it('is repeated as often as --retries says', async () => {
-    expect(await outcomeOf([unproved], { retries: 0 })).toMatchObject({ made: 1, exitCode: 3, tries: undefined });
-    expect(await outcomeOf([unproved, unproved], { retries: 1 })).toMatchObject({ made: 2, exitCode: 3 });
+    expect(await outcomeOf([unproved], { retries: 0 })).toMatchObject({
+      made: 1,
+      exitCode: 3,
+      tries: undefined,
+    });
+    expect(await outcomeOf([unproved, unproved], { retries: 1 })).toMatchObject({
+      made: 2,
+      exitCode: 3,
+    });
   });
 
   it('is not repeated where no more runs are wanted', async () => {
-    expect(await outcomeOf([unproved], { mayRepeat: () => false })).toMatchObject({ made: 1, exitCode: 3, tries: undefined });
+    expect(await outcomeOf([unproved], { mayRepeat: () => false })).toMatchObject({
+      made: 1,
+      exitCode: 3,
+      tries: undefined,
+    });
   });
 
   it('gives way to a failure of the infrastructure, which ends the retries', async () => {
     const settled = await outcomeOf([unproved, failed]);
-    expect(settled).toMatchObject({ made: 2, folder: 'failed', exitCode: 4, tries: ['unproved', 'failed'] });
+    expect(settled).toMatchObject({
+      made: 2,
+      folder: 'failed',
+      exitCode: 4,
+      tries: ['unproved', 'failed'],
+    });
   });
 
-  const stall = { check: 'liveness', text: 'The lock did not work again.', contenders: [], lines: [], counts: true } as const;
-  const stoodStill = (expected: string) => ({ ...unproved, expected, checks: [check('liveness', 'fail', '', '', [stall])] });
+  const stall = {
+    check: 'liveness',
+    text: 'The lock did not work again.',
+    contenders: [],
+    lines: [],
+    counts: true,
+  } as const;
+  const stoodStill = (expected: string) => ({
+    ...unproved,
+    expected,
+    checks: [check('liveness', 'fail', '', '', [stall])],
+  });
 
   it('is not repeated if the lock stood still: a later run that holds would hide that', async () => {
     expect(await outcomeOf([stoodStill('holds')])).toMatchObject({ made: 1, exitCode: 3 });
   });
 
-  it.each(['unavailable', 'holds, or unavailable'])('is repeated if it stood still where the scenario expects "%s"', async (expected) => {
-    expect(await outcomeOf([stoodStill(expected), stoodStill(expected), stoodStill(expected)])).toMatchObject({ made: 3 });
-  });
+  it.each(['unavailable', 'holds, or unavailable'])(
+    'is repeated if it stood still where the scenario expects "%s"',
+    async (expected) => {
+      expect(
+        await outcomeOf([stoodStill(expected), stoodStill(expected), stoodStill(expected)]),
+      ).toMatchObject({ made: 3 });
+    },
+  );
 });
 
 describe('a run with a lost lock, but without an overlap', () => {
   it('is repeated until an overlap, which decides', async () => {
     const settled = await outcomeOf([lost, held, violated]);
-    expect(settled).toMatchObject({ made: 3, folder: 'violated', exitCode: 1, tries: ['lost', 'holds', 'violated'] });
-    expect(settled.outcome).toEqual(['It ran.', 'In an earlier run the lock was lost too, but no second holder entered.']);
+    expect(settled).toMatchObject({
+      made: 3,
+      folder: 'violated',
+      exitCode: 1,
+      tries: ['lost', 'holds', 'violated'],
+    });
+    expect(settled.outcome).toEqual([
+      'It ran.',
+      'In an earlier run the lock was lost too, but no second holder entered.',
+    ]);
     expect(settled.said[0]).toBe(
       'failover on sentinel: the lock was lost, but no second holder entered. Run 2 of at most 3. Reason: c1 lost its lock.',
     );
@@ -86,12 +166,24 @@ describe('a run with a lost lock, but without an overlap', () => {
 
   it('stays a finding after three runs without an overlap, even if the others hold', async () => {
     const settled = await outcomeOf([lost, held, held]);
-    expect(settled).toMatchObject({ made: 3, folder: 'lost', exitCode: 3, tries: ['lost', 'holds', 'holds'] });
-    expect(settled.doubts).toEqual(['c1 lost its lock.', 'It was run 3 times, and two never met: inconclusive, holds and holds.']);
+    expect(settled).toMatchObject({
+      made: 3,
+      folder: 'lost',
+      exitCode: 3,
+      tries: ['lost', 'holds', 'holds'],
+    });
+    expect(settled.doubts).toEqual([
+      'c1 lost its lock.',
+      'It was run 3 times, and two never met: inconclusive, holds and holds.',
+    ]);
   });
 
   it('is a finding too if it came in a retry', async () => {
-    expect(await outcomeOf([unproved, lost, held])).toMatchObject({ made: 3, folder: 'lost', exitCode: 3 });
+    expect(await outcomeOf([unproved, lost, held])).toMatchObject({
+      made: 3,
+      folder: 'lost',
+      exitCode: 3,
+    });
   });
 
   it('stays the result if a later run fails', async () => {
@@ -101,12 +193,21 @@ describe('a run with a lost lock, but without an overlap', () => {
   });
 });
 
-it.each([held, violated, unavailable, damaged, failed])('any other run is made once: $folder', async (one) => {
-  expect(await outcomeOf([one])).toMatchObject({ made: 1, folder: one.folder, tries: undefined });
-});
+it.each([held, violated, unavailable, damaged, failed])(
+  'any other run is made once: $folder',
+  async (one) => {
+    expect(await outcomeOf([one])).toMatchObject({ made: 1, folder: one.folder, tries: undefined });
+  },
+);
 
 describe('a run with an overlap that does not count', () => {
-  const overlap = { check: 'mutual-exclusion', text: '', contenders: [], lines: [], counts: false } as const;
+  const overlap = {
+    check: 'mutual-exclusion',
+    text: '',
+    contenders: [],
+    lines: [],
+    counts: false,
+  } as const;
   const overlapped = (more = {}) => ({
     ...unproved,
     checks: [check('mutual-exclusion', 'inconclusive', '', '', [{ ...overlap, ...more }])],

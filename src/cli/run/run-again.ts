@@ -2,7 +2,12 @@
 
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { hasOpenOverlap, isLostLock, sawOverlap, stoodStill } from '../../report/outcome/open-finding.ts';
+import {
+  hasOpenOverlap,
+  isLostLock,
+  sawOverlap,
+  stoodStill,
+} from '../../report/outcome/open-finding.ts';
 
 type Runs = readonly [RunResult, ...RunResult[]];
 
@@ -15,22 +20,36 @@ export interface RepeatOptions {
   readonly onRepeat: (line: string) => void;
 }
 
-/** The run that counts: a violation, else an overlap that is in doubt, else a lost lock, else the latest. So no later run that holds can hide a finding. */
+/**
+ * The run that counts: a violation, else an overlap that is in doubt, else a lost lock, else the
+ * latest. So no later run that holds can hide a finding.
+ */
 const decisiveRun = (runs: Runs): RunResult =>
-  runs.find(({ verdict }) => verdict === 'violated') ?? runs.find(hasOpenOverlap) ?? runs.find(isLostLock) ?? (runs.at(-1) as RunResult);
+  runs.find(({ verdict }) => verdict === 'violated') ??
+  runs.find(hasOpenOverlap) ??
+  runs.find(isLostLock) ??
+  (runs.at(-1) as RunResult);
 
-/** `make` makes the run with this number, from 1. A run that failed, or whose history is damaged, is not repeated. */
+/**
+ * `make` makes the run with this number, from 1. A run that failed, or whose history is damaged, is
+ * not repeated.
+ */
 export const repeatUntilAnswered = async (
   make: (number: number) => Promise<RunResult>,
   { retries, mayRepeat, onRepeat }: RepeatOptions,
 ): Promise<RunResult> => {
   let latest = await make(1);
   let runs: Runs = [latest];
-  const isAnswered = (): boolean => decisiveRun(runs).verdict !== 'inconclusive' || latest.failure !== undefined || stoodStill(latest);
+  const isAnswered = (): boolean =>
+    decisiveRun(runs).verdict !== 'inconclusive' ||
+    latest.failure !== undefined ||
+    stoodStill(latest);
   while (!isAnswered() && runs.length <= retries && mayRepeat()) {
     const { scenario, lock } = latest;
     const number = runs.length + 1;
-    const reason = isLostLock(decisiveRun(runs)) ? 'the lock was lost, but no second holder entered' : 'the run proved nothing';
+    const reason = isLostLock(decisiveRun(runs))
+      ? 'the lock was lost, but no second holder entered'
+      : 'the run proved nothing';
     const doubt = decisiveRun(runs)
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);
@@ -49,13 +68,25 @@ const combineRuns = (runs: Runs): RunResult => {
     folder: run.folder,
     ...(sawOverlap(run) && { overlapped: true as const }),
   }));
-  if (decisive.verdict !== 'inconclusive') return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
-  const doubt = hasOpenOverlap(decisive) ? 'no run confirmed the overlap' : isLostLock(decisive) && 'two never met';
-  const result = doubt ? `${doubt}: ${list(runs.map(({ verdict }) => verdict))}` : 'no run proved anything';
+  if (decisive.verdict !== 'inconclusive') {
+    return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
+  }
+  const doubt = hasOpenOverlap(decisive)
+    ? 'no run confirmed the overlap'
+    : isLostLock(decisive) && 'two never met';
+  const result = doubt
+    ? `${doubt}: ${list(runs.map(({ verdict }) => verdict))}`
+    : 'no run proved anything';
   const failures = runs.flatMap(({ failure }, index) =>
-    failure === undefined || runs[index] === decisive ? [] : [`Run ${index + 1} failed: ${failure}`],
+    failure === undefined || runs[index] === decisive
+      ? []
+      : [`Run ${index + 1} failed: ${failure}`],
   );
-  return { ...decisive, tries, doubts: [...decisive.doubts, `It was run ${runs.length} times, and ${result}.`, ...failures] };
+  return {
+    ...decisive,
+    tries,
+    doubts: [...decisive.doubts, `It was run ${runs.length} times, and ${result}.`, ...failures],
+  };
 };
 
 const earlierRunsInWords = (runs: Runs): string =>

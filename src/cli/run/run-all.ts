@@ -40,12 +40,22 @@ export const runAll = async (
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
   const baseline = openBaseline(flags, scenarios, clock);
-  const output = await options.outputOf(flags, { trials, isCustomLock: sources.length > 0, aside: (write) => progress.aside(write) });
+  const output = await options.outputOf(flags, {
+    trials,
+    isCustomLock: sources.length > 0,
+    aside: (write) => progress.aside(write),
+  });
   let unfitError: RedlockChaosError | undefined;
   try {
     const selection = await chooseRuns(scenarios, sources, context);
-    const prepared = await prepareRuns({ ...selection, cells: baseline.applyTo(selection.cells) }, context);
-    const jobs = jobsIn(prepared.deployment.mode, prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length);
+    const prepared = await prepareRuns(
+      { ...selection, cells: baseline.applyTo(selection.cells) },
+      context,
+    );
+    const jobs = jobsIn(
+      prepared.deployment.mode,
+      prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length,
+    );
     const unfit = await makeRuns(prepared, { trials, retries, jobs, earlier }, output, context);
     unfitError = fatalError(selection.maySkip, prepared.cells.map(pairOf), unfit);
     // If other runs were made, their results are reported first.
@@ -58,18 +68,26 @@ export const runAll = async (
     record.add(error.result, 0);
     await output.ran(error.result, { isOnlyCell: true });
   } finally {
-    if (options.isRemembered) writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
+    if (options.isRemembered) {
+      writeLastCommand(command, flags, { seed: record.seed, ...record.runs, say });
+    }
   }
   process.exitCode = await conclude(baseline, output, context, unfitError);
 };
 
 /** `--folders failed`: removes the folders of the runs that passed. */
 export const removeFolders = (runs: readonly RunResult[]): void => {
-  for (const { folder, tries = [] } of runs.filter((run) => testStatusOf(run) === 'passed'))
-    for (const one of [folder, ...tries.map((other) => other.folder)]) rmSync(one, { recursive: true, force: true });
+  for (const { folder, tries = [] } of runs.filter((run) => testStatusOf(run) === 'passed')) {
+    for (const one of [folder, ...tries.map((other) => other.folder)]) {
+      rmSync(one, { recursive: true, force: true });
+    }
+  }
 };
 
-/** Writes the reports, and then removes the unwanted run folders. Resolves to the command's exit code. */
+/**
+ * Writes the reports, and then removes the unwanted run folders. Resolves to the command's exit
+ * code.
+ */
 const conclude = async (
   baseline: Baseline,
   output: RunOutput,
@@ -80,17 +98,25 @@ const conclude = async (
   const { runs, shard } = commandRuns;
   // The command may have been stopped between two runs, or before the first.
   const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
-  const codes = stopped ? runs.map(({ exitCode }) => exitCode) : baseline.exitCodes(commandRuns, say);
+  const codes = stopped
+    ? runs.map(({ exitCode }) => exitCode)
+    : baseline.exitCodes(commandRuns, say);
   // With `--shard`, another part may measure what this one could not.
   if (!stopped && !shard) codes.push(...unmeasuredLimits(flags.threshold ?? [], runs, say));
   const failure = stopped ?? unfitError;
   if (failure) codes.push(failure.exitCode);
   if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);
-  const reportExitCodes = await output.finish({ ...commandRuns, ...(failure && { failure: failure.message }) });
+  const reportExitCodes = await output.finish({
+    ...commandRuns,
+    ...(failure && { failure: failure.message }),
+  });
   if (unfitError) say(unfitError.sentence);
   if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);
-  const exitCode = codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
-  if (!stopped) for (const line of baseline.closingLines(commandRuns, exitCode)) say(line);
+  const exitCode =
+    codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
+  if (!stopped) {
+    for (const line of baseline.closingLines(commandRuns, exitCode)) say(line);
+  }
   return exitCode;
 };

@@ -34,7 +34,9 @@ export class CommandContext implements AsyncDisposable {
     if (this.record.internalErrors.has(sentence)) return;
     this.record.internalErrors.add(sentence);
     this.say(`One run met an ${sentence}`);
-    if (cause instanceof Error) for (const frame of cause.stack?.match(/^ +at .*/gm) ?? []) this.say(frame);
+    if (cause instanceof Error) {
+      for (const frame of cause.stack?.match(/^ +at .*/gm) ?? []) this.say(frame);
+    }
   };
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -4,7 +4,12 @@ import { rmSync } from 'node:fs';
 import { messageOf, reportingTo } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { BatchProgress } from '../../report/terminal/batch-progress.ts';
-import { type ExecuteOptions, execute, keptInWords, writeResult } from '../../run/conductor/execute.ts';
+import {
+  type ExecuteOptions,
+  execute,
+  keptInWords,
+  writeResult,
+} from '../../run/conductor/execute.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { fixedLeaseTime } from '../../workloads/lock/planning/lease-time.ts';
 import { planRun } from '../../workloads/plan-run.ts';
@@ -17,7 +22,10 @@ import { repeatUntilAnswered } from './run-again.ts';
 
 export interface TrialOptions {
   readonly execution: Required<
-    Pick<ExecuteOptions, 'compose' | 'deployment' | 'keep' | 'signal' | 'environment' | 'pool' | 'onInternalError'>
+    Pick<
+      ExecuteOptions,
+      'compose' | 'deployment' | 'keep' | 'signal' | 'environment' | 'pool' | 'onInternalError'
+    >
   >;
   readonly trials: number;
   readonly retries: number;
@@ -35,14 +43,28 @@ export interface TrialOptions {
 }
 
 export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Task => {
-  const { execution, trials, retries, namesLock, batch, say, isNeeded, hasTime, counts = true, onResult } = options;
+  const {
+    execution,
+    trials,
+    retries,
+    namesLock,
+    batch,
+    say,
+    isNeeded,
+    hasTime,
+    counts = true,
+    onResult,
+  } = options;
   const { scenario, lock } = cell.plan;
   const title = `${scenario.name}${namesLock ? ` × ${lock.name}` : ''}${trials > 1 ? ` (${trial} of ${trials})` : ''}`;
   const trialSeed = seedOf(cell.seed, trial, trials);
   // Random faults are drawn from the seed, so each run has a plan of its own.
   const planOf = (seed: string) => planRun(scenario, lock, cell.overrides, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
-  const load = { alone: runsAlone(firstPlan.story), usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan) };
+  const load = {
+    alone: runsAlone(firstPlan.story),
+    usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
+  };
   const counted = batch.add(load);
 
   const work: Task['work'] = async (goOnAlone) => {
@@ -52,9 +74,18 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     const onKept = (servers: Runtime): void => {
       keptServers = servers;
     };
-    const run = async (plan: typeof firstPlan, own: Pick<ExecuteOptions, 'seed' | 'slot'>): Promise<RunResult> => {
+    const run = async (
+      plan: typeof firstPlan,
+      own: Pick<ExecuteOptions, 'seed' | 'slot'>,
+    ): Promise<RunResult> => {
       using progress = counted.start(title);
-      const result = await execute(plan, { ...execution, ...own, ...(trials > 1 && { trial }), progress, onKept });
+      const result = await execute(plan, {
+        ...execution,
+        ...own,
+        ...(trials > 1 && { trial }),
+        progress,
+        onKept,
+      });
       if (!(await counts)) rmSync(result.folder, { recursive: true, force: true });
       return result;
     };
@@ -67,11 +98,14 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       const seed = `${trialSeed}-${number}`;
       return await run(planOf(seed), { seed });
     };
-    const answered = await repeatUntilAnswered((number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)), {
-      retries,
-      mayRepeat: () => isNeeded(cell) && hasTime(),
-      onRepeat: say,
-    }).catch(reportingTo(execution.onInternalError));
+    const answered = await repeatUntilAnswered(
+      (number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)),
+      {
+        retries,
+        mayRepeat: () => isNeeded(cell) && hasTime(),
+        onRepeat: say,
+      },
+    ).catch(reportingTo(execution.onInternalError));
     if (!answered || !(await counts)) return counted.finish(undefined);
     if (answered.tries) writeResult(answered);
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;

@@ -18,7 +18,11 @@ afterEach(async () => {
 });
 
 /** Runs the scenario, and expects `check` to judge its folder alike. */
-const failover = async (lock: string, mode: RunResult['infra'], verdict: RunResult['verdict']): Promise<RunResult> => {
+const failover = async (
+  lock: string,
+  mode: RunResult['infra'],
+  verdict: RunResult['verdict'],
+): Promise<RunResult> => {
   // All comes out as expected, so nothing is kept.
   const flags = ['--infra', mode, '--retries', '0', '--json', '--keep', 'on-failure'];
   using command = new RunningCommand(['run', '-s', 'failover', '-l', lock, ...flags]);
@@ -32,29 +36,49 @@ const failover = async (lock: string, mode: RunResult['infra'], verdict: RunResu
   expect(JSON.parse(readFileSync(join(run.folder, 'result.json'), 'utf8'))).toEqual(run);
   expect(existsSync(join(run.folder, 'logs', 'toxiproxy-nodes.log'))).toBe(true);
   const again = await redlockChaos('check', run.folder, '--json');
-  expect(runsOf(again.stdout)).toEqual([{ ...run, phases: [], images: {}, versions: expect.anything() }]);
+  expect(runsOf(again.stdout)).toEqual([
+    { ...run, phases: [], images: {}, versions: expect.anything() },
+  ]);
   expect(again.code).toBe(0);
   return run;
 };
 
 describe.each(MODES)('run in %s mode', (mode) => {
-  it('failover: Sentinel is violated as split-brain', { tags: mode === MODES.at(-1) ? ['quick'] : [] }, async () => {
+  it('failover: Sentinel is violated as split-brain', {
+    tags: mode === MODES.at(-1) ? ['quick'] : [],
+  }, async () => {
     const { checks, outcome } = await failover('sentinel', mode, 'violated');
-    expect(checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0]).toMatchObject({ class: 'split-brain', counts: true });
+    expect(checks.find(({ name }) => name === 'mutual-exclusion')?.findings[0]).toMatchObject({
+      class: 'split-brain',
+      counts: true,
+    });
     expect(checks.find(({ name }) => name === 'ledger')?.verdict).toBe('fail');
-    expect(outcome.join(' ')).toMatch(/so the key never reached redis-[78]\. .*redis-[78] became the primary without the key/);
+    expect(outcome.join(' ')).toMatch(
+      /so the key never reached redis-[78]\. .*redis-[78] became the primary without the key/,
+    );
   });
 
   it('failover: Redlock holds', async () => {
     const { checks } = await failover('redlock', mode, 'holds');
-    expect(checks.find(({ name }) => name === 'coverage')?.values).toMatchObject({ faults: 1, met: 1 });
+    expect(checks.find(({ name }) => name === 'coverage')?.values).toMatchObject({
+      faults: 1,
+      met: 1,
+    });
   });
 
   it.each([
     ['SIGINT', 130, 'servers starting'],
     ['SIGTERM', 143, '(step kill)'],
   ] as const)('%s leaves nothing, and exits with %i: while %s', async (signal, exit, moment) => {
-    using command = new RunningCommand(['run', '--scenario', 'failover', '--lock', 'sentinel', '--infra', mode]);
+    using command = new RunningCommand([
+      'run',
+      '--scenario',
+      'failover',
+      '--lock',
+      'sentinel',
+      '--infra',
+      mode,
+    ]);
     await command.says(moment);
     command.child.kill(signal);
     const { code, stdout } = await command.finished;
@@ -64,7 +88,16 @@ describe.each(MODES)('run in %s mode', (mode) => {
   });
 
   it('--keep leaves the servers, and down removes them', async () => {
-    using command = new RunningCommand(['run', '--scenario', 'baseline', '--lock', 'single', '--infra', mode, '--keep']);
+    using command = new RunningCommand([
+      'run',
+      '--scenario',
+      'baseline',
+      '--lock',
+      'single',
+      '--infra',
+      mode,
+      '--keep',
+    ]);
     const { code, stderr } = await command.finished;
     expectRuns(command.results, [{ verdict: 'holds' }]);
     expect(code).toBe(0);
@@ -86,18 +119,39 @@ describe.each(MODES)('run in %s mode', (mode) => {
 });
 
 it('exits with 1 where the violation was not expected, and with 3 where what was expected did not appear', async () => {
-  const unexpected = await redlockChaos('run', 'failover', '-l', 'sentinel', '--infra', 'local', '--expect', 'holds', '--json');
+  const unexpected = await redlockChaos(
+    'run',
+    'failover',
+    '-l',
+    'sentinel',
+    '--infra',
+    'local',
+    '--expect',
+    'holds',
+    '--json',
+  );
   expectRuns(runsOf(unexpected.stdout), [{ verdict: 'violated', asExpected: false }]);
   expect(unexpected.code).toBe(1);
   const flags = ['--expect', 'violated:mutual-exclusion', '--keep', 'on-failure'];
-  const missing = await redlockChaos('run', 'baseline', '-l', 'single', '--infra', 'local', '--json', ...flags);
+  const missing = await redlockChaos(
+    'run',
+    'baseline',
+    '-l',
+    'single',
+    '--infra',
+    'local',
+    '--json',
+    ...flags,
+  );
   expectRuns(runsOf(missing.stdout), [{ verdict: 'holds', asExpected: false }]);
   expect(missing.code).toBe(3);
   const kept = /redlock-chaos down (\S+)/.exec(missing.stderr)?.[1] ?? '';
   expect((await redlockChaos('down', kept)).code).toBe(0);
 });
 
-it('writes the reports that were asked for, and a summary where GitHub wants one', { tags: ['quick'] }, async () => {
+it('writes the reports that were asked for, and a summary where GitHub wants one', {
+  tags: ['quick'],
+}, async () => {
   const summary = join(mkdtempSync(join(tmpdir(), 'rlc-test-')), 'summary.md');
   using command = new RunningCommand(
     [
@@ -118,8 +172,12 @@ it('writes the reports that were asked for, and a summary where GitHub wants one
   );
   const { code, stdout } = await command.finished;
   expect(stdout).toMatch(/^::error title=baseline on single%3A SAFE::.*\n$/);
-  expect(readFileSync(join(command.folder, 'out/junit.xml'), 'utf8')).toContain('tests="1" failures="0" errors="1"');
-  expect(readFileSync(summary, 'utf8')).toMatch(/^## ❌ redlock-chaos: `baseline on single`: SAFE, but a failure was expected/);
+  expect(readFileSync(join(command.folder, 'out/junit.xml'), 'utf8')).toContain(
+    'tests="1" failures="0" errors="1"',
+  );
+  expect(readFileSync(summary, 'utf8')).toMatch(
+    /^## ❌ redlock-chaos: `baseline on single`: SAFE, but a failure was expected/,
+  );
   rmSync(dirname(summary), { recursive: true });
   expect(code).toBe(3);
 });

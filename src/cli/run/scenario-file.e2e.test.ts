@@ -1,4 +1,7 @@
-/** A scenario of the user's own, as YAML and as a module; the same run again from its folder; trials. */
+/**
+ * A scenario of the user's own, as YAML and as a module; the same run again from its folder;
+ * trials.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -47,8 +50,10 @@ const one = { sentence: 'One.', story: 'Two.', sources: [], locks: ['single'], s
 export default [defineScenario({ ...one, name: 'first' }), defineScenario({ ...one, name: 'second' })];
 `;
 
-const inFolder = (files: Readonly<Record<string, string>>, ...words: readonly string[]): RunningCommand =>
-  new RunningCommand(words, {}, files);
+const inFolder = (
+  files: Readonly<Record<string, string>>,
+  ...words: readonly string[]
+): RunningCommand => new RunningCommand(words, {}, files);
 const runsOf = (stdout: string): RunResult[] => (JSON.parse(stdout) as { runs: RunResult[] }).runs;
 
 afterEach(async () => {
@@ -60,13 +65,26 @@ interface Recorded {
   readonly targets?: readonly string[];
   readonly at: Readonly<Record<string, number>>;
 }
-const scheduleOf = (run: string): Recorded[] => JSON.parse(readFileSync(join(run, 'schedule.json'), 'utf8')) as Recorded[];
+const scheduleOf = (run: string): Recorded[] =>
+  JSON.parse(readFileSync(join(run, 'schedule.json'), 'utf8')) as Recorded[];
 
 describe('a scenario file', () => {
   it('in YAML runs as any other, keeps its schedule, and is replayed from its folder: same targets, same moments drawn', async () => {
-    using command = inFolder({ 'mine.yaml': YAML }, 'run', '-s', './mine.yaml', '--infra', 'local', '--seed', 'abc', '--json');
+    using command = inFolder(
+      { 'mine.yaml': YAML },
+      'run',
+      '-s',
+      './mine.yaml',
+      '--infra',
+      'local',
+      '--seed',
+      'abc',
+      '--json',
+    );
     const { code, stdout } = await command.finished;
-    expectRuns(runsOf(stdout), [{ scenario: 'mine', verdict: 'holds', asExpected: true, seed: 'abc' }]);
+    expectRuns(runsOf(stdout), [
+      { scenario: 'mine', verdict: 'holds', asExpected: true, seed: 'abc' },
+    ]);
     expect(code).toBe(0);
     const [folder = ''] = command.runs;
     const before = scheduleOf(folder);
@@ -81,14 +99,30 @@ describe('a scenario file', () => {
     using again = new RunningCommand(['run', '--replay', folder, '--json']);
     const replayed = await again.finished;
     expectRuns(runsOf(replayed.stdout), [
-      { scenario: 'mine', lock: 'redlock', infra: 'local', seed: 'abc', verdict: 'holds', asExpected: true },
+      {
+        scenario: 'mine',
+        lock: 'redlock',
+        infra: 'local',
+        seed: 'abc',
+        verdict: 'holds',
+        asExpected: true,
+      },
     ]);
-    const targets = (all: readonly Recorded[]): unknown[] => all.map(({ step, targets: whom }) => [step, whom]);
+    const targets = (all: readonly Recorded[]): unknown[] =>
+      all.map(({ step, targets: whom }) => [step, whom]);
     expect(targets(scheduleOf(again.runs[0] ?? ''))).toEqual(targets(before));
   });
 
   it('as a TypeScript module may hold several', async () => {
-    using command = inFolder({ 'mine.ts': MODULE }, 'run', '-s', 'mine.ts', '--infra', 'local', '--json');
+    using command = inFolder(
+      { 'mine.ts': MODULE },
+      'run',
+      '-s',
+      'mine.ts',
+      '--infra',
+      'local',
+      '--json',
+    );
     const { code, stdout } = await command.finished;
     expectRuns(runsOf(stdout), [
       { scenario: 'first', verdict: 'holds' },
@@ -99,13 +133,21 @@ describe('a scenario file', () => {
 
   it.each([
     ['mine.yaml', 'name: [', /mine\.yaml:1:8: /],
-    ['mine.yaml', YAML.replace('kind: kill', 'kind: kil'), /mine\.yaml:14:19: kind: "kil": not known\. Did you mean kill\?/],
+    [
+      'mine.yaml',
+      YAML.replace('kind: kill', 'kind: kil'),
+      /mine\.yaml:14:19: kind: "kil": not known\. Did you mean kill\?/,
+    ],
     [
       'mine.yaml',
       YAML.replace('nodes: a node }\n      - name: back', 'node: redis-1 }\n      - name: back'),
       /node: unknown key\. Did you mean nodes\?/,
     ],
-    ['mine.yaml', YAML.replace('type: enter', 'type: entered'), /mine\.yaml:12:28: type: "entered": not known\. Did you mean enter\?/],
+    [
+      'mine.yaml',
+      YAML.replace('type: enter', 'type: entered'),
+      /mine\.yaml:12:28: type: "entered": not known\. Did you mean enter\?/,
+    ],
     [
       'mine.yaml',
       YAML.replace('locks: [redlock]', 'locks: [redlok]'),
@@ -132,13 +174,18 @@ describe('a scenario file', () => {
     expect(stderr).toMatch(message);
   });
 
-  it.each(['kind: kill, lose: last byte', 'kind: slow-disk, delay: 500'])('with { %s } needs an append-only file', async (fault) => {
-    const file = `name: mine\nstories: { single: { expect: holds, steps: [inject: { ${fault}, nodes: all }] } }`;
-    using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local');
-    const { code, stderr } = await command.finished;
-    expect(stderr).toContain('redis-1 keeps no append-only file. Add `servers: { redis: { appendonly: yes } }`');
-    expect(code).toBe(64);
-  });
+  it.each(['kind: kill, lose: last byte', 'kind: slow-disk, delay: 500'])(
+    'with { %s } needs an append-only file',
+    async (fault) => {
+      const file = `name: mine\nstories: { single: { expect: holds, steps: [inject: { ${fault}, nodes: all }] } }`;
+      using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local');
+      const { code, stderr } = await command.finished;
+      expect(stderr).toContain(
+        'redis-1 keeps no append-only file. Add `servers: { redis: { appendonly: yes } }`',
+      );
+      expect(code).toBe(64);
+    },
+  );
 
   it('with `losesKey` proves nothing if the server comes back with the key', async () => {
     const file = `name: mine
@@ -151,14 +198,29 @@ stories:
       - { name: crash, detain: { gate: exit, until: another-exit, atMost: 4000 }, inject: { kind: kill, nodes: all } }
       - { name: back, heal: [crash], losesKey: true }
 `;
-    using command = inFolder({ 'mine.yaml': file }, 'run', 'mine.yaml', '--infra', 'local', '--retries', '0', '--json');
+    using command = inFolder(
+      { 'mine.yaml': file },
+      'run',
+      'mine.yaml',
+      '--infra',
+      'local',
+      '--retries',
+      '0',
+      '--json',
+    );
     const [run] = JSON.parse((await command.finished).stdout).runs;
     expect(run.verdict).toBe('inconclusive');
-    expect(run.doubts.join(' ')).toContain('Step "back": the key was not seen to be gone on redis-1, so its loss was not tested.');
+    expect(run.doubts.join(' ')).toContain(
+      'Step "back": the key was not seen to be gone on redis-1, so its loss was not tested.',
+    );
   });
 
   it('is described by list, which warns of a wrong name', async () => {
-    using command = inFolder({ 'mine.yaml': YAML.replace('[redlock]', '[redlok]') }, 'list', './mine.yaml');
+    using command = inFolder(
+      { 'mine.yaml': YAML.replace('[redlock]', '[redlok]') },
+      'list',
+      './mine.yaml',
+    );
     const { code, stdout, stderr } = await command.finished;
     expect(code).toBe(0);
     expect(stderr).toMatch(/mine\.yaml:\d+:9: locks: no lock is called "redlok"/);
@@ -167,7 +229,10 @@ stories:
 
   it('to replay that is no run folder is one line and 64', async () => {
     using command = inFolder({ 'run.json': '{}' }, 'run', '--replay', '.');
-    expect(await command.finished).toMatchObject({ code: 64, stderr: expect.stringMatching(/run\.json: recipe: /) });
+    expect(await command.finished).toMatchObject({
+      code: 64,
+      stderr: expect.stringMatching(/run\.json: recipe: /),
+    });
   });
 });
 
@@ -190,7 +255,14 @@ it('--trials counts how often it came out as expected, each with a seed of its o
   expect(code).toBe(0);
   expect(stdout).toMatch(/baseline +single +SAFE +3 of 3/);
   expect(stdout).toMatch(/baseline +always-granted +KNOWN UNSAFE +3 of 3/);
-  expect(command.runs.map((run) => /x-\d$/.exec(run)?.[0]).sort()).toEqual(['x-1', 'x-1', 'x-2', 'x-2', 'x-3', 'x-3']);
+  expect(command.runs.map((run) => /x-\d$/.exec(run)?.[0]).sort()).toEqual([
+    'x-1',
+    'x-1',
+    'x-2',
+    'x-2',
+    'x-3',
+    'x-3',
+  ]);
 });
 
 it('--threshold that is missed ends with 2', async () => {
@@ -212,7 +284,17 @@ it('--threshold that is missed ends with 2', async () => {
 });
 
 it('--threshold that no run could measure ends with 3, and says so', async () => {
-  using command = new RunningCommand(['run', '-s', 'baseline', '-l', 'single', '--threshold', 'recovery.max < 1 s', '--infra', 'local']);
+  using command = new RunningCommand([
+    'run',
+    '-s',
+    'baseline',
+    '-l',
+    'single',
+    '--threshold',
+    'recovery.max < 1 s',
+    '--infra',
+    'local',
+  ]);
   const { code, stderr } = await command.finished;
   expect(stderr).toMatch(/--threshold "recovery\.max < 1 s": no run could measure this/);
   expect(code).toBe(3);

@@ -1,4 +1,7 @@
-/** Several commands at once, with the usual ports of Redis, Sentinel and Toxiproxy taken by other programs: each has the verdict it has alone. */
+/**
+ * Several commands at once, with the usual ports of Redis, Sentinel and Toxiproxy taken by other
+ * programs: each has the verdict it has alone.
+ */
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -12,7 +15,8 @@ const RUNS = [
   ['baseline', 'redlock', 'holds'],
   ['baseline', 'always-granted', 'violated'],
   ['crash-restart', 'redlock', 'violated'],
-  // Two groups of Sentinel at one time, each with a failover: none may take the other's servers for its own (redis/redis #2335).
+  // Two groups of Sentinel at one time, each with a failover: none may take the other's servers for
+  // its own (redis/redis #2335).
   ['failover', 'sentinel', 'violated'],
   ['failover', 'sentinel', 'violated'],
 ] as const;
@@ -36,7 +40,10 @@ afterAll(() => {
 
 it.each(MODES)('in %s mode', async (mode) => {
   const runCount = AT_ONCE[mode];
-  const commands = runCount.map(([scenario, lock]) => new RunningCommand(['run', '-s', scenario, '-l', lock, '--infra', mode, '--json']));
+  const commands = runCount.map(
+    ([scenario, lock]) =>
+      new RunningCommand(['run', '-s', scenario, '-l', lock, '--infra', mode, '--json']),
+  );
   const all = await Promise.all(commands.map(({ finished }) => finished));
   for (const command of commands) command[Symbol.dispose]();
   const runs = all.flatMap(({ stdout, stderr }) => {
@@ -45,7 +52,14 @@ it.each(MODES)('in %s mode', async (mode) => {
   });
   expectRuns(
     runs,
-    runCount.map(([scenario, lock, verdict]) => ({ scenario, lock, verdict, asExpected: true, exitCode: 0, doubts: [] })),
+    runCount.map(([scenario, lock, verdict]) => ({
+      scenario,
+      lock,
+      verdict,
+      asExpected: true,
+      exitCode: 0,
+      doubts: [],
+    })),
   );
   expect(await leftBehind()).toEqual([]);
 });

@@ -24,16 +24,40 @@ const begun = async (
   env: Readonly<Record<string, string>> = {},
   under: readonly string[] = [],
 ): Promise<RunningCommand> => {
-  const words = ['run', '-s', './steady.yaml', '-l', 'single', '--infra', infra, '--retries', '0', '--json'];
+  const words = [
+    'run',
+    '-s',
+    './steady.yaml',
+    '-l',
+    'single',
+    '--infra',
+    infra,
+    '--retries',
+    '0',
+    '--json',
+  ];
   const command = new RunningCommand(words, env, { 'steady.yaml': steady(trouble) }, under);
   await command.says('(step trouble)');
   return command;
 };
 
-/** Until one of its contenders dies. Resolves when they are at work. `env` and `under`: see Command. */
-export const steadyRun = (infra: string, env?: Readonly<Record<string, string>>, under?: readonly string[]): Promise<RunningCommand> =>
+/**
+ * Until one of its contenders dies. Resolves when they are at work. `env` and `under`: see Command.
+ */
+export const steadyRun = (
+  infra: string,
+  env?: Readonly<Record<string, string>>,
+  under?: readonly string[],
+): Promise<RunningCommand> =>
   begun('when: { on: event, type: death }, limit: 200000', infra, env, under);
 
-/** For 150 turns, which take some seconds, and longer where the machine is slow. `limit`: for all of them. */
-export const runOfTurns = (infra: string, limit: Millis = 100_000, env?: Readonly<Record<string, string>>): Promise<RunningCommand> =>
+/**
+ * For 150 turns, which take some seconds, and longer where the machine is slow. `limit`: for all of
+ * them.
+ */
+export const runOfTurns = (
+  infra: string,
+  limit: Millis = 100_000,
+  env?: Readonly<Record<string, string>>,
+): Promise<RunningCommand> =>
   begun(`when: { on: event, type: exit, count: 150 }, limit: ${limit}`, infra, env);

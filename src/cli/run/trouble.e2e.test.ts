@@ -1,4 +1,7 @@
-/** What goes wrong in the middle of a run: the right exit code, what happened in words, a partial report, nothing left. */
+/**
+ * What goes wrong in the middle of a run: the right exit code, what happened in words, a partial
+ * report, nothing left.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +9,12 @@ import { join } from 'node:path';
 import { afterEach, expect, it } from 'vitest';
 import { MODES } from '../../servers/cluster.fixture.ts';
 import { connectEngine } from '../../servers/runtime/docker/engine.ts';
-import { controlsEnvironment, createControls, ownPreload, setProcessControl } from '../../servers/runtime/preload.ts';
+import {
+  controlsEnvironment,
+  createControls,
+  ownPreload,
+  setProcessControl,
+} from '../../servers/runtime/preload.ts';
 import { findProgram } from '../../servers/runtime/programs.ts';
 import { type Finished, leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRun, expectRuns } from '../expect-run.fixture.ts';
@@ -16,7 +24,9 @@ afterEach(async () => {
   expect(await leftBehind()).toEqual([]);
 });
 
-/** A little less than the whole history needs, and the history but not what is written behind it. */
+/**
+ * A little less than the whole history needs, and the history but not what is written behind it.
+ */
 it.each([40, 96])('a full disk, of %i kB: exit 4, and says so', async (size) => {
   const script = `mount -t tmpfs -o size=${size}k none "$PWD" && cd "$PWD" && exec "$@"`;
   const run = ['run', '-s', 'failover', '-l', 'redlock', '--infra', 'local'];
@@ -28,11 +38,18 @@ it.each([40, 96])('a full disk, of %i kB: exit 4, and says so', async (size) => 
 });
 
 /** On a machine that has what local mode needs, and nothing more. */
-const onBareMachine = async (words: readonly string[], files: Readonly<Record<string, string>> = {}): Promise<Finished> => {
+const onBareMachine = async (
+  words: readonly string[],
+  files: Readonly<Record<string, string>> = {},
+): Promise<Finished> => {
   const bin = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const programs = ['redis-server', 'toxiproxy-server', 'unshare', 'setpriv', 'true', 'mount'];
   for (const name of programs) symlinkSync(findProgram(name), join(bin, name));
-  using command = new RunningCommand(['run', ...words, '--infra', 'local'], { PATH: bin, XDG_CACHE_HOME: bin }, files);
+  using command = new RunningCommand(
+    ['run', ...words, '--infra', 'local'],
+    { PATH: bin, XDG_CACHE_HOME: bin },
+    files,
+  );
   const finished = await command.finished;
   rmSync(bin, { recursive: true });
   return finished;
@@ -41,7 +58,9 @@ const onBareMachine = async (words: readonly string[], files: Readonly<Record<st
 it('no Consul, where the lock is on it: one line before anything starts, and exit 4', async () => {
   const { code, stdout, stderr } = await onBareMachine(['baseline', '--lock', 'consul']);
   expect({ code, stdout }).toEqual({ code: 4, stdout: '' });
-  expect(stderr).toMatch(/^redlock-chaos: consul is .* download it from .*, and put it on the PATH\..*\n$/);
+  expect(stderr).toMatch(
+    /^redlock-chaos: consul is .* download it from .*, and put it on the PATH\..*\n$/,
+  );
 });
 
 it('no Consul, where nobody asked for the broken lock on it: the others are run, and it is listed', async () => {
@@ -63,24 +82,35 @@ broken: [{ lock: consul-lock-index, expect: { kind: any } }]
   expect({ code, ...JSON.parse(stdout) }).toMatchObject({
     code: 0,
     runs: [{ lock: 'single' }],
-    skipped: [{ lock: 'consul-lock-index', reason: 'consul is not on the PATH, and this run needs it' }],
+    skipped: [
+      { lock: 'consul-lock-index', reason: 'consul is not on the PATH, and this run needs it' },
+    ],
   });
 });
 
-it.skipIf(!MODES.includes('docker'))('a container that somebody removes: exit 4, named, the rest removed', async () => {
-  using command = await steadyRun('docker');
-  const docker = await connectEngine();
-  const containers = await docker.listContainers({ filters: { label: ['com.docker.compose.service=ledger'] } });
-  await Promise.all(containers.map(({ Id }) => docker.getContainer(Id).remove({ force: true })));
-  const { code, stdout } = await command.finished;
-  const { runs } = JSON.parse(stdout);
-  expectRuns(runs, [{ verdict: 'unknown', failure: expect.stringMatching(/ledger/) }]);
-  expect(code).toBe(4);
-});
+it.skipIf(!MODES.includes('docker'))(
+  'a container that somebody removes: exit 4, named, the rest removed',
+  async () => {
+    using command = await steadyRun('docker');
+    const docker = await connectEngine();
+    const containers = await docker.listContainers({
+      filters: { label: ['com.docker.compose.service=ledger'] },
+    });
+    await Promise.all(containers.map(({ Id }) => docker.getContainer(Id).remove({ force: true })));
+    const { code, stdout } = await command.finished;
+    const { runs } = JSON.parse(stdout);
+    expectRuns(runs, [{ verdict: 'unknown', failure: expect.stringMatching(/ledger/) }]);
+    expect(code).toBe(4);
+  },
+);
 
 it('a contender that is killed from outside, as the kernel does when memory runs out: exit 4, named', async () => {
   using command = await steadyRun('local');
-  const contenders = execFileSync('pgrep', ['-P', String(command.child.pid), '-f', 'contender/main'], { encoding: 'utf8' })
+  const contenders = execFileSync(
+    'pgrep',
+    ['-P', String(command.child.pid), '-f', 'contender/main'],
+    { encoding: 'utf8' },
+  )
     .trim()
     .split('\n');
   process.kill(Number(contenders[0]), 'SIGKILL');
@@ -90,18 +120,20 @@ it('a contender that is killed from outside, as the kernel does when memory runs
     verdict: 'inconclusive',
     failure: expect.stringMatching(/^contender c\d: it was ended by SIGKILL, and no fault did it/),
   });
-  const history = execFileSync('grep', ['"type":"death"', join(run.folder, 'history.jsonl')], { encoding: 'utf8' });
+  const history = execFileSync('grep', ['"type":"death"', join(run.folder, 'history.jsonl')], {
+    encoding: 'utf8',
+  });
   expect(history).toMatch(/"contender":"c\d","of":1,"code":null,"signal":"SIGKILL"/);
   expect(code).toBe(4);
 });
 
 it('too few files may be open: exit 4, and says so', async () => {
-  using command = new RunningCommand(['run', '-s', 'baseline', '-l', 'redlock', '--contenders', '16', '--infra', 'local'], {}, {}, [
-    'sh',
-    '-c',
-    'ulimit -n 100 && exec "$@"',
-    'sh',
-  ]);
+  using command = new RunningCommand(
+    ['run', '-s', 'baseline', '-l', 'redlock', '--contenders', '16', '--infra', 'local'],
+    {},
+    {},
+    ['sh', '-c', 'ulimit -n 100 && exec "$@"', 'sh'],
+  );
   const { code, stdout, stderr } = await command.finished;
   expect((stdout + stderr).replace(/\s+/g, ' ')).toMatch(/too many open files/i);
   expect(stdout).not.toMatch(/Verdict +SAFE/);
@@ -112,7 +144,11 @@ it("the machine's wall clock is set in the middle of a run: exit 3, and says so"
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const processControls = join(folder, 'knobs');
   createControls(processControls);
-  using command = await runOfTurns('local', 100_000, controlsEnvironment(ownPreload(), processControls));
+  using command = await runOfTurns(
+    'local',
+    100_000,
+    controlsEnvironment(ownPreload(), processControls),
+  );
   setProcessControl(processControls, 'clock', -3_600_000);
   const { code, stdout } = await command.finished;
   rmSync(folder, { recursive: true });
@@ -133,18 +169,29 @@ const timer = setInterval(() => {
 
 it('an internal error: exit 4, and everything is removed', async () => {
   const words = ['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'local'];
-  using command = new RunningCommand(words, { NODE_OPTIONS: '--import ./faulty.mjs' }, { 'faulty.mjs': FAULTY });
+  using command = new RunningCommand(
+    words,
+    { NODE_OPTIONS: '--import ./faulty.mjs' },
+    { 'faulty.mjs': FAULTY },
+  );
   const { code, stdout } = await command.finished;
   expect(stdout).toContain('Failed: internal error (please report it): nobody caught this');
   expect(code).toBe(4);
 });
 
 it('nothing of our environment reaches a lock or a server', async () => {
-  using command = new RunningCommand(['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'local'], { DEPLOY_TOKEN: 'secret' });
+  using command = new RunningCommand(
+    ['run', '-s', 'failover', '-l', 'sentinel', '--infra', 'local'],
+    { DEPLOY_TOKEN: 'secret' },
+  );
   await command.says('waiting for promotion');
-  const started = execFileSync('pgrep', ['-P', String(command.child.pid), '-f', 'contender/main|redis-server|toxiproxy-server'], {
-    encoding: 'utf8',
-  });
+  const started = execFileSync(
+    'pgrep',
+    ['-P', String(command.child.pid), '-f', 'contender/main|redis-server|toxiproxy-server'],
+    {
+      encoding: 'utf8',
+    },
+  );
   const environments = started
     .trim()
     .split('\n')
@@ -156,16 +203,21 @@ it('nothing of our environment reaches a lock or a server', async () => {
 
 it('a contender that hangs is killed at the end, and that is recorded before it is done', async () => {
   using command = await runOfTurns('local');
-  const [first] = execFileSync('pgrep', ['-P', String(command.child.pid), '-f', 'contender/main'], { encoding: 'utf8' })
+  const [first] = execFileSync('pgrep', ['-P', String(command.child.pid), '-f', 'contender/main'], {
+    encoding: 'utf8',
+  })
     .trim()
     .split('\n');
   process.kill(Number(first), 'SIGSTOP');
   const { code, stdout } = await command.finished;
   const [run] = (JSON.parse(stdout) as { runs: { folder: string }[] }).runs;
-  const lines = execFileSync('grep', ['-E', '"type":"(kill|death)"', join(run?.folder ?? '', 'history.jsonl')], { encoding: 'utf8' }).split(
-    '\n',
-  );
+  const lines = execFileSync(
+    'grep',
+    ['-E', '"type":"(kill|death)"', join(run?.folder ?? '', 'history.jsonl')],
+    { encoding: 'utf8' },
+  ).split('\n');
   expect(lines[0]).toMatch(/"type":"kill","contender":"(c\d)","of":1,"reason":"did not end within/);
   expect(lines[1]).toMatch(/"type":"death"/);
-  expect([0, 3]).toContain(code); // 3 where it was stopped inside: it then stayed past its lease, and nothing of ours had done that
+  // 3 where it was stopped inside: it then stayed past its lease, and nothing of ours had done that
+  expect([0, 3]).toContain(code);
 });

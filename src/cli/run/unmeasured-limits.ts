@@ -6,16 +6,24 @@ import { parseThreshold } from '../../model/threshold.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 /** Reports each limit that no run could measure. Returns exit codes. */
-export const unmeasuredLimits = (limits: readonly string[], runs: readonly RunResult[], say: (line: string) => void): number[] => {
+export const unmeasuredLimits = (
+  limits: readonly string[],
+  runs: readonly RunResult[],
+  say: (line: string) => void,
+): number[] => {
   if (runs.length === 0) return [];
   const unmeasured = limits.filter((text) => {
     const { metric } = parseThreshold(text);
     return runs.every(({ checks }) => measuredBy(metric, checks) === undefined);
   });
-  for (const text of unmeasured)
-    say(`--threshold "${text}": no run could measure this, so it is neither met nor missed. Leave it out, or add a scenario that can.`);
+  for (const text of unmeasured) {
+    say(
+      `--threshold "${text}": no run could measure this, so it is neither met nor missed. Leave it out, or add a scenario that can.`,
+    );
+  }
   return unmeasured.length > 0 ? [EXIT.inconclusive] : [];
 };
 
 /** The limits of `--threshold`, from the options that `run --shard` has stored. */
-export const limitsIn = ({ threshold }: Shard['options']): readonly string[] => (threshold === undefined ? [] : JSON.parse(threshold));
+export const limitsIn = ({ threshold }: Shard['options']): readonly string[] =>
+  threshold === undefined ? [] : JSON.parse(threshold);

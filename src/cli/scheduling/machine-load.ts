@@ -21,7 +21,10 @@ const SPARE_MEMORY = 3 * 2 ** 30;
 
 const processorTimes = (): { idle: number; all: number } =>
   cpus().reduce(
-    (sum, { times: { idle, user, nice, sys, irq } }) => ({ idle: sum.idle + idle, all: sum.all + idle + user + nice + sys + irq }),
+    (sum, { times: { idle, user, nice, sys, irq } }) => ({
+      idle: sum.idle + idle,
+      all: sum.all + idle + user + nice + sys + irq,
+    }),
     {
       idle: 0,
       all: 0,
@@ -38,5 +41,8 @@ export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => 
   for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
   if (millis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
   const { idle, all } = processorTimes();
-  return idle - before.idle > LEAST_IDLE_SHARE * (all - before.all) && availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';
+  return idle - before.idle > LEAST_IDLE_SHARE * (all - before.all) &&
+    availableMemory() > SPARE_MEMORY
+    ? 'idle'
+    : 'responsive';
 };

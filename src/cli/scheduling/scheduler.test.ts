@@ -3,7 +3,10 @@ import { expect, it } from 'vitest';
 import type { MachineLoad } from './machine-load.ts';
 import { Scheduler, type Task } from './scheduler.ts';
 
-/** Tasks that run until the test ends them. Each action resolves to the names of the tasks that are running after it. */
+/**
+ * Tasks that run until the test ends them. Each action resolves to the names of the tasks that are
+ * running after it.
+ */
 const schedule = (least: number, most: number, tasks: Readonly<Record<string, Partial<Task>>>) => {
   const running = new Map<string, { end(error?: Error): void; goOnAlone(): Promise<void> }>();
   let answer = (_: MachineLoad): void => {};
@@ -16,8 +19,16 @@ const schedule = (least: number, most: number, tasks: Readonly<Record<string, Pa
     new Promise<void>((resolve, reject) => {
       running.set(name, { goOnAlone, end: (error) => (error ? reject(error) : resolve()) });
     }).finally(() => running.delete(name));
-  const scheduler = new Scheduler({ least, most, whileIdle: most === least ? most : most + 1 }, measure);
-  const all = Object.entries(tasks).map(([name, task]) => ({ alone: false, usual: 0, work: workOf(name), ...task }));
+  const scheduler = new Scheduler(
+    { least, most, whileIdle: most === least ? most : most + 1 },
+    measure,
+  );
+  const all = Object.entries(tasks).map(([name, task]) => ({
+    alone: false,
+    usual: 0,
+    work: workOf(name),
+    ...task,
+  }));
   const outcome = scheduler.runAll(all).catch((error: unknown) => error);
   const after = async (action = (): void => {}): Promise<string> => {
     await setImmediate();
@@ -58,7 +69,11 @@ it('lets an admitted run go first, and leaves a place to the waiting tasks', asy
 });
 
 it('lets admitted runs take all places but two', async () => {
-  const { scheduler, ending } = schedule(8, 8, Object.fromEntries([...'abcdefghij'].map((name) => [name, {}])));
+  const { scheduler, ending } = schedule(
+    8,
+    8,
+    Object.fromEntries([...'abcdefghij'].map((name) => [name, {}])),
+  );
   const running = [];
   for (const name of 'abcdef') {
     void scheduler.admit();
@@ -75,12 +90,28 @@ it('keeps only the least number of tasks running on a busy machine', async () =>
 });
 
 it('starts the longest tasks first, and then one by one the tasks that run alone', async () => {
-  const { after, ending } = schedule(2, 2, { x: { alone: true }, y: { alone: true }, a: { usual: 1 }, b: { usual: 2 }, c: { usual: 9 } });
-  expect([await after(), await ending('c'), await ending('b'), await ending('a'), await ending('x')]).toEqual(['cb', 'ba', 'a', 'x', 'y']);
+  const { after, ending } = schedule(2, 2, {
+    x: { alone: true },
+    y: { alone: true },
+    a: { usual: 1 },
+    b: { usual: 2 },
+    c: { usual: 9 },
+  });
+  expect([
+    await after(),
+    await ending('c'),
+    await ending('b'),
+    await ending('a'),
+    await ending('x'),
+  ]).toEqual(['cb', 'ba', 'a', 'x', 'y']);
 });
 
 it('keeps the order with one job', async () => {
-  const { after, ending } = schedule(1, 1, { x: { alone: true }, a: { usual: 1 }, b: { usual: 2 } });
+  const { after, ending } = schedule(1, 1, {
+    x: { alone: true },
+    a: { usual: 1 },
+    b: { usual: 2 },
+  });
   expect([await after(), await ending('x'), await ending('a')]).toEqual(['x', 'a', 'b']);
 });
 

@@ -1,6 +1,7 @@
 /**
- * Decides when each run starts. A run waits for most of its time, so more runs at once end sooner. But this process injects and proves the faults
- * of all of them. Once it has to wait for a processor, faults land late, and runs prove nothing.
+ * Decides when each run starts. A run waits for most of its time, so more runs at once end sooner.
+ * But this process injects and proves the faults of all of them. Once it has to wait for a
+ * processor, faults land late, and runs prove nothing.
  */
 import type { Millis } from '../../model/time.ts';
 import type { Jobs } from '../run-flags.ts';
@@ -19,7 +20,10 @@ export interface Task {
 
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
-/** So many places stay with the known tasks. Long runs would else keep them waiting on a busy machine, which has few places. */
+/**
+ * So many places stay with the known tasks. Long runs would else keep them waiting on a busy
+ * machine, which has few places.
+ */
 const KEPT_PLACES = 2;
 
 export class Scheduler {
@@ -42,12 +46,15 @@ export class Scheduler {
   }
 
   /**
-   * Starts the longest tasks first, so that none is left over at the end. Tasks that run alone come last. With one job, the order stays.
+   * Starts the longest tasks first, so that none is left over at the end. Tasks that run alone come
+   * last. With one job, the order stays.
    * @throws the first error, once the running tasks have cleaned up
    */
   async runAll(tasks: readonly Task[]): Promise<void> {
     const byPriority = (one: Task, other: Task): number =>
-      Number(one.alone) - Number(other.alone) || Number(!one.isUrgent) - Number(!other.isUrgent) || other.usual - one.usual;
+      Number(one.alone) - Number(other.alone) ||
+      Number(!one.isUrgent) - Number(!other.isUrgent) ||
+      other.usual - one.usual;
     const ordered = this.#jobs.most === 1 ? tasks : tasks.toSorted(byPriority);
     const ends = ordered.map((task) => this.#run(task));
     this.#startNext();
@@ -55,11 +62,15 @@ export class Scheduler {
     this.signal.throwIfAborted();
   }
 
-  /** A place for a run that was not known beforehand. Such runs are long, so they come first, and short tasks fill the end. */
+  /**
+   * A place for a run that was not known beforehand. Such runs are long, so they come first, and
+   * short tasks fill the end.
+   */
   readonly admit = async (): Promise<Disposable> => {
     const task = { alone: false };
     await new Promise<void>((start) => {
-      const isNext = this.#waiting[0]?.task.alone || this.#running.size - this.#admitted >= KEPT_PLACES;
+      const isNext =
+        this.#waiting[0]?.task.alone || this.#running.size - this.#admitted >= KEPT_PLACES;
       this.#waiting.splice(isNext ? 0 : 1, 0, { task, start });
       this.#startNext();
     });
@@ -77,12 +88,17 @@ export class Scheduler {
     const aloneTask = { ...task, alone: true };
     const goOnAlone = (): Promise<void> =>
       new Promise((start) => {
-        this.#waiting.splice(this.#jobs.most === 1 ? 0 : this.#waiting.length, 0, { task: aloneTask, start });
+        this.#waiting.splice(this.#jobs.most === 1 ? 0 : this.#waiting.length, 0, {
+          task: aloneTask,
+          start,
+        });
         this.#running.delete(task);
         this.#startNext();
       });
     await new Promise<void>((start) => this.#waiting.push({ task, start }));
-    if (!this.signal.aborted) await task.work(goOnAlone).catch((error: unknown) => this.#failure.abort(error));
+    if (!this.signal.aborted) {
+      await task.work(goOnAlone).catch((error: unknown) => this.#failure.abort(error));
+    }
     this.#running.delete(task);
     this.#running.delete(aloneTask);
     this.#startNext();
@@ -92,7 +108,9 @@ export class Scheduler {
     this.#probe.abort();
     const [next] = this.#waiting;
     if (!next || [...this.#running].some(({ alone }) => alone)) return;
-    const { least, most, whileIdle } = next.task.alone ? { least: 1, most: 1, whileIdle: 1 } : this.#jobs;
+    const { least, most, whileIdle } = next.task.alone
+      ? { least: 1, most: 1, whileIdle: 1 }
+      : this.#jobs;
     if (this.#running.size < { busy: least, responsive: most, idle: whileIdle }[load]) {
       this.#waiting.shift();
       this.#running.add(next.task);

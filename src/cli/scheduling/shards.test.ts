@@ -8,10 +8,17 @@ import { usualTimeOf } from './usual-time.ts';
 
 it('keeps four machines busy for about as long', () => {
   const loads = SCENARIOS.flatMap(({ name, locks, broken = [], stories }) =>
-    [...locks, ...broken].map((): Load => ({ time: usualTimeOf(name), alone: Object.values(stories).some(dependsOnTiming) })),
+    [...locks, ...broken].map(
+      (): Load => ({
+        time: usualTimeOf(name),
+        alone: Object.values(stories).some(dependsOnTiming),
+      }),
+    ),
   );
   const parts = shareOut(loads, 4);
-  const times = [1, 2, 3, 4].map((part) => loads.reduce((sum, { time }, place) => sum + (parts[place] === part ? time : 0), 0));
+  const times = [1, 2, 3, 4].map((part) =>
+    loads.reduce((sum, { time }, place) => sum + (parts[place] === part ? time : 0), 0),
+  );
   expect(Math.max(...times)).toBeLessThan(1.1 * Math.min(...times));
 });
 

@@ -8,8 +8,9 @@ export interface Load {
 }
 
 /**
- * Returns the part of each load, counted from 1. The same loads always give the same parts. The longest loads are assigned first, each to the part
- * with the least work. Loads that run alone come before all others: they need a whole machine, so concurrent work cannot balance them.
+ * Returns the part of each load, counted from 1. The same loads always give the same parts. The
+ * longest loads are assigned first, each to the part with the least work. Loads that run alone come
+ * before all others: they need a whole machine, so concurrent work cannot balance them.
  */
 export const shareOut = (loads: readonly Load[], total: number): number[] => {
   const workOfPart = Array.from({ length: total }, (): Millis => 0);

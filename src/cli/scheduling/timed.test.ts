@@ -3,7 +3,15 @@ import type { Story } from '../../model/scenario.ts';
 import { dependsOnTiming, runsAlone } from './timed.ts';
 
 const delayedBy = (latency: number): Story =>
-  ({ steps: [{ name: 'slow', when: { on: 'previous' }, inject: { kind: 'latency', nodes: 'all', latency } }] }) as unknown as Story;
+  ({
+    steps: [
+      {
+        name: 'slow',
+        when: { on: 'previous' },
+        inject: { kind: 'latency', nodes: 'all', latency },
+      },
+    ],
+  }) as unknown as Story;
 
 it('gives the machine to a story with a threshold, or with a delay that other runs would hide', () => {
   expect(runsAlone(delayedBy(40))).toBe(false);

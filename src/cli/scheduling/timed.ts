@@ -9,6 +9,12 @@ const SHORT_DELAY: Millis = 10;
 /** Whether it has a threshold. That does not depend on the seed, so all shards agree on it. */
 export const dependsOnTiming = (story: Story): boolean => (story.thresholds ?? []).length > 0;
 
-/** A short delay can be proved only on an idle machine. `story`: of a plan, in which random faults have been drawn. */
+/**
+ * A short delay can be proved only on an idle machine. `story`: of a plan, in which random faults
+ * have been drawn.
+ */
 export const runsAlone = (story: Story): boolean =>
-  dependsOnTiming(story) || faultsOf(story).some(({ kind, latency }) => effectsOf(kind).delaysLinks && Number(latency) <= SHORT_DELAY);
+  dependsOnTiming(story) ||
+  faultsOf(story).some(
+    ({ kind, latency }) => effectsOf(kind).delaysLinks && Number(latency) <= SHORT_DELAY,
+  );

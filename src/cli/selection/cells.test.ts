@@ -40,25 +40,55 @@ it.each([
     /^scenario "failover" does not support lock "single": it needs Sentinel or .*Locks that fit failover: sentinel/,
   ],
   ['failover,latency', 'redlock,singel', {}, /^no lock is called "singel"\. Did you mean single\?/],
-  ['baseline,latency', 'single,redlock', { contenders: 0 }, /^--contenders 0: not a number of contenders/],
-])('refuses %s on %s %j: a name is wrong, or has no run', async (scenario, lock, more, sentence) => {
-  await expect(select(scenario, lock, more)).rejects.toMatchObject({ exitCode: 64, sentence: expect.stringMatching(sentence) });
-});
+  [
+    'baseline,latency',
+    'single,redlock',
+    { contenders: 0 },
+    /^--contenders 0: not a number of contenders/,
+  ],
+])(
+  'refuses %s on %s %j: a name is wrong, or has no run',
+  async (scenario, lock, more, sentence) => {
+    await expect(select(scenario, lock, more)).rejects.toMatchObject({
+      exitCode: 64,
+      sentence: expect.stringMatching(sentence),
+    });
+  },
+);
 
 it('runs the pairs of a list that fit, and skips the others', async () => {
-  expect(await select('failover', 'single,redlock')).toEqual({ cells: ['failover on redlock'], skipped: ['failover on single'] });
-  expect(await select('baseline,failover', 'single')).toEqual({ cells: ['baseline on single'], skipped: ['failover on single'] });
+  expect(await select('failover', 'single,redlock')).toEqual({
+    cells: ['failover on redlock'],
+    skipped: ['failover on single'],
+  });
+  expect(await select('baseline,failover', 'single')).toEqual({
+    cells: ['baseline on single'],
+    skipped: ['failover on single'],
+  });
 });
 
 describe('with a custom lock', () => {
   const traits = { word: 'lock', extends: false, key: 'lock', sameValue: false, fenced: false };
-  const lock = customLockDefinition({ source: { kind: 'program', command: ['worker'] }, on: 'single', traits });
-  const selectFor = (scenarios: string) => cellsOf({ ...DEFAULTS, scenario: scenarios.split(',') }, SCENARIOS, [async () => lock]);
+  const lock = customLockDefinition({
+    source: { kind: 'program', command: ['worker'] },
+    on: 'single',
+    traits,
+  });
+  const selectFor = (scenarios: string) =>
+    cellsOf({ ...DEFAULTS, scenario: scenarios.split(',') }, SCENARIOS, [async () => lock]);
 
   it('gives each of several locks the scenarios of its own servers', async () => {
-    const other = customLockDefinition({ source: { kind: 'module', file: 'other.mjs' }, on: 'sentinel', traits });
-    const { cells, skipped } = await cellsOf(DEFAULTS, SCENARIOS, [async () => lock, async () => other]);
-    const locksIn = (name: string) => cells.filter(({ plan }) => plan.scenario.name === name).map(({ plan }) => plan.lock.name);
+    const other = customLockDefinition({
+      source: { kind: 'module', file: 'other.mjs' },
+      on: 'sentinel',
+      traits,
+    });
+    const { cells, skipped } = await cellsOf(DEFAULTS, SCENARIOS, [
+      async () => lock,
+      async () => other,
+    ]);
+    const locksIn = (name: string) =>
+      cells.filter(({ plan }) => plan.scenario.name === name).map(({ plan }) => plan.lock.name);
     expect(locksIn('baseline')).toEqual(['worker', 'other.mjs']);
     expect(locksIn('failover')).toEqual(['other.mjs']);
     expect(skipped.map(({ scenario }) => scenario.name)).not.toContain('failover');
@@ -113,26 +143,47 @@ describe('a pair that turns out unfit after planning', () => {
     const isLatency = ({ scenario }: Pair): boolean => scenario.name === 'latency';
     expect(await isFatal({ scenario: ['all'], lock: ['single'] }, isLatency)).toBe(false);
     expect(await isFatal({ scenario: ['all', 'latency'], lock: ['single'] }, isLatency)).toBe(true);
-    expect(await isFatal({ scenario: ['baseline', 'latency'], lock: ['single'] }, isLatency, new UsageError('unfit'))).toBe(false);
+    expect(
+      await isFatal(
+        { scenario: ['baseline', 'latency'], lock: ['single'] },
+        isLatency,
+        new UsageError('unfit'),
+      ),
+    ).toBe(false);
   });
 });
 
 it('checks the names of locks in a file only if the command names none', async () => {
   const of = (locks: string, expected: string): void =>
-    writeFileSync('mine.yaml', `name: mine\nlocks: [${locks}]\nexpect: { ${expected}: holds }\nstories: { single: { expect: holds } }\n`);
+    writeFileSync(
+      'mine.yaml',
+      `name: mine\nlocks: [${locks}]\nexpect: { ${expected}: holds }\nstories: { single: { expect: holds } }\n`,
+    );
   const run = () => cellsOf({ ...DEFAULTS, scenario: ['./mine.yaml'] }, SCENARIOS);
   of('singel, redlock', 'single');
   expect(await select('./mine.yaml', 'single')).toEqual({ cells: ['mine on single'], skipped: [] });
-  await expect(run()).rejects.toMatchObject({ sentence: expect.stringMatching(/"singel"\. Did you mean single\?/) });
+  await expect(run()).rejects.toMatchObject({
+    sentence: expect.stringMatching(/"singel"\. Did you mean single\?/),
+  });
   of('single', 'singl');
-  await expect(run()).rejects.toMatchObject({ sentence: expect.stringMatching(/"singl"\. Did you mean single\?/) });
+  await expect(run()).rejects.toMatchObject({
+    sentence: expect.stringMatching(/"singl"\. Did you mean single\?/),
+  });
 });
 
 it('refuses wrong names in a file only if the command uses one, and then lists them all', async () => {
   const unused = 'sentinel: { steps: [{ inject: { kind: kill, nodes: db } }], expect: holds }';
-  writeFileSync('mine.yaml', `name: mine\nlocks: [singel]\nstories:\n  single: { expect: holds }\n  ${unused}\n`);
+  writeFileSync(
+    'mine.yaml',
+    `name: mine\nlocks: [singel]\nstories:\n  single: { expect: holds }\n  ${unused}\n`,
+  );
   expect(await select('./mine.yaml', 'single')).toEqual({ cells: ['mine on single'], skipped: [] });
-  await expect(cellsOf({ ...DEFAULTS, scenario: ['./mine.yaml'] }, SCENARIOS)).rejects.toMatchObject({
-    choices: [expect.stringMatching(/^\.\/mine\.yaml:2:9: locks: /), expect.stringMatching(/^\.\/mine\.yaml:5:47: nodes: /)],
+  await expect(
+    cellsOf({ ...DEFAULTS, scenario: ['./mine.yaml'] }, SCENARIOS),
+  ).rejects.toMatchObject({
+    choices: [
+      expect.stringMatching(/^\.\/mine\.yaml:2:9: locks: /),
+      expect.stringMatching(/^\.\/mine\.yaml:5:47: nodes: /),
+    ],
   });
 });

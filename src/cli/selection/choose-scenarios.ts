@@ -4,16 +4,30 @@ import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
-import { isScenarioFile, loadScenarios, type ScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import {
+  isScenarioFile,
+  loadScenarios,
+  type ScenarioFile,
+} from '../../run/planning/scenario-file/load-scenario.ts';
 import type { KnownNames } from '../../run/planning/scenario-file/wrong-names.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 
-type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'composeFile'>> & { readonly hasCustomLock?: boolean };
+type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'composeFile'>> & {
+  readonly hasCustomLock?: boolean;
+};
 
-/** A lock on the command line replaces the file's locks, and external servers are in no compose file. */
-export const knownNames = ({ lock, hasCustomLock, infra, composeFile }: NamingFlags): KnownNames => ({
+/**
+ * A lock on the command line replaces the file's locks, and external servers are in no compose
+ * file.
+ */
+export const knownNames = ({
+  lock,
+  hasCustomLock,
+  infra,
+  composeFile,
+}: NamingFlags): KnownNames => ({
   ...(!lock && !hasCustomLock && { locks: LOCKS.map(({ name }) => name) }),
   ...(infra !== 'external' && { compose: readComposeFile(composeFile ?? composePath()) }),
 });
@@ -26,21 +40,33 @@ interface ChosenScenarios {
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
-/** `catalogue`: the built-in scenarios. @throws UsageError for an unknown name, and for a scenario that is both named and skipped */
+/**
+ * `catalogue`: the built-in scenarios.
+ * @throws UsageError for an unknown name, and for a scenario that is both named and skipped
+ */
 export const chooseScenarios = async (
   flags: Pick<RunFlags, 'scenario' | 'skip'> & NamingFlags,
   catalogue: readonly Scenario[],
 ): Promise<ChosenScenarios> => {
   const { scenario: requestedNames = [ALL], skip = [] } = flags;
-  const { scenarios: requested, wrongNames } = await findScenarios(requestedNames, catalogue, flags);
+  const { scenarios: requested, wrongNames } = await findScenarios(
+    requestedNames,
+    catalogue,
+    flags,
+  );
   for (const name of skip) {
     findByName('scenario', name, [...catalogue, ...requested]);
-    if (requestedNames.includes(name))
-      throw new UsageError(`--skip ${name}: the same command asks for this scenario`, { hint: 'Leave out one of the two.' });
+    if (requestedNames.includes(name)) {
+      throw new UsageError(`--skip ${name}: the same command asks for this scenario`, {
+        hint: 'Leave out one of the two.',
+      });
+    }
   }
   const scenarios = requested.filter(({ name }) => !skip.includes(name));
   if (scenarios.length === 0) throw new UsageError('--skip leaves no scenario to run');
-  const named = scenarios.filter((scenario) => requestedNames.includes(scenario.name) || !catalogue.includes(scenario));
+  const named = scenarios.filter(
+    (scenario) => requestedNames.includes(scenario.name) || !catalogue.includes(scenario),
+  );
   return { scenarios, named, wrongNames };
 };
 
@@ -48,7 +74,10 @@ export const chooseScenarios = async (
 const combined = (errors: readonly UsageError[]): UsageError =>
   (errors.length === 1 && errors[0]) ||
   new UsageError(`${errors.length} scenarios have mistakes:`, {
-    choices: errors.flatMap(({ sentence, choices }) => [sentence, ...choices.map((choice) => `  ${choice}`)]),
+    choices: errors.flatMap(({ sentence, choices }) => [
+      sentence,
+      ...choices.map((choice) => `  ${choice}`),
+    ]),
   });
 
 /** Names of the catalogue, `all` of it, and files of the user's own. */
@@ -59,18 +88,27 @@ const findScenarios = async (
 ): Promise<Omit<ChosenScenarios, 'named'>> => {
   const find = async (name: string): Promise<ScenarioFile> => {
     if (isScenarioFile(name)) return loadScenarios(name, knownNames(flags));
-    return { scenarios: name === ALL ? catalogue : [findByName('scenario', name, catalogue)], wrongNames: undefined };
+    return {
+      scenarios: name === ALL ? catalogue : [findByName('scenario', name, catalogue)],
+      wrongNames: undefined,
+    };
   };
   const asValue = (error: unknown): UsageError => {
     if (error instanceof UsageError) return error;
     throw error;
   };
   const results = await Promise.all(names.map((name) => find(name).catch(asValue)));
-  const mistakes = combined(results.flatMap((result) => (result instanceof UsageError ? result : (result.wrongNames ?? []))));
+  const mistakes = combined(
+    results.flatMap((result) =>
+      result instanceof UsageError ? result : (result.wrongNames ?? []),
+    ),
+  );
   const files = results.filter((result): result is ScenarioFile => !(result instanceof UsageError));
   if (files.length < results.length) throw mistakes;
   const found = files.flatMap(({ scenarios }) => scenarios);
-  const withWrongNames = files.flatMap(({ scenarios, wrongNames }) => (wrongNames ? scenarios : []));
+  const withWrongNames = files.flatMap(({ scenarios, wrongNames }) =>
+    wrongNames ? scenarios : [],
+  );
   return {
     // `all,failover` runs failover once.
     scenarios: names.includes(ALL) ? [...new Set(found)] : found,

@@ -12,10 +12,16 @@ import { onlyRuns, repeatFailed } from './last-failed.ts';
 useWorkingFolder();
 beforeEach(() => void mkdirSync('.redlock-chaos'));
 
-const passed = (scenario: string, lock: string): RunResult => result({ scenario, lock, asExpected: true, exitCode: 0 });
-const failed = (scenario: string, lock: string): RunResult => result({ scenario, lock, asExpected: false, exitCode: 1 });
+const passed = (scenario: string, lock: string): RunResult =>
+  result({ scenario, lock, asExpected: true, exitCode: 0 });
+const failed = (scenario: string, lock: string): RunResult =>
+  result({ scenario, lock, asExpected: false, exitCode: 1 });
 
-const last = (runs: readonly RunResult[], flags: Partial<RunFlags> = {}, command: readonly string[] = []): void =>
+const last = (
+  runs: readonly RunResult[],
+  flags: Partial<RunFlags> = {},
+  command: readonly string[] = [],
+): void =>
   writeLastCommand(command, { ...DEFAULTS, ...flags }, { seed: 'abc', runs, say: () => {} });
 
 it('makes only the runs again that failed, with the same options and seed', async () => {
@@ -26,8 +32,18 @@ it('makes only the runs again that failed, with the same options and seed', asyn
   });
   const { flags } = repeatFailed({ jobs: 3 }, []);
   expect(flags).toMatchObject({ scenario: ['all'], ttl: 2_000, jobs: 3, seed: 'abc' });
-  const { cells, skipped } = onlyRuns(await cellsOf({ ...DEFAULTS, ...flags }, SCENARIOS), flags.lastFailed ?? []);
-  expect(cells.map(({ plan, seed }) => [plan.scenario.name, plan.lock.name, plan.story.workload.ttl, seed])).toEqual([
+  const { cells, skipped } = onlyRuns(
+    await cellsOf({ ...DEFAULTS, ...flags }, SCENARIOS),
+    flags.lastFailed ?? [],
+  );
+  expect(
+    cells.map(({ plan, seed }) => [
+      plan.scenario.name,
+      plan.lock.name,
+      plan.story.workload.ttl,
+      seed,
+    ]),
+  ).toEqual([
     ['baseline', 'redlock', 2_000, 'abc'],
     ['latency', 'single', 2_000, 'abc'],
   ]);
@@ -37,26 +53,44 @@ it('makes only the runs again that failed, with the same options and seed', asyn
 it('refuses to pass without a failed run that no longer fits', async () => {
   const selection = await cellsOf({ ...DEFAULTS, scenario: ['all'], lock: ['single'] }, SCENARIOS);
   const runs = ['latency', 'failover'].map((scenario) => ({ scenario, lock: 'single' }));
-  expect(() => onlyRuns(selection, runs)).toThrow('--last-failed: failover on single cannot run any more');
+  expect(() => onlyRuns(selection, runs)).toThrow(
+    '--last-failed: failover on single cannot run any more',
+  );
 });
 
 it('repeats a replay by the folder that it made', () => {
-  last([{ ...failed('latency', 'single'), folder: '/elsewhere/.redlock-chaos/second' }], { replay: 'last' });
+  last([{ ...failed('latency', 'single'), folder: '/elsewhere/.redlock-chaos/second' }], {
+    replay: 'last',
+  });
   expect(repeatFailed({}, []).flags).toMatchObject({ replay: '.redlock-chaos/second' });
   expect(repeatFailed({}, []).flags).not.toHaveProperty('seed');
 });
 
 it('stores no secret, and asks for the variables again', () => {
-  last([failed('latency', 'worker')], { nodes: ['redis://:secret@host'], env: { TOKEN: 'secret' } }, ['./worker']);
+  last(
+    [failed('latency', 'worker')],
+    { nodes: ['redis://:secret@host'], env: { TOKEN: 'secret' } },
+    ['./worker'],
+  );
   expect(readFileSync('.redlock-chaos/last.json', 'utf8')).not.toContain('secret');
-  expect(() => repeatFailed({}, [])).toThrow(/the lock needs TOKEN, and values of --env are not stored/);
-  expect(repeatFailed({ env: { TOKEN: 'new' } }, [])).toMatchObject({ command: ['./worker'], flags: { env: { TOKEN: 'new' } } });
+  expect(() => repeatFailed({}, [])).toThrow(
+    /the lock needs TOKEN, and values of --env are not stored/,
+  );
+  expect(repeatFailed({ env: { TOKEN: 'new' } }, [])).toMatchObject({
+    command: ['./worker'],
+    flags: { env: { TOKEN: 'new' } },
+  });
 });
 
 it('refuses what it cannot repeat', () => {
   last([passed('latency', 'single')]);
-  const refusal = (sentence: RegExp) => expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(sentence) });
-  expect(() => repeatFailed({}, [])).toThrow(refusal(/^nothing to run: all runs of the last command came out as expected$/));
+  const refusal = (sentence: RegExp) =>
+    expect.objectContaining({ exitCode: 64, sentence: expect.stringMatching(sentence) });
+  expect(() => repeatFailed({}, [])).toThrow(
+    refusal(/^nothing to run: all runs of the last command came out as expected$/),
+  );
   expect(() => repeatFailed({ lock: ['redlock'] }, [])).toThrow(refusal(/Leave out --lock\.$/));
-  expect(() => repeatFailed({}, ['./worker'])).toThrow(refusal(/Leave out the program behind --\.$/));
+  expect(() => repeatFailed({}, ['./worker'])).toThrow(
+    refusal(/Leave out the program behind --\.$/),
+  );
 });

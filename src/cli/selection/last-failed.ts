@@ -13,7 +13,14 @@ export interface NamedRun {
 }
 
 /** The options that choose runs, which `--last-failed` does itself. */
-const CHOOSING = ['scenario', 'skip', 'lock', 'on', 'replay', 'shard'] as const satisfies readonly (keyof RunFlags)[];
+const CHOOSING = [
+  'scenario',
+  'skip',
+  'lock',
+  'on',
+  'replay',
+  'shard',
+] as const satisfies readonly (keyof RunFlags)[];
 
 interface RepeatedCommand {
   readonly flags: Partial<RunFlags>;
@@ -21,27 +28,55 @@ interface RepeatedCommand {
   readonly command: readonly string[];
 }
 
-/** `typed`: the options beside `--last-failed`, which win. @throws UsageError if nothing failed, or something contradicts the last command */
-export const repeatFailed = (typed: Partial<RunFlags>, program: readonly string[]): RepeatedCommand => {
-  const contradiction = program.length > 0 ? '--' : CHOOSING.filter((name) => typed[name] !== undefined).map((name) => `--${name}`)[0];
-  if (contradiction !== undefined)
+/**
+ * `typed`: the options beside `--last-failed`, which win.
+ * @throws UsageError if nothing failed, or something contradicts the last command
+ */
+export const repeatFailed = (
+  typed: Partial<RunFlags>,
+  program: readonly string[],
+): RepeatedCommand => {
+  const contradiction =
+    program.length > 0
+      ? '--'
+      : CHOOSING.filter((name) => typed[name] !== undefined).map((name) => `--${name}`)[0];
+  if (contradiction !== undefined) {
     throw new UsageError(`--last-failed runs the scenarios and the lock of the last command`, {
-      hint: contradiction === '--' ? 'Leave out the program behind --.' : `Leave out ${contradiction}.`,
+      hint:
+        contradiction === '--' ? 'Leave out the program behind --.' : `Leave out ${contradiction}.`,
     });
+  }
   const { command, options, env, runs, test } = readLastCommand();
-  if (test) throw new UsageError('--last-failed: the last command was `test`', { hint: 'Repeat one of its runs with --replay FOLDER.' });
-  const lastFailed = runs.filter(({ passed }) => !passed).map(({ scenario, lock }) => ({ scenario, lock }));
-  if (lastFailed.length === 0) throw new UsageError('nothing to run: all runs of the last command came out as expected');
-  const missing = env.find((name) => typed.env?.[name] === undefined);
-  if (missing !== undefined)
-    throw new UsageError(`--last-failed: the lock needs ${missing}, and values of --env are not stored`, {
-      hint: `Pass it again: --env ${missing}=value.`,
+  if (test) {
+    throw new UsageError('--last-failed: the last command was `test`', {
+      hint: 'Repeat one of its runs with --replay FOLDER.',
     });
+  }
+  const lastFailed = runs
+    .filter(({ passed }) => !passed)
+    .map(({ scenario, lock }) => ({ scenario, lock }));
+  if (lastFailed.length === 0) {
+    throw new UsageError('nothing to run: all runs of the last command came out as expected');
+  }
+  const missing = env.find((name) => typed.env?.[name] === undefined);
+  if (missing !== undefined) {
+    throw new UsageError(
+      `--last-failed: the lock needs ${missing}, and values of --env are not stored`,
+      {
+        hint: `Pass it again: --env ${missing}=value.`,
+      },
+    );
+  }
   return { flags: { ...options, ...typed, lastFailed }, command };
 };
 
-/** The option that must name the servers of the last command again. `--server` and `--stack` are stored, and `--own-redis` is not. */
-export const serverOptionOfLast = (infra: RunFlags['infra'] | undefined): ServerOption | undefined => {
+/**
+ * The option that must name the servers of the last command again. `--server` and `--stack` are
+ * stored, and `--own-redis` is not.
+ */
+export const serverOptionOfLast = (
+  infra: RunFlags['infra'] | undefined,
+): ServerOption | undefined => {
   const { options } = readLastCommand();
   if (anyServerOption(options)) return undefined;
   if (options.replay !== undefined) return serverOptionOf(options.replay, infra);
@@ -50,11 +85,17 @@ export const serverOptionOfLast = (infra: RunFlags['infra'] | undefined): Server
 
 /** @throws UsageError if one of these runs cannot be made any more */
 export const onlyRuns = (selection: Selection, runs: readonly NamedRun[]): Selection => {
-  const isRun = ({ scenario, lock }: Pair, run: NamedRun): boolean => scenario.name === run.scenario && lock === run.lock;
+  const isRun = ({ scenario, lock }: Pair, run: NamedRun): boolean =>
+    scenario.name === run.scenario && lock === run.lock;
   const cells = selection.cells.filter((cell) => runs.some((run) => isRun(pairOf(cell), run)));
   const missing = runs.find((run) => !cells.some((cell) => isRun(pairOf(cell), run)));
   if (!missing) return { ...selection, cells, skipped: [], maySkip: () => false };
-  throw new UsageError(`--last-failed: ${missing.scenario} on ${missing.lock} cannot run any more`, {
-    hint: selection.skipped.find((pair) => isRun(pair, missing))?.error.message ?? 'Run all again, without --last-failed.',
-  });
+  throw new UsageError(
+    `--last-failed: ${missing.scenario} on ${missing.lock} cannot run any more`,
+    {
+      hint:
+        selection.skipped.find((pair) => isRun(pair, missing))?.error.message ??
+        'Run all again, without --last-failed.',
+    },
+  );
 };

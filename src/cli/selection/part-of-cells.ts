@@ -27,17 +27,24 @@ const DECIDING = [
   'verify',
 ] as const satisfies readonly (keyof RunFlags)[];
 
-const textOf = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value));
+const textOf = (value: unknown): string =>
+  typeof value === 'string' ? value : JSON.stringify(value);
 
 const decidingOptions = (flags: RunFlags): Record<string, string> =>
   Object.fromEntries(
-    DECIDING.map((name) => [name, flags[name] === undefined ? '' : textOf(flags[name])] as const).filter(
-      ([, text]) => text !== '' && text !== '{}',
-    ),
+    DECIDING.map(
+      (name) => [name, flags[name] === undefined ? '' : textOf(flags[name])] as const,
+    ).filter(([, text]) => text !== '' && text !== '{}'),
   );
 
-/** Ignores random faults: each machine may draw different ones, but all machines must divide the runs in the same way. */
-const loadOf = ({ plan: { scenario, story } }: Cell): Load => ({ time: usualTimeOf(scenario.name), alone: dependsOnTiming(story) });
+/**
+ * Ignores random faults: each machine may draw different ones, but all machines must divide the
+ * runs in the same way.
+ */
+const loadOf = ({ plan: { scenario, story } }: Cell): Load => ({
+  time: usualTimeOf(scenario.name),
+  alone: dependsOnTiming(story),
+});
 
 export interface SelectedPart {
   /** Each with the trials that belong to the part. */
@@ -45,18 +52,35 @@ export interface SelectedPart {
   readonly shard: Shard;
 }
 
-/** @throws UsageError if there are more parts than runs: a part without runs would look like a success */
-export const partOf = (cells: readonly Cell[], trials: number, flags: RunFlags & Required<Pick<RunFlags, 'shard'>>): SelectedPart => {
+/**
+ * @throws UsageError if there are more parts than runs: a part without runs would look like a
+ *   success
+ */
+export const partOf = (
+  cells: readonly Cell[],
+  trials: number,
+  flags: RunFlags & Required<Pick<RunFlags, 'shard'>>,
+): SelectedPart => {
   const { index, total } = flags.shard;
-  if (flags.updateBaseline)
-    throw new UsageError('--update-baseline does not go with --shard: one part has only some of the runs', {
-      hint: 'Give it to `redlock-chaos merge`, with --baseline.',
-    });
-  const all = cells.flatMap((cell) => Array.from({ length: trials }, (_, at) => ({ cell, trial: at + 1 })));
-  if (all.length < total)
-    throw new UsageError(`--shard ${index}/${total}: that is more parts than there are runs: ${all.length}`, {
-      hint: 'Use fewer parts.',
-    });
+  if (flags.updateBaseline) {
+    throw new UsageError(
+      '--update-baseline does not go with --shard: one part has only some of the runs',
+      {
+        hint: 'Give it to `redlock-chaos merge`, with --baseline.',
+      },
+    );
+  }
+  const all = cells.flatMap((cell) =>
+    Array.from({ length: trials }, (_, at) => ({ cell, trial: at + 1 })),
+  );
+  if (all.length < total) {
+    throw new UsageError(
+      `--shard ${index}/${total}: that is more parts than there are runs: ${all.length}`,
+      {
+        hint: 'Use fewer parts.',
+      },
+    );
+  }
   const parts = shareOut(
     all.map(({ cell }) => loadOf(cell)),
     total,
@@ -72,7 +96,10 @@ export const partOf = (cells: readonly Cell[], trials: number, flags: RunFlags &
   const runsOfPart = all.filter((_, place) => parts[place] === index);
   return {
     cells: cells
-      .map((cell) => ({ ...cell, trials: runsOfPart.filter((one) => one.cell === cell).map(({ trial }) => trial) }))
+      .map((cell) => ({
+        ...cell,
+        trials: runsOfPart.filter((one) => one.cell === cell).map(({ trial }) => trial),
+      }))
       .filter((cell) => cell.trials.length > 0),
     shard: { index, total, options: decidingOptions(flags), runs },
   };

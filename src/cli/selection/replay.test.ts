@@ -9,8 +9,19 @@ import { selectReplay, serverOptionOf } from './replay.ts';
 
 useWorkingFolder();
 
-const STORY = { workload: { contenders: 2, ttl: 1_000, hold: [1, 2], think: [1, 2], retry: [1, 2] }, steps: [], expect: { kind: 'any' } };
-const SCENARIO = { name: 'mine', sentence: 'One.', story: 'Two.', sources: [], locks: ['single'], stories: { single: STORY } };
+const STORY = {
+  workload: { contenders: 2, ttl: 1_000, hold: [1, 2], think: [1, 2], retry: [1, 2] },
+  steps: [],
+  expect: { kind: 'any' },
+};
+const SCENARIO = {
+  name: 'mine',
+  sentence: 'One.',
+  story: 'Two.',
+  sources: [],
+  locks: ['single'],
+  stories: { single: STORY },
+};
 
 const recipeOf = (seed: string) => ({
   recipe: 1,
@@ -29,10 +40,15 @@ const made = (...seeds: readonly string[]): void => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'run.json'), JSON.stringify(recipeOf(seed)));
   }
-  writeLastCommand([], DEFAULTS, { seed: 'x', runs: seeds.map((folder) => result({ folder })), say: () => {} });
+  writeLastCommand([], DEFAULTS, {
+    seed: 'x',
+    runs: seeds.map((folder) => result({ folder })),
+    say: () => {},
+  });
 };
 
-const seedsOf = (run: string): string[] => selectReplay(run, DEFAULTS).cells.map(({ seed }) => seed);
+const seedsOf = (run: string): string[] =>
+  selectReplay(run, DEFAULTS).cells.map(({ seed }) => seed);
 
 beforeEach(() => made('one'));
 
@@ -47,7 +63,10 @@ it('repeats the last run, unless a folder is called last', () => {
 it('lists the last runs where there are several', () => {
   made('one', 'two');
   expect(() => seedsOf('last')).toThrow(
-    expect.objectContaining({ exitCode: 64, choices: [join('.redlock-chaos', 'one'), join('.redlock-chaos', 'two')] }),
+    expect.objectContaining({
+      exitCode: 64,
+      choices: [join('.redlock-chaos', 'one'), join('.redlock-chaos', 'two')],
+    }),
   );
 });
 
@@ -56,7 +75,14 @@ describe('--server', () => {
 
   /** A run of a lock on a server of any kind. */
   const madeOnServer = (source: object, infra = 'external'): void => {
-    const manners = { word: 'orders', extends: false, key: '', ownTtl: null, sameValue: false, fenced: false };
+    const manners = {
+      word: 'orders',
+      extends: false,
+      key: '',
+      ownTtl: null,
+      sameValue: false,
+      fenced: false,
+    };
     const recipe = {
       ...recipeOf('other'),
       infra,
@@ -69,20 +95,28 @@ describe('--server', () => {
   };
 
   it('is refused for a run that did not use it', () => {
-    expect(() => selectReplay('last', { ...SERVER, env: { URL: '{server}' } })).toThrow(/^--server: .* is a run with lock single/);
+    expect(() => selectReplay('last', { ...SERVER, env: { URL: '{server}' } })).toThrow(
+      /^--server: .* is a run with lock single/,
+    );
   });
 
   it('must be named again, and passed to a program', () => {
     madeOnServer({ kind: 'program', command: ['./mine'] });
-    expect(() => selectReplay('other', DEFAULTS)).toThrow(/^other is a run on a server of yours, whose address is not stored/);
+    expect(() => selectReplay('other', DEFAULTS)).toThrow(
+      /^other is a run on a server of yours, whose address is not stored/,
+    );
     expect(() => selectReplay('other', SERVER)).toThrow(/not told where its server is/);
-    expect(selectReplay('other', { ...SERVER, env: { URL: '{server}' } }).usersServers?.servers).toHaveLength(1);
+    expect(
+      selectReplay('other', { ...SERVER, env: { URL: '{server}' } }).usersServers?.servers,
+    ).toHaveLength(1);
   });
 
   it('is --stack for a run in Docker', () => {
     madeOnServer({ kind: 'program', command: ['./mine'] }, 'docker');
     expect(serverOptionOf('other', undefined)).toBe('servers');
-    expect(() => selectReplay('other', DEFAULTS)).toThrow(/^other is a run on a compose file of yours/);
+    expect(() => selectReplay('other', DEFAULTS)).toThrow(
+      /^other is a run on a compose file of yours/,
+    );
   });
 
   it('a module gets the address without a variable', () => {

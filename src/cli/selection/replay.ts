@@ -20,58 +20,100 @@ const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: Ru
   ];
   for (const [option, recorded, requested] of options) {
     const other = requested.find((name) => name !== recorded);
-    if (other !== undefined)
-      throw new UsageError(`${option} ${other}: ${folder} is a run with ${option} ${recorded}, and --replay runs the same again`, {
-        hint: `Leave out ${option}, or --replay.`,
-      });
+    if (other !== undefined) {
+      throw new UsageError(
+        `${option} ${other}: ${folder} is a run with ${option} ${recorded}, and --replay runs the same again`,
+        {
+          hint: `Leave out ${option}, or --replay.`,
+        },
+      );
+    }
   }
 };
 
-/** Neither the address nor the variables are stored. @throws UsageError unless `--server` or `--stack` is given if, and only if, the run used such a server */
-const checkServer = (folder: string, { lock, customLock, infra }: Recipe, flags: RunFlags): void => {
+/**
+ * Neither the address nor the variables are stored.
+ * @throws UsageError unless `--server` or `--stack` is given if, and only if, the run used such a
+ *   server
+ */
+const checkServer = (
+  folder: string,
+  { lock, customLock, infra }: Recipe,
+  flags: RunFlags,
+): void => {
   const option = anyServerOption(flags);
   const isNeeded = customLock?.on === 'other';
   if (isNeeded && !option) {
-    if (infra === 'docker')
+    if (infra === 'docker') {
       throw new UsageError(`${folder} is a run on a compose file of yours, which is not stored`, {
         hint: "Name it again, as for that run: --stack compose.yml --env 'URL={service}'.",
       });
+    }
     const env = customLock.source.kind === 'program' ? " --env 'URL={server}'" : '';
     throw new UsageError(`${folder} is a run on a server of yours, whose address is not stored`, {
       hint: `Name it again, as for that run: --server 127.0.0.1:4222${env}.`,
     });
   }
-  if (option && !isNeeded)
-    throw new UsageError(`${flagOf(option)}: ${folder} is a run with lock ${lock}, which did not use ${flagOf(option)}`, {
-      hint: `Leave out ${flagOf(option)}.`,
-    });
+  if (option && !isNeeded) {
+    throw new UsageError(
+      `${flagOf(option)}: ${folder} is a run with lock ${lock}, which did not use ${flagOf(option)}`,
+      {
+        hint: `Leave out ${flagOf(option)}.`,
+      },
+    );
+  }
 };
 
 const LAST = 'last';
 
-export const storedRunFolder = (run: string): string => (run === LAST && !existsSync(LAST) ? onlyLastRun() : run);
+export const storedRunFolder = (run: string): string =>
+  run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
 
-/** The option that must name the servers again when a run is repeated. `infra`: what the command line says. */
-export const serverOptionOf = (run: string, infra: RunFlags['infra'] | undefined): ServerOption | undefined => {
+/**
+ * The option that must name the servers again when a run is repeated. `infra`: what the command
+ * line says.
+ */
+export const serverOptionOf = (
+  run: string,
+  infra: RunFlags['infra'] | undefined,
+): ServerOption | undefined => {
   const recipe = readRecipe(storedRunFolder(run));
   if (recipe.customLock?.on === 'other') return recipe.infra === 'docker' ? 'servers' : 'server';
   return (infra ?? recipe.infra) === 'external' ? 'nodes' : undefined;
 };
 
-/** Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere. `run`: its folder, or `last`. */
+/**
+ * Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere.
+ * `run`: its folder, or `last`.
+ */
 export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const folder = storedRunFolder(run);
   const recipe = readRecipe(folder);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
-  const { scenario, lock: name, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
-  const setup = flags.setup !== undefined && (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
-  const lock = customLock ? customLockDefinition({ ...customLock, source: { ...customLock.source, ...setup } }) : name;
+  const {
+    scenario,
+    lock: name,
+    customLock,
+    lockOptions,
+    seed,
+    reference = null,
+    ...recorded
+  } = recipe;
+  const setup = flags.setup !== undefined &&
+    (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
+  const lock = customLock
+    ? customLockDefinition({ ...customLock, source: { ...customLock.source, ...setup } })
+    : name;
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];
   const usersServers = usersServersIn({ ...flags, infra, lock: modules }, customLock?.source);
   const requestedOverrides = overridesOf(flags, usersServers);
-  const overrides = { ...requestedOverrides, reference, lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions } };
+  const overrides = {
+    ...requestedOverrides,
+    reference,
+    lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
+  };
   const plan = planRun(scenario, lock, overrides, seedOf(seed, 1, trialsOf(flags)));
   const composeFile = flags.composeFile ?? recorded.composeFile;
   const cells = [{ plan, overrides, seed }];

@@ -56,4 +56,5 @@ export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefi
 };
 
 /** Each trial has a seed of its own, which `--seed` takes. */
-export const seedOf = (seed: string, trial: number, trials: number): string => (trials === 1 ? seed : `${seed}-${trial}`);
+export const seedOf = (seed: string, trial: number, trials: number): string =>
+  trials === 1 ? seed : `${seed}-${trial}`;

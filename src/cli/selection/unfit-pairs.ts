@@ -17,24 +17,41 @@ export interface Pair {
   readonly lock: string;
 }
 
-export const pairOf = ({ plan: { scenario, lock } }: { readonly plan: RunPlan }): Pair => ({ scenario, lock: lock.name });
+export const pairOf = ({ plan: { scenario, lock } }: { readonly plan: RunPlan }): Pair => ({
+  scenario,
+  lock: lock.name,
+});
 
 export interface UnfitPair extends Pair {
-  /** The reason for the skip. A UsageError means that the scenario does not fit the lock, any other that the machine lacks a program. */
+  /**
+   * The reason for the skip. A UsageError means that the scenario does not fit the lock, any other
+   * that the machine lacks a program.
+   */
   readonly error: RedlockChaosError;
-  /** Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file. */
+  /**
+   * Replaces `error` if the pair ends the command. It lists all wrong names in the scenario's file.
+   */
   readonly fileError?: RedlockChaosError | undefined;
 }
 
 /** For a run that has shown that its story does not fit the lock. */
-export const unfitPairOf = (cell: { readonly plan: RunPlan }, { failure = 'refused' }: RunResult): UnfitPair => ({
+export const unfitPairOf = (
+  cell: { readonly plan: RunPlan },
+  { failure = 'refused' }: RunResult,
+): UnfitPair => ({
   ...pairOf(cell),
   error: new UsageError(failure),
 });
 
-export const skippedRunOf = ({ scenario: { name, stories }, lock, error }: UnfitPair): SkippedRun => {
+export const skippedRunOf = ({
+  scenario: { name, stories },
+  lock,
+  error,
+}: UnfitPair): SkippedRun => {
   const { message, hint } = error;
-  const [asked] = TOPOLOGY_KINDS.flatMap((topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? []);
+  const [asked] = TOPOLOGY_KINDS.flatMap(
+    (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
+  );
   return {
     scenario: name,
     lock,
@@ -45,7 +62,10 @@ export const skippedRunOf = ({ scenario: { name, stories }, lock, error }: Unfit
   };
 };
 
-/** Whether the command may go on without this pair. `hasOtherLock`: its scenario still runs with another lock. */
+/**
+ * Whether the command may go on without this pair. `hasOtherLock`: its scenario still runs with
+ * another lock.
+ */
 export type MaySkip = (pair: UnfitPair, hasOtherLock: boolean) => boolean;
 
 /** What a command line asks for. */
@@ -81,10 +101,20 @@ export const maySkipAfterPlanning =
     return isList || isAddedBrokenLock;
   };
 
-/** The error that ends the command, or undefined if all unfit pairs are skipped. A command with nothing left to run always ends. */
-export const fatalError = (maySkip: MaySkip, planned: readonly Pair[], unfit: readonly UnfitPair[]): RedlockChaosError | undefined => {
-  const remaining = planned.filter((pair) => !unfit.some(({ scenario, lock }) => scenario === pair.scenario && lock === pair.lock));
-  const hasOtherLock = (pair: Pair): boolean => remaining.some(({ scenario }) => scenario === pair.scenario);
+/**
+ * The error that ends the command, or undefined if all unfit pairs are skipped. A command with
+ * nothing left to run always ends.
+ */
+export const fatalError = (
+  maySkip: MaySkip,
+  planned: readonly Pair[],
+  unfit: readonly UnfitPair[],
+): RedlockChaosError | undefined => {
+  const remaining = planned.filter(
+    (pair) => !unfit.some(({ scenario, lock }) => scenario === pair.scenario && lock === pair.lock),
+  );
+  const hasOtherLock = (pair: Pair): boolean =>
+    remaining.some(({ scenario }) => scenario === pair.scenario);
   const fatal = unfit.find((pair) => remaining.length === 0 || !maySkip(pair, hasOtherLock(pair)));
   return fatal?.fileError ?? fatal?.error;
 };

@@ -14,7 +14,8 @@ const cells = ['baseline', 'failover', 'latency', 'partition'].map((name): Cell 
   return { plan: planRun(scenario, 'redlock', OVERRIDES, 'x'), overrides: OVERRIDES, seed: 'x' };
 });
 
-const names = (chosen: ReadonlySet<Cell>): string[] => [...chosen].map(({ plan }) => plan.scenario.name);
+const names = (chosen: ReadonlySet<Cell>): string[] =>
+  [...chosen].map(({ plan }) => plan.scenario.name);
 
 const ran = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
   result({ scenario, lock: 'redlock', verdict: 'holds', asExpected: true, exitCode: 0, ...more });
@@ -25,9 +26,18 @@ describe('within a budget', () => {
   it('prefers runs that were skipped last time, then failed ones, then unstable ones', () => {
     const earlier = [
       [ran('baseline'), ran('failover', { verdict: 'inconclusive' }), ran('partition')],
-      [ran('baseline'), ran('failover'), ran('latency', { verdict: 'violated', asExpected: false, exitCode: 1 })],
+      [
+        ran('baseline'),
+        ran('failover'),
+        ran('latency', { verdict: 'violated', asExpected: false, exitCode: 1 }),
+      ],
     ];
-    expect(names(withinBudget(cells, { ...wish, earlier }))).toEqual(['partition', 'latency', 'failover', 'baseline']);
+    expect(names(withinBudget(cells, { ...wish, earlier }))).toEqual([
+      'partition',
+      'latency',
+      'failover',
+      'baseline',
+    ]);
   });
 
   it('fits more runs with more jobs, and fewer with trials', () => {
@@ -36,7 +46,11 @@ describe('within a budget', () => {
     const some = withinBudget(cells, { ...wish, budget: 12_000 });
     expect(some.size).toBeGreaterThan(0);
     expect(some.size).toBeLessThan(4);
-    expect(withinBudget(cells, { ...wish, budget: 12_000, jobs: 4 }).size).toBeGreaterThan(some.size);
-    expect(() => withinBudget(cells, { ...wish, budget: 12_000, trials: 100 })).toThrow(/--budget 12 s: that is too short for any run/);
+    expect(withinBudget(cells, { ...wish, budget: 12_000, jobs: 4 }).size).toBeGreaterThan(
+      some.size,
+    );
+    expect(() => withinBudget(cells, { ...wish, budget: 12_000, trials: 100 })).toThrow(
+      /--budget 12 s: that is too short for any run/,
+    );
   });
 });

@@ -11,20 +11,39 @@ import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { runsAt } from '../stored-runs/runs-at.ts';
 import type { Cell } from './selection.ts';
 
-/** The runs of each `--earlier` report. @throws UsageError for `--earlier` without `--budget`, and for `--budget` with `--shard` */
-export const earlierRuns = async ({ budget, earlier = [], shard }: RunFlags): Promise<readonly (readonly RunResult[])[]> => {
-  if (budget === undefined && earlier.length > 0)
-    throw new UsageError('--earlier is for --budget', { hint: 'Add the available time: --budget 20m.' });
-  if (budget !== undefined && shard)
-    throw new UsageError('--budget does not go with --shard: a skipped run would look like a lost one', {
-      hint: 'Leave out --budget, and add machines to save time.',
+/**
+ * The runs of each `--earlier` report.
+ * @throws UsageError for `--earlier` without `--budget`, and for `--budget` with `--shard`
+ */
+export const earlierRuns = async ({
+  budget,
+  earlier = [],
+  shard,
+}: RunFlags): Promise<readonly (readonly RunResult[])[]> => {
+  if (budget === undefined && earlier.length > 0) {
+    throw new UsageError('--earlier is for --budget', {
+      hint: 'Add the available time: --budget 20m.',
     });
+  }
+  if (budget !== undefined && shard) {
+    throw new UsageError(
+      '--budget does not go with --shard: a skipped run would look like a lost one',
+      {
+        hint: 'Leave out --budget, and add machines to save time.',
+      },
+    );
+  }
   return await Promise.all(earlier.map(async (path) => (await runsAt(path)).runs));
 };
 
-/** First the runs that were skipped last time, then failed ones, then runs whose verdict has changed before, then the rest. */
+/**
+ * First the runs that were skipped last time, then failed ones, then runs whose verdict has changed
+ * before, then the rest.
+ */
 const rankOf = ({ plan }: Cell, earlier: readonly (readonly RunResult[])[]): number => {
-  const before = earlier.map((runs) => runs.filter(({ scenario, lock }) => scenario === plan.scenario.name && lock === plan.lock.name));
+  const before = earlier.map((runs) =>
+    runs.filter(({ scenario, lock }) => scenario === plan.scenario.name && lock === plan.lock.name),
+  );
   const latest = before.at(-1) ?? [];
   if (latest.length === 0) return 0;
   if (latest.some((run) => testStatusOf(run) !== 'passed')) return 1;
@@ -40,13 +59,22 @@ interface Budget {
   readonly earlier: readonly (readonly RunResult[])[];
 }
 
-/** Picks cells by rank, as long as they fit into the time that is left. @throws UsageError if there is no time for any */
-export const withinBudget = (cells: readonly Cell[], { budget, trials, jobs, earlier }: Budget): ReadonlySet<Cell> => {
+/**
+ * Picks cells by rank, as long as they fit into the time that is left.
+ * @throws UsageError if there is no time for any
+ */
+export const withinBudget = (
+  cells: readonly Cell[],
+  { budget, trials, jobs, earlier }: Budget,
+): ReadonlySet<Cell> => {
   const timeOf = ({ plan: { scenario, story } }: Cell): Millis =>
-    (Math.max(usualTimeOf(scenario.name), longestHold(story)) * trials) / (dependsOnTiming(story) ? 1 : Math.min(jobs, cells.length));
+    (Math.max(usualTimeOf(scenario.name), longestHold(story)) * trials) /
+    (dependsOnTiming(story) ? 1 : Math.min(jobs, cells.length));
   const chosen = new Set<Cell>();
   let left = budget;
-  for (const cell of cells.toSorted((one, other) => rankOf(one, earlier) - rankOf(other, earlier))) {
+  for (const cell of cells.toSorted(
+    (one, other) => rankOf(one, earlier) - rankOf(other, earlier),
+  )) {
     const time = timeOf(cell);
     if (time > left) continue;
     left -= time;

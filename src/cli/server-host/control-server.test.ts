@@ -6,9 +6,15 @@ it.each([
   ['/kill/primary', { inject: { kind: 'kill', nodes: 'primary' } }],
   ['/pause/redis-1,redis-2', { inject: { kind: 'pause', nodes: ['redis-1', 'redis-2'] } }],
   ['/kill/a%20replica', { inject: { kind: 'kill', nodes: 'a replica' } }],
-  ['/latency/redis-1?latency=200&direction=both', { inject: { kind: 'latency', nodes: 'redis-1', latency: 200, direction: 'both' } }],
+  [
+    '/latency/redis-1?latency=200&direction=both',
+    { inject: { kind: 'latency', nodes: 'redis-1', latency: 200, direction: 'both' } },
+  ],
   ['/cut/primary', { inject: { kind: 'cut', nodes: 'primary', direction: 'both' } }],
-  ['/cut/primary?direction=upstream', { inject: { kind: 'cut', nodes: 'primary', direction: 'upstream' } }],
+  [
+    '/cut/primary?direction=upstream',
+    { inject: { kind: 'cut', nodes: 'primary', direction: 'upstream' } },
+  ],
   ['/cut-replication', { inject: { kind: 'cut-replication' } }],
   ['/restart/redis-1', { restart: 'redis-1' }],
   ['/promoted', { await: 'promotion' }],
@@ -33,14 +39,18 @@ it('answers with one line, and tells mistakes of the test from faults that had n
   expect(await ask('/%zz')).toEqual([400, expect.stringContaining('%zz: a % in a path')]);
   expect(await ask('/promoted')).toEqual([500, 'nothing was promoted\n']);
   expect(await ask('/heal', { method: 'GET' })).toEqual([405, 'GET: only POST injects a fault\n']);
-  expect(await ask('/heal', { method: 'POST', headers: { origin: 'http://example.com' } })).toEqual([403, 'not for web pages\n']);
+  expect(await ask('/heal', { method: 'POST', headers: { origin: 'http://example.com' } })).toEqual(
+    [403, 'not for web pages\n'],
+  );
 });
 
 it('injects nothing without the secret of its own address', async () => {
   const requests: unknown[] = [];
-  const start = async () => new URL(await startControlServer(async (request) => String(requests.push(request))));
+  const start = async () =>
+    new URL(await startControlServer(async (request) => String(requests.push(request))));
   const [{ origin, pathname }, other] = [await start(), await start()];
-  for (const prefix of ['', other.pathname, pathname.slice(0, -1), `${pathname}0`])
+  for (const prefix of ['', other.pathname, pathname.slice(0, -1), `${pathname}0`]) {
     expect((await fetch(`${origin}${prefix}/kill/primary`, { method: 'POST' })).status).toBe(403);
+  }
   expect(requests).toEqual([]);
 });

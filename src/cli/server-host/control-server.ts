@@ -1,4 +1,7 @@
-/** Lets tests in any language ask for faults over HTTP: `POST /kill/primary`, `POST /promoted`. Answers are one line of text. */
+/**
+ * Lets tests in any language ask for faults over HTTP: `POST /kill/primary`, `POST /promoted`.
+ * Answers are one line of text.
+ */
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { once } from 'node:events';
@@ -13,11 +16,16 @@ const decoded = (part: string): string => {
   try {
     return decodeURIComponent(part);
   } catch (cause) {
-    throw new UsageError(`${part}: a % in a path must be followed by two hex digits of UTF-8`, { cause });
+    throw new UsageError(`${part}: a % in a path must be followed by two hex digits of UTF-8`, {
+      cause,
+    });
   }
 };
 
-/** `/latency/redis-1?latency=200`: a fault, its nodes, and its other parameters, as in a scenario file. */
+/**
+ * `/latency/redis-1?latency=200`: a fault, its nodes, and its other parameters, as in a scenario
+ * file.
+ */
 export const faultRequestIn = (path: string): FaultRequest => {
   const { pathname, searchParams } = new URL(path, `http://${HERE}`);
   const [kind = '', nodes] = pathname.slice(1).split('/').map(decoded);
@@ -25,9 +33,19 @@ export const faultRequestIn = (path: string): FaultRequest => {
   if (kind === 'promoted') return { await: 'promotion' };
   if (kind === 'heal') return { heal: 'all' };
   if (kind === 'restart') return { restart: selector ?? 'all' };
-  const parameters = [...searchParams].map(([name, value]) => [name, /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value]);
+  const parameters = [...searchParams].map(([name, value]) => [
+    name,
+    /^-?\d+(\.\d+)?$/.test(value) ? Number(value) : value,
+  ]);
   const defaults = effectsOf(kind).cutsLinks ? { direction: 'both' } : {};
-  return { inject: { ...defaults, ...Object.fromEntries(parameters), kind, ...(selector !== undefined && { nodes: selector }) } };
+  return {
+    inject: {
+      ...defaults,
+      ...Object.fromEntries(parameters),
+      kind,
+      ...(selector !== undefined && { nodes: selector }),
+    },
+  };
 };
 
 const beginsWith = (path: string, secret: string): boolean => {
@@ -35,20 +53,33 @@ const beginsWith = (path: string, secret: string): boolean => {
   return actual.length === wanted.length && timingSafeEqual(actual, wanted);
 };
 
-/** Resolves to its address. Every user of this machine can reach the port, so the address ends with a secret. */
-export const startControlServer = async (answerTo: (request: FaultRequest) => Promise<string>): Promise<string> => {
+/**
+ * Resolves to its address. Every user of this machine can reach the port, so the address ends with
+ * a secret.
+ */
+export const startControlServer = async (
+  answerTo: (request: FaultRequest) => Promise<string>,
+): Promise<string> => {
   const secret = `/${randomBytes(16).toString('hex')}`;
   const server = createServer(async ({ method, url = '/', headers }, response) => {
     const reply = (status: number, text: string): void =>
       void response.writeHead(status, { 'content-type': 'text/plain' }).end(`${text}\n`);
     // A browser sends it with every POST: no web page may break servers.
     if (headers.origin !== undefined) return reply(403, 'not for web pages');
-    if (!beginsWith(url, `${secret}/`)) return reply(403, 'the secret is missing or wrong: append the fault to the whole control address');
+    if (!beginsWith(url, `${secret}/`)) {
+      return reply(
+        403,
+        'the secret is missing or wrong: append the fault to the whole control address',
+      );
+    }
     if (method !== 'POST') return reply(405, `${method}: only POST injects a fault`);
     try {
       reply(200, await answerTo(faultRequestIn(url.slice(secret.length))));
     } catch (error) {
-      reply(error instanceof UsageError ? 400 : 500, error instanceof RedlockChaosError ? error.sentence : messageOf(error));
+      reply(
+        error instanceof UsageError ? 400 : 500,
+        error instanceof RedlockChaosError ? error.sentence : messageOf(error),
+      );
     }
   });
   server.requestTimeout = 0;

@@ -1,4 +1,7 @@
-/** Describes running servers to their clients. All addresses lead through links, so that faults reach every client. */
+/**
+ * Describes running servers to their clients. All addresses lead through links, so that faults
+ * reach every client.
+ */
 
 import type { Address, LockServers, TopologyKind } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -15,7 +18,11 @@ export const toxiproxiesOf = (cluster: Cluster, { namespaces }: ClusterPlan): re
     .map(({ name }) => `http://${hostAndPort(cluster.runtime.address(name, CONTROL_PORT))}`);
 
 /** For `new Redis(…)` of ioredis and `new Client(…)` of pg. */
-const optionsFor = (on: TopologyKind, { sentinels, group, natMap }: LockServers, url: string): object | undefined => {
+const optionsFor = (
+  on: TopologyKind,
+  { sentinels, group, natMap }: LockServers,
+  url: string,
+): object | undefined => {
   // Sentinels announce each other's direct addresses, which would bypass the links.
   if (group !== undefined) return { sentinels, name: group, natMap, updateSentinels: false };
   const isPostgres = on.startsWith('postgresql');
@@ -41,7 +48,11 @@ export const describeServers = (
     ...(options && { options }),
     nodes: [...cluster.nodes.values()]
       .filter(({ role }) => role !== 'ledger')
-      .map(({ name, role }) => ({ name, role, address: hostAndPort(cluster.addresses.get(name) as Address) })),
+      .map(({ name, role }) => ({
+        name,
+        role,
+        address: hostAndPort(cluster.addresses.get(name) as Address),
+      })),
     toxiproxies: toxiproxiesOf(cluster, plan),
   };
 };

@@ -1,4 +1,7 @@
-/** Servers for tests, with the relays that their clients connect to and the faults that tests ask for. */
+/**
+ * Servers for tests, with the relays that their clients connect to and the faults that tests ask
+ * for.
+ */
 import { rm } from 'node:fs/promises';
 import { withoutContenders } from '../../faults/without-contenders.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -48,12 +51,28 @@ export const startHostedServers = (
     void cleanUp(mode).catch(() => {}); // what killed tests have left
     await checkMode(mode, { topology: on, counters: false, compose, say, signal });
     const plan = planCluster(compose, { topologies: [on], apart: [] });
-    const runtime = open(await openRuntime(mode, { project: newProject(), outlivesUs: stays, file: compose.path, say, publishAddress }));
+    const runtime = open(
+      await openRuntime(mode, {
+        project: newProject(),
+        outlivesUs: stays,
+        file: compose.path,
+        say,
+        publishAddress,
+      }),
+    );
     const cluster = open(await startCluster({ runtime, plan, signal }));
     const addresses = await clients.addresses(cluster.serversFor('contenders'), open);
-    const paths = addresses.files && writeClientFiles(addresses, open(folderFor(runtime.project, stays)).path, 'client');
-    const description = describeServers(on, cluster, plan, { ...addresses, variables: { ...addresses.variables, ...paths } });
-    const faults = new RequestedFaults(withoutContenders(cluster, newSeed(), signal), await cluster.succession?.primary());
+    const paths =
+      addresses.files &&
+      writeClientFiles(addresses, open(folderFor(runtime.project, stays)).path, 'client');
+    const description = describeServers(on, cluster, plan, {
+      ...addresses,
+      variables: { ...addresses.variables, ...paths },
+    });
+    const faults = new RequestedFaults(
+      withoutContenders(cluster, newSeed(), signal),
+      await cluster.succession?.primary(),
+    );
     return {
       description,
       async apply(request) {

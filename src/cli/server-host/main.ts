@@ -1,4 +1,7 @@
-/** A process that keeps servers for tests: for `startServers` until its test is over, and for `up` until `down`. */
+/**
+ * A process that keeps servers for tests: for `startServers` until its test is over, and for `up`
+ * until `down`.
+ */
 
 import { InterruptedError, UsageError } from '../../model/errors.ts';
 import { answerCalls, sayToParent } from '../../servers/runtime/answer-calls.ts';
@@ -22,7 +25,11 @@ const start = async (request: StartRequest['start']): Promise<ServersDescription
   const control = await startControlServer((fault) => servers.apply(fault));
   stays = true;
   const { name, env } = servers.description;
-  return { ...servers.description, control, env: { ...env, REDLOCK_CHAOS_SERVERS: name, REDLOCK_CHAOS_CONTROL: control } };
+  return {
+    ...servers.description,
+    control,
+    env: { ...env, REDLOCK_CHAOS_SERVERS: name, REDLOCK_CHAOS_CONTROL: control },
+  };
 };
 
 const end = async (): Promise<void> => {

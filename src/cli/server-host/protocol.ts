@@ -1,4 +1,7 @@
-/** What can be asked of the process that keeps servers for tests, and its description of them, as `up --json` prints it. */
+/**
+ * What can be asked of the process that keeps servers for tests, and its description of them, as
+ * `up --json` prints it.
+ */
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { NodeRole, TopologyKind } from '../../model/topology.ts';
 
@@ -27,7 +30,10 @@ export interface ServersDescription {
   readonly name: string;
   readonly on: TopologyKind;
   readonly infra: 'docker' | 'local';
-  /** For clients that take one URL. With Sentinel and PostgreSQL it leads each new connection to the current primary. */
+  /**
+   * For clients that take one URL. With Sentinel and PostgreSQL it leads each new connection to the
+   * current primary.
+   */
   readonly url: string;
   /** Each server that keeps data. */
   readonly urls: readonly string[];

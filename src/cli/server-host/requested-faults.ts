@@ -1,4 +1,7 @@
-/** Faults that a test asks for, one by one, on the servers that it uses. Each is proved before the test goes on. */
+/**
+ * Faults that a test asks for, one by one, on the servers that it uses. Each is proved before the
+ * test goes on.
+ */
 
 import { checkFault } from '../../faults/catalogue.ts';
 import type { AimedFault, FaultContext, Proof } from '../../faults/fault.ts';
@@ -26,15 +29,23 @@ export class RequestedFaults {
     this.#formerPrimary = primary;
   }
 
-  /** Resolves when the fault has taken effect, to what shows it. @throws UsageError for a fault that is not possible here, InfrastructureError if it had no effect */
+  /**
+   * Resolves when the fault has taken effect, to what shows it.
+   * @throws UsageError for a fault that is not possible here, InfrastructureError if it had no
+   *   effect
+   */
   async inject(spec: FaultSpec): Promise<string> {
     const { detail } = await this.#injected(spec);
     return detail;
   }
 
-  async #injected(spec: FaultSpec): Promise<{ readonly fault: AimedFault; readonly detail: string }> {
+  async #injected(
+    spec: FaultSpec,
+  ): Promise<{ readonly fault: AimedFault; readonly detail: string }> {
     const { needs, kind, aim } = checkFault(spec);
-    if (needs.processControls || needs.contenderClocks) throw new UsageError(`${kind}: only a scenario can step a clock or slow a disk`);
+    if (needs.processControls || needs.contenderClocks) {
+      throw new UsageError(`${kind}: only a scenario can step a clock or slow a disk`);
+    }
     const primary = await this.#context.cluster.succession?.primary();
     const fault = await aim(this.#context);
     if (primary !== undefined && fault.nodes.includes(primary)) this.#formerPrimary = primary;
@@ -57,12 +68,19 @@ export class RequestedFaults {
   }
 
   async #heal(fault: AimedFault): Promise<string> {
-    await within(Math.max(HEAL_LIMIT, fault.healLimit ?? 0), `healing ${fault.words}`, fault.heal());
+    await within(
+      Math.max(HEAL_LIMIT, fault.healLimit ?? 0),
+      `healing ${fault.words}`,
+      fault.heal(),
+    );
     this.#active.splice(this.#active.indexOf(fault), 1);
     return provedBy(`healing ${fault.words}`, fault.proveHealed());
   }
 
-  /** Resolves to the server that has taken the place of the primary, or leader, since the latest fault that met it. */
+  /**
+   * Resolves to the server that has taken the place of the primary, or leader, since the latest
+   * fault that met it.
+   */
   async promoted(): Promise<string> {
     const succession = successionOf(this.#context);
     const next = async (): Promise<string | undefined> => {
@@ -75,7 +93,9 @@ export class RequestedFaults {
       if (!(cause instanceof TooLateError)) throw cause;
       const now = (await succession.primary()) ?? 'none';
       const why = await succession.whyNoPromotion();
-      throw new TooLateError(`nothing took the place of the ${succession.title} within ${PROMOTION_LIMIT / 1_000} s: it is ${now}${why}`);
+      throw new TooLateError(
+        `nothing took the place of the ${succession.title} within ${PROMOTION_LIMIT / 1_000} s: it is ${now}${why}`,
+      );
     }
   }
 }

@@ -1,4 +1,7 @@
-/** Finds the reports of a sharded command, and the folders of its runs, anywhere below the given paths. */
+/**
+ * Finds the reports of a sharded command, and the folders of its runs, anywhere below the given
+ * paths.
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RedlockChaosError } from '../../model/errors.ts';
@@ -22,14 +25,19 @@ const search = (folder: string, tree: Tree): void => {
     tree.runs.set(basename(folder), folder);
     return;
   }
-  for (const entry of readdirSync(folder, { withFileTypes: true }).toSorted((one, other) => one.name.localeCompare(other.name))) {
+  for (const entry of readdirSync(folder, { withFileTypes: true }).toSorted((one, other) =>
+    one.name.localeCompare(other.name),
+  )) {
     const path = join(folder, entry.name);
     if (entry.isDirectory()) search(path, tree);
     else if (entry.name.endsWith('.json')) tree.files.push(path);
   }
 };
 
-/** Undefined for a JSON file of something else, unless the user named it. @throws UsageError */
+/**
+ * Undefined for a JSON file of something else, unless the user named it.
+ * @throws UsageError
+ */
 const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | undefined> => {
   const content = readJson(file);
   const isPart = typeof content === 'object' && content !== null && 'shard' in content;
@@ -48,7 +56,10 @@ const treeOf = (paths: readonly string[]): Tree => {
 };
 
 /** The readable JSON documents of one sort, by their files. */
-export const findDocuments = (paths: readonly string[], isWanted: (document: unknown) => boolean): Map<string, unknown> => {
+export const findDocuments = (
+  paths: readonly string[],
+  isWanted: (document: unknown) => boolean,
+): Map<string, unknown> => {
   const documents = new Map<string, unknown>();
   for (const file of treeOf(paths).files) {
     try {
@@ -69,8 +80,11 @@ export const findParts = async (paths: readonly string[]): Promise<FoundParts> =
     const wasNamed = paths.includes(file);
     try {
       const part = await partIn(file, wasNamed);
-      if (part) parts.push(part);
-      else if (wasNamed) troubles.push(`${file}: no part of a command: it was made without --shard.`);
+      if (part) {
+        parts.push(part);
+      } else if (wasNamed) {
+        troubles.push(`${file}: no part of a command: it was made without --shard.`);
+      }
     } catch (error) {
       if (!(error instanceof RedlockChaosError)) throw error;
       troubles.push(error.sentence.replace(/\.?$/, '.'));
@@ -78,7 +92,10 @@ export const findParts = async (paths: readonly string[]): Promise<FoundParts> =
   }
   const moved = parts.map((part) => ({
     ...part,
-    runs: part.runs.map((run) => ({ ...run, folder: tree.runs.get(basename(run.folder)) ?? run.folder })),
+    runs: part.runs.map((run) => ({
+      ...run,
+      folder: tree.runs.get(basename(run.folder)) ?? run.folder,
+    })),
   }));
   return { parts: moved, troubles };
 };

@@ -6,7 +6,10 @@ import type { RunResult } from '../../model/verdict.ts';
 import { judgedOutcome } from '../../run/conductor/outcome.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 
-/** Contains no current time, so that the same history always gives the same result. `path`: the history or its folder. */
+/**
+ * Contains no current time, so that the same history always gives the same result. `path`: the
+ * history or its folder.
+ */
 export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined): RunResult => ({
   scenario: begin?.scenario ?? '',
   lock: begin?.lock ?? '',

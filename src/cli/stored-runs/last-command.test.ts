@@ -41,7 +41,9 @@ it('knows the runs of the last command that made some', () => {
 });
 
 it('says so where there is none, or the file is damaged', () => {
-  expect(lastRuns).toThrow(expect.objectContaining({ exitCode: 64, message: 'no run was made in this folder yet' }));
+  expect(lastRuns).toThrow(
+    expect.objectContaining({ exitCode: 64, message: 'no run was made in this folder yet' }),
+  );
   made('one');
   writeFileSync(join('.redlock-chaos', 'last.json'), '{"runs":[{}]}');
   expect(lastRuns).toThrow(/^\.redlock-chaos\/last\.json: runs\.0\.folder: /);

@@ -1,4 +1,7 @@
-/** `.redlock-chaos/last.json`: the last command that made runs, so that it can be reported and repeated without naming a folder. */
+/**
+ * `.redlock-chaos/last.json`: the last command that made runs, so that it can be reported and
+ * repeated without naming a folder.
+ */
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -32,7 +35,9 @@ const schema = z.object({
       passed: z.boolean().default(true),
     }),
   ),
-  skipped: z.array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() })).default([]),
+  skipped: z
+    .array(z.looseObject({ scenario: z.string(), lock: z.string(), reason: z.string() }))
+    .default([]),
   /** The command was `--last-failed`. */
   isRepeat: z.boolean().default(false),
   test: testFactsSchema.optional(),
@@ -44,7 +49,10 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
   readonly options: Partial<RunFlags>;
 }
 
-/** Not stored: addresses with their passwords, the consent to write to them, and what chose some of the runs or accepted their failures. */
+/**
+ * Not stored: addresses with their passwords, the consent to write to them, and what chose some of
+ * the runs or accepted their failures.
+ */
 const repeatable = ({
   nodes: _nodes,
   env: _env,
@@ -66,7 +74,10 @@ interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
   readonly say: (line: string) => void;
 }
 
-/** A command that made no run changes nothing. If the file cannot be written, `say` gets a warning, and the runs still count. */
+/**
+ * A command that made no run changes nothing. If the file cannot be written, `say` gets a warning,
+ * and the runs still count.
+ */
 export const writeLastCommand = (
   command: readonly string[],
   flags: RunFlags,
@@ -81,7 +92,12 @@ export const writeLastCommand = (
     command,
     options: { ...repeatable(flags), ...again },
     env: Object.keys(flags.env ?? {}),
-    runs: runs.map((run) => ({ scenario: run.scenario, lock: run.lock, passed: testStatusOf(run) === 'passed', folder: folderOf(run) })),
+    runs: runs.map((run) => ({
+      scenario: run.scenario,
+      lock: run.lock,
+      passed: testStatusOf(run) === 'passed',
+      folder: folderOf(run),
+    })),
     skipped,
     test,
     failure,
@@ -97,10 +113,17 @@ export const writeLastCommand = (
 /** @throws UsageError where no command has made runs in this folder */
 export const readLastCommand = (): LastCommand => {
   const file = join(RUNS, FILE);
-  if (!existsSync(file))
-    throw new UsageError('no run was made in this folder yet', { hint: 'Name the folder of a run, or go to where you ran the last one.' });
+  if (!existsSync(file)) {
+    throw new UsageError('no run was made in this folder yet', {
+      hint: 'Name the folder of a run, or go to where you ran the last one.',
+    });
+  }
   const { data, error } = schema.safeParse(readJson(file));
-  if (error) throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, { hint: 'Name the folder of a run.' });
+  if (error) {
+    throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {
+      hint: 'Name the folder of a run.',
+    });
+  }
   return data as LastCommand;
 };
 
@@ -114,15 +137,24 @@ interface LastRuns {
 export const lastRuns = (): LastRuns => {
   const all = readLastCommand().runs.map(({ folder }) => join(RUNS, folder));
   const folders = all.filter((folder) => existsSync(folder));
-  if (folders.length === 0)
-    throw new UsageError('the folders of the last runs were removed', { hint: '`run --folders failed` keeps only those of failed runs.' });
+  if (folders.length === 0) {
+    throw new UsageError('the folders of the last runs were removed', {
+      hint: '`run --folders failed` keeps only those of failed runs.',
+    });
+  }
   return { folders, removed: all.length - folders.length };
 };
 
-/** The run of the last command. @throws UsageError that lists them, if there are several */
+/**
+ * The run of the last command.
+ * @throws UsageError that lists them, if there are several
+ */
 export const onlyLastRun = (): string => {
   const { folders } = lastRuns();
   const [folder = '', ...others] = folders;
   if (others.length === 0) return folder;
-  throw new UsageError(`the last command made ${folders.length} runs`, { hint: 'Name one of these:', choices: folders });
+  throw new UsageError(`the last command made ${folders.length} runs`, {
+    hint: 'Name one of these:',
+    choices: folders,
+  });
 };

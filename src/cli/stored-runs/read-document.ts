@@ -17,11 +17,16 @@ export const readJson = (file: string): unknown => {
     return JSON.parse(text);
   } catch (cause) {
     if (text === '') throw new UsageError(`${file}: it is empty`, { cause });
-    throw isCutOff(text, cause) ? new UsageError(`${file}: it is cut off in the middle`, { cause }) : unreadable(file, cause);
+    throw isCutOff(text, cause)
+      ? new UsageError(`${file}: it is cut off in the middle`, { cause })
+      : unreadable(file, cause);
   }
 };
 
-/** `content`: what the file holds. @throws UsageError naming the file and what is wrong in it. */
+/**
+ * `content`: what the file holds.
+ * @throws UsageError naming the file and what is wrong in it.
+ */
 export const asDocument = async (content: unknown, file: string): Promise<JsonDocument> => {
   const { documentSchema } = await import('../../report/formats/document-schema.ts');
   const { error } = documentSchema.safeParse(content);

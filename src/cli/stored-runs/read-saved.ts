@@ -9,6 +9,9 @@ export const readSaved = (file: string): string => {
     return decodeText(readFileSync(file));
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    throw new UsageError(`${file}: ${code === 'ENOENT' ? 'there is no such file' : `cannot be read: ${code}`}`, { cause });
+    throw new UsageError(
+      `${file}: ${code === 'ENOENT' ? 'there is no such file' : `cannot be read: ${code}`}`,
+      { cause },
+    );
   }
 };

@@ -12,7 +12,12 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 it('counts a run that was repeated once, by the result that has its tries', async () => {
-  const tries = ['one', 'two'].map((name) => ({ folder: join(folder, name), seed: 's', verdict: 'holds' as const, exitCode: 0 as const }));
+  const tries = ['one', 'two'].map((name) => ({
+    folder: join(folder, name),
+    seed: 's',
+    verdict: 'holds' as const,
+    exitCode: 0 as const,
+  }));
   for (const name of ['one', 'two']) {
     mkdirSync(join(folder, name));
     const run = result({ folder: join(folder, name), ...(name === 'two' && { tries }) });

@@ -15,7 +15,9 @@ const runFoldersIn = (folder: string): string[] => {
         .map((name) => join(folder, name))
         .filter(isRun);
   // For the folder of a CI job, the runs are one level below.
-  return runs.length === 0 && existsSync(join(folder, '.redlock-chaos')) ? runFoldersIn(join(folder, '.redlock-chaos')) : runs.sort();
+  return runs.length === 0 && existsSync(join(folder, '.redlock-chaos'))
+    ? runFoldersIn(join(folder, '.redlock-chaos'))
+    : runs.sort();
 };
 
 export interface StoredRuns {
@@ -26,16 +28,21 @@ export interface StoredRuns {
 
 /** @throws UsageError where there are none, or they cannot be read. */
 export const runsAt = async (path: string): Promise<StoredRuns> => {
-  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return asDocument(readJson(path), path);
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) {
+    return asDocument(readJson(path), path);
+  }
   const folders = runFoldersIn(resolve(path));
-  if (folders.length === 0)
+  if (folders.length === 0) {
     throw new UsageError(`${path}: no runs are there`, {
       hint: 'Name a file that --report json=runs.json has written, or a folder of runs.',
     });
+  }
   const runs = await Promise.all(folders.map(storedRun));
   // A run that was repeated counts once: by the result that has its tries.
   const repeated = new Set(
-    runs.flatMap(({ folder, tries = [] }) => tries.map((one) => basename(one.folder)).filter((name) => name !== basename(folder))),
+    runs.flatMap(({ folder, tries = [] }) =>
+      tries.map((one) => basename(one.folder)).filter((name) => name !== basename(folder)),
+    ),
   );
   return { runs: runs.filter(({ folder }) => !repeated.has(basename(folder))) };
 };

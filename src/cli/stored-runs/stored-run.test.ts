@@ -26,7 +26,11 @@ describe('a run that is over', () => {
     rmSync(join(cutOff, 'result.json'));
     const lines = readFileSync(join(cutOff, 'history.jsonl'), 'utf8').split('\n');
     writeFileSync(join(cutOff, 'history.jsonl'), lines.slice(0, 20).join('\n'));
-    expect(await storedRun(cutOff)).toMatchObject({ scenario: 'clock-jump', verdict: 'unknown', folder: cutOff });
+    expect(await storedRun(cutOff)).toMatchObject({
+      scenario: 'clock-jump',
+      verdict: 'unknown',
+      folder: cutOff,
+    });
   });
 
   it.each([
@@ -35,10 +39,16 @@ describe('a run that is over', () => {
   ])('is named where its result is %s', async (text, message) => {
     const damaged = copyOf('damaged');
     writeFileSync(join(damaged, 'result.json'), text);
-    await expect(storedRun(damaged)).rejects.toMatchObject({ exitCode: 64, sentence: expect.stringMatching(message) });
+    await expect(storedRun(damaged)).rejects.toMatchObject({
+      exitCode: 64,
+      sentence: expect.stringMatching(message),
+    });
   });
 
   it('must be one', async () => {
-    await expect(storedRun(folder)).rejects.toMatchObject({ exitCode: 64, message: expect.stringContaining('not the folder of a run') });
+    await expect(storedRun(folder)).rejects.toMatchObject({
+      exitCode: 64,
+      message: expect.stringContaining('not the folder of a run'),
+    });
   });
 });

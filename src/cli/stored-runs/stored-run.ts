@@ -8,14 +8,17 @@ import type { RunResult } from '../../model/verdict.ts';
 import { judgedRun } from './judged-run.ts';
 
 /**
- * Reads `result.json`. If the run ended before it wrote that, its history is judged instead. `folder`: an absolute path.
+ * Reads `result.json`. If the run ended before it wrote that, its history is judged instead.
+ * `folder`: an absolute path.
  * @throws UsageError naming the file and the error in it
  */
 export const storedRun = async (folder: string): Promise<RunResult> => {
   const [file, history] = [join(folder, 'result.json'), join(folder, 'history.jsonl')];
   if (!existsSync(file)) {
     if (existsSync(history)) return judgedRun(await checkHistory(history), folder);
-    throw new UsageError(`${folder}: not the folder of a run`, { hint: 'Runs are in .redlock-chaos/, each in a folder of its own.' });
+    throw new UsageError(`${folder}: not the folder of a run`, {
+      hint: 'Runs are in .redlock-chaos/, each in a folder of its own.',
+    });
   }
   const { runSchema } = await import('../../report/formats/document-schema.ts');
   let content: unknown;
@@ -25,8 +28,11 @@ export const storedRun = async (folder: string): Promise<RunResult> => {
     throw unreadable(file, cause);
   }
   const { error } = runSchema.safeParse(content);
-  if (error)
-    throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, { hint: `Judge its history again: redlock-chaos check ${folder}.` });
+  if (error) {
+    throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {
+      hint: `Judge its history again: redlock-chaos check ${folder}.`,
+    });
+  }
   // It may have been moved since, or come from another machine.
   return { ...(content as RunResult), folder };
 };

@@ -31,8 +31,9 @@ import { whyNoSweep } from './why-no-sweep.ts';
 const FIT_LIMIT: Millis = 30_000;
 
 /**
- * Restarts, cuts and clock jumps are asked on one Redis. A lock for Sentinel or a cluster gets them if it also works there, which a run without
- * faults shows. An application has stories for every form.
+ * Restarts, cuts and clock jumps are asked on one Redis. A lock for Sentinel or a cluster gets them
+ * if it also works there, which a run without faults shows. An application has stories for every
+ * form.
  */
 const withOneRedis = async (
   lock: LockDefinition,
@@ -42,19 +43,37 @@ const withOneRedis = async (
 ): Promise<LockDefinition> => {
   const { on = 'other', traits } = lock.customLock ?? {};
   const story = findByName('scenario', 'baseline', catalogue).stories.single;
-  if (!story || !can(on, 'redis') || !can(on, 'succession') || traits?.waitsForReplicas || applicationOf(traits)) return lock;
+  if (
+    !story ||
+    !can(on, 'redis') ||
+    !can(on, 'succession') ||
+    traits?.waitsForReplicas ||
+    applicationOf(traits)
+  ) {
+    return lock;
+  }
   const { infra, publishAddress, composeFile, env: environment = {} } = flags;
   const widened: LockDefinition = { ...lock, topologies: [...lock.topologies, 'single'] };
-  const deployment = { mode: await modeFor(infra, { say, signal, publishAddress, composeFile }), publishAddress };
+  const deployment = {
+    mode: await modeFor(infra, { say, signal, publishAddress, composeFile }),
+    publishAddress,
+  };
   const compose = readComposeFile(composeFile ?? composePath());
-  using runner = new StoryRunner({ lock: widened, topology: 'single' }, { compose, deployment, environment, pool });
+  using runner = new StoryRunner(
+    { lock: widened, topology: 'single' },
+    { compose, deployment, environment, pool },
+  );
   using deadline = withDeadline(FIT_LIMIT, signal);
-  const result = await runner.run({ story, seed: 'fit', signal: deadline.signal }).catch((error: unknown) => {
-    if (!(error instanceof RedlockChaosError)) throw error;
-  });
+  const result = await runner
+    .run({ story, seed: 'fit', signal: deadline.signal })
+    .catch((error: unknown) => {
+      if (!(error instanceof RedlockChaosError)) throw error;
+    });
   const grants = result && figureIn(result.checks, ['coverage', 'grants']);
   if (result?.failure === undefined && Number(grants) > 0) return widened;
-  say('The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.');
+  say(
+    'The lock does not run on one Redis, so the scenarios that need one are left out. To get them, let it fall back on REDIS_URL.',
+  );
   return lock;
 };
 
@@ -67,7 +86,10 @@ export interface DataShare {
 }
 
 /** The sweep judges the duties under these faults, and the outcome the rest. */
-const isAskedOfData = ({ scenario, story, topology }: RunPlan, asked: readonly QuestionId[]): boolean => {
+const isAskedOfData = (
+  { scenario, story, topology }: RunPlan,
+  asked: readonly QuestionId[],
+): boolean => {
   const question = askedBy(scenario.stories[topology] ?? story, topology)?.question;
   return question !== undefined && asked.includes(question);
 };
@@ -81,12 +103,23 @@ export const chooseTestRuns = async (
   { calls, asked = [] }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { flags } = context;
-  const lock = verifiedAfterRuns(await withOneRedis(customLockDefinition(customLock), catalogue, context, signal), calls);
-  const all = await cellsOf(flags, [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))], [async () => lock]);
+  const lock = verifiedAfterRuns(
+    await withOneRedis(customLockDefinition(customLock), catalogue, context, signal),
+    calls,
+  );
+  const all = await cellsOf(
+    flags,
+    [...catalogue, ...slowCopyScenarios(applicationOf(lock.customLock?.traits))],
+    [async () => lock],
+  );
   const isSwept = whyNoSweep(lock, flags) === undefined;
   // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.
   const cells = all.cells.filter(
-    ({ plan }) => !(catalogue.includes(plan.scenario) && (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)))),
+    ({ plan }) =>
+      !(
+        catalogue.includes(plan.scenario) &&
+        (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)))
+      ),
   );
   return { lock, selection: recordSelection({ ...all, cells }, context) };
 };

@@ -4,7 +4,8 @@ import type { Story } from '../../model/scenario.ts';
 import { breachedRun, FOREIGN_DELETE, failedRun } from '../../report/breach.fixture.ts';
 import { endsTest, redundantRuns } from './early-end.ts';
 
-const storyOf = (scenario: string) => SCENARIOS.find(({ name }) => name === scenario)?.stories.single as Story;
+const storyOf = (scenario: string) =>
+  SCENARIOS.find(({ name }) => name === scenario)?.stories.single as Story;
 const breach = breachedRun('latency', FOREIGN_DELETE);
 const overlap = failedRun({ scenario: 'baseline', mistakes: ['mutual-exclusion:split-brain'] });
 const unexplained = failedRun({ ...overlap, causeUnknown: true });

@@ -1,4 +1,7 @@
-/** A bug that needs no fault shows in most runs, and says nothing about their faults. So it ends `test`, and one run tells it. */
+/**
+ * A bug that needs no fault shows in most runs, and says nothing about their faults. So it ends
+ * `test`, and one run tells it.
+ */
 import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
@@ -7,33 +10,50 @@ import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 /** Long work and the probes of a trial provoke a failure, as a fault does. */
 const provokes = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
-const isFaultless = (story: Story): boolean => !provokes(story) && !story.random && faultsOf(story).length === 0;
+const isFaultless = (story: Story): boolean =>
+  !provokes(story) && !story.random && faultsOf(story).length === 0;
 
 export const bugsOf = (result: RunResult) => {
   const { failureClass, mistakes } = scoredRun(result, 0);
   return failureClass === 'bug' ? mistakes : [];
 };
 
-/** Whether the run shows a bug that is not ignored: in a story without faults, or as a breach before the first one. */
+/**
+ * Whether the run shows a bug that is not ignored: in a story without faults, or as a breach before
+ * the first one.
+ */
 export const endsTest = (result: RunResult, story: Story, ignored: readonly string[]): boolean => {
   if (provokes(story) || result.accepted !== undefined) return false;
-  const earlyBreaches = result.checks.flatMap(({ findings }) => findings.map(({ breach, withoutFault }) => withoutFault && breach?.name));
+  const earlyBreaches = result.checks.flatMap(({ findings }) =>
+    findings.map(({ breach, withoutFault }) => withoutFault && breach?.name),
+  );
   return bugsOf(result).some(
-    ({ name }) => !ignored.includes(name) && (isFaultless(story) || earlyBreaches.some((early) => early === name)),
+    ({ name }) =>
+      !ignored.includes(name) &&
+      (isFaultless(story) || earlyBreaches.some((early) => early === name)),
   );
 };
 
 /**
- * The runs that add nothing to `ending`, the run that ended the test: they repeat a breach, fail without naming one, or prove nothing.
- * `ending` itself is among them if it has no breach, and another run's breach explains it.
+ * The runs that add nothing to `ending`, the run that ended the test: they repeat a breach, fail
+ * without naming one, or prove nothing. `ending` itself is among them if it has no breach, and
+ * another run's breach explains it.
  */
-export const redundantRuns = (ending: RunResult, runs: readonly RunResult[], ignored: readonly string[]): Set<RunResult> => {
-  const breachesOf = (run: RunResult): string[] => bugsOf(run).flatMap(({ breach }) => breach?.name ?? []);
+export const redundantRuns = (
+  ending: RunResult,
+  runs: readonly RunResult[],
+  ignored: readonly string[],
+): Set<RunResult> => {
+  const breachesOf = (run: RunResult): string[] =>
+    bugsOf(run).flatMap(({ breach }) => breach?.name ?? []);
   const breaches = new Set(breachesOf(ending));
   const redundant = new Set<RunResult>();
   for (const run of runs.filter((one) => one !== ending)) {
     const { failureClass } = scoredRun(run, 0);
-    const isAffected = failureClass === 'bug' || failureClass === 'cause-unknown' || (run.verdict === 'inconclusive' && !run.failure);
+    const isAffected =
+      failureClass === 'bug' ||
+      failureClass === 'cause-unknown' ||
+      (run.verdict === 'inconclusive' && !run.failure);
     if (isAffected && breachesOf(run).every((name) => breaches.has(name))) redundant.add(run);
     for (const name of breachesOf(run)) breaches.add(name);
   }

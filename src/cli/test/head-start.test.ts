@@ -30,13 +30,29 @@ it('works once if the forecast was right', async () => {
 });
 
 it('ends the work on a wrong forecast before it begins anew', async () => {
-  expect(await play({ lease: 7 })).toEqual(['began 5', 'measured', 'dropped 5', 'began 7', 'reported 7']);
+  expect(await play({ lease: 7 })).toEqual([
+    'began 5',
+    'measured',
+    'dropped 5',
+    'began 7',
+    'reported 7',
+  ]);
 });
 
 it("throws the measurement's error once the early work has ended", async () => {
-  expect(await play(new Error('refused'), new Error('aborted'))).toEqual(['began 5', 'measured', 'dropped 5', 'refused']);
+  expect(await play(new Error('refused'), new Error('aborted'))).toEqual([
+    'began 5',
+    'measured',
+    'dropped 5',
+    'refused',
+  ]);
 });
 
 it('throws the error of early work that counts', async () => {
-  expect(await play({ lease: 5 }, new Error('no disk'))).toEqual(['began 5', 'measured', 'reported 5', 'no disk']);
+  expect(await play({ lease: 5 }, new Error('no disk'))).toEqual([
+    'began 5',
+    'measured',
+    'reported 5',
+    'no disk',
+  ]);
 });

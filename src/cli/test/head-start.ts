@@ -1,4 +1,7 @@
-/** Begins work on the forecast of a measurement, while that goes on. The work counts only if the result equals the forecast. Otherwise it begins anew. */
+/**
+ * Begins work on the forecast of a measurement, while that goes on. The work counts only if the
+ * result equals the forecast. Otherwise it begins anew.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 
@@ -9,7 +12,10 @@ export interface Start {
   readonly counts: Promise<boolean>;
 }
 
-/** Only the first forecast is used. @throws the error of the measurement, or of the work that counts */
+/**
+ * Only the first forecast is used.
+ * @throws the error of the measurement, or of the work that counts
+ */
 export const withHeadStart = async <Value>(
   measure: (onForecast: (forecast: Value) => void) => Promise<Value>,
   work: (value: Value, start: Start) => Promise<void>,
@@ -31,5 +37,8 @@ export const withHeadStart = async <Value>(
   if (await early?.counts) return early?.ended;
   wrong.abort(new Error('the preflight has refuted its forecast'));
   await early?.ended.catch(() => {});
-  await work(await measured, { signal: new AbortController().signal, counts: Promise.resolve(true) });
+  await work(await measured, {
+    signal: new AbortController().signal,
+    counts: Promise.resolve(true),
+  });
 };

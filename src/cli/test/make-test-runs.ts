@@ -1,4 +1,7 @@
-/** Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which the other waits. */
+/**
+ * Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which
+ * the other waits.
+ */
 
 import { applicationOf } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
@@ -33,7 +36,9 @@ interface TestSettings extends Pick<Start, 'counts'> {
 
 /** The total shrinks with each fault that fits no request, so the line counts down. */
 const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
-  begun < trials ? `up to ${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left` : 'waiting for its last faults';
+  begun < trials
+    ? `up to ${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left`
+    : 'waiting for its last faults';
 
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
@@ -43,18 +48,29 @@ export const makeTestRuns = async (
 ): Promise<void> => {
   const { flags, clock, progress, pool } = context;
   const report = (news: () => void): Promise<void> => counts.then((does) => void (does && news()));
-  const onInternalError: OnInternalError = (error) => void report(() => context.onInternalError(error));
+  const onInternalError: OnInternalError = (error) =>
+    void report(() => context.onInternalError(error));
   // A scenario that waits for its start would take the place that the sweep needs next.
-  const scheduler = new Scheduler(jobs, (probe) => measureLoad(probe).then((load) => (pool.testbedStarts.hasQueue ? 'busy' : load)));
+  const scheduler = new Scheduler(jobs, (probe) =>
+    measureLoad(probe).then((load) => (pool.testbedStarts.hasQueue ? 'busy' : load)),
+  );
   const failure = new AbortController();
-  const signal = AbortSignal.any([settings.signal, record.signal, scheduler.signal, failure.signal]);
+  const signal = AbortSignal.any([
+    settings.signal,
+    record.signal,
+    scheduler.signal,
+    failure.signal,
+  ]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
   const sweep = async (): Promise<void> => {
     const reason = whyNoSweep(lock, flags);
     if (reason !== undefined) return report(() => record.skipSweep(reason));
-    const profile = { ...huntProfileOf(lock, flags.ttl), lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null };
+    const profile = {
+      ...huntProfileOf(lock, flags.ttl),
+      lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null,
+    };
     using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
     using line = progress.ofRun('delays and errors');
     await new Sweep({
@@ -98,7 +114,10 @@ export const makeTestRuns = async (
   };
   const expected = report(() => record.expect(cells));
   // Stories that inject no fault of their own find most bugs: plain work, long work, and trials.
-  const tasks = cells.map((cell) => ({ ...trialTask(cell, 1, options), isUrgent: faultsOf(cell.plan.story).length === 0 }));
+  const tasks = cells.map((cell) => ({
+    ...trialTask(cell, 1, options),
+    isUrgent: faultsOf(cell.plan.story).length === 0,
+  }));
   // Every trial waits for the sweep's first run, so that starts before the scenarios.
   const parts = [expected, sweep(), pause(0).then(() => scheduler.runAll(tasks))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));

@@ -1,4 +1,6 @@
-/** Makes the runs of a `testLock` as `redlock-chaos run` or `test` does, and returns their results. */
+/**
+ * Makes the runs of a `testLock` as `redlock-chaos run` or `test` does, and returns their results.
+ */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
@@ -15,8 +17,13 @@ import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { bugNamed, questionNamed } from '../test-options.ts';
 import { testAll } from './test-all.ts';
 
-/** @throws UsageError for a scenario that does not fit the lock, InfrastructureError if a run failed */
-export const runForTest = async (request: LockTestRequest, scenarios: readonly Scenario[]): Promise<LockTestAnswer> => {
+/**
+ * @throws UsageError for a scenario that does not fit the lock, InfrastructureError if a run failed
+ */
+export const runForTest = async (
+  request: LockTestRequest,
+  scenarios: readonly Scenario[],
+): Promise<LockTestAnswer> => {
   const { lock, scenarios: scenario = [ALL], accept = {}, ...options } = request;
   const [module, command] = typeof lock === 'string' ? [[lock], []] : [undefined, lock];
   let made: CommandRuns = { runs: [], skipped: [] };
@@ -28,18 +35,28 @@ export const runForTest = async (request: LockTestRequest, scenarios: readonly S
     },
     async failed() {},
   };
-  const reasons = Object.fromEntries(Object.entries(accept).flatMap(([name, reason]) => (reason === undefined ? [] : [[name, reason]])));
+  const reasons = Object.fromEntries(
+    Object.entries(accept).flatMap(([name, reason]) =>
+      reason === undefined ? [] : [[name, reason]],
+    ),
+  );
   const { on: _, data, ...rest } = options;
   const flags = {
     ...rest,
-    ...withDefaults({ ...(options as Partial<RunFlags>), ...(data !== undefined && { data: dataServerIn(data) }) }),
+    ...withDefaults({
+      ...(options as Partial<RunFlags>),
+      ...(data !== undefined && { data: dataServerIn(data) }),
+    }),
     scenario,
     accept: reasons,
     ...(module && { lock: module }),
   };
   const quietly = { outputOf: async () => output, isRemembered: false };
   if (!request.scenarios) {
-    const rules = { require: (flags.require ?? []).map(questionNamed), ignore: (flags.ignore ?? []).map(bugNamed) };
+    const rules = {
+      require: (flags.require ?? []).map(questionNamed),
+      ignore: (flags.ignore ?? []).map(bugNamed),
+    };
     return answerOfTest(await testAll({ ...flags, ...rules }, scenarios, command, quietly), made);
   }
   await runAll(flags, scenarios, command, quietly);
@@ -53,21 +70,35 @@ const answerOfTest = (exitCode: number, made: CommandRuns): LockTestAnswer => {
   const { runs } = made;
   const message = renderConclusion(made, {}, { width: 100, color: false, unicode: true });
   if (exitCode === EXIT.asExpected) return { runs };
-  if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) return { runs, failure: { kind: 'lock failed', message } };
+  if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) {
+    return { runs, failure: { kind: 'lock failed', message } };
+  }
   if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
   throw new InfrastructureError(made.failure ?? message);
 };
 
-/** A violation counts even if the run failed later. An inconclusive run may have found something too. */
+/**
+ * A violation counts even if the run failed later. An inconclusive run may have found something
+ * too.
+ */
 const isFinding = (run: RunResult): boolean =>
-  run.verdict === 'violated' || (run.failure === undefined && (run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined));
+  run.verdict === 'violated' ||
+  (run.failure === undefined &&
+    (run.verdict !== 'inconclusive' || openFindingOf(run) !== undefined));
 
 const failureInWords = (run: RunResult, replay: string): string => {
   const finding = run.verdict === 'inconclusive' ? openFindingOf(run) : undefined;
-  return [titleOf(run), ...(finding === undefined ? [] : [finding]), ...narrativeOf(run, process.cwd(), { replay })].join('\n');
+  return [
+    titleOf(run),
+    ...(finding === undefined ? [] : [finding]),
+    ...narrativeOf(run, process.cwd(), { replay }),
+  ].join('\n');
 };
 
-/** @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another one. InfrastructureError if a run failed. */
+/**
+ * @throws UsageError for a scenario that does not fit the lock, unless the lock failed in another
+ *   one. InfrastructureError if a run failed.
+ */
 const answerOf = ({ runs, skipped, failure }: CommandRuns, replay: string): LockTestAnswer => {
   const failed = runs.filter((run) => testStatusOf(run) !== 'passed');
   const message = failed.map((run) => failureInWords(run, replay)).join('\n\n');

@@ -1,4 +1,7 @@
-/** `test` with an invariant: the races first, and then the other trials of the data beside the test of the lock. */
+/**
+ * `test` with an invariant: the races first, and then the other trials of the data beside the test
+ * of the lock.
+ */
 
 import { RACE_FIRST } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
@@ -24,7 +27,10 @@ interface DataTestSettings {
   readonly testLock: (signal: AbortSignal, data: DataShare) => Promise<void>;
 }
 
-/** A run folder stores neither the user's servers nor the variables. A value that may be secret is left to be typed again. */
+/**
+ * A run folder stores neither the user's servers nor the variables. A value that may be secret is
+ * left to be typed again.
+ */
 const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): string[] => {
   const isMysql = server.join() === MYSQL;
   const implied = isMysql ? databaseVariables(MYSQL, '{host}', '{port}') : {};
@@ -32,7 +38,10 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
   return [
     ...(isMysql ? ['--on', MYSQL] : server.flatMap((one) => ['--server', one])),
     ...servers.flatMap((file) => ['--stack', file]),
-    ...variables.flatMap(([name, value]) => ['--env', process.env[name] === value ? name : `${name}=${isNoSecret(value) ? value : '…'}`]),
+    ...variables.flatMap(([name, value]) => [
+      '--env',
+      process.env[name] === value ? name : `${name}=${isNoSecret(value) ? value : '…'}`,
+    ]),
   ];
 };
 
@@ -75,14 +84,22 @@ export const testData = async (
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     // Only scenarios count the jobs.
     if (flags.delivery) return await testLock(signal, {});
-    if (sweep.isLeaseTooLong) return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
+    if (sweep.isLeaseTooLong) {
+      return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
+    }
     if (!sweep.hasBarrier && !calls.locks) return skipLock('nothing keeps a second call out');
     await testLock(signal, calls.loop ? { calls } : { asked }).catch((error: unknown) => {
       // The data has its answer without a lock that the test can follow.
-      if (!(error instanceof UsageError) || error instanceof BypassError || record.hasScenarios) throw error;
+      if (!(error instanceof UsageError) || error instanceof BypassError || record.hasScenarios) {
+        throw error;
+      }
       skipLock('the test found no lock that it can follow', error.message);
     });
   };
-  await Promise.all([sweep.injectFaults(), ofLock()].map((part) => part.catch((error: unknown) => failure.abort(error))));
+  await Promise.all(
+    [sweep.injectFaults(), ofLock()].map((part) =>
+      part.catch((error: unknown) => failure.abort(error)),
+    ),
+  );
   failure.signal.throwIfAborted();
 };

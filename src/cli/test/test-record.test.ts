@@ -8,7 +8,9 @@ useWorkingFolder();
 
 it('puts a find under the question of its trial, even if it showed only in the next one', () => {
   const context = { record: { runs: { runs: [] } }, clock: { now: () => 0 }, say: () => {} };
-  const record = new TestRecord(...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>));
+  const record = new TestRecord(
+    ...([{}, context] as unknown as ConstructorParameters<typeof TestRecord>),
+  );
   const story = {
     steps: [
       { name: 'late', trial: { phase: 'waiting', fault: 'late-request' } },
@@ -21,5 +23,7 @@ it('puts a find under the question of its trial, even if it showed only in the n
     isShrunk: false,
     blamed: 'late',
   } as unknown as Find);
-  expect(record.conclude(false).runs).toMatchObject([{ scenario: 'sweep/late', asked: { question: 'slow-request' } }]);
+  expect(record.conclude(false).runs).toMatchObject([
+    { scenario: 'sweep/late', asked: { question: 'slow-request' } },
+  ]);
 });

@@ -5,7 +5,13 @@ import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import { duration } from '../../model/phrases.ts';
-import { ALL_SCENARIOS, DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import {
+  ALL_SCENARIOS,
+  DATA_PREFIX,
+  type DataFacts,
+  SWEEP_PREFIX,
+  type TestFacts,
+} from '../../model/test-facts.ts';
 import { millis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
@@ -22,7 +28,8 @@ import type { TestFlags } from '../test-options.ts';
 import { bugsOf, endsTest, redundantRuns } from './early-end.ts';
 
 /** A run that the end of the command has cut short counts only if it shows a bug. */
-const isSpoiled = (result: RunResult): boolean => result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
+const isSpoiled = (result: RunResult): boolean =>
+  result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
 
 export class TestRecord {
   readonly rules: Pick<TestFacts, 'required' | 'ignored'>;
@@ -43,7 +50,10 @@ export class TestRecord {
   #data: DataFacts | undefined;
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
-  constructor({ require: required = [], ignore: ignored = [] }: TestFlags, context: Pick<CommandContext, 'record' | 'clock' | 'say'>) {
+  constructor(
+    { require: required = [], ignore: ignored = [] }: TestFlags,
+    context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
+  ) {
     this.rules = { required, ignored };
     this.#context = context;
   }
@@ -121,7 +131,11 @@ export class TestRecord {
   skipLock(reason: string, lockError?: string): void {
     this.expect([]);
     this.skipSweep(reason);
-    this.#data &&= { ...this.#data, withoutLock: reason, ...(lockError !== undefined && { lockError }) };
+    this.#data &&= {
+      ...this.#data,
+      withoutLock: reason,
+      ...(lockError !== undefined && { lockError }),
+    };
   }
 
   setSweep({ sweep, doubt }: HuntTally): void {
@@ -142,9 +156,12 @@ export class TestRecord {
   conclude(isOutOfTime: boolean): CommandRuns {
     const { runs, ...made } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
-    const redundant = this.#endingRun && redundantRuns(this.#endingRun, allRuns, this.rules.ignored);
-    const counts = (run: RunResult | undefined): boolean => run !== undefined && !redundant?.has(run);
-    const namesOf = (fits: (cell: Cell) => boolean) => this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
+    const redundant =
+      this.#endingRun && redundantRuns(this.#endingRun, allRuns, this.rules.ignored);
+    const counts = (run: RunResult | undefined): boolean =>
+      run !== undefined && !redundant?.has(run);
+    const namesOf = (fits: (cell: Cell) => boolean) =>
+      this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
       ...this.rules,
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],

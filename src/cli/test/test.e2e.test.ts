@@ -20,7 +20,9 @@ export default ({ nodes: [url], ttl }) => {
   };
 };`;
 
-const CORRECT = lockWith(`redis.eval("return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])", 1, key, token)`);
+const CORRECT = lockWith(
+  `redis.eval("return redis.call('get', KEYS[1]) == ARGV[1] and redis.call('del', KEYS[1])", 1, key, token)`,
+);
 
 const start = (lock: string, configuration: string): RunningCommand =>
   new RunningCommand(
@@ -41,7 +43,9 @@ it('passes a correct lock without a baseline, and reports the same later', async
   const { code, stderr, test, answer } = await answerOf(command);
   expect(code, `${stderr}${answer?.notes}`).toBe(0);
   expect(test?.sweep.tried).toBeGreaterThan(0);
-  expect(spawnSync(process.execPath, [BIN, 'report'], { cwd: command.folder, encoding: 'utf8' }).stdout).toContain('No bugs found');
+  expect(
+    spawnSync(process.execPath, [BIN, 'report'], { cwd: command.folder, encoding: 'utf8' }).stdout,
+  ).toContain('No bugs found');
 });
 
 it('announces a bug at once, and still reports it after Ctrl-C', async () => {
@@ -55,5 +59,8 @@ it('announces a bug at once, and still reports it after Ctrl-C', async () => {
 it('says what is left when the time runs out', async () => {
   using command = start(CORRECT, 'for: 5s');
   const { code, answer } = await answerOf(command);
-  expect([code, answer?.notes[0]]).toEqual([3, expect.stringMatching(/^The time ran out\. Still to do: .*in the lock's requests/)]);
+  expect([code, answer?.notes[0]]).toEqual([
+    3,
+    expect.stringMatching(/^The time ran out\. Still to do: .*in the lock's requests/),
+  ]);
 });

@@ -1,4 +1,7 @@
-/** Decides whether `test` can sweep a lock. Each trial needs links of its own, and several holds in a row. */
+/**
+ * Decides whether `test` can sweep a lock. Each trial needs links of its own, and several holds in
+ * a row.
+ */
 import { startsWithStory } from '../../model/application.ts';
 import { applicationOf } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -6,13 +9,23 @@ import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { RunFlags } from '../run-flags.ts';
 
 /** Undefined if it can. */
-export const whyNoSweep = ({ customLock, contract }: LockDefinition, { nodes }: Pick<RunFlags, 'nodes'>): string | undefined => {
+export const whyNoSweep = (
+  { customLock, contract }: LockDefinition,
+  { nodes }: Pick<RunFlags, 'nodes'>,
+): string | undefined => {
   const application = applicationOf(customLock?.traits);
   if (nodes) return 'it needs servers of its own, and --own-redis names yours';
-  if (customLock?.traits.sharesLinks) return 'it cuts the links of one contender, and with {announce} all contenders share them';
-  if (application && !application.callsWork) return 'it must be able to prolong the work. Let the work call $WORK_URL/KEY';
-  if (application?.approach?.length && startsWithStory(application))
+  if (customLock?.traits.sharesLinks) {
+    return 'it cuts the links of one contender, and with {announce} all contenders share them';
+  }
+  if (application && !application.callsWork) {
+    return 'it must be able to prolong the work. Let the work call $WORK_URL/KEY';
+  }
+  if (application?.approach?.length && startsWithStory(application)) {
     return 'its work is rare, so each scenario slow-copy-N holds back one request before the lock instead';
-  const isRare = application ? startsWithStory(application) : (contract?.oncePer?.length ?? 0) > LONGEST_AWAITED_PERIOD;
+  }
+  const isRare = application
+    ? startsWithStory(application)
+    : (contract?.oncePer?.length ?? 0) > LONGEST_AWAITED_PERIOD;
   return isRare ? 'it needs work that comes again within seconds' : undefined;
 };

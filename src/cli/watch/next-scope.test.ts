@@ -4,7 +4,14 @@ import { nextScope } from './next-scope.ts';
 const [PASSED, FAILED] = [{ passed: true }, { passed: false }];
 
 it.each([
-  ['after a round without failures, a change is waited for', 'all', 0, [PASSED, PASSED], 'all', false],
+  [
+    'after a round without failures, a change is waited for',
+    'all',
+    0,
+    [PASSED, PASSED],
+    'all',
+    false,
+  ],
   ['what failed goes first', 'all', 1, [PASSED, FAILED], 'failed', false],
   ['if all failed, there is no rest', 'all', 1, [FAILED, FAILED], 'all', false],
   ['what fails again goes first again', 'failed', 3, [FAILED], 'failed', false],

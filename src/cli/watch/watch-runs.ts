@@ -29,11 +29,19 @@ interface WatchedCommand {
 }
 
 const CTRL_C = '\u0003';
-const KEYS: Readonly<Record<string, Request>> = { q: 'end', [CTRL_C]: 'end', '\r': 'all', '\n': 'all' };
+const KEYS: Readonly<Record<string, Request>> = {
+  q: 'end',
+  [CTRL_C]: 'end',
+  '\r': 'all',
+  '\n': 'all',
+};
 
 /** A variable of our own environment is passed on by its name alone. */
 const unstoredWords = ({ env = {}, nodes, yes }: WatchedCommand['unstored']): string[] => [
-  ...Object.entries(env).flatMap(([name, value]) => ['--env', process.env[name] === value ? name : `${name}=${value}`]),
+  ...Object.entries(env).flatMap(([name, value]) => [
+    '--env',
+    process.env[name] === value ? name : `${name}=${value}`,
+  ]),
   ...(nodes ? ['--own-redis', nodes.join(',')] : []),
   ...(yes ? ['--yes'] : []),
 ];
@@ -64,7 +72,8 @@ const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Rou
   return { process: child, exitCode };
 };
 
-const hasRuns = (exitCode: number): boolean => exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
+const hasRuns = (exitCode: number): boolean =>
+  exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
 
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
@@ -77,7 +86,12 @@ class Requests {
   signal: Signal = 'SIGINT';
 
   readonly add = (request: Request): void => {
-    if (this.#request === undefined || STRENGTH.indexOf(request) > STRENGTH.indexOf(this.#request)) this.#request = request;
+    if (
+      this.#request === undefined ||
+      STRENGTH.indexOf(request) > STRENGTH.indexOf(this.#request)
+    ) {
+      this.#request = request;
+    }
     this.#notify();
   };
 
@@ -99,15 +113,28 @@ class Requests {
   }
 }
 
-/** Resolves to the exit code of the last round. @throws UsageError without a terminal, or if there is nothing to watch */
+/**
+ * Resolves to the exit code of the last round.
+ * @throws UsageError without a terminal, or if there is nothing to watch
+ */
 export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
   const { stdin } = process;
-  if ((watched.flags.keep ?? 'never') !== 'never')
-    throw new UsageError('--keep would leave the servers of every round of --watch running', { hint: 'Leave out one of them.' });
-  if (!stdin.isTTY) throw new UsageError('--watch needs a terminal', { hint: 'Without --watch, the command runs once.' });
+  if ((watched.flags.keep ?? 'never') !== 'never') {
+    throw new UsageError('--keep would leave the servers of every round of --watch running', {
+      hint: 'Leave out one of them.',
+    });
+  }
+  if (!stdin.isTTY) {
+    throw new UsageError('--watch needs a terminal', {
+      hint: 'Without --watch, the command runs once.',
+    });
+  }
   const files = filesToWatch(watched.flags, watched.command, process.cwd());
-  if (files.named.length === 0 && files.folders.length === 0)
-    throw new UsageError('--watch: there is no file to watch', { hint: 'Name a lock of your own: --on single -- python worker.py.' });
+  if (files.named.length === 0 && files.folders.length === 0) {
+    throw new UsageError('--watch: there is no file to watch', {
+      hint: 'Name a lock of your own: --on single -- python worker.py.',
+    });
+  }
   const requests = new Requests();
   const onChange = (changed: readonly string[]): void => {
     say(`${relative('.', changed[0] ?? '')} has changed.`);
@@ -122,7 +149,9 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
     requests.signal = signal;
     requests.add('end');
   };
-  await using _ = watchFiles(files, onChange, (error) => say(`Changes are not seen any more: ${messageOf(error)}. Enter runs again.`));
+  await using _ = watchFiles(files, onChange, (error) =>
+    say(`Changes are not seen any more: ${messageOf(error)}. Enter runs again.`),
+  );
   stdin.setRawMode(true);
   stdin.on('data', onKey);
   for (const signal of SIGNALS) process.on(signal, onSignal);

@@ -54,12 +54,18 @@ it('is refused with --keep, which would leave servers of every round', async () 
   );
   expect(await command.finished).toMatchObject({
     code: 64,
-    stderr: expect.stringMatching(/^redlock-chaos: --keep would leave .* Leave out one of them\.\n$/),
+    stderr: expect.stringMatching(
+      /^redlock-chaos: --keep would leave .* Leave out one of them\.\n$/,
+    ),
   });
 });
 
 it('is refused without a terminal', async () => {
-  using command = new RunningCommand(['run', '--watch', '--on', 'single', '--', 'sh', 'worker.sh'], {}, { 'worker.sh': '' });
+  using command = new RunningCommand(
+    ['run', '--watch', '--on', 'single', '--', 'sh', 'worker.sh'],
+    {},
+    { 'worker.sh': '' },
+  );
   expect(await command.finished).toEqual({
     code: 64,
     stdout: '',

@@ -8,7 +8,13 @@ useWorkingFolder();
 
 it('are the program and its configuration, and others of its language around them', () => {
   for (const file of ['worker.py', 'redlock-chaos.yaml', 'mine.yaml']) writeFileSync(file, '');
-  expect(filesToWatch({ scenario: ['failover', './mine.yaml'] }, ['python', 'worker.py', '--fast'], process.cwd())).toEqual({
+  expect(
+    filesToWatch(
+      { scenario: ['failover', './mine.yaml'] },
+      ['python', 'worker.py', '--fast'],
+      process.cwd(),
+    ),
+  ).toEqual({
     named: ['worker.py', 'mine.yaml', 'redlock-chaos.yaml'].map((file) => resolve(file)),
     folders: [process.cwd()],
     endings: ['.py'],
@@ -17,21 +23,30 @@ it('are the program and its configuration, and others of its language around the
 
 it('are not what the program writes', () => {
   for (const file of ['worker.py', 'worker.log']) writeFileSync(file, '');
-  expect(filesToWatch({}, ['python', 'worker.py', '--log', 'worker.log'], process.cwd()).named).toEqual([resolve('worker.py')]);
+  expect(
+    filesToWatch({}, ['python', 'worker.py', '--log', 'worker.log'], process.cwd()).named,
+  ).toEqual([resolve('worker.py')]);
 });
 
-it.each([['python -m shop.worker --log worker.log'], ['go run .']])('are all sources where the command names none: %s', (command) => {
-  writeFileSync('worker.log', '');
-  const { named, folders, endings } = filesToWatch({}, command.split(' '), process.cwd());
-  expect({ named, folders }).toEqual({ named: [], folders: [process.cwd()] });
-  expect(endings).toEqual(expect.arrayContaining(['.py', '.go', '.java']));
-});
+it.each([['python -m shop.worker --log worker.log'], ['go run .']])(
+  'are all sources where the command names none: %s',
+  (command) => {
+    writeFileSync('worker.log', '');
+    const { named, folders, endings } = filesToWatch({}, command.split(' '), process.cwd());
+    expect({ named, folders }).toEqual({ named: [], folders: [process.cwd()] });
+    expect(endings).toEqual(expect.arrayContaining(['.py', '.go', '.java']));
+  },
+);
 
 it('are found elsewhere too, and a module may import TypeScript', () => {
   mkdirSync('shop');
   mkdirSync('locks');
   writeFileSync(join('locks', 'lock.mjs'), '');
-  const { folders, endings } = filesToWatch({ lock: [join('..', 'locks', 'lock.mjs')] }, [], resolve('shop'));
+  const { folders, endings } = filesToWatch(
+    { lock: [join('..', 'locks', 'lock.mjs')] },
+    [],
+    resolve('shop'),
+  );
   expect(folders).toEqual([resolve('locks')]);
   expect(endings).toEqual(expect.arrayContaining(['.mjs', '.ts']));
 });
@@ -53,7 +68,9 @@ it('do not count in ignored folders, nor if the program wrote them; several save
   );
   await watched.ready;
   mkdirSync('out');
-  for (const file of ['node_modules/other.py', '.redlock-chaos/copy.py', 'worker.log']) writeFileSync(file, 'x');
+  for (const file of ['node_modules/other.py', '.redlock-chaos/copy.py', 'worker.log']) {
+    writeFileSync(file, 'x');
+  }
   const changed = new Promise<void>((resolve) => {
     onChange = resolve;
   });
@@ -63,5 +80,7 @@ it('do not count in ignored folders, nor if the program wrote them; several save
   writeFileSync('worker.py', 'x');
   await changed;
   expect(changes).toHaveLength(1);
-  expect([resolve('lib/lock.py'), resolve('worker.py')]).toEqual(expect.arrayContaining([...(changes[0] ?? [])]));
+  expect([resolve('lib/lock.py'), resolve('worker.py')]).toEqual(
+    expect.arrayContaining([...(changes[0] ?? [])]),
+  );
 });

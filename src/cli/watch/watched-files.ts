@@ -11,17 +11,40 @@ import type { RunFlags } from '../run-flags.ts';
 /** They import each other. */
 const JAVASCRIPT = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.jsx', '.tsx'];
 
-/** The languages that locks are written in, and what their compilers make for `java -jar` and `dotnet`. */
+/**
+ * The languages that locks are written in, and what their compilers make for `java -jar` and
+ * `dotnet`.
+ */
 const SOURCES = [
   ...JAVASCRIPT,
-  ...['.py', '.rb', '.php', '.pl', '.lua', '.sh', '.go', '.rs', '.c', '.h', '.cc', '.cpp', '.hpp', '.cs', '.fs', '.swift'],
+  ...[
+    '.py',
+    '.rb',
+    '.php',
+    '.pl',
+    '.lua',
+    '.sh',
+    '.go',
+    '.rs',
+    '.c',
+    '.h',
+    '.cc',
+    '.cpp',
+    '.hpp',
+    '.cs',
+    '.fs',
+    '.swift',
+  ],
   ...['.java', '.kt', '.scala', '.groovy', '.clj', '.ex', '.exs', '.erl', '.jar', '.dll'],
 ];
 
 /** Others are folders, which programs make and remove as they run. */
 const CHANGES_OF_FILES: readonly string[] = ['add', 'change', 'unlink'];
 
-/** What others have written, or programs have made of the sources. Folders that begin with a dot are left out too. */
+/**
+ * What others have written, or programs have made of the sources. Folders that begin with a dot are
+ * left out too.
+ */
 const FOREIGN_FOLDERS = ['node_modules', 'vendor', 'venv', '__pycache__', 'target'];
 
 export interface WatchedFiles {
@@ -33,32 +56,41 @@ export interface WatchedFiles {
   readonly endings: readonly string[];
 }
 
-export const isConfiguration = (file: string): boolean => CONFIGURATION_FILES.includes(basename(file));
+export const isConfiguration = (file: string): boolean =>
+  CONFIGURATION_FILES.includes(basename(file));
 
 const isSource = (file: string): boolean => SOURCES.includes(extname(file));
 
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+const isFile = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
- * `cwd`: the whole tree below it is watched, unless the source lies elsewhere. Of the command's files only the program or script counts, since the
- * others may be written by it, such as its log. `python -m shop.worker` and `go run .` name no source: any may belong to them.
+ * `cwd`: the whole tree below it is watched, unless the source lies elsewhere. Of the command's
+ * files only the program or script counts, since the others may be written by it, such as its log.
+ * `python -m shop.worker` and `go run .` name no source: any may belong to them.
  */
 export const filesToWatch = (
   { lock = [], scenario = [] }: Pick<RunFlags, 'lock' | 'scenario'>,
   command: readonly string[],
   cwd: string,
 ): WatchedFiles => {
-  const filesIn = (words: readonly string[]): string[] => words.map((word) => resolve(cwd, word)).filter(isFile);
+  const filesIn = (words: readonly string[]): string[] =>
+    words.map((word) => resolve(cwd, word)).filter(isFile);
   const ofCommand = filesIn(command);
   const script = ofCommand.find(isSource);
   const program = script ?? ofCommand.find((file) => extname(file) === '');
   const ofLock = [...(program === undefined ? [] : [program]), ...filesIn(lock.filter(isModule))];
-  const others = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES].map((file) => resolve(cwd, file)).filter(existsSync);
+  const others = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES]
+    .map((file) => resolve(cwd, file))
+    .filter(existsSync);
   const sources = ofLock.filter(isSource);
   const namesNoSource = command.length > 0 && script === undefined;
   const endings = new Set(namesNoSource ? SOURCES : sources.map((file) => extname(file)));
-  if (JAVASCRIPT.some((ending) => endings.has(ending))) for (const ending of JAVASCRIPT) endings.add(ending);
-  const folderOf = (file: string): string => (relative(cwd, file).startsWith('..') ? dirname(file) : cwd);
+  if (JAVASCRIPT.some((ending) => endings.has(ending))) {
+    for (const ending of JAVASCRIPT) endings.add(ending);
+  }
+  const folderOf = (file: string): string =>
+    relative(cwd, file).startsWith('..') ? dirname(file) : cwd;
   const folders = new Set([...(namesNoSource ? [cwd] : []), ...sources.map(folderOf)]);
   return { named: [...ofLock, ...others], folders: [...folders], endings: [...endings] };
 };
@@ -71,7 +103,10 @@ interface FileWatcher extends AsyncDisposable {
 /** Editors write several files at once, or one in steps. */
 const QUIET: Millis = 100;
 
-/** `onChange` gets the files that changed together, in their order. @returns what ends it */
+/**
+ * `onChange` gets the files that changed together, in their order.
+ * @returns what ends it
+ */
 export const watchFiles = (
   { named, folders, endings }: WatchedFiles,
   onChange: (files: readonly string[]) => void,

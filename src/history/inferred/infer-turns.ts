@@ -1,11 +1,13 @@
 /**
- * An application reports only its holds. This infers the rest of each turn from its requests, so that the duties judge it as they judge a program:
+ * An application reports only its holds. This infers the rest of each turn from its requests, so
+ * that the duties judge it as they judge a program:
  *
  *     SET NX → nil      SET NX → OK    enter … exit    DEL → 1
  *     └─ refused ─┘     └───────────────── held ─────────────┘
  *
- * Requests do not show which thread sent them, or what a copy does beside its work. So a doubt favours the application: a hold gets any grant that
- * can explain it, and a copy may use its grant until it sends a release.
+ * Requests do not show which thread sent them, or what a copy does beside its work. So a doubt
+ * favours the application: a hold gets any grant that can explain it, and a copy may use its grant
+ * until it sends a release.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -18,13 +20,20 @@ import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, shapesOf } from '../traffic.ts';
 import type { HeldTurn, Turn } from '../turns.ts';
 import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
-import { activitiesOf, type Evidence, firstRequestOf, type KeyActivity, lastGrantOf } from './key-activity.ts';
+import {
+  activitiesOf,
+  type Evidence,
+  firstRequestOf,
+  type KeyActivity,
+  lastGrantOf,
+} from './key-activity.ts';
 import { serverKeysOf } from './server-keys.ts';
 
 /** The process had received this grant, and had not released it by then. */
 const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
   entry.created.earliestAt <= at &&
-  (entry.to >= at || (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));
+  (entry.to >= at ||
+    (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));
 
 class TurnInference {
   readonly #lock: FoundLock;
@@ -44,13 +53,15 @@ class TurnInference {
   }
 
   add(activity: KeyActivity): void {
-    const mayAsk = ({ shape, unlocks }: Exchange): boolean => !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
+    const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
+      !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
     const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
     const held: HeldTurn[] = [];
     let [earlier, seen] = [[] as Attempt[], 0];
     for (const hold of activity.holds) {
       const count = Math.max(seen, countBefore(attempts, hold.from));
-      // A grant may wait for its hold while another thread enters. A refusal explains only the next hold.
+      // A grant may wait for its hold while another thread enters. A refusal explains only the next
+      // hold.
       const isSpare = (attempt: Attempt): boolean =>
         !this.#used.has(attempt) && attempt.entries.some((entry) => mayRelyOn(entry, hold.from));
       [earlier, seen] = [[...earlier.filter(isSpare), ...attempts.slice(seen, count)], count];
@@ -63,101 +74,208 @@ class TurnInference {
       this.#end(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
       spans.add('', turn);
     }
-    for (const { requests, entries, to } of attempts.filter((attempt) => !this.#used.has(attempt))) {
+    for (const { requests, entries, to } of attempts.filter(
+      (attempt) => !this.#used.has(attempt),
+    )) {
       const [{ at, line }] = requests;
       if (spans.touching('', at).length > 0) continue;
       const { process, key } = activity;
-      const turn: Turn = { asker: process, process, key, isInferred: true, asked: { at, line }, earliestGrant: at, from: at, to };
+      const turn: Turn = {
+        asker: process,
+        process,
+        key,
+        isInferred: true,
+        asked: { at, line },
+        earliestGrant: at,
+        from: at,
+        to,
+      };
       // A copy may take the lock, and find no work.
-      const isGranted = entries.some((entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply);
-      if (isGranted) this.#end(Object.assign(turn, { grantedAt: to }), to, Math.max(...entries.map((entry) => entry.to)), activity);
-      else this.#add(turn);
+      const isGranted = entries.some(
+        (entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply,
+      );
+      if (isGranted) {
+        this.#end(
+          Object.assign(turn, { grantedAt: to }),
+          to,
+          Math.max(...entries.map((entry) => entry.to)),
+          activity,
+        );
+      } else {
+        this.#add(turn);
+      }
     }
   }
 
-  /** `earlier`: the attempts that may have led to the hold. @returns `previous` if the hold belongs to that turn */
-  #turnOf(hold: HeldTurn, previous: HeldTurn | undefined, earlier: readonly Attempt[], activity: KeyActivity): HeldTurn {
+  /**
+   * `earlier`: the attempts that may have led to the hold.
+   * @returns `previous` if the hold belongs to that turn
+   */
+  #turnOf(
+    hold: HeldTurn,
+    previous: HeldTurn | undefined,
+    earlier: readonly Attempt[],
+    activity: KeyActivity,
+  ): HeldTurn {
     const { process, key } = activity;
     const { at } = hold.entered;
     const grants = earlier.filter(({ entries }) => entries.some((entry) => mayRelyOn(entry, at)));
     const isBeside = previous !== undefined && previous.to > at;
-    const grant = grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
-    const isUnreleased = previous && !this.#releaseAfter(previous, previous.entered.at, at, activity) && !this.#deathAfter(previous, at);
-    if (!grant && isUnreleased && this.#continues(previous, hold, activity))
+    const grant =
+      grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
+    const isUnreleased =
+      previous &&
+      !this.#releaseAfter(previous, previous.entered.at, at, activity) &&
+      !this.#deathAfter(previous, at);
+    if (!grant && isUnreleased && this.#continues(previous, hold, activity)) {
       return Object.assign(
         previous,
-        hold.to >= previous.to && { exited: hold.exited, died: hold.died, confirmedAt: hold.confirmedAt ?? at, to: hold.to },
+        hold.to >= previous.to && {
+          exited: hold.exited,
+          died: hold.died,
+          confirmedAt: hold.confirmedAt ?? at,
+          to: hold.to,
+        },
       );
+    }
 
-    // Without a release, the hold may be further work under a grant that has run out. That is an overrun, and no attempt.
+    // Without a release, the hold may be further work under a grant that has run out. That is an
+    // overrun, and no attempt.
     const isNewAttempt = (!isUnreleased || isBeside) && !this.#isHandedOver(hold, key);
     const attempt = grant ?? (isNewAttempt ? earlier.at(-1) : undefined);
-    const turn: HeldTurn = { ...hold, asker: isBeside ? hold.asker : process, key, isInferred: true };
+    const turn: HeldTurn = {
+      ...hold,
+      asker: isBeside ? hold.asker : process,
+      key,
+      isInferred: true,
+    };
     if (!attempt) return turn;
     this.#used.add(attempt);
     const [{ at: from, line }] = attempt.requests;
-    const grantedAt = attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
+    const grantedAt =
+      attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
   /** Whether a hold without a grant of its own is further work of that turn. */
-  #continues(previous: HeldTurn, { key: work, from: at }: HeldTurn, { key, process }: KeyActivity): boolean {
+  #continues(
+    previous: HeldTurn,
+    { key: work, from: at }: HeldTurn,
+    { key, process }: KeyActivity,
+  ): boolean {
     const { entries, turns } = this.#evidence;
-    if (turns.ofProcess(process, at, at).some((other) => other.key === work && other.from < at && other.to > at)) return false;
+    if (
+      turns
+        .ofProcess(process, at, at)
+        .some((other) => other.key === work && other.from < at && other.to > at)
+    ) {
+      return false;
+    }
     const present = entries.ofKey(key, at);
-    if (present.some(({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG)) return true;
-    const isWatched = entries.stores.every((store) => entries.watchedSince(store, at) <= previous.from);
-    return this.#lock.tenure === 'term' && isWatched && present.every(({ owner }) => owner !== undefined && owner !== process);
+    if (
+      present.some(
+        ({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG,
+      )
+    ) {
+      return true;
+    }
+    const isWatched = entries.stores.every(
+      (store) => entries.watchedSince(store, at) <= previous.from,
+    );
+    return (
+      this.#lock.tenure === 'term' &&
+      isWatched &&
+      present.every(({ owner }) => owner !== undefined && owner !== process)
+    );
   }
 
-  /** A sender may take the lock for a job that another copy works on. Then the sender has a grant, and no hold. */
+  /**
+   * A sender may take the lock for a job that another copy works on. Then the sender has a grant,
+   * and no hold.
+   */
   #isHandedOver({ process, from: at }: HeldTurn, key: string): boolean {
     const { entries, turns } = this.#evidence;
     return entries.ofKey(key, at - BACKOFF, at).some((entry) => {
       const { owner = process, created, to } = entry;
-      return owner !== process && !created.queued && mayRelyOn(entry, at) && turns.ofProcess(owner, created.earliestAt, to).length === 0;
+      return (
+        owner !== process &&
+        !created.queued &&
+        mayRelyOn(entry, at) &&
+        turns.ofProcess(owner, created.earliestAt, to).length === 0
+      );
     });
   }
 
-  /** The request that gave up the grant that the turn had at `heldAt`, or else the first one that tried to. */
-  #releaseAfter(turn: Turn, heldAt: Nanos, before: Nanos, activity: KeyActivity): Exchange | undefined {
+  /**
+   * The request that gave up the grant that the turn had at `heldAt`, or else the first one that
+   * tried to.
+   */
+  #releaseAfter(
+    turn: Turn,
+    heldAt: Nanos,
+    before: Nanos,
+    activity: KeyActivity,
+  ): Exchange | undefined {
     const grant = lastGrantOf(activity, heldAt);
     const removal = grant && releaseOf(grant)?.exchange;
     if (removal && removal.at <= before && removal.at >= heldAt) return removal;
     // Any transaction ends with COMMIT, and only the lock's own releases it.
-    const ownConnection = lockNameOf(turn.key) && grant?.created.ephemeral ? grant.created.exchange?.connection : undefined;
+    const ownConnection =
+      lockNameOf(turn.key) && grant?.created.ephemeral
+        ? grant.created.exchange?.connection
+        : undefined;
     const isRelease = ({ shape, unlocks, connection }: Exchange): boolean =>
-      unlocks === true || (this.#releases.has(shape) && connection === (ownConnection ?? connection));
+      unlocks === true ||
+      (this.#releases.has(shape) && connection === (ownConnection ?? connection));
     const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
     return firstRequestOf(activity, Math.max(heldAt, since), before, isRelease);
   }
 
-  /** A turn with a grant ends with its release. Without one, the copy may still be busy under its lock, or keep it on purpose. */
+  /**
+   * A turn with a grant ends with its release. Without one, the copy may still be busy under its
+   * lock, or keep it on purpose.
+   */
   #end(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
     const release = this.#releaseAfter(turn, heldAt, next, activity);
     const keptUntil = lastGrantOf(activity, heldAt)?.to ?? turn.to;
-    const unreleased = Math.min(keptUntil, this.#lock.tenure === 'work' ? turn.to + BACKOFF : NEVER);
-    turn.to = Math.max(turn.to, Math.min(next, release ? settledAt(release, this.#evidence.traffic) : unreleased));
+    const unreleased = Math.min(
+      keptUntil,
+      this.#lock.tenure === 'work' ? turn.to + BACKOFF : NEVER,
+    );
+    turn.to = Math.max(
+      turn.to,
+      Math.min(next, release ? settledAt(release, this.#evidence.traffic) : unreleased),
+    );
     this.#add(Object.assign(turn, release && { release }));
   }
 
   #deathAfter({ process, from }: Turn, until: Nanos): Moment | undefined {
-    return this.#evidence.turns.deaths.find(({ contender, at }) => contender === process && at > from && at <= until);
+    return this.#evidence.turns.deaths.find(
+      ({ contender, at }) => contender === process && at > from && at <= until,
+    );
   }
 
   #add(turn: Turn): void {
     const died = this.#deathAfter(turn, turn.to);
-    this.all.push(Object.assign(turn, died && { died: { at: died.at, line: died.line }, to: died.at }));
+    this.all.push(
+      Object.assign(turn, died && { died: { at: died.at, line: died.line }, to: died.at }),
+    );
   }
 }
 
 /** Call it after the last line, since a change may be recorded after the hold that it granted. */
-export const inferTurns = (lock: FoundLock, processes: readonly string[], evidence: Evidence): void => {
+export const inferTurns = (
+  lock: FoundLock,
+  processes: readonly string[],
+  evidence: Evidence,
+): void => {
   const { turns, entries } = evidence;
   const { held } = turns;
   const serverKeys = serverKeysOf(held, lock, entries);
   const inference = new TurnInference(lock, evidence);
-  if (!lock.isQueue) for (const activity of activitiesOf(processes, serverKeys, evidence)) inference.add(activity);
+  if (!lock.isQueue) {
+    for (const activity of activitiesOf(processes, serverKeys, evidence)) inference.add(activity);
+  }
   const { all, ofHold } = inference;
   for (const hold of held.filter((one) => !ofHold.has(one))) {
     const turn = { ...hold, key: serverKeys.get(hold) ?? hold.key, isInferred: true } as const;

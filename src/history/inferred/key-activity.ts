@@ -24,12 +24,19 @@ export interface Evidence {
   readonly traffic: Traffic;
 }
 
-/** The keys that a request has changed, or that it names: whole, by their beginning, or by a place in their queue. */
+/**
+ * The keys that a request has changed, or that it names: whole, by their beginning, or by a place
+ * in their queue.
+ */
 const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
   const named = (request.keys ?? []).flatMap((name) =>
-    name.endsWith('…') ? [...known].filter((key) => namesKey(request, key)) : [name, name.replace(/\/[^/]*$/, '')],
+    name.endsWith('…')
+      ? [...known].filter((key) => namesKey(request, key))
+      : [name, name.replace(/\/[^/]*$/, '')],
   );
-  return new Set([...named, ...request.changes.map(({ key }) => key)].filter((key) => known.has(key)));
+  return new Set(
+    [...named, ...request.changes.map(({ key }) => key)].filter((key) => known.has(key)),
+  );
 };
 
 export const activitiesOf = (
@@ -39,7 +46,13 @@ export const activitiesOf = (
 ): KeyActivity[] => {
   const activities = new Map<string, KeyActivity>();
   const activityOf = (process: string, key: string): KeyActivity => {
-    const activity = activities.get(`${process} ${key}`) ?? { process, key, requests: [], entries: [], holds: [] };
+    const activity = activities.get(`${process} ${key}`) ?? {
+      process,
+      key,
+      requests: [],
+      entries: [],
+      holds: [],
+    };
     activities.set(`${process} ${key}`, activity);
     return activity;
   };
@@ -47,9 +60,14 @@ export const activitiesOf = (
   // A statement of PostgreSQL, or a request about a session, names no key.
   const hasOneKey = keys.size === 1 && serverKeys.size === turns.held.length;
   for (const [hold, key] of serverKeys) activityOf(hold.process, key).holds.push(hold);
-  for (const entry of entries.all) if (entry.owner !== undefined) activityOf(entry.owner, entry.key).entries.push(entry);
-  for (const request of processes.flatMap((process) => traffic.lockRequestsOf(process, 0, NEVER)))
-    for (const key of hasOneKey ? keys : keysOf(request, keys)) activityOf(request.by, key).requests.push(request);
+  for (const entry of entries.all) {
+    if (entry.owner !== undefined) activityOf(entry.owner, entry.key).entries.push(entry);
+  }
+  for (const request of processes.flatMap((process) => traffic.lockRequestsOf(process, 0, NEVER))) {
+    for (const key of hasOneKey ? keys : keysOf(request, keys)) {
+      activityOf(request.by, key).requests.push(request);
+    }
+  }
   return [...activities.values()];
 };
 
@@ -66,7 +84,12 @@ export const firstRequestOf = (
   to: Nanos,
   fits: (request: Exchange) => boolean,
 ): Exchange | undefined => {
-  for (let index = countBefore(requests, from), request = requests[index]; request && request.at <= to; request = requests[++index])
+  for (
+    let index = countBefore(requests, from), request = requests[index];
+    request && request.at <= to;
+    request = requests[++index]
+  ) {
     if (fits(request)) return request;
+  }
   return undefined;
 };

@@ -1,7 +1,12 @@
-/** Decides whether a baseline file covers a scenario. A scenario that came with an upgrade must not fail a nightly job. */
+/**
+ * Decides whether a baseline file covers a scenario. A scenario that came with an upgrade must not
+ * fail a nightly job.
+ */
 import type { RunResult } from '../../model/verdict.ts';
 
-/** The scenarios of the first releases, which every baseline file covers. Never add to this list. */
+/**
+ * The scenarios of the first releases, which every baseline file covers. Never add to this list.
+ */
 const FIRST: ReadonlySet<string> = new Set([
   'baseline',
   'client-clock-jump',
@@ -58,7 +63,9 @@ const FIRST: ReadonlySet<string> = new Set([
   'split-brain-min-replicas',
 ]);
 
-/** The scenarios that were added before baseline files had a record of them. Never add to this list. */
+/**
+ * The scenarios that were added before baseline files had a record of them. Never add to this list.
+ */
 const BEFORE_RECORDS: ReadonlySet<string> = new Set([
   'aof-restart',
   'aof-slow-disk',
@@ -81,19 +88,30 @@ export interface BuiltIns {
 }
 
 /**
- * - `covered`: the scenario existed when the file was written. Only the file's entries are accepted.
+ * - `covered`: the scenario existed when the file was written. Only the file's entries are
+ *   accepted.
  * - `newer`: it came with an upgrade, and fails nothing.
- * - `undated`: the file has no record, and may be older than the scenario. Overruns and limits of the lock's kind are accepted, but no bug.
+ * - `undated`: the file has no record, and may be older than the scenario. Overruns and limits of
+ *   the lock's kind are accepted, but no bug.
  */
 export type ScenarioAge = 'covered' | 'newer' | 'undated';
 
-/** `recorded`: the scenarios that the file lists as known. The user's own scenarios and the built-in locks are always covered. */
+/**
+ * `recorded`: the scenarios that the file lists as known. The user's own scenarios and the built-in
+ * locks are always covered.
+ */
 export const scenarioAge = (
   { scenario, lock }: Pick<RunResult, 'scenario' | 'lock'>,
   recorded: readonly string[] | undefined,
   builtIns: BuiltIns,
 ): ScenarioAge => {
-  if (!builtIns.scenarios.includes(scenario) || builtIns.locks.includes(lock) || FIRST.has(scenario)) return 'covered';
+  if (
+    !builtIns.scenarios.includes(scenario) ||
+    builtIns.locks.includes(lock) ||
+    FIRST.has(scenario)
+  ) {
+    return 'covered';
+  }
   if (recorded) return recorded.includes(scenario) ? 'covered' : 'newer';
   return BEFORE_RECORDS.has(scenario) ? 'undated' : 'newer';
 };

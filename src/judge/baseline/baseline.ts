@@ -1,4 +1,7 @@
-/** The baseline of accepted failures: how it changes the expectation of a run, and how runs update it. */
+/**
+ * The baseline of accepted failures: how it changes the expectation of a run, and how runs update
+ * it.
+ */
 import { UsageError } from '../../model/errors.ts';
 import type { AcceptedByFault, Expectation, Violation } from '../../model/expectation.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
@@ -13,7 +16,10 @@ export interface Accepted {
   readonly lock: string;
   /** Undefined: on all servers. */
   readonly topology?: string;
-  /** The accepted results, in the words of `--expect`. Older files have an empty list for a scenario that is only known. */
+  /**
+   * The accepted results, in the words of `--expect`. Older files have an empty list for a scenario
+   * that is only known.
+   */
   readonly accepts: readonly string[];
   /** Empty until the user writes one. */
   readonly reason: string;
@@ -26,7 +32,10 @@ export type RunIdentity = Pick<RunResult, 'scenario' | 'lock' | 'topology'>;
 /** Names are compared without case. */
 const isSame = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
 
-/** Matches names of built-in locks. Commands and paths are case-sensitive, so that `Worker.py` and `worker.py` differ. */
+/**
+ * Matches names of built-in locks. Commands and paths are case-sensitive, so that `Worker.py` and
+ * `worker.py` differ.
+ */
 const NAME = /^[a-z\d-]+$/;
 
 const isAbout = ({ scenario, lock, topology }: RunIdentity, entry: Accepted): boolean =>
@@ -34,7 +43,10 @@ const isAbout = ({ scenario, lock, topology }: RunIdentity, entry: Accepted): bo
   (NAME.test(lock) ? isSame(entry.lock, lock) : entry.lock === lock) &&
   (entry.topology === undefined || isSame(entry.topology, topology));
 
-/** The expectation of a run, and that of the reference lock, which the replay of an old run may lack. */
+/**
+ * The expectation of a run, and that of the reference lock, which the replay of an old run may
+ * lack.
+ */
 interface PlannedOutcome {
   readonly expectation: Expectation;
   readonly story?: Story;
@@ -48,7 +60,12 @@ interface Addition extends AcceptedByFault {
 
 type Violations = Extract<Expectation, { readonly kind: 'violations' }>;
 
-const UNAVAILABLE: Violations = { kind: 'violations', required: [], allowed: [], orUnavailable: true };
+const UNAVAILABLE: Violations = {
+  kind: 'violations',
+  required: [],
+  allowed: [],
+  orUnavailable: true,
+};
 
 const widened = (own: Expectation, addition: Addition, why: string): Expectation => {
   if (own.kind === 'any') return own;
@@ -61,7 +78,10 @@ const widened = (own: Expectation, addition: Addition, why: string): Expectation
     required: [],
     allowed: [...required, ...allowed],
     ...(orUnavailable && { orUnavailable }),
-    accepted: { violations: [...(accepted?.violations ?? []), ...addition.violations], ...(unavailable && { unavailable }) },
+    accepted: {
+      violations: [...(accepted?.violations ?? []), ...addition.violations],
+      ...(unavailable && { unavailable }),
+    },
     why,
   };
 };
@@ -73,8 +93,12 @@ export const acceptingLosses = (planned: PlannedOutcome, why: string): Expectati
 const OVERRUN: Violation = { check: 'mutual-exclusion', class: 'overrun' };
 
 /** Accepts an overrun, and the failures that no lock of this kind can avoid. */
-export const acceptingLimits = ({ expectation, reference }: PlannedOutcome, why: string): Expectation => {
-  const isAvoidable = !reference || (reference.expectation.kind === 'violations' && reference.expectation.avoidable);
+export const acceptingLimits = (
+  { expectation, reference }: PlannedOutcome,
+  why: string,
+): Expectation => {
+  const isAvoidable =
+    !reference || (reference.expectation.kind === 'violations' && reference.expectation.avoidable);
   const limits = isAvoidable ? { violations: [] } : failuresOfEveryLock(reference.expectation);
   return widened(expectation, { ...limits, violations: [...limits.violations, OVERRUN] }, why);
 };
@@ -89,31 +113,57 @@ const lossesIn = ({ reference, story }: PlannedOutcome): readonly Violation[] =>
 const accepting = (planned: PlannedOutcome, words: string, why: string): Expectation => {
   const named = parseExpect(words);
   if (named.kind === 'any') return acceptingLosses(planned, why);
-  if (named.kind === 'unavailable') return widened(planned.expectation, { violations: [], orUnavailable: true }, why);
-  return widened(planned.expectation, { violations: named.anyOf ? lossesIn(planned) : named.required }, why);
+  if (named.kind === 'unavailable') {
+    return widened(planned.expectation, { violations: [], orUnavailable: true }, why);
+  }
+  return widened(
+    planned.expectation,
+    { violations: named.anyOf ? lossesIn(planned) : named.required },
+    why,
+  );
 };
 
-/** Accepts failures that every lock of this kind has only in some runs. The runs that wrote the baseline may have missed them. */
+/**
+ * Accepts failures that every lock of this kind has only in some runs. The runs that wrote the
+ * baseline may have missed them.
+ */
 const acceptingOccasional = ({ expectation, reference }: PlannedOutcome): Expectation => {
   const ofEveryLock = reference?.expectation;
-  if (ofEveryLock?.kind !== 'violations' || ofEveryLock.required.length > 0 || ofEveryLock.allowed.length === 0) return expectation;
+  if (
+    ofEveryLock?.kind !== 'violations' ||
+    ofEveryLock.required.length > 0 ||
+    ofEveryLock.allowed.length === 0
+  ) {
+    return expectation;
+  }
   return widened(expectation, { violations: ofEveryLock.allowed }, ofEveryLock.why ?? '');
 };
 
 /** Accepts the failures that the entries name, if a fault caused them. */
-export const withAccepted = (planned: PlannedOutcome, run: RunIdentity, baseline: readonly Accepted[]): Expectation =>
+export const withAccepted = (
+  planned: PlannedOutcome,
+  run: RunIdentity,
+  baseline: readonly Accepted[],
+): Expectation =>
   baseline
     .filter((entry) => isAbout(run, entry))
     .flatMap(({ accepts, reason }) => accepts.map((words) => [words, reason] as const))
-    .reduce((expectation, [words, reason]) => accepting({ ...planned, expectation }, words, reason), acceptingOccasional(planned));
+    .reduce(
+      (expectation, [words, reason]) => accepting({ ...planned, expectation }, words, reason),
+      acceptingOccasional(planned),
+    );
 
 /** The violations that count. Violations that belong to an overlap are left out beside it. */
-const violationsIn = (checks: readonly CheckResult[]): readonly (Violation & Pick<Finding, 'withoutFault'>)[] => {
+const violationsIn = (
+  checks: readonly CheckResult[],
+): readonly (Violation & Pick<Finding, 'withoutFault'>)[] => {
   const failed = checks.filter(({ name, verdict }) => verdict === 'fail' && isSafetyCheck(name));
   const overlapped = failed.some(({ name }) => name === 'mutual-exclusion');
   return failed.flatMap(({ name, findings }) => {
     const counting = findings.filter(({ counts }) => counts);
-    return counting.length === 0 ? [{ check: name }] : counting.filter(({ ofOverlap }) => !(overlapped && ofOverlap));
+    return counting.length === 0
+      ? [{ check: name }]
+      : counting.filter(({ ofOverlap }) => !(overlapped && ofOverlap));
   });
 };
 
@@ -128,7 +178,8 @@ export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
   if (verdict === 'unavailable') return ['unavailable'];
   if (verdict !== 'violated') return [];
   const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
-    verdict === 'fail' && (name === 'thresholds' || (!isSafetyCheck(name) && findings.some(({ breach }) => breach)));
+    verdict === 'fail' &&
+    (name === 'thresholds' || (!isSafetyCheck(name) && findings.some(({ breach }) => breach)));
   const byFault = violationsIn(checks).filter(({ withoutFault }) => !withoutFault);
   return [
     ...new Set(byFault.map((violation) => `violated:${violationInWords(violation)}`)),
@@ -137,19 +188,25 @@ export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
 };
 
 const isSettled = ({ verdict, failure }: RunResult): boolean =>
-  failure === undefined && (verdict === 'holds' || verdict === 'violated' || verdict === 'unavailable');
+  failure === undefined &&
+  (verdict === 'holds' || verdict === 'violated' || verdict === 'unavailable');
 
 const shows = (run: RunResult, { accepts }: Accepted): boolean =>
-  acceptable(run).some((found) => accepts.some((words) => words === 'any' || found === words || found.startsWith(`${words}:`)));
+  acceptable(run).some((found) =>
+    accepts.some((words) => words === 'any' || found === words || found.startsWith(`${words}:`)),
+  );
 
-export const hasEntry = (baseline: readonly Accepted[], run: RunIdentity): boolean => baseline.some((entry) => isAbout(run, entry));
+export const hasEntry = (baseline: readonly Accepted[], run: RunIdentity): boolean =>
+  baseline.some((entry) => isAbout(run, entry));
 
 /** Entries that are not needed any more: all their runs finished without an accepted failure. */
 export const outgrown = (baseline: readonly Accepted[], runs: readonly RunResult[]): Accepted[] =>
   baseline.filter((entry) => {
     const entryRuns = runs.filter((run) => isAbout(run, entry));
     return (
-      entry.accepts.length > 0 && entryRuns.length > 0 && entryRuns.every((run) => isSettled(run) && run.asExpected && !shows(run, entry))
+      entry.accepts.length > 0 &&
+      entryRuns.length > 0 &&
+      entryRuns.every((run) => isSettled(run) && run.asExpected && !shows(run, entry))
     );
   });
 
@@ -162,8 +219,9 @@ export interface BuiltInNames {
 }
 
 /**
- * Entries that match these runs except for one unknown name, which was renamed or mistyped. A custom name may just not be part of this command, so that
- * it is only reported if a run failed without a matching entry.
+ * Entries that match these runs except for one unknown name, which was renamed or mistyped. A
+ * custom name may just not be part of this command, so that it is only reported if a run failed
+ * without a matching entry.
  */
 export const strays = (
   baseline: readonly Accepted[],
@@ -171,15 +229,18 @@ export const strays = (
   { scenarios, locks, requestedScenarios }: BuiltInNames,
 ): Accepted[] => {
   const failsUnlisted = (run: RunResult): boolean => !run.asExpected && !hasEntry(baseline, run);
-  const has = (names: readonly string[], name: string): boolean => names.some((one) => isSame(one, name));
+  const has = (names: readonly string[], name: string): boolean =>
+    names.some((one) => isSame(one, name));
   const onlyBuiltIns = requestedScenarios.every((name) => has(scenarios, name));
   return baseline.filter((entry) => {
     if (runs.some((run) => isAbout(run, entry))) return false;
     const ofItsLock = runs.filter((run) => isAbout(run, { ...entry, scenario: run.scenario }));
     const ofItsScenario = runs.filter((run) => isAbout(run, { ...entry, lock: run.lock }));
     return (
-      (!has([...scenarios, ...requestedScenarios], entry.scenario) && ofItsLock.some((run) => onlyBuiltIns || failsUnlisted(run))) ||
-      (!has(locks, entry.lock) && ofItsScenario.some((run) => NAME.test(entry.lock) || failsUnlisted(run)))
+      (!has([...scenarios, ...requestedScenarios], entry.scenario) &&
+        ofItsLock.some((run) => onlyBuiltIns || failsUnlisted(run))) ||
+      (!has(locks, entry.lock) &&
+        ofItsScenario.some((run) => NAME.test(entry.lock) || failsUnlisted(run)))
     );
   });
 };
@@ -199,14 +260,22 @@ interface UpdateOptions {
   readonly isUncovered: (run: RunResult) => boolean;
 }
 
-/** Updates all entries by these runs, and appends new ones. Entries without conclusive runs stay unchanged. */
+/**
+ * Updates all entries by these runs, and appends new ones. Entries without conclusive runs stay
+ * unchanged.
+ */
 export const updated = (
   baseline: readonly Accepted[],
   runs: readonly RunResult[],
   { date, reason, isUncovered }: UpdateOptions,
 ): BaselineChange[] => {
   const obsolete = outgrown(baseline, runs);
-  const failed = runs.filter((run) => (!run.asExpected || isUncovered(run)) && run.failure === undefined && acceptable(run).length > 0);
+  const failed = runs.filter(
+    (run) =>
+      (!run.asExpected || isUncovered(run)) &&
+      run.failure === undefined &&
+      acceptable(run).length > 0,
+  );
   const merged = (entry: Accepted): Accepted => {
     const newFailures = failed.filter((run) => isAbout(run, entry));
     const accepts = [...new Set([...entry.accepts, ...newFailures.flatMap(acceptable)])];
@@ -216,10 +285,14 @@ export const updated = (
   const added: Accepted[] = [];
   for (const run of failed) {
     const { scenario, lock, topology } = run;
-    if (!hasEntry([...baseline, ...added], run)) added.push(merged({ scenario, lock, topology, accepts: [], reason, date }));
+    if (!hasEntry([...baseline, ...added], run)) {
+      added.push(merged({ scenario, lock, topology, accepts: [], reason, date }));
+    }
   }
   return [
-    ...baseline.map((before) => (obsolete.includes(before) ? { before } : { before, after: merged(before) })),
+    ...baseline.map((before) =>
+      obsolete.includes(before) ? { before } : { before, after: merged(before) },
+    ),
     ...added.map((after) => ({ after })),
   ];
 };
@@ -228,7 +301,10 @@ export const updated = (
 export const checkAccepts = (words: string, where: string): string => {
   const text = words.trim().toLowerCase();
   parseExpect(text, `${where}: "${words}"`);
-  if (text === 'holds')
-    throw new UsageError(`${where}: "${words}": a lock that holds has no failure to accept`, { hint: 'Remove the entry.' });
+  if (text === 'holds') {
+    throw new UsageError(`${where}: "${words}": a lock that holds has no failure to accept`, {
+      hint: 'Remove the entry.',
+    });
+  }
   return text;
 };

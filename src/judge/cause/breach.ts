@@ -7,15 +7,26 @@ import { BREACHES } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 
-export const isUngranted = ({ name }: Breach): boolean => BREACHES[name].duty === 'enter only on a grant';
+export const isUngranted = ({ name }: Breach): boolean =>
+  BREACHES[name].duty === 'enter only on a grant';
 
 /** The last of a breach's contenders is the one that it harmed. */
-const endedLockOf = (hold: Hold, next: Hold, { breach, contenders }: Finding, turns: Turns): boolean => {
+const endedLockOf = (
+  hold: Hold,
+  next: Hold,
+  { breach, contenders }: Finding,
+  turns: Turns,
+): boolean => {
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
-  const last = Math.max(...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at));
-  return last >= (isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt)) && last <= next.enterAt;
+  const last = Math.max(
+    ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
+  );
+  return (
+    last >= (isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt)) &&
+    last <= next.enterAt
+  );
 };
 
 export const breachBehind = (

@@ -8,7 +8,13 @@ import { hasOneHolder } from '../../model/contract.ts';
 import type { EventOf } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { ASSUMED_LEASE, RECORDING_LAG, ROUND_TRIP, renewalInterval, WAKING_TIME } from '../../model/tolerances.ts';
+import {
+  ASSUMED_LEASE,
+  RECORDING_LAG,
+  ROUND_TRIP,
+  renewalInterval,
+  WAKING_TIME,
+} from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import { serverFreezes } from '../checkers/hold-ups.ts';
@@ -21,13 +27,19 @@ import { type Reconnection, reconnectionOf } from './reconnections.ts';
 import { type Removal, removalsOf } from './removals.ts';
 import type { UngrantedEntry } from './ungranted-entries.ts';
 
-/** What happened to the earlier holder's key: its server was replaced, or nodes lost it and granted the lock again. */
+/**
+ * What happened to the earlier holder's key: its server was replaced, or nodes lost it and granted
+ * the lock again.
+ */
 type KeyFate = Failover | { readonly kind: 'keys-lost'; readonly losses: readonly KeyLoss[] };
 
 export interface Holders {
   readonly earlier: Holder;
   readonly later: Holder;
-  /** It decides whether a fault excuses the overlap, also if a mistake of the lock is named as the cause. */
+  /**
+   * It decides whether a fault excuses the overlap, also if a mistake of the lock is named as the
+   * cause.
+   */
   readonly keyFate: KeyFate | undefined;
   /** The earlier holder's lock ended with its connection, and it worked on with a new one. */
   readonly reconnection: Reconnection | undefined;
@@ -46,7 +58,15 @@ interface Overrun {
 /** The causes of an overlap whose two grants are recorded. */
 export type CauseWithGrants =
   | KeyFate
-  | { readonly kind: 'expired-grant' | 'one-key' | 'same-token' | 'minority' | 'undetermined' | 'unexplained' }
+  | {
+      readonly kind:
+        | 'expired-grant'
+        | 'one-key'
+        | 'same-token'
+        | 'minority'
+        | 'undetermined'
+        | 'unexplained';
+    }
   | { readonly kind: 'early-release'; readonly at: Nanos }
   | Overrun
   | { readonly kind: 'stolen-key'; readonly theft: KeyTheft }
@@ -59,8 +79,15 @@ export type CauseWithGrants =
 export type CauseWithoutGrants =
   | { readonly kind: 'self-driven' | 'late-entry' | 'unrecorded' }
   | { readonly kind: 'error-as-grant'; readonly contender: string; readonly entry: UngrantedEntry }
-  /** A program entered without a key on any server. It had been acquiring between `from` and `to`. */
-  | { readonly kind: 'entry-without-key'; readonly contender: string; readonly from: Nanos; readonly to: Nanos };
+  /**
+   * A program entered without a key on any server. It had been acquiring between `from` and `to`.
+   */
+  | {
+      readonly kind: 'entry-without-key';
+      readonly contender: string;
+      readonly from: Nanos;
+      readonly to: Nanos;
+    };
 
 export type Cause = (CauseWithGrants & Holders) | CauseWithoutGrants;
 
@@ -73,7 +100,8 @@ export const isDiagnosed = (finding: Finding): finding is DiagnosedOverlap => 'c
 
 export const hasHolders = (cause: Cause): cause is CauseWithGrants & Holders => 'earlier' in cause;
 
-export const reconnectionIn = (cause: Cause): Reconnection | undefined => (hasHolders(cause) ? cause.reconnection : undefined);
+export const reconnectionIn = (cause: Cause): Reconnection | undefined =>
+  hasHolders(cause) ? cause.reconnection : undefined;
 
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
@@ -82,7 +110,12 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
     if (!hold.grant) return undefined;
     const leaseEnd = leaseEndAt(hold.grant, overlap.entering.enterAt);
     // The time to live that was taken for its lease may be a mere clean-up.
-    return holderOf(hold, hold.grant, Number.isFinite(leaseEnd) ? Math.min(leaseEnd, lapseOf(hold, facts.run)) : leaseEnd, facts);
+    return holderOf(
+      hold,
+      hold.grant,
+      Number.isFinite(leaseEnd) ? Math.min(leaseEnd, lapseOf(hold, facts.run)) : leaseEnd,
+      facts,
+    );
   };
   const [earlier, later] = [holderIn(overlap.earlier), holderIn(overlap.later)];
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
@@ -97,14 +130,20 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   return { ...holders, ...causeWithGrants(finding, holders, facts) };
 };
 
-const causeWithoutGrants = ({ class: name, overlap: { inside, entering } }: OverlapFinding, facts: Facts): CauseWithoutGrants => {
+const causeWithoutGrants = (
+  { class: name, overlap: { inside, entering } }: OverlapFinding,
+  facts: Facts,
+): CauseWithoutGrants => {
   for (const hold of [inside, entering]) {
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
   if (name === 'overrun') return { kind: 'late-entry' };
-  const { contender, keylessSince, enterAt } = inside.keylessSince === undefined ? entering : inside;
-  return keylessSince === undefined ? { kind: 'unrecorded' } : { kind: 'entry-without-key', contender, from: keylessSince, to: enterAt };
+  const { contender, keylessSince, enterAt } =
+    inside.keylessSince === undefined ? entering : inside;
+  return keylessSince === undefined
+    ? { kind: 'unrecorded' }
+    : { kind: 'entry-without-key', contender, from: keylessSince, to: enterAt };
 };
 
 /** In a replicated quorum, no single server's loss frees the lock. */
@@ -113,30 +152,48 @@ const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | unde
   const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
   if (shared.length === 0) return failoverBetween(earlier, later, facts);
   const losses = shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
-  // A node may let another holder into a shared key, or replace a leader's record, although the key is still there.
+  // A node may let another holder into a shared key, or replace a leader's record, although the key
+  // is still there.
   const { contract } = facts.run;
-  const mayHaveKey = (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
+  const mayHaveKey =
+    (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
   return mayHaveKey ? undefined : { kind: 'keys-lost', losses };
 };
 
 /** Whether a fault removed the key, or replaced the server that had it. */
 export const wasKeyLostByFault = ({ keyFate }: Holders): boolean =>
-  keyFate !== undefined && (keyFate.kind === 'failover' || keyFate.losses.some(({ how }) => how !== 'gone' && how !== 'missed'));
+  keyFate !== undefined &&
+  (keyFate.kind === 'failover' ||
+    keyFate.losses.some(({ how }) => how !== 'gone' && how !== 'missed'));
 
-const hasMinority = ({ earlier, later }: Holders): boolean => earlier.votes !== 'enough' || later.votes !== 'enough';
+const hasMinority = ({ earlier, later }: Holders): boolean =>
+  earlier.votes !== 'enough' || later.votes !== 'enough';
 
-const causeWithGrants = ({ class: name }: Finding, holders: Holders, facts: Facts): CauseWithGrants => {
+const causeWithGrants = (
+  { class: name }: Finding,
+  holders: Holders,
+  facts: Facts,
+): CauseWithGrants => {
   if (name === 'expired-grant') return { kind: 'expired-grant' };
   const { earlier, later } = holders;
   const { token, releaseInvokedAt = Number.POSITIVE_INFINITY, releaseConfirmedAt } = earlier.grant;
-  if (Number.isFinite(releaseConfirmedAt) && releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt))
+  if (
+    Number.isFinite(releaseConfirmedAt) &&
+    releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt)
+  ) {
     return { kind: 'early-release', at: releaseInvokedAt };
+  }
   if (name === 'overrun') return overrunOf(holders, facts);
   if (name !== 'chained' && name !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
-  if (token !== '' && token === later.grant.token && !isExplained)
-    return { kind: isOneKey(earlier.hold, earlier.grant, later.grant, facts.run) ? 'one-key' : 'same-token' };
+  if (token !== '' && token === later.grant.token && !isExplained) {
+    return {
+      kind: isOneKey(earlier.hold, earlier.grant, later.grant, facts.run)
+        ? 'one-key'
+        : 'same-token',
+    };
+  }
   const theft = name === 'chained' ? (deletion ?? otherTheftOf(holders, facts)) : undefined;
   return theft ? { kind: 'stolen-key', theft } : splitBrainOf(holders, facts);
 };
@@ -147,21 +204,38 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const lostAt = Number.isFinite(firstLeaseEnd)
     ? earlier.leaseEnd
     : Math.min(lapseOf(earlier.hold, run), timedExpiryOf(earlier.hold, run), later.grant.okAt);
-  const pauses = run.pauses.of(contender).filter((gap) => !gap.program && gap.incarnation === incarnation);
-  const least = renewalInterval(run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE);
-  const holderPause = pauses.find(({ from, to }) => to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - WAKING_TIME);
+  const pauses = run.pauses
+    .of(contender)
+    .filter((gap) => !gap.program && gap.incarnation === incarnation);
+  const least = renewalInterval(
+    run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE,
+  );
+  const holderPause = pauses.find(
+    ({ from, to }) =>
+      to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - WAKING_TIME,
+  );
   return { kind: 'overrun', lostAt, holderPause, serverFreeze: freezeBefore(lostAt, okAt, run) };
 };
 
-/** A freeze of all servers that made a renewing holder miss its renewals. Clients renew after a third of the timeout. */
+/**
+ * A freeze of all servers that made a renewing holder miss its renewals. Clients renew after a
+ * third of the timeout.
+ */
 const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan | undefined => {
   const { timeout, renews, lease, evidence } = run.lock;
-  if (timeout === undefined || (!renews && (lease !== undefined || evidence === 'unseen'))) return undefined;
+  if (timeout === undefined || (!renews && (lease !== undefined || evidence === 'unseen'))) {
+    return undefined;
+  }
   const since = Math.max(grantedAt, lostAt - 2 * nanos(timeout));
-  return serverFreezes(run).findLast((freeze) => longestOf([freeze], since, lostAt) > renewalInterval(nanos(timeout)));
+  return serverFreezes(run).findLast(
+    (freeze) => longestOf([freeze], since, lostAt) > renewalInterval(nanos(timeout)),
+  );
 };
 
-/** The release that removed the earlier holder's key from a node that then granted the lock to the later one. */
+/**
+ * The release that removed the earlier holder's key from a node that then granted the lock to the
+ * later one.
+ */
 const deletionOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft | undefined =>
   keyThefts.find(
     ({ victim, extended, at, nodes }) =>
@@ -172,19 +246,25 @@ const deletionOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft
   );
 
 const otherTheftOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft | undefined =>
-  keyThefts.find(({ victim, extended }) => victim === later.grant || (victim === earlier.grant && extended));
+  keyThefts.find(
+    ({ victim, extended }) => victim === later.grant || (victim === earlier.grant && extended),
+  );
 
 const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   const { earlier, later, keyFate } = holders;
   const { isReplicatedQuorum, grantsNeeded } = facts.run.servers;
   if (isReplicatedQuorum) return circumstantialCause(holders, facts);
   if (keyFate?.kind === 'failover') return keyFate;
-  // A node that granted both had lost a key. It may have lost keys of the later holder too, so their number proves nothing.
-  if (hasMinority(holders) && !(keyFate && earlier.nodes.size >= grantsNeeded)) return { kind: 'minority' };
+  // A node that granted both had lost a key. It may have lost keys of the later holder too, so
+  // their number proves nothing.
+  if (hasMinority(holders) && !(keyFate && earlier.nodes.size >= grantsNeeded)) {
+    return { kind: 'minority' };
+  }
   // The earlier holder had lost its own key, and extended another contender's.
   const { contender, key, okAt } = earlier.grant;
   const theft = facts.keyThefts.find(
-    ({ thief, extended, victim, at }) => extended && thief === contender && victim.key === key && at > okAt && at < later.grant.okAt,
+    ({ thief, extended, victim, at }) =>
+      extended && thief === contender && victim.key === key && at > okAt && at < later.grant.okAt,
   );
   if (theft) return { kind: 'stolen-key', theft };
   return keyFate ?? circumstantialCause(holders, facts);
@@ -194,7 +274,9 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
 const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
   if (facts.run.lock.evidence === 'unseen') {
     const [from, to] = [earlier.grant.okAt, later.grant.okAt];
-    const kill = facts.faults.findLast(({ kind, injectAt }) => effectsOf(kind).losesKeys && injectAt > from && injectAt < to);
+    const kill = facts.faults.findLast(
+      ({ kind, injectAt }) => effectsOf(kind).losesKeys && injectAt > from && injectAt < to,
+    );
     if (kill) return { kind: 'server-killed', kill };
     const apart = Math.abs(to - from);
     if (apart < ROUND_TRIP && hasOneHolder(facts.run.contract)) return { kind: 'race', apart };
@@ -202,5 +284,7 @@ const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWi
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
   const observation = keyNowhere([earlier, later], facts);
-  return observation ? { kind: 'key-never-set', observedAt: observation.at } : { kind: 'unexplained' };
+  return observation
+    ? { kind: 'key-never-set', observedAt: observation.at }
+    : { kind: 'unexplained' };
 };

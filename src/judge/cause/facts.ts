@@ -1,4 +1,7 @@
-/** Conclusions from the whole record that several causes and explanations share. Ask after the last line. */
+/**
+ * Conclusions from the whole record that several causes and explanations share. Ask after the last
+ * line.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseOf } from '../../history/held-key.ts';
@@ -10,7 +13,10 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
 
-/** A release or an extension that hit another contender's key: the `Theft`s of one request, joined over its nodes. */
+/**
+ * A release or an extension that hit another contender's key: the `Theft`s of one request, joined
+ * over its nodes.
+ */
 export interface KeyTheft {
   readonly thief: string;
   readonly extended: boolean;
@@ -55,7 +61,9 @@ export class Facts {
   get renews(): boolean {
     const { run } = this;
     const wasRenewed = (hold: Hold): boolean =>
-      (hold.grant !== undefined && (hold.grant.extensions.length > 0 || lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd)) ||
+      (hold.grant !== undefined &&
+        (hold.grant.extensions.length > 0 ||
+          lastSeenAlive(hold, run) > hold.grant.firstLeaseEnd)) ||
       (leaseOf(hold, run)?.renewals.length ?? 0) > 0;
     this.#renews ??= run.lock.renews || run.holds.all.some(wasRenewed);
     return this.#renews;
@@ -68,13 +76,18 @@ export class Facts {
     );
   }
 
-  /** A fault of servers that began or ended between `from` and `to`. In a handover, the old primary stops at a moment that no line records. */
+  /**
+   * A fault of servers that began or ended between `from` and `to`. In a handover, the old primary
+   * stops at a moment that no line records.
+   */
   changeOfServers(from: Nanos, to: Nanos): FaultSpan | undefined {
     const isWithin = (at: Nanos): boolean => at >= from && at <= to;
     return this.faults.find(
       ({ kind, nodes, injectAt, provedAt, healAt, healedAt }) =>
         nodes.length > 0 &&
-        (effectsOf(kind).handsOver ? injectAt <= to && healedAt >= from : [injectAt, provedAt, healAt, healedAt].some(isWithin)),
+        (effectsOf(kind).handsOver
+          ? injectAt <= to && healedAt >= from
+          : [injectAt, provedAt, healAt, healedAt].some(isWithin)),
     );
   }
 }

@@ -4,11 +4,28 @@ import { checkHistory } from '../check-history.ts';
 
 const STOP = { fault: 'stop-contender', targets: ['c1'], nodes: [] };
 
-/** c1 works for `before`, is stopped for `length`, and c2 enters after its lease of 3 s. The reference lock would have held. */
+/**
+ * c1 works for `before`, is stopped for `length`, and c2 enters after its lease of 3 s. The
+ * reference lock would have held.
+ */
 const mistakesAfterStop = async (before: number, length: number) => {
-  const story = new HistoryBuilder({ ttl: 3_000, allGaps: true, reference: { lock: 'single', expectation: HOLDS } });
-  story.acquireAndEnter('c1').wait(before).fault('stop', 'inject', STOP).wait(length).acquireAndEnter('c2');
-  story.fault('stop', 'healed', STOP).exitAndRelease('c2').acquireAndEnter('c3').exitAndRelease('c1').exitAndRelease('c3');
+  const story = new HistoryBuilder({
+    ttl: 3_000,
+    allGaps: true,
+    reference: { lock: 'single', expectation: HOLDS },
+  });
+  story
+    .acquireAndEnter('c1')
+    .wait(before)
+    .fault('stop', 'inject', STOP)
+    .wait(length)
+    .acquireAndEnter('c2');
+  story
+    .fault('stop', 'healed', STOP)
+    .exitAndRelease('c2')
+    .acquireAndEnter('c3')
+    .exitAndRelease('c1')
+    .exitAndRelease('c3');
   return (await checkHistory(bytesOf(story.finish()))).mistakes;
 };
 

@@ -13,7 +13,10 @@ export interface Holder {
   readonly grant: Grant;
   /** With the extensions confirmed when the overlap began, or when the lock was lost. */
   readonly leaseEnd: Nanos;
-  /** Nodes that had its key, with the time of their answer, or of an observation if the lock reports no answers. */
+  /**
+   * Nodes that had its key, with the time of their answer, or of an observation if the lock reports
+   * no answers.
+   */
   readonly nodes: ReadonlyMap<string, Nanos>;
   /** `expired`: too few, because the other votes had expired while it waited for these nodes. */
   readonly votes: 'enough' | 'too-few' | 'expired';
@@ -29,7 +32,9 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
   const seenSince = new Map<string, Nanos>();
   for (const look of token === '' ? [] : run.snapshots.within(key, okAt, NEVER)) {
-    for (const node of Object.keys(look.nodes)) if (hasKey(look, node, token) && !seenSince.has(node)) seenSince.set(node, look.from);
+    for (const node of Object.keys(look.nodes)) {
+      if (hasKey(look, node, token) && !seenSince.has(node)) seenSince.set(node, look.from);
+    }
   }
   return seenSince;
 };
@@ -37,12 +42,18 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
 /** Only recorded answers count, since observations may be incomplete. */
 const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['votes'] => {
   const { areIndependent, grantsNeeded } = facts.run.servers;
-  if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) return 'enough';
+  if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) {
+    return 'enough';
+  }
   return nodes.every((node) => wasSilentForLease(node, grant, facts)) ? 'expired' : 'too-few';
 };
 
 /** Whether a fault kept the acquire waiting for this node for longer than a lease. */
-const wasSilentForLease = (node: string, { contender, askedAt, okAt, start, firstLeaseEnd }: Grant, { faults }: Facts): boolean =>
+const wasSilentForLease = (
+  node: string,
+  { contender, askedAt, okAt, start, firstLeaseEnd }: Grant,
+  { faults }: Facts,
+): boolean =>
   faults.some(
     ({ targets, injectAt, healAt }) =>
       [node, ...linksOf(contender, [node])].some((target) => targets.includes(target)) &&
@@ -52,9 +63,12 @@ const wasSilentForLease = (node: string, { contender, askedAt, okAt, start, firs
   );
 
 /** When this node granted the lock, at the latest. */
-export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos => nodes.get(node) ?? grant.okAt;
+export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos =>
+  nodes.get(node) ?? grant.okAt;
 
-/** A snapshot that found the key on no node during a lease. It reveals a lock that never sets a key. */
+/**
+ * A snapshot that found the key on no node during a lease. It reveals a lock that never sets a key.
+ */
 export const keyNowhere = (holders: readonly Holder[], { run }: Facts): Snapshot | undefined =>
   holders
     .flatMap(({ grant: { key, okAt, releaseInvokedAt = NEVER }, leaseEnd }) =>

@@ -12,9 +12,10 @@ import { grantedOn, type Holder } from './holder.ts';
 import { type Removal, removalsOf } from './removals.ts';
 
 /**
- * `restarted`: the node restarted without the key. `stepped`, `reset`: the key expired because a fault moved the node's wall clock, or moved it back.
- * `replaced`: meanwhile another server was the primary, and this one took over its keys.
- * `missed`: the key expired because an extension had missed the node. `gone`: no fault explains the loss.
+ * `restarted`: the node restarted without the key. `stepped`, `reset`: the key expired because a
+ * fault moved the node's wall clock, or moved it back. `replaced`: meanwhile another server was the
+ * primary, and this one took over its keys. `missed`: the key expired because an extension had
+ * missed the node. `gone`: no fault explains the loss.
  */
 export interface KeyLoss {
   readonly node: string;
@@ -29,7 +30,16 @@ export interface KeyLoss {
 /** Call it for a node that had the key once, and had lost it at `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
   const removal = removalsOf(earlier.hold, until, facts.run).find((one) => one.node === node);
-  if (removal?.by !== undefined) return takeoverAfterStep(node, earlier, removal, facts) ?? { node, how: 'gone', at: removal.at, removal };
+  if (removal?.by !== undefined) {
+    return (
+      takeoverAfterStep(node, earlier, removal, facts) ?? {
+        node,
+        how: 'gone',
+        at: removal.at,
+        removal,
+      }
+    );
+  }
   const hadIt = lastSeen(node, earlier, until, facts);
   // The first event after the last observation of the key removed it.
   const [first] = facts.faults
@@ -37,43 +47,97 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
     .flatMap((fault) => removalEventsOf(fault).filter(({ from, to }) => from < until && to > hadIt))
     .map(({ how, reportedAt }) => ({ how, at: Math.max(reportedAt, hadIt) }))
     .toSorted((one, other) => one.at - other.at);
-  if (first) return { node, ...first, isPresumed: first.how === 'restarted' && !hasRestartedWithout(node, earlier, hadIt, facts) };
+  if (first) {
+    return {
+      node,
+      ...first,
+      isPresumed: first.how === 'restarted' && !hasRestartedWithout(node, earlier, hadIt, facts),
+    };
+  }
   const replaced = replacedAt(node, hadIt, until, facts);
   if (replaced !== undefined) return { node, how: 'replaced', at: replaced };
-  return { node, how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone', at: hadIt, removal };
+  return {
+    node,
+    how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone',
+    at: hadIt,
+    removal,
+  };
 };
 
-/** No server expires a lease in the value. If a step of its clock has ended that lease, the next holder takes the key over. */
-const takeoverAfterStep = (node: string, { grant }: Holder, { by, at }: Removal, { run, faults }: Facts): KeyLoss | undefined => {
+/**
+ * No server expires a lease in the value. If a step of its clock has ended that lease, the next
+ * holder takes the key over.
+ */
+const takeoverAfterStep = (
+  node: string,
+  { grant }: Holder,
+  { by, at }: Removal,
+  { run, faults }: Facts,
+): KeyLoss | undefined => {
   if (run.lock.hiddenLease === undefined || by === processOf(grant.contender)) return undefined;
   const step = faults.find(
     ({ kind, nodes, injectAt, healedAt }) =>
-      effectsOf(kind).movesNodeClock && nodes.includes(node) && injectAt < at && healedAt > grant.start,
+      effectsOf(kind).movesNodeClock &&
+      nodes.includes(node) &&
+      injectAt < at &&
+      healedAt > grant.start,
   );
   return step && { node, how: 'stepped', at: Math.max(step.injectAt, grant.okAt) };
 };
 
-/** On Redis, the watch shows each request that removes a key. Elsewhere the node must have lacked the key before a contender reached it. */
-const hasRestartedWithout = (node: string, { grant }: Holder, hadIt: Nanos, { run, faults }: Facts): boolean => {
+/**
+ * On Redis, the watch shows each request that removes a key. Elsewhere the node must have lacked
+ * the key before a contender reached it.
+ */
+const hasRestartedWithout = (
+  node: string,
+  { grant }: Holder,
+  hadIt: Nanos,
+  { run, faults }: Facts,
+): boolean => {
   if (isRedis(run.begin) || run.lock.mayEndWithConnection) return true;
   const restartAt =
-    faults.find(({ kind, nodes, healAt }) => effectsOf(kind).losesKeys && nodes.includes(node) && healAt > hadIt)?.healAt ?? 0;
-  const empty = run.snapshots.within(grant.key, restartAt, NEVER).find((look) => look.nodes[node] === null);
+    faults.find(
+      ({ kind, nodes, healAt }) =>
+        effectsOf(kind).losesKeys && nodes.includes(node) && healAt > hadIt,
+    )?.healAt ?? 0;
+  const empty = run.snapshots
+    .within(grant.key, restartAt, NEVER)
+    .find((look) => look.nodes[node] === null);
   const hasAsked = (contender: string, until: Nanos): boolean =>
-    run.traffic.sentBy(processOf(contender), restartAt, until).some((exchange) => exchange.node === node);
-  return empty !== undefined && !run.begin.contenders.some((contender) => hasAsked(contender, empty.at));
+    run.traffic
+      .sentBy(processOf(contender), restartAt, until)
+      .some((exchange) => exchange.node === node);
+  return (
+    empty !== undefined && !run.begin.contenders.some((contender) => hasAsked(contender, empty.at))
+  );
 };
 
 /** The end of the lease on a node that an extension has missed; otherwise `Infinity`. */
-const leaseEndOn = (node: string, { grant: { extensions, firstLeaseEnd } }: Holder, moment: Nanos): Nanos => {
-  const applied = extensions.filter(({ answers }) => answers.every((answer) => answer.node !== node || answer.said === '1'));
-  return applied.length < extensions.length ? leaseEndWith(applied, moment, firstLeaseEnd) : Number.POSITIVE_INFINITY;
+const leaseEndOn = (
+  node: string,
+  { grant: { extensions, firstLeaseEnd } }: Holder,
+  moment: Nanos,
+): Nanos => {
+  const applied = extensions.filter(({ answers }) =>
+    answers.every((answer) => answer.node !== node || answer.said === '1'),
+  );
+  return applied.length < extensions.length
+    ? leaseEndWith(applied, moment, firstLeaseEnd)
+    : Number.POSITIVE_INFINITY;
 };
 
 /** When another server became the primary, if this one did so again before `until`. */
-const replacedAt = (node: string, from: Nanos, until: Nanos, { promotions }: Facts): Nanos | undefined => {
+const replacedAt = (
+  node: string,
+  from: Nanos,
+  until: Nanos,
+  { promotions }: Facts,
+): Nanos | undefined => {
   const back = promotions.findLast((one) => one.node === node && one.at > from && one.at <= until);
-  return back && promotions.findLast((one) => one.node !== node && one.at > from && one.at < back.at)?.at;
+  return (
+    back && promotions.findLast((one) => one.node !== node && one.at > from && one.at < back.at)?.at
+  );
 };
 
 /** An event that may have removed the key at some time between `from` and `to`. */
@@ -85,9 +149,18 @@ interface RemovalEvent {
   readonly reportedAt: Nanos;
 }
 
-const removalEventsOf = ({ kind, injectAt, provedAt, healAt, healedAt }: FaultSpan): readonly RemovalEvent[] => {
-  // A node that still answers has not been killed yet. A killed node answers again only after its restart.
-  if (effectsOf(kind).losesKeys) return [{ how: 'restarted', from: healAt, to: healAt, reportedAt: injectAt }];
+const removalEventsOf = ({
+  kind,
+  injectAt,
+  provedAt,
+  healAt,
+  healedAt,
+}: FaultSpan): readonly RemovalEvent[] => {
+  // A node that still answers has not been killed yet. A killed node answers again only after its
+  // restart.
+  if (effectsOf(kind).losesKeys) {
+    return [{ how: 'restarted', from: healAt, to: healAt, reportedAt: injectAt }];
+  }
   if (!effectsOf(kind).movesNodeClock) return [];
   return [
     { how: 'stepped', from: injectAt, to: provedAt, reportedAt: injectAt },
@@ -99,5 +172,8 @@ const removalEventsOf = ({ kind, injectAt, provedAt, healAt, healedAt }: FaultSp
 const lastSeen = (node: string, holder: Holder, until: Nanos, { run }: Facts): Nanos => {
   const { key, token } = holder.grant;
   const grantedAt = grantedOn(node, holder);
-  return run.snapshots.within(key, grantedAt, until).findLast((look) => hasKey(look, node, token))?.from ?? grantedAt;
+  return (
+    run.snapshots.within(key, grantedAt, until).findLast((look) => hasKey(look, node, token))
+      ?.from ?? grantedAt
+  );
 };

@@ -4,18 +4,34 @@ import { checkHistory } from '../check-history.ts';
 
 const NODES = { nodes: ['redis-1'] };
 
-const start = () => new HistoryBuilder({ ttl: 3_000, reference: { lock: 'single', expectation: HOLDS } });
+const start = () =>
+  new HistoryBuilder({ ttl: 3_000, reference: { lock: 'single', expectation: HOLDS } });
 
 const judged = (story: HistoryBuilder) => checkHistory(bytesOf(story.finish()));
 
-const during = (story: HistoryBuilder, fault: string, target: string, length: number): HistoryBuilder => {
+const during = (
+  story: HistoryBuilder,
+  fault: string,
+  target: string,
+  length: number,
+): HistoryBuilder => {
   const what = { fault, targets: [target], nodes: target.includes('redis-1') ? ['redis-1'] : [] };
-  return story.fault(fault, 'inject', what).fault(fault, 'proved').wait(length).fault(fault, 'heal').fault(fault, 'healed');
+  return story
+    .fault(fault, 'inject', what)
+    .fault(fault, 'proved')
+    .wait(length)
+    .fault(fault, 'heal')
+    .fault(fault, 'healed');
 };
 
 describe('two holders inside their leases', () => {
   const overlapAfter = (disturb: (story: HistoryBuilder) => HistoryBuilder) =>
-    judged(disturb(start().acquireAndEnter('c1', NODES)).acquireAndEnter('c2', NODES).exitAndRelease('c1').exitAndRelease('c2'));
+    judged(
+      disturb(start().acquireAndEnter('c1', NODES))
+        .acquireAndEnter('c2', NODES)
+        .exitAndRelease('c1')
+        .exitAndRelease('c2'),
+    );
 
   it('prove a bug without a fault', async () => {
     expect(await overlapAfter((story) => story)).not.toHaveProperty('causeUnknown');
@@ -26,7 +42,9 @@ describe('two holders inside their leases', () => {
     ['a short cut of the holder', 'cut', 'c1>redis-1', 200],
     ['a long cut of the second contender', 'cut', 'c2>redis-1', 2_000],
   ])('prove a bug after %s', async (_, fault, target, length) => {
-    expect(await overlapAfter((story) => during(story, fault, target, length))).not.toHaveProperty('causeUnknown');
+    expect(await overlapAfter((story) => during(story, fault, target, length))).not.toHaveProperty(
+      'causeUnknown',
+    );
   });
 
   it.each([
@@ -35,7 +53,12 @@ describe('two holders inside their leases', () => {
     ['a long pause of the holder', 'stop-contender', 'c1', 2_000],
   ])('have an unknown cause after %s, and still fail the run', async (_, fault, target, length) => {
     const result = await overlapAfter((story) => during(story, fault, target, length));
-    expect(result).toMatchObject({ causeUnknown: true, verdict: 'violated', exitCode: 1, mistakes: ['mutual-exclusion:split-brain'] });
+    expect(result).toMatchObject({
+      causeUnknown: true,
+      verdict: 'violated',
+      exitCode: 1,
+      mistakes: ['mutual-exclusion:split-brain'],
+    });
     expect(result).not.toHaveProperty('advice');
     expect(result.outcome).toEqual([
       expect.stringMatching(/^c2 entered lock:orders at .*, while c1 was still inside\.$/),
@@ -46,7 +69,12 @@ describe('two holders inside their leases', () => {
 
 describe('a standstill after a fault', () => {
   const stalled = (): HistoryBuilder => {
-    const story = during(start().acquireAndEnter('c1').refused('c2').exitAndRelease('c1'), 'cut', 'c2>redis-1', 100);
+    const story = during(
+      start().acquireAndEnter('c1').refused('c2').exitAndRelease('c1'),
+      'cut',
+      'c2>redis-1',
+      100,
+    );
     for (let second = 0; second < 20; second += 1) story.refused('c2').wait(1_000);
     return story;
   };
@@ -58,6 +86,10 @@ describe('a standstill after a fault', () => {
   });
 
   it('has an unknown cause if it ends by itself', async () => {
-    expect(await judged(stalled().turn('c2', KEY))).toMatchObject({ mistakes: ['liveness'], causeUnknown: true, exitCode: 2 });
+    expect(await judged(stalled().turn('c2', KEY))).toMatchObject({
+      mistakes: ['liveness'],
+      causeUnknown: true,
+      exitCode: 2,
+    });
   });
 });

@@ -1,4 +1,7 @@
-/** Finds holders that replaced a closed connection and worked on, although their lock belonged to a connection. */
+/**
+ * Finds holders that replaced a closed connection and worked on, although their lock belonged to a
+ * connection.
+ */
 
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -13,11 +16,18 @@ export interface Reconnection {
 }
 
 /** Undefined if the holder left in time, or was paused meanwhile. */
-export const reconnectionOf = ({ contender, enterAt, certainAt }: Hold, { lock, traffic, pauses }: RunState): Reconnection | undefined => {
+export const reconnectionOf = (
+  { contender, enterAt, certainAt }: Hold,
+  { lock, traffic, pauses }: RunState,
+): Reconnection | undefined => {
   if (lock.timeout !== undefined || lock.hiddenLease !== undefined) return undefined;
   const process = processOf(contender);
   const [closedAt] = traffic.disconnectsOf(process, enterAt, certainAt);
-  const reopenedAt = traffic.connectionsOf(process, closedAt ?? NEVER, certainAt).find(({ state }) => state === 'open')?.at;
+  const reopenedAt = traffic
+    .connectionsOf(process, closedAt ?? NEVER, certainAt)
+    .find(({ state }) => state === 'open')?.at;
   if (closedAt === undefined || reopenedAt === undefined) return undefined;
-  return certainAt - reopenedAt - pauses.longest(process, reopenedAt, certainAt) > REACTION_TIME ? { closedAt, reopenedAt } : undefined;
+  return certainAt - reopenedAt - pauses.longest(process, reopenedAt, certainAt) > REACTION_TIME
+    ? { closedAt, reopenedAt }
+    : undefined;
 };

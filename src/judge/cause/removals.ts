@@ -17,12 +17,23 @@ export interface Removal {
   readonly wasEphemeral: boolean;
 }
 
-/** For each server that had the holder's entry and had lost it by `until`, in the order of time. Empty without a watch. */
+/**
+ * For each server that had the holder's entry and had lost it by `until`, in the order of time.
+ * Empty without a watch.
+ */
 export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] =>
   [...new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry])).values()]
     .flatMap(({ created, ended }): Removal[] =>
       ended && ended.earliestAt <= until
-        ? [{ node: ended.node, what: ended.what, by: ended.by, at: Math.min(ended.at, until), wasEphemeral: created.ephemeral === true }]
+        ? [
+            {
+              node: ended.node,
+              what: ended.what,
+              by: ended.by,
+              at: Math.min(ended.at, until),
+              wasEphemeral: created.ephemeral === true,
+            },
+          ]
         : [],
     )
     .toSorted((one, other) => one.at - other.at);

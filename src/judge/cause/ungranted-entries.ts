@@ -1,11 +1,17 @@
-/** Finds contenders that entered although no server can have granted them the lock, because their program treats an error as a grant. */
+/**
+ * Finds contenders that entered although no server can have granted them the lock, because their
+ * program treats an error as a grant.
+ */
 
 import type { Grant, Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
 
-/** The proof that no server can have granted the lock. `holder` had it from the only server that could. */
+/**
+ * The proof that no server can have granted the lock. `holder` had it from the only server that
+ * could.
+ */
 export type UngrantedEntry =
   | { readonly proof: 'too-few-servers' }
   | { readonly proof: 'old-primary-taken'; readonly holder: string }
@@ -14,7 +20,8 @@ export type UngrantedEntry =
 const isOn = (node: string | undefined, { answers }: Grant): boolean =>
   answers.some((answer) => answer.node === node && answer.said === 'granted');
 
-const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean => releaseInvokedAt === undefined && leaseEnd > at;
+const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
+  releaseInvokedAt === undefined && leaseEnd > at;
 
 export class UngrantedEntries {
   readonly #run: RunState;
@@ -22,7 +29,10 @@ export class UngrantedEntries {
   /** The latest grant, and the latest one of a server that is no longer the primary. */
   #latest: Grant | undefined;
   #latestOfOld: Grant | undefined;
-  /** The old primary still had a lock when it was demoted. Until then it refused all others, and afterwards it grants nothing. */
+  /**
+   * The old primary still had a lock when it was demoted. Until then it refused all others, and
+   * afterwards it grants nothing.
+   */
   #handedOver = false;
 
   constructor(run: RunState) {
@@ -40,7 +50,9 @@ export class UngrantedEntries {
         this.#handedOver = false;
       }
       const last = this.#latestOfOld;
-      if (what === 'demoted') this.#handedOver = last !== undefined && isOn(node, last) && isRunning(last, at);
+      if (what === 'demoted') {
+        this.#handedOver = last !== undefined && isOn(node, last) && isRunning(last, at);
+      }
     },
     opened: (hold) => {
       const entry = this.#examine(hold);
@@ -61,18 +73,27 @@ export class UngrantedEntries {
   #examine({ contender, key, keylessSince, enterAt }: Hold): UngrantedEntry | undefined {
     if (keylessSince === undefined) return undefined;
     const { servers, holds, lock } = this.#run;
-    if (keylessSince > (servers.tooFewSince ?? Number.POSITIVE_INFINITY)) return { proof: 'too-few-servers' };
+    if (keylessSince > (servers.tooFewSince ?? Number.POSITIVE_INFINITY)) {
+      return { proof: 'too-few-servers' };
+    }
     const primary = this.#promoted;
     if (primary === undefined || !this.#latest) return undefined;
     const { lease = Number.POSITIVE_INFINITY } = lock;
     const open = holds.open(key);
     const rival = open.find(
-      (hold) => hold.contender !== contender && hold.keylessSince !== undefined && enterAt - hold.keylessSince < lease,
+      (hold) =>
+        hold.contender !== contender &&
+        hold.keylessSince !== undefined &&
+        enterAt - hold.keylessSince < lease,
     );
     // A grant of the new primary can only be lost by another mistake.
-    if (rival && !isOn(primary, this.#latest)) return { proof: 'old-primary-taken', holder: rival.contender };
+    if (rival && !isOn(primary, this.#latest)) {
+      return { proof: 'old-primary-taken', holder: rival.contender };
+    }
     if (!this.#handedOver || this.#latestOfOld?.contender === contender) return undefined;
-    const holder = open.find(({ grant }) => grant && isOn(primary, grant) && isRunning(grant, enterAt));
+    const holder = open.find(
+      ({ grant }) => grant && isOn(primary, grant) && isRunning(grant, enterAt),
+    );
     return holder && { proof: 'new-primary-taken', holder: holder.contender, primary };
   }
 }

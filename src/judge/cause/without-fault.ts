@@ -6,16 +6,27 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isOverlap, type Overlap } from '../checkers/hold-findings.ts';
-import { causeOf, type DiagnosedOverlap, hasHolders, isDiagnosed, wasKeyLostByFault } from './cause.ts';
+import {
+  causeOf,
+  type DiagnosedOverlap,
+  hasHolders,
+  isDiagnosed,
+  wasKeyLostByFault,
+} from './cause.ts';
 import { attemptedAt } from './disturbances.ts';
 import type { Facts } from './facts.ts';
 import { keyNowhere } from './holder.ts';
 
-/** Gives an overlap that counts its `cause`, and marks a finding with `withoutFault` if no fault caused it. */
+/**
+ * Gives an overlap that counts its `cause`, and marks a finding with `withoutFault` if no fault
+ * caused it.
+ */
 export const diagnose = (found: Finding, facts: Facts): Finding => {
   if (!found.counts) return found;
   const finding = isOverlap(found) ? { ...found, cause: causeOf(found, facts) } : found;
-  const isByFault = isDiagnosed(finding) ? isOverlapByFault(finding, facts) : followsFault(finding.lines.at(-1), facts);
+  const isByFault = isDiagnosed(finding)
+    ? isOverlapByFault(finding, facts)
+    : followsFault(finding.lines.at(-1), facts);
   return isByFault ? finding : { ...finding, withoutFault: true };
 };
 
@@ -28,48 +39,86 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   // The test provokes the overrun by long work, as others do by a fault.
   if (name === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts))) return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
-  if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) return false;
+  if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
+    return false;
+  }
   // For self-driven programs and stolen keys, any earlier fault may be the cause.
   if (cause.kind === 'self-driven' || name === 'chained') return true;
-  if (name === 'split-brain' && !hasOneHolder(facts.run.contract) && mayHaveLostAHolder(overlap, facts)) return true;
+  if (
+    name === 'split-brain' &&
+    !hasOneHolder(facts.run.contract) &&
+    mayHaveLostAHolder(overlap, facts)
+  ) {
+    return true;
+  }
   if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
   const began = Math.max(...holds.map(({ enterAt }) => enterAt));
-  return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) => wasDelayed(hold, began, facts));
+  return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) =>
+    wasDelayed(hold, began, facts),
+  );
 };
 
 /** Whether the test was keeping the first holder inside when the second entered. */
 const wasProlonged = ({ inside, entering }: Overlap, { run }: Facts): boolean => {
   const { detained } = run.turns.of(inside);
-  return detained !== undefined && detained.from <= entering.enterAt && entering.enterAt <= detained.to;
+  return (
+    detained !== undefined && detained.from <= entering.enterAt && entering.enterAt <= detained.to
+  );
 };
 
-/** Among several holders, a fault may have cost any one its place: it acted on the servers between the oldest grant and the entry. */
-const mayHaveLostAHolder = ({ crowd, inside, entering }: Overlap, { faults, promotions }: Facts): boolean => {
-  // An old primary may grant permits long after its fault, and a custom lock does not show which server granted one.
+/**
+ * Among several holders, a fault may have cost any one its place: it acted on the servers between
+ * the oldest grant and the entry.
+ */
+const mayHaveLostAHolder = (
+  { crowd, inside, entering }: Overlap,
+  { faults, promotions }: Facts,
+): boolean => {
+  // An old primary may grant permits long after its fault, and a custom lock does not show which
+  // server granted one.
   const areNodesKnown = (entering.grant?.answers.length ?? 0) > 0;
   if (!areNodesKnown && promotions.some(({ at }) => at < entering.enterAt)) return true;
   const since = Math.min(...(crowd?.pairs.map((pair) => pair.inside) ?? [inside]).map(attemptedAt));
   return faults.some(({ kind, injectAt, healedAt }) => {
     const { losesKeys, deposesPrimary, handsOver, movesNodeClock } = effectsOf(kind);
-    return (losesKeys || deposesPrimary || handsOver || movesNodeClock) && injectAt <= entering.enterAt && healedAt >= since;
+    return (
+      (losesKeys || deposesPrimary || handsOver || movesNodeClock) &&
+      injectAt <= entering.enterAt &&
+      healedAt >= since
+    );
   });
 };
 
-/** Whether a fault made the servers lose the first holder's key, or replaced the server that had it. */
-const isSplitBrainByFault = ({ cause, overlap: { inside, entering } }: DiagnosedOverlap, facts: Facts): boolean => {
-  if (!hasHolders(cause))
-    return [inside, entering].every((hold) => hold.grant || haveServersChanged(attemptedAt(hold), hold.enterAt, facts));
+/**
+ * Whether a fault made the servers lose the first holder's key, or replaced the server that had it.
+ */
+const isSplitBrainByFault = (
+  { cause, overlap: { inside, entering } }: DiagnosedOverlap,
+  facts: Facts,
+): boolean => {
+  if (!hasHolders(cause)) {
+    return [inside, entering].every(
+      (hold) => hold.grant || haveServersChanged(attemptedAt(hold), hold.enterAt, facts),
+    );
+  }
   if (wasKeyLostByFault(cause)) return true;
   const { earlier, later } = cause;
   const areNodesKnown = earlier.nodes.size > 0 && later.nodes.size > 0;
   if (areNodesKnown && !facts.run.servers.isReplicatedQuorum) return false;
-  return !keyNowhere([earlier, later], facts) && haveServersChanged(earlier.grant.start, later.grant.okAt, facts);
+  return (
+    !keyNowhere([earlier, later], facts) &&
+    haveServersChanged(earlier.grant.start, later.grant.okAt, facts)
+  );
 };
 
 /** Whether a fault changed the servers between `from` and `to`, or one was promoted. */
 const haveServersChanged = (from: Nanos, to: Nanos, facts: Facts): boolean =>
-  facts.promotions.some(({ at }) => at >= from && at <= to) || facts.changeOfServers(from, to) !== undefined;
+  facts.promotions.some(({ at }) => at >= from && at <= to) ||
+  facts.changeOfServers(from, to) !== undefined;
 
-/** Whether a fault of the holder, its links or the servers acted between the start of its attempt and `to`. */
+/**
+ * Whether a fault of the holder, its links or the servers acted between the start of its attempt
+ * and `to`.
+ */
 const wasDelayed = (hold: Hold, to: Nanos, facts: Facts): boolean =>
   facts.run.faults.disturbing(hold.contender, 'servers', attemptedAt(hold), to).length > 0;

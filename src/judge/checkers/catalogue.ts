@@ -1,4 +1,7 @@
-/** The checks of a run, in the order of the reports. Each check gets the results of the checks before it. */
+/**
+ * The checks of a run, in the order of the reports. Each check gets the results of the checks
+ * before it.
+ */
 
 import type { RunState } from '../../history/run-state.ts';
 import { Liveness } from './availability/liveness.ts';
@@ -17,7 +20,10 @@ import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
 import { callTokensCheck } from './safety/safeguards.ts';
 
-export const createCheckers = (run: RunState, ofJobs: readonly Checker[] = []): readonly Checker[] => [
+export const createCheckers = (
+  run: RunState,
+  ofJobs: readonly Checker[] = [],
+): readonly Checker[] => [
   new MutualExclusion(run),
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
   ...ofJobs,

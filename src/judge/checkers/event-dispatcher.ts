@@ -1,4 +1,7 @@
-/** Applies each line of a history to the run's state, and then dispatches it to the handlers that subscribed to it. */
+/**
+ * Applies each line of a history to the run's state, and then dispatches it to the handlers that
+ * subscribed to it.
+ */
 import type { RunState, StateChange } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -23,7 +26,10 @@ export class EventDispatcher {
     this.#run = run;
   }
 
-  /** Subscribes these handlers. If one of them throws, `onError` is called, and none of them is called again. */
+  /**
+   * Subscribes these handlers. If one of them throws, `onError` is called, and none of them is
+   * called again.
+   */
   add(handlers: Handlers, onError: (error: unknown) => void = rethrow): void {
     const subscriptions: Subscription[] = [];
     const unsubscribe = (error: unknown): void => {
@@ -31,7 +37,10 @@ export class EventDispatcher {
       onError(error);
     };
     for (const [kind, handler] of Object.entries(handlers)) {
-      const subscription: Subscription = { handle: handler as Subscription['handle'], onError: unsubscribe };
+      const subscription: Subscription = {
+        handle: handler as Subscription['handle'],
+        onError: unsubscribe,
+      };
       subscriptions.push(subscription);
       this.#subscriptions.set(kind, [...(this.#subscriptions.get(kind) ?? []), subscription]);
     }

@@ -1,4 +1,6 @@
-/** Keeps the first hundred findings of a check and drops the rest. The check itself counts them all. */
+/**
+ * Keeps the first hundred findings of a check and drops the rest. The check itself counts them all.
+ */
 import type { Finding } from '../../model/verdict.ts';
 
 export const MOST_FINDINGS = 100;

@@ -1,4 +1,7 @@
-/** Has the dispatcher call a checker for each line, and turns its exceptions into the verdict `unknown`. */
+/**
+ * Has the dispatcher call a checker for each line, and turns its exceptions into the verdict
+ * `unknown`.
+ */
 import { messageOf } from '../../model/errors.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult } from '../../model/verdict.ts';
@@ -9,7 +12,9 @@ const CRASHED = 'the check itself failed';
 
 /** The exceptions that checkers threw, in words. */
 export const crashesIn = (checks: readonly CheckResult[]): string[] =>
-  checks.flatMap(({ name, measured }) => (measured.what === CRASHED ? `the check ${name} failed: ${measured.value}` : []));
+  checks.flatMap(({ name, measured }) =>
+    measured.what === CRASHED ? `the check ${name} failed: ${measured.value}` : [],
+  );
 
 export class GuardedChecker {
   readonly #checker: Checker;

@@ -1,4 +1,7 @@
-/** Findings that carry the holds they are about. The holds stay inside the judge: a result has only the fields of `Finding`. */
+/**
+ * Findings that carry the holds they are about. The holds stay inside the judge: a result has only
+ * the fields of `Finding`.
+ */
 
 import type { Grant, Hold } from '../../history/holds.ts';
 import type { Loss } from '../../history/loss.ts';
@@ -7,8 +10,9 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import type { Crowd, HoldPair } from './overlap/overlapping-holds.ts';
 
 /**
- * Two overlapping holds, each under two names. `inside` and `entering` follow the order of entries, which proves the overlap. `earlier` and `later`
- * follow the order of grants, which explains it. The orders differ if a contender is delayed between its grant and its entry.
+ * Two overlapping holds, each under two names. `inside` and `entering` follow the order of entries,
+ * which proves the overlap. `earlier` and `later` follow the order of grants, which explains it.
+ * The orders differ if a contender is delayed between its grant and its entry.
  */
 export interface Overlap extends HoldPair {
   readonly earlier: Hold;
@@ -36,7 +40,10 @@ export interface LossFinding extends Finding {
 /** A stall that lasted until the test gave up. */
 export interface StallFinding extends Finding {
   readonly lasts?: boolean;
-  /** An application has stopped with work left, before any fault. Its story could not begin, and what that expects does not matter. */
+  /**
+   * An application has stopped with work left, before any fault. Its story could not begin, and
+   * what that expects does not matter.
+   */
   readonly hasWorkLeft?: true;
 }
 
@@ -49,7 +56,9 @@ export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overl
 /** `before`: the results of earlier checks. */
 export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
   before.some(
-    ({ name, findings, values }) => name === 'mutual-exclusion' && (findings.some(({ counts }) => counts) || 'absorbed' in values),
+    ({ name, findings, values }) =>
+      name === 'mutual-exclusion' &&
+      (findings.some(({ counts }) => counts) || 'absorbed' in values),
   );
 
 export const isLoss = (finding: Finding): finding is LossFinding => 'loss' in finding;

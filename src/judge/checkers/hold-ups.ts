@@ -4,7 +4,10 @@ import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 
-/** Faults of the contender and its links. A kill ends the hold, so it does not delay the restarted contender. */
+/**
+ * Faults of the contender and its links. A kill ends the hold, so it does not delay the restarted
+ * contender.
+ */
 export const faultsHoldingUp = (contender: string, { faults }: RunState): readonly FaultSpan[] =>
   faults.disturbing(contender, 'links').filter(({ kind }) => !effectsOf(kind).killsContender);
 
@@ -16,9 +19,14 @@ export const serverFreezes = ({ faults, servers }: RunState): readonly FaultSpan
   });
 
 /** Whether a fault hit the contender during its attempt or its hold. */
-export const metFault = ({ contender, grant, keylessSince, enterAt, certainAt }: Hold, { faults }: RunState): boolean => {
+export const metFault = (
+  { contender, grant, keylessSince, enterAt, certainAt }: Hold,
+  { faults }: RunState,
+): boolean => {
   // A fault of a link may have delayed the answer that granted the lock.
-  if (keylessSince !== undefined) return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
+  if (keylessSince !== undefined) {
+    return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
+  }
   // A lock without a lease needs its connection.
   const reach = grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? 'links' : 'process';
   return faults.disturbing(contender, reach, grant?.invokedAt ?? enterAt, certainAt).length > 0;

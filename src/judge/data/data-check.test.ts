@@ -5,13 +5,25 @@ import { DataCheck } from './data-check.ts';
 type Send = (talk: Talk) => Talk;
 
 const verdictOf = (before: readonly Send[], underFault: readonly Send[]) => {
-  const play = (requests: readonly Send[], talk: Talk): Talk => requests.reduce((sofar, send) => send(sofar), talk);
+  const play = (requests: readonly Send[], talk: Talk): Talk =>
+    requests.reduce((sofar, send) => send(sofar), talk);
   const { run } = play(before, new Talk({ work: true }))
     .wait(100)
     .during('c1>redis-1', (talk) => play(underFault, talk));
   const check = new DataCheck(run);
   const line = { writer: 'conductor', incarnation: 1, seq: 1, at: 0 };
-  check.on.verify?.({ ...line, type: 'verify', step: 'end', after: 'run', invariant: 'sum', result: 'holds', output: '' }, 99);
+  check.on.verify?.(
+    {
+      ...line,
+      type: 'verify',
+      step: 'end',
+      after: 'run',
+      invariant: 'sum',
+      result: 'holds',
+      output: '',
+    },
+    99,
+  );
   return check.conclude(0, []).verdict;
 };
 
@@ -25,15 +37,34 @@ const sql =
   (talk) =>
     talk.send('c2', `${shape} 3f2a1b`, `${rows}`, effect, { text: '' });
 
-const [SALE, LEASE, WATCHED_LEASE] = [sql('UPDATE stock'), sql('UPDATE leases'), sql('UPDATE leases', 1, RENEWED)];
+const [SALE, LEASE, WATCHED_LEASE] = [
+  sql('UPDATE stock'),
+  sql('UPDATE leases'),
+  sql('UPDATE leases', 1, RENEWED),
+];
 
 it.each<[string, Send[], Send[], Send]>([
   ['in Redis', [], [redis('SET NX', 'lock'), redis('GET')], redis('INCR')],
-  ['in SQL', [], [sql('SELECT pg_advisory_lock'), sql('SELECT stock'), sql('UPDATE stock', 0)], SALE],
+  [
+    'in SQL',
+    [],
+    [sql('SELECT pg_advisory_lock'), sql('SELECT stock'), sql('UPDATE stock', 0)],
+    SALE,
+  ],
   ['beside a watched table of leases', [WATCHED_LEASE], [WATCHED_LEASE], SALE],
   ['after the stock has sold out', [WATCHED_LEASE, sql('UPDATE stock', 0)], [WATCHED_LEASE], SALE],
   ['beside a table that refused a rival', [LEASE, sql('UPDATE leases', 0)], [LEASE], SALE],
-  ['in the table of the lock', [sql('UPDATE jobs', 0)], [sql('UPDATE jobs', 0)], sql('UPDATE jobs')],
-])('passes a scenario only if the copies still wrote data under its fault: %s', (_, before, idling, write) => {
-  expect([[...idling, write], idling].map((underFault) => verdictOf([...before, write], underFault))).toEqual(['pass', 'info']);
-});
+  [
+    'in the table of the lock',
+    [sql('UPDATE jobs', 0)],
+    [sql('UPDATE jobs', 0)],
+    sql('UPDATE jobs'),
+  ],
+])(
+  'passes a scenario only if the copies still wrote data under its fault: %s',
+  (_, before, idling, write) => {
+    expect(
+      [[...idling, write], idling].map((underFault) => verdictOf([...before, write], underFault)),
+    ).toEqual(['pass', 'info']);
+  },
+);

@@ -1,4 +1,7 @@
-/** The check `data`: the user's invariants hold after calls in turn, after each trial, and after a scenario. */
+/**
+ * The check `data`: the user's invariants hold after calls in turn, after each trial, and after a
+ * scenario.
+ */
 
 import { hasSucceeded, isSqlWork, subjectOf, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -21,13 +24,18 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
 });
 
 /**
- * The writes that show work on the data. In SQL the topic `lock` only means that the tap could not rule the lock out. A table may hold the lock if
- * a watch saw it there, or if it refused a write before the fault. Such tables count only if the copies write nowhere else.
+ * The writes that show work on the data. In SQL the topic `lock` only means that the tap could not
+ * rule the lock out. A table may hold the lock if a watch saw it there, or if it refused a write
+ * before the fault. Such tables count only if the copies write nowhere else.
  */
 const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
-  const attempts = requests.filter((one) => ['write', 'unknown'].includes(useOf(one)) && (one.topic !== 'lock' || isSqlWork(one)));
+  const attempts = requests.filter(
+    (one) => ['write', 'unknown'].includes(useOf(one)) && (one.topic !== 'lock' || isSqlWork(one)),
+  );
   const outside = (showsLock: (one: Exchange) => boolean, writes: Exchange[]): Exchange[] => {
-    const tables = new Set(attempts.filter((one) => one.topic === 'lock' && showsLock(one)).map(subjectOf));
+    const tables = new Set(
+      attempts.filter((one) => one.topic === 'lock' && showsLock(one)).map(subjectOf),
+    );
     const elsewhere = writes.filter((one) => !tables.has(subjectOf(one)));
     return elsewhere.length > 0 ? elsewhere : writes;
   };
@@ -35,7 +43,10 @@ const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[]
   return outside((one) => (one.reply?.at ?? NEVER) < faultAt && !hasSucceeded(one), unwatched);
 };
 
-/** The copies of a scenario wrote nothing from its first fault on, though they had before. Sound data then says nothing of that fault. */
+/**
+ * The copies of a scenario wrote nothing from its first fault on, though they had before. Sound
+ * data then says nothing of that fault.
+ */
 const hadRunDry = ({ begin, faults, traffic }: RunState): boolean => {
   const [fault] = faults.all;
   if (!fault || begin.data?.trials) return false;
@@ -69,26 +80,48 @@ export class DataCheck implements Checker {
     const asked = this.#answers.filter(({ after }) => after !== 'setup').length;
     const isOpen = asked === 0 || findings.length > 0 || hadRunDry(this.#run);
     // A scenario has a verdict on its lock, whatever the invariants say.
-    const open = this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error') ? 'inconclusive' : 'info';
+    const open =
+      this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error')
+        ? 'inconclusive'
+        : 'info';
     return {
       name: this.name,
       verdict: findings.some(({ counts }) => counts) ? 'fail' : isOpen ? open : 'pass',
-      measured: { what: 'answers of the invariants', value: `${this.#answers.length - failures.length} of ${this.#answers.length} true` },
-      values: { asked, broken: failures.filter(({ result }) => result === 'broken').length, trials: this.#races.size },
+      measured: {
+        what: 'answers of the invariants',
+        value: `${this.#answers.length - failures.length} of ${this.#answers.length} true`,
+      },
+      values: {
+        asked,
+        broken: failures.filter(({ result }) => result === 'broken').length,
+        trials: this.#races.size,
+      },
       findings,
     };
   }
 
   #findingOf(answer: Numbered<'verify'>, before: readonly CheckResult[]): Finding {
     const { step, after, result, invariant, output } = answer;
-    if (result === 'error') return doubt(`The invariant "${invariant}" could not run: ${output}.`, answer);
+    if (result === 'error') {
+      return doubt(`The invariant "${invariant}" could not run: ${output}.`, answer);
+    }
     if (after === 'turns') return inTurnFinding(answer, this.#firstCallAt ?? 0, this.#run);
-    if (after === 'run') return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
+    if (after === 'run') {
+      return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
+    }
     const race = this.#races.get(step);
-    const failsControl = this.#answers.some((one) => one.step === step && one.after === 'control' && one.result !== 'holds');
-    if (!race || failsControl) return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
-    return raceFinding(answer, race, this.#run) ?? doubt('The invariant is false, but the held request is not in the history.', answer);
+    const failsControl = this.#answers.some(
+      (one) => one.step === step && one.after === 'control' && one.result !== 'holds',
+    );
+    if (!race || failsControl) {
+      return doubt(`The invariant "${invariant}" is false even without a race: ${output}.`, answer);
+    }
+    return (
+      raceFinding(answer, race, this.#run) ??
+      doubt('The invariant is false, but the held request is not in the history.', answer)
+    );
   }
 }
 
-const LOST_WRITES = 'The invariant is false, but the test made a server lose writes that may be part of the data.';
+const LOST_WRITES =
+  'The invariant is false, but the test made a server lose writes that may be part of the data.';

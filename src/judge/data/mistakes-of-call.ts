@@ -26,7 +26,12 @@ const isSameSubject = (one: Exchange, other: Exchange): boolean =>
 /** The successful writes of a call, without those of its locks. */
 export const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
   const locks = locksIn(requests);
-  return requests.filter((one) => useOf(one) === 'write' && hasSucceeded(one) && !locks.some(({ acquire }) => isSameSubject(acquire, one)));
+  return requests.filter(
+    (one) =>
+      useOf(one) === 'write' &&
+      hasSucceeded(one) &&
+      !locks.some(({ acquire }) => isSameSubject(acquire, one)),
+  );
 };
 
 const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
@@ -35,7 +40,10 @@ const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
 /** The commit of its transaction, or the write itself. */
 const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
   (write.reply?.deferred &&
-    requests.find(({ commits, connection, line }) => commits && connection === write.connection && line > write.line)) ||
+    requests.find(
+      ({ commits, connection, line }) =>
+        commits && connection === write.connection && line > write.line,
+    )) ||
   write;
 
 /** Each is tried with both calls in the place of the first. */
@@ -44,11 +52,14 @@ type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistak
 const differentKeys: Rule = (own, other) => {
   const [locks, others] = [locksIn(own), locksIn(other)];
   const [[lock], [another]] = [locks, others];
-  if (!lock || !another || locks.some(({ key }) => others.some((one) => one.key === key))) return [];
+  if (!lock || !another || locks.some(({ key }) => others.some((one) => one.key === key))) {
+    return [];
+  }
   return [
     {
       title: 'The copies lock different keys',
-      advice: 'Build the key only from the identity of the data that it guards. Leave out whatever names a process, a host or a request.',
+      advice:
+        'Build the key only from the identity of the data that it guards. Leave out whatever names a process, a host or a request.',
       remarks: [
         [lock.acquire, 'one key'],
         [another.acquire, 'another key'],
@@ -62,7 +73,9 @@ const releaseBeforeCommit: Rule = (own, other) =>
     dataWrites(own).flatMap((write): CallMistake[] => {
       const commit = commitOf(write, own);
       if (!release || write.line < acquire.line || commit.line < release.line) return [];
-      const read = readsOf(write, other).find((one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit));
+      const read = readsOf(write, other).find(
+        (one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit),
+      );
       if (!read) return [];
       return [
         {
@@ -84,14 +97,19 @@ const releaseBeforeCommit: Rule = (own, other) =>
 const readBeforeLock: Rule = (own, other) =>
   locksIn(own).flatMap(({ acquire }) =>
     dataWrites(other).flatMap((write): CallMistake[] => {
-      const read = readsOf(write, own).find((one) => one.line < acquire.line && doneAt(one) < doneAt(commitOf(write, other)));
+      const read = readsOf(write, own).find(
+        (one) => one.line < acquire.line && doneAt(one) < doneAt(commitOf(write, other)),
+      );
       const next = dataWrites(own).find(({ line }) => line > acquire.line);
-      const readsAgain = readsOf(write, own).some(({ line }) => line > acquire.line && line < (next?.line ?? 0));
+      const readsAgain = readsOf(write, own).some(
+        ({ line }) => line > acquire.line && line < (next?.line ?? 0),
+      );
       if (!read || !next || readsAgain || write.at > doneAt(acquire)) return [];
       return [
         {
           title: 'It reads before it locks',
-          advice: 'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
+          advice:
+            'Read the data after the lock is granted. An ORM may need to be told to load the row again.',
           remarks: [
             [read, 'reads without the lock'],
             [write, 'changes what was read'],
@@ -103,11 +121,18 @@ const readBeforeLock: Rule = (own, other) =>
   );
 
 export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | undefined =>
-  [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [...rule(first, rival), ...rule(rival, first)])[0];
+  [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [
+    ...rule(first, rival),
+    ...rule(rival, first),
+  ])[0];
 
-/** A table in which the rival's write was refused may hold the lock, so a write to it may be the release. */
+/**
+ * A table in which the rival's write was refused may hold the lock, so a write to it may be the
+ * release.
+ */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
-  useOf(write) !== 'unknown' && !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
+  useOf(write) !== 'unknown' &&
+  !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
 
 /** The first write of the held call that took effect after the hold. */
 export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined => {
@@ -117,9 +142,18 @@ export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined =
   return [...write, ...unread].find((one) => one.line >= held.line && hasSucceeded(one));
 };
 
-/** A conditional write that worked for the rival and changed nothing for the held call, which went on to `late`. */
-export const ignoredRefusal = ({ first, rival, held }: Interleaving, late: Exchange): Exchange | undefined =>
+/**
+ * A conditional write that worked for the rival and changed nothing for the held call, which went
+ * on to `late`.
+ */
+export const ignoredRefusal = (
+  { first, rival, held }: Interleaving,
+  late: Exchange,
+): Exchange | undefined =>
   first.find(
     ({ line, reply, shape }) =>
-      line >= held.line && line < late.line && reply?.refused && dataWrites(rival).some((one) => one.shape === shape),
+      line >= held.line &&
+      line < late.line &&
+      reply?.refused &&
+      dataWrites(rival).some((one) => one.shape === shape),
   );

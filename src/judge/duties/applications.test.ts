@@ -11,7 +11,14 @@ class Application extends Talk {
   constructor(lock: Partial<FoundLock> = {}, begin: object = {}) {
     super({ work: true, witness: 'work', ttl: null });
     const foundLock = { keys: [['report', KEY]], acquires: ['SET'], tenure: 'work', ...lock };
-    Object.assign(this.events[0] ?? {}, { keys: [], session: 1_000, unseen: true, application: { interval: 100 }, foundLock, ...begin });
+    Object.assign(this.events[0] ?? {}, {
+      keys: [],
+      session: 1_000,
+      unseen: true,
+      application: { interval: 100 },
+      foundLock,
+      ...begin,
+    });
   }
 
   work(copy: string, during: (talk: this) => unknown = (talk) => talk.wait(200)): this {
@@ -21,7 +28,10 @@ class Application extends Talk {
   }
 
   job(copy: string): this {
-    return this.send(copy, 'SET', 'OK', CREATED).work(copy).send(copy, 'DEL', '1', DELETED).wait(200);
+    return this.send(copy, 'SET', 'OK', CREATED)
+      .work(copy)
+      .send(copy, 'DEL', '1', DELETED)
+      .wait(200);
   }
 
   repeat(times: number, happen: (talk: this) => unknown): this {
@@ -40,27 +50,41 @@ class Application extends Talk {
 
 describe('entering without a grant', () => {
   it('is a breach after an error', () => {
-    expect(new Application().job('c1').send('c1', 'SET', 'LOADING').work('c1').breaches).toEqual(['grant:no-grant']);
+    expect(new Application().job('c1').send('c1', 'SET', 'LOADING').work('c1').breaches).toEqual([
+      'grant:no-grant',
+    ]);
   });
 
   it('is none for further work under a lease that has run out, while another thread is refused', () => {
     const talk = new Application().job('c1').send('c1', 'SET', 'OK', CREATED).work('c1').expire();
-    talk.send('c2', 'SET', 'OK', CREATED).work('c2', () => talk.send('c1', 'SET', 'nil').work('c1'));
+    talk
+      .send('c2', 'SET', 'OK', CREATED)
+      .work('c2', () => talk.send('c1', 'SET', 'nil').work('c1'));
     expect(talk.send('c1', 'DEL', '0').breaches).toEqual([]);
   });
 
   it('is none if a sender took the lock for the worker', () => {
-    expect(new Application().job('c1').send('c2', 'SET', 'OK', CREATED).send('c1', 'SET', 'nil').work('c1').breaches).toEqual([]);
+    expect(
+      new Application()
+        .job('c1')
+        .send('c2', 'SET', 'OK', CREATED)
+        .send('c1', 'SET', 'nil')
+        .work('c1').breaches,
+    ).toEqual([]);
   });
 
   it('is not judged in a queue', () => {
-    expect(new Application({ isQueue: true }).job('c1').send('c1', 'SET', 'LOADING').work('c1').breaches).toEqual([]);
+    expect(
+      new Application({ isQueue: true }).job('c1').send('c1', 'SET', 'LOADING').work('c1').breaches,
+    ).toEqual([]);
   });
 });
 
 describe('a key that stays after the work', () => {
   it('is a breach without an expiry, however seldom the rival asks', () => {
-    expect(new Application().job('c1').send('c1', 'SET', 'OK', ENDLESS).poll(4, 3_000).breaches).toEqual(['residue:no-expiry']);
+    expect(
+      new Application().job('c1').send('c1', 'SET', 'OK', ENDLESS).poll(4, 3_000).breaches,
+    ).toEqual(['residue:no-expiry']);
   });
 
   it('is none if its holder releases it after other work', () => {
@@ -72,7 +96,11 @@ describe('a key that stays after the work', () => {
     ['work', ['residue:never-released']],
     ['period', []],
   ] as const)('and expires unreleased, with the tenure %s, gives %j', (tenure, breaches) => {
-    const talk = new Application({ tenure }).job('c1').send('c1', 'SET', 'OK', CREATED).work('c1').expire();
+    const talk = new Application({ tenure })
+      .job('c1')
+      .send('c1', 'SET', 'OK', CREATED)
+      .work('c1')
+      .expire();
     expect(talk.wait(6_000).breaches).toEqual(breaches);
   });
 
@@ -81,19 +109,32 @@ describe('a key that stays after the work', () => {
     [2, ['residue:still-held']],
   ])('after %i refused releases gives %j', (times, breaches) => {
     const job = (talk: Application) =>
-      talk.send('c1', 'SET', 'OK', CREATED).work('c1').send('c1', 'EVAL', '0', undefined, { unlocks: true }).expire();
+      talk
+        .send('c1', 'SET', 'OK', CREATED)
+        .work('c1')
+        .send('c1', 'EVAL', '0', undefined, { unlocks: true })
+        .expire();
     expect(new Application({ tenure: 'period' }).repeat(times, job).breaches).toEqual(breaches);
   });
 
   it('is a breach if it is renewed after a failed release, while its copy asks again', () => {
-    const talk = new Application().job('c1').send('c1', 'SET', 'OK', CREATED).work('c1').send('c1', 'DEL', 'LOADING');
-    talk.repeat(6, () => talk.wait(150).send('c1', 'SET', 'nil').wait(150).send('c1', 'PEXPIRE', '1', RENEWED));
+    const talk = new Application()
+      .job('c1')
+      .send('c1', 'SET', 'OK', CREATED)
+      .work('c1')
+      .send('c1', 'DEL', 'LOADING');
+    talk.repeat(6, () =>
+      talk.wait(150).send('c1', 'SET', 'nil').wait(150).send('c1', 'PEXPIRE', '1', RENEWED),
+    );
     expect(talk.breaches).toEqual(['residue:still-renewed']);
   });
 });
 
 describe('a leader', () => {
-  const elected = () => new Application({ tenure: 'term' }, { contract: { leader: true } }).send('c1', 'SET', 'OK', CREATED).work('c1');
+  const elected = () =>
+    new Application({ tenure: 'term' }, { contract: { leader: true } })
+      .send('c1', 'SET', 'OK', CREATED)
+      .work('c1');
   const renew = (talk: Application) => talk.wait(300).send('c1', 'PEXPIRE', '1', RENEWED);
 
   it('may renew its lock between its jobs', () => {
@@ -116,15 +157,25 @@ describe('a leader', () => {
 it.each([
   ['result', 'HSET', []],
   ['lock', 'SET', ['release:foreign-delete']],
-])("a rival that deletes the field %s of the lock's hash, written by %s, gives %j", (entry, shape, breaches) => {
-  const talk = new Application({ isField: true }).send('c1', shape, '1', { ...ENDLESS, entry });
-  if (entry !== 'lock') talk.send('c1', 'SET', '1', { ...ENDLESS, entry: 'lock' }).send('c1', shape, '1', { ...ENDLESS, entry });
-  expect(talk.work('c1', () => talk.send('c2', 'HDEL', '1', { ...DELETED, entry }).wait(100)).breaches).toEqual(breaches);
-});
+])(
+  "a rival that deletes the field %s of the lock's hash, written by %s, gives %j",
+  (entry, shape, breaches) => {
+    const talk = new Application({ isField: true }).send('c1', shape, '1', { ...ENDLESS, entry });
+    if (entry !== 'lock') {
+      talk
+        .send('c1', 'SET', '1', { ...ENDLESS, entry: 'lock' })
+        .send('c1', shape, '1', { ...ENDLESS, entry });
+    }
+    expect(
+      talk.work('c1', () => talk.send('c2', 'HDEL', '1', { ...DELETED, entry }).wait(100)).breaches,
+    ).toEqual(breaches);
+  },
+);
 
 describe("a write over a rival's record of a period", () => {
   const RESULT = { what: 'overwritten', ttl: 5_000 } as const;
-  const afterWork = () => new Application({ tenure: 'period' }).send('c1', 'SET', 'OK', CREATED).work('c1');
+  const afterWork = () =>
+    new Application({ tenure: 'period' }).send('c1', 'SET', 'OK', CREATED).work('c1');
   const overwriting = (talk: Application) =>
     talk
       .expire()
@@ -136,7 +187,9 @@ describe("a write over a rival's record of a period", () => {
   });
 
   it('is a breach once that result is stored', () => {
-    expect(overwriting(afterWork().send('c1', 'SETEX', 'OK', { ...RESULT, ttl: 800 }))).toEqual(['release:foreign-overwrite']);
+    expect(overwriting(afterWork().send('c1', 'SETEX', 'OK', { ...RESULT, ttl: 800 }))).toEqual([
+      'release:foreign-overwrite',
+    ]);
   });
 });
 
@@ -144,13 +197,30 @@ describe('after SIGTERM', () => {
   const DROPPED = ['continuity:dropped-at-shutdown'];
 
   it.each<[string, object, (talk: Application) => unknown, string[]]>([
-    ['a release during the work', {}, (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(1_000), DROPPED],
-    ['a release just before its end', {}, (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(300), []],
-    ['the expiry of a lease that is renewed otherwise', { renewed: true }, (talk) => talk.expire().wait(1_000), DROPPED],
+    [
+      'a release during the work',
+      {},
+      (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(1_000),
+      DROPPED,
+    ],
+    [
+      'a release just before its end',
+      {},
+      (talk) => talk.send('c1', 'DEL', '1', DELETED).wait(300),
+      [],
+    ],
+    [
+      'the expiry of a lease that is renewed otherwise',
+      { renewed: true },
+      (talk) => talk.expire().wait(1_000),
+      DROPPED,
+    ],
     ['the expiry of a lease that is never renewed', {}, (talk) => talk.expire().wait(1_000), []],
   ])('%s is judged', (_, begin, shutDown, breaches) => {
     const talk = new Application({}, begin).job('c1').send('c1', 'SET', 'OK', CREATED);
-    expect(talk.work('c1', () => talk.wait(50).during('c1', shutDown, 'terminate-contender')).breaches).toEqual(breaches);
+    expect(
+      talk.work('c1', () => talk.wait(50).during('c1', shutDown, 'terminate-contender')).breaches,
+    ).toEqual(breaches);
   });
 });
 
@@ -164,6 +234,8 @@ it.each([
     .send('c1', 'SET', 'OK', CREATED)
     .line('c1/1', { type: 'enter', ...hold });
   talk.wait(50).line('c1/1', { type: 'exit', ...hold, rejected: 'failed' });
-  expect(talk.repeat(2 * seconds, () => talk.wait(500).send('c1', 'PEXPIRE', '1', RENEWED)).breaches).toEqual(breaches);
+  expect(
+    talk.repeat(2 * seconds, () => talk.wait(500).send('c1', 'PEXPIRE', '1', RENEWED)).breaches,
+  ).toEqual(breaches);
   expect(waitedOutLease(talk.run)).toBeUndefined();
 });

@@ -1,4 +1,6 @@
-/** Judges the six duties of a lock, and adds each broken one to the check that it is named after. */
+/**
+ * Judges the six duties of a lock, and adds each broken one to the check that it is named after.
+ */
 
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
@@ -22,8 +24,13 @@ import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
 
 /** A contender whose clock was stepped may take any lease for expired, or write one that is. */
-const hasWrongClock = ({ contenders: [accused = ''], to = NEVER }: Finding, { faults }: RunState): boolean =>
-  faults.disturbing(accused, 'process', 0, to).some(({ kind }) => effectsOf(kind).movesContenderClock);
+const hasWrongClock = (
+  { contenders: [accused = ''], to = NEVER }: Finding,
+  { faults }: RunState,
+): boolean =>
+  faults
+    .disturbing(accused, 'process', 0, to)
+    .some(({ kind }) => effectsOf(kind).movesContenderClock);
 
 type Duty = Iterable<Accusation | undefined>;
 
@@ -43,8 +50,9 @@ const recordedDuties = (run: RunState): Duty[] => {
 };
 
 /**
- * Each bug is reported once, by the rule that comes closest to its cause. A mix-up of names also looks like a theft, and a delayed takeover like a
- * stall. What a healthy holder does counts only where the record names no request.
+ * Each bug is reported once, by the rule that comes closest to its cause. A mix-up of names also
+ * looks like a theft, and a delayed takeover like a stall. What a healthy holder does counts only
+ * where the record names no request.
  */
 export const breachesIn = (run: RunState): Finding[] => {
   const tiers = [
@@ -58,10 +66,16 @@ export const breachesIn = (run: RunState): Finding[] => {
 /** The first finding of each kind of breach, the earliest first: it may have caused the others. */
 const findingsOf = (duties: readonly Duty[], run: RunState): Finding[] => {
   const findings = new Map<string, Finding>();
-  for (const duty of duties)
-    for (const accusation of duty)
-      if (accusation && !findings.has(accusation.name)) findings.set(accusation.name, findingOf(accusation, run));
-  return [...findings.values()].filter((finding) => !hasWrongClock(finding, run)).toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
+  for (const duty of duties) {
+    for (const accusation of duty) {
+      if (accusation && !findings.has(accusation.name)) {
+        findings.set(accusation.name, findingOf(accusation, run));
+      }
+    }
+  }
+  return [...findings.values()]
+    .filter((finding) => !hasWrongClock(finding, run))
+    .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 };
 
 export const withBreaches = <C extends CheckResult>(check: C, breaches: readonly Finding[]): C => {

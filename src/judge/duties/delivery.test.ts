@@ -11,7 +11,12 @@ class Queue extends Talk {
     Object.assign(this.events[0] ?? {}, { jobs: { promise, deadline: 10_000 } });
   }
 
-  job(copy: string, key: string, safeguards: Safeguards = {}, end: Pick<Exit, 'left' | 'rejected'> = {}): this {
+  job(
+    copy: string,
+    key: string,
+    safeguards: Safeguards = {},
+    end: Pick<Exit, 'left' | 'rejected'> = {},
+  ): this {
     const hold = { op: this.events.length, key };
     return this.line(`${copy}/1`, { type: 'enter', ...hold, ...safeguards })
       .wait(200)
@@ -32,8 +37,15 @@ class Queue extends Talk {
   }
 
   get findings() {
-    this.wait(1).line('conductor', { type: 'milestone', step: 'jobs', what: 'drained', detail: '' });
-    return new DeliveryCheck(this.run).conclude().findings.map(({ breach, caveat }) => breach?.name ?? caveat);
+    this.wait(1).line('conductor', {
+      type: 'milestone',
+      step: 'jobs',
+      what: 'drained',
+      detail: '',
+    });
+    return new DeliveryCheck(this.run)
+      .conclude()
+      .findings.map(({ breach, caveat }) => breach?.name ?? caveat);
   }
 }
 
@@ -45,12 +57,22 @@ it.each([
   ['at-most-once', ['delivery:repeated']],
   ['exactly-once', ['delivery:overdue', 'delivery:repeated']],
 ] as const)('judges a loss and a repeat under the promise %s', (promise, findings) => {
-  expect(new Queue(promise).brokenOff().job('c1', 'b').job('c2', 'b').wait(11_000).findings).toEqual(findings);
+  expect(
+    new Queue(promise).brokenOff().job('c1', 'b').job('c2', 'b').wait(11_000).findings,
+  ).toEqual(findings);
 });
 
 it.each<[string, (queue: Queue) => Queue, string[]]>([
-  ['a job that returns in time', (queue) => queue.brokenOff().wait(9_000).job('c2', 'a').wait(20_000), []],
-  ['a job that returns too late', (queue) => queue.brokenOff().wait(11_000).job('c2', 'a'), ['delivery:overdue']],
+  [
+    'a job that returns in time',
+    (queue) => queue.brokenOff().wait(9_000).job('c2', 'a').wait(20_000),
+    [],
+  ],
+  [
+    'a job that returns too late',
+    (queue) => queue.brokenOff().wait(11_000).job('c2', 'a'),
+    ['delivery:overdue'],
+  ],
   ['a job that was not awaited', (queue) => queue.brokenOff().wait(9_000), []],
   [
     'a job that a fault kept waiting',
@@ -61,14 +83,42 @@ it.each<[string, (queue: Queue) => Queue, string[]]>([
         .wait(5_000),
     [],
   ],
-  ['a job that the test made fail', (queue) => queue.job('c1', 'a', {}, { rejected: 'failed' }).wait(20_000), []],
-  ['a job that the server lost', (queue) => queue.brokenOff().restartServer().wait(11_000), ['limit']],
-  ['a repeat after a loss of data', (queue) => queue.job('c1', 'a').restartServer().job('c2', 'a'), ['limit']],
-  ['a job that never begins', (queue) => queue.submit('11', '22').job('c1', 'order-11').wait(11_000), ['delivery:overdue']],
-  ['a backlog that moves', (queue) => queue.submit('11', '22').wait(9_000).job('c1', '11').wait(9_000), []],
+  [
+    'a job that the test made fail',
+    (queue) => queue.job('c1', 'a', {}, { rejected: 'failed' }).wait(20_000),
+    [],
+  ],
+  [
+    'a job that the server lost',
+    (queue) => queue.brokenOff().restartServer().wait(11_000),
+    ['limit'],
+  ],
+  [
+    'a repeat after a loss of data',
+    (queue) => queue.job('c1', 'a').restartServer().job('c2', 'a'),
+    ['limit'],
+  ],
+  [
+    'a job that never begins',
+    (queue) => queue.submit('11', '22').job('c1', 'order-11').wait(11_000),
+    ['delivery:overdue'],
+  ],
+  [
+    'a backlog that moves',
+    (queue) => queue.submit('11', '22').wait(9_000).job('c1', '11').wait(9_000),
+    [],
+  ],
   ['a repeat with one key', (queue) => queue.job('c1', 'a', X).job('c2', 'a', X), []],
-  ['a repeat with two keys', (queue) => queue.job('c1', 'a', X).job('c2', 'a', Y), ['delivery:changing-key']],
-  ['two jobs with one key', (queue) => queue.job('c1', 'a', X).job('c2', 'b', X), ['delivery:shared-key']],
+  [
+    'a repeat with two keys',
+    (queue) => queue.job('c1', 'a', X).job('c2', 'a', Y),
+    ['delivery:changing-key'],
+  ],
+  [
+    'two jobs with one key',
+    (queue) => queue.job('c1', 'a', X).job('c2', 'b', X),
+    ['delivery:shared-key'],
+  ],
   [
     'a repeat with a higher token',
     (queue) => queue.job('c1', 'a', { fencing: '1' }).job('c2', 'a', { fencing: '2' }),

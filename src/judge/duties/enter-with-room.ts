@@ -1,4 +1,7 @@
-/** Enter only on a grant, for a semaphore or a read-write lock: names the request with which a contender entered beside too many holders. */
+/**
+ * Enter only on a grant, for a semaphore or a read-write lock: names the request with which a
+ * contender entered beside too many holders.
+ */
 
 import { storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -13,15 +16,28 @@ import { isRecordedUntil, isWatched } from './allowances.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
 
 /**
- * A holder may have no entry of its own, only a share of a count. So it lacks a grant only if its attempt changed nothing, unlike the earlier ones of
- * the same asker.
+ * A holder may have no entry of its own, only a share of a count. So it lacks a grant only if its
+ * attempt changed nothing, unlike the earlier ones of the same asker.
  */
-const withoutShare = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+const withoutShare = (
+  turn: HeldTurn,
+  blockers: readonly HeldTurn[],
+  run: RunState,
+): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
-  const attemptOf = (one: HeldTurn): Exchange[] => run.traffic.lockRequestsOf(process, one.from, one.entered.at);
-  const hasWritten = (one: HeldTurn): boolean => attemptOf(one).some(({ changes }) => changes.length > 0);
-  if (hasWritten(turn) || run.entries.ofKey(key, entered.at).some(({ owner = process }) => owner === process)) return undefined;
-  const earlier = run.turns.held.filter((other) => other.asker === asker && other.entered.line < entered.line);
+  const attemptOf = (one: HeldTurn): Exchange[] =>
+    run.traffic.lockRequestsOf(process, one.from, one.entered.at);
+  const hasWritten = (one: HeldTurn): boolean =>
+    attemptOf(one).some(({ changes }) => changes.length > 0);
+  if (
+    hasWritten(turn) ||
+    run.entries.ofKey(key, entered.at).some(({ owner = process }) => owner === process)
+  ) {
+    return undefined;
+  }
+  const earlier = run.turns.held.filter(
+    (other) => other.asker === asker && other.entered.line < entered.line,
+  );
   if (earlier.length === 0 || !earlier.every(hasWritten)) return undefined;
   const last = attemptOf(turn).at(-1);
   return {
@@ -29,24 +45,46 @@ const withoutShare = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunSta
     contenders: [asker],
     key,
     text: `${asker} entered beside ${list(blockers.map((one) => one.asker))}, and no server had granted it the lock.`,
-    proof: [...blockers.flatMap(enterLine), ...askLine(turn), ...(last ? [exchangeLine(last)] : []), ...enterLine(turn)],
+    proof: [
+      ...blockers.flatMap(enterLine),
+      ...askLine(turn),
+      ...(last ? [exchangeLine(last)] : []),
+      ...enterLine(turn),
+    ],
   };
 };
 
 /** One server had an entry for each of them, too young to have expired by the lock's own rule. */
-const withoutRoom = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunState): Accusation | undefined => {
+const withoutRoom = (
+  turn: HeldTurn,
+  blockers: readonly HeldTurn[],
+  run: RunState,
+): Accusation | undefined => {
   const { asker, key, entered } = turn;
   const holders = [...blockers, turn];
   const entries = holders.flatMap(
-    (one) => run.entries.ofTurn(one, entered.at).findLast(({ created }) => created.earliestAt >= one.from) ?? [],
+    (one) =>
+      run.entries
+        .ofTurn(one, entered.at)
+        .findLast(({ created }) => created.earliestAt >= one.from) ?? [],
   );
-  const isYoung = ({ from }: HeldTurn): boolean => entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
-  if (new Set(entries).size < holders.length || storesOf(entries).size > 1 || !holders.every(isYoung)) return undefined;
+  const isYoung = ({ from }: HeldTurn): boolean =>
+    entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
+  if (
+    new Set(entries).size < holders.length ||
+    storesOf(entries).size > 1 ||
+    !holders.every(isYoung)
+  ) {
+    return undefined;
+  }
   if (
     run.servers.grantsNeeded > 1 ||
-    run.faults.between(0, entered.line).some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder)
-  )
+    run.faults
+      .between(0, entered.line)
+      .some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder)
+  ) {
     return undefined;
+  }
   return {
     name: 'grant:no-room',
     contenders: [asker],
@@ -56,7 +94,12 @@ const withoutRoom = (turn: HeldTurn, blockers: readonly HeldTurn[], run: RunStat
   };
 };
 
-export const lostPlace = ({ asker, key }: HeldTurn, created: Change, ended: Change, lines: Accusation['proof']): Accusation => ({
+export const lostPlace = (
+  { asker, key }: HeldTurn,
+  created: Change,
+  ended: Change,
+  lines: Accusation['proof'],
+): Accusation => ({
   name: 'grant:lost-place',
   contenders: [asker],
   key,
@@ -64,13 +107,19 @@ export const lostPlace = ({ asker, key }: HeldTurn, created: Change, ended: Chan
   proof: [...lines, changeLine(created), changeLine(ended, `${asker}'s place is gone`)],
 });
 
-/** Its entry ended with its session, and holders had left no room for as long as it existed. So no late grant explains the entry. */
+/**
+ * Its entry ended with its session, and holders had left no room for as long as it existed. So no
+ * late grant explains the entry.
+ */
 const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { from, entered } = turn;
   const place = run.entries.ofTurn(turn, from, entered.at + RECORDING_LAG).at(-1);
-  if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) return undefined;
+  if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) {
+    return undefined;
+  }
   const stayed = (one: HeldTurn): boolean =>
-    one.entered.at < place.from && run.entries.ofTurn(one, one.entered.at).some(({ to }) => to > place.to);
+    one.entered.at < place.from &&
+    run.entries.ofTurn(one, one.entered.at).some(({ to }) => to > place.to);
   const holders = run.turns.held.filter((one) => one.to > place.to && stayed(one));
   if (blockersOf(run.contract, turn, holders).length === 0) return undefined;
   return lostPlace(turn, place.created, place.ended, [...askLine(turn), ...enterLine(turn)]);
@@ -78,7 +127,9 @@ const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined =
 
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
   let inside: HeldTurn[] = [];
-  for (const turn of run.turns.held.filter(({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left')) {
+  for (const turn of run.turns.held.filter(
+    ({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left',
+  )) {
     const { from, entered } = turn;
     inside = [...inside.filter(({ exited }) => (exited?.line ?? NEVER) > entered.line), turn];
     const blockers = blockersOf(
@@ -86,8 +137,13 @@ export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefi
       turn,
       inside.filter((one) => run.entries.ofTurn(one, entered.at).length > 0),
     );
-    const isSeen = run.entries.stores.every((store) => run.entries.watchedSince(store, entered.at) <= from);
-    if (blockers.length > 0 && isSeen && isRecordedUntil(entered.at, run))
-      yield afterLostPlace(turn, run) ?? withoutShare(turn, blockers, run) ?? withoutRoom(turn, blockers, run);
+    const isSeen = run.entries.stores.every(
+      (store) => run.entries.watchedSince(store, entered.at) <= from,
+    );
+    if (blockers.length > 0 && isSeen && isRecordedUntil(entered.at, run)) {
+      yield afterLostPlace(turn, run) ??
+        withoutShare(turn, blockers, run) ??
+        withoutRoom(turn, blockers, run);
+    }
   }
 }

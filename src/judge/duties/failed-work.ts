@@ -1,4 +1,7 @@
-/** The duty "let go" after failed work. A copy may keep its lock while it waits to try again, so only a long wait without a try proves a leak. */
+/**
+ * The duty "let go" after failed work. A copy may keep its lock while it waits to try again, so
+ * only a long wait without a try proves a leak.
+ */
 
 import { expiryOf, renewalsOf, storedEndOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -19,8 +22,14 @@ const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
   text: `fails ${key === undefined ? 'a statement' : 'the work'} of ${copy}`,
 });
 
-/** The watch shows an entry that no lease is about to end. A leader may keep it, but must then go on working. */
-const keptEntry = (failure: WorkFailure, run: RunState): Pick<Accusation, 'text' | 'proof'> | undefined => {
+/**
+ * The watch shows an entry that no lease is about to end. A leader may keep it, but must then go on
+ * working.
+ */
+const keptEntry = (
+  failure: WorkFailure,
+  run: RunState,
+): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
   const entry = entryUnder(failure, run);
   if (!entry || entry.to - at < LONGEST_RETRY_WAIT) return undefined;
@@ -32,19 +41,36 @@ const keptEntry = (failure: WorkFailure, run: RunState): Pick<Accusation, 'text'
   if (!isKept) return undefined;
   return {
     text: `The work of ${copy} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other copy had entered.`,
-    proof: [changeLine(entry.created), failureLine(failure), ...(renewal ? [changeLine(renewal, 'and nobody works')] : [])],
+    proof: [
+      changeLine(entry.created),
+      failureLine(failure),
+      ...(renewal ? [changeLine(renewal, 'and nobody works')] : []),
+    ],
   };
 };
 
 /**
- * Without a watch, the test kills the copy in the end. If that lets a rival in, the copy had the lock. But one that has worked again may have
- * released it and won it back each time, since its timer fires first.
+ * Without a watch, the test kills the copy in the end. If that lets a rival in, the copy had the
+ * lock. But one that has worked again may have released it and won it back each time, since its
+ * timer fires first.
  */
-const keptUntilKilled = (failure: WorkFailure, { turns, work }: RunState): Pick<Accusation, 'text' | 'proof'> | undefined => {
+const keptUntilKilled = (
+  failure: WorkFailure,
+  { turns, work }: RunState,
+): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
-  const [kill, next] = [turns.deaths.find((death) => death.contender === copy && death.at > at), work.successorOf(failure)];
-  if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) return undefined;
-  if (work.pieces.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)) return undefined;
+  const [kill, next] = [
+    turns.deaths.find((death) => death.contender === copy && death.at > at),
+    work.successorOf(failure),
+  ];
+  if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
+    return undefined;
+  }
+  if (
+    work.pieces.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)
+  ) {
+    return undefined;
+  }
   return {
     text: `The work of ${copy} failed. No other copy entered for ${span(at, kill.at)}, until the test killed ${copy}.`,
     proof: [
@@ -58,6 +84,15 @@ const keptUntilKilled = (failure: WorkFailure, { turns, work }: RunState): Pick<
 export function* letGoAfterFailure(run: RunState): Generator<Accusation> {
   const failure = run.work.failures.at(-1);
   if (!failure || run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock)) return;
-  const kept = (run.work.successorOf(failure) ? undefined : keptEntry(failure, run)) ?? keptUntilKilled(failure, run);
-  if (kept) yield { ...kept, name: 'residue:kept-after-failure', contenders: [failure.copy], key: failure.key ?? '' };
+  const kept =
+    (run.work.successorOf(failure) ? undefined : keptEntry(failure, run)) ??
+    keptUntilKilled(failure, run);
+  if (kept) {
+    yield {
+      ...kept,
+      name: 'residue:kept-after-failure',
+      contenders: [failure.copy],
+      key: failure.key ?? '',
+    };
+  }
 }

@@ -1,4 +1,7 @@
-/** The part of the duty "keep it" that concerns renewals: they neither stop nor fall behind while the holder works. */
+/**
+ * The part of the duty "keep it" that concerns renewals: they neither stop nor fall behind while
+ * the holder works.
+ */
 
 import { type Entry, renewalsOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -13,42 +16,78 @@ import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
 /** The requests that kept an entry alive during a hold. */
-const keepAlives = (entry: Entry, { process, entered, exited }: HeldTurn, run: RunState): Exchange[] => {
+const keepAlives = (
+  entry: Entry,
+  { process, entered, exited }: HeldTurn,
+  run: RunState,
+): Exchange[] => {
   const end = Math.min(entry.to, exited?.at ?? run.entries.end);
   const heartbeats = entry.created.ephemeral
     ? run.traffic.sentBy(process, entered.at, end).filter(({ topic }) => topic === 'heartbeat')
     : [];
   return [
-    ...renewalsOf(entry).flatMap(({ exchange }) => (exchange && exchange.at > entered.at && exchange.at < end ? exchange : [])),
+    ...renewalsOf(entry).flatMap(({ exchange }) =>
+      exchange && exchange.at > entered.at && exchange.at < end ? exchange : [],
+    ),
     ...heartbeats,
   ];
 };
 
-/** A request that a holder sent by itself after its key had expired, and that changed nothing: a renewal that came too late. */
+/**
+ * A request that a holder sent by itself after its key had expired, and that changed nothing: a
+ * renewal that came too late.
+ */
 const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | undefined => {
   const { process, entered, exited } = turn;
-  if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) return undefined;
+  if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) {
+    return undefined;
+  }
   const isAlone = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
-  if (!turn.asked || turn.isInferred || !isAlone || run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0) return undefined;
+  if (
+    !turn.asked ||
+    turn.isInferred ||
+    !isAlone ||
+    run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0
+  ) {
+    return undefined;
+  }
   const since = entry.ended.earliestAt;
-  return run.traffic.lockRequestsOf(process, since, exited.at).find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
+  return run.traffic
+    .lockRequestsOf(process, since, exited.at)
+    .find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
 };
 
-export const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
+export const stoppedRenewing = (
+  { turn, entry, change }: WatchedLoss,
+  run: RunState,
+): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
-  if (change.what !== 'expired' || turn.isExtendedOnDemand || workedOnAfter(turn, change.at, run) <= 0) return undefined;
+  if (
+    change.what !== 'expired' ||
+    turn.isExtendedOnDemand ||
+    workedOnAfter(turn, change.at, run) <= 0
+  ) {
+    return undefined;
+  }
   const renewals = keepAlives(entry, turn, run);
   const since = renewals.at(-1)?.at ?? entered.at;
   const isUndisturbed =
     run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
     run.pauses.withTap(process, from, change.at) < (change.at - since) / 10 &&
     run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
-  if (!isUndisturbed || change.at - since < nearlyAll(run.lock.lease ?? run.lock.session ?? 0)) return undefined;
-  // A lock may limit its renewals on purpose. So another hold must show that it renews more often, and sooner.
-  for (const earlier of run.turns.held.filter((other) => other.entered.at < entered.at && other.process === process)) {
+  if (!isUndisturbed || change.at - since < nearlyAll(run.lock.lease ?? run.lock.session ?? 0)) {
+    return undefined;
+  }
+  // A lock may limit its renewals on purpose. So another hold must show that it renews more often,
+  // and sooner.
+  for (const earlier of run.turns.held.filter(
+    (other) => other.entered.at < entered.at && other.process === process,
+  )) {
     const [kept] = run.entries.ofTurn(earlier, earlier.entered.at);
     const inTime = kept && keepAlives(kept, earlier, run)[renewals.length];
-    const isSilent = run.traffic.lockRequestsOf(process, entered.at, turn.exited?.at ?? run.entries.end).length === 0;
+    const isSilent =
+      run.traffic.lockRequestsOf(process, entered.at, turn.exited?.at ?? run.entries.end).length ===
+      0;
     const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, run) : undefined);
     // A holder that was paused renews late, so this hold must have lasted for as long.
     const timeToRenew = inTime ? change.at - entered.at : workedOnAfter(turn, entered.at, run);
@@ -59,7 +98,10 @@ export const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunSt
       key,
       text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${inTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
       proof: [
-        exchangeLine(renewal, inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired'),
+        exchangeLine(
+          renewal,
+          inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired',
+        ),
         changeLine(entry.created),
         ...enterLine(turn),
         changeLine(change, 'no renewal was sent'),
@@ -69,8 +111,14 @@ export const stoppedRenewing = ({ turn, entry, change }: WatchedLoss, run: RunSt
   return undefined;
 };
 
-/** The holder's last attempt to renew, if it got an error or met a fault. An attempt may have several requests. */
-const failedLastRenewal = ({ turn: { process, entered, exited }, entry }: WatchedLoss, run: RunState): Exchange | undefined => {
+/**
+ * The holder's last attempt to renew, if it got an error or met a fault. An attempt may have
+ * several requests.
+ */
+const failedLastRenewal = (
+  { turn: { process, entered, exited }, entry }: WatchedLoss,
+  run: RunState,
+): Exchange | undefined => {
   const end = exited?.at ?? run.entries.end;
   const sent = run.traffic
     .sentBy(process, entered.at, end)
@@ -78,52 +126,88 @@ const failedLastRenewal = ({ turn: { process, entered, exited }, entry }: Watche
   const attempt = sent.filter(({ at }) => at > (sent.at(-1)?.at ?? 0) - REACTION_TIME);
   // A client may have given up a request that a fault has delayed.
   const hasFailed = ({ at, reply }: Exchange): boolean =>
-    reply?.error === true || run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
+    reply?.error === true ||
+    run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
   const failed = attempt.findLast(hasFailed);
   const isMadeUp = ({ node, line, topic, changes }: Exchange): boolean =>
     node === failed?.node && line > failed.line && (topic === 'heartbeat' || changes.length > 0);
   return attempt.some(isMadeUp) ? undefined : failed;
 };
 
-/** A lock may limit its renewals on purpose. So another hold must show one more than this holder has tried. */
-const renewsMoreOften = ({ turn, entry }: WatchedLoss, failed: Exchange, run: RunState): boolean => {
+/**
+ * A lock may limit its renewals on purpose. So another hold must show one more than this holder has
+ * tried.
+ */
+const renewsMoreOften = (
+  { turn, entry }: WatchedLoss,
+  failed: Exchange,
+  run: RunState,
+): boolean => {
   const tried = new Set([...keepAlives(entry, turn, run), failed]).size;
   return run.turns.held.some((other) =>
-    run.entries.ofTurn(other, other.entered.at).some((kept) => new Set(keepAlives(kept, other, run)).size > tried),
+    run.entries
+      .ofTurn(other, other.entered.at)
+      .some((kept) => new Set(keepAlives(kept, other, run)).size > tried),
   );
 };
 
-/** After a failed renewal, a lock may try again or tell its holder. It gets a lease and a back-off for either. */
+/**
+ * After a failed renewal, a lock may try again or tell its holder. It gets a lease and a back-off
+ * for either.
+ */
 export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, change } = loss;
   const { asker, process, key, entered } = turn;
   const lease = run.lock.lease ?? run.lock.session;
   if (change.what !== 'expired' || lease === undefined || turn.isExtendedOnDemand) return undefined;
   const failed = failedLastRenewal(loss, run);
-  if (!failed || failed.at > change.earliestAt || workedOnAfter(turn, change.at, run) <= BUSY_DELAY) return undefined;
+  if (
+    !failed ||
+    failed.at > change.earliestAt ||
+    workedOnAfter(turn, change.at, run) <= BUSY_DELAY
+  ) {
+    return undefined;
+  }
   const silence = workedOnAfter(turn, failed.at, run);
   const wasBrief = run.faults
     .disturbing(process, 'servers', entered.at, turn.exited?.at)
     .every(({ kind, healedAt }) => effectsOf(kind).atRequest && healedAt < change.at);
-  if (!wasBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) return undefined;
+  if (!wasBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) {
+    return undefined;
+  }
   return {
     name: 'continuity:abandoned-renewal',
     contenders: [asker],
     key,
     text: `One renewal of ${asker} ${failed.reply && !failed.reply.error ? 'was delayed' : 'failed'}. It sent no other in the next ${span(0, silence)}, so its key expired, and it worked on.`,
-    proof: [...enterLine(turn), exchangeLine(failed, 'the last renewal'), changeLine(change), ...endLine(turn)],
+    proof: [
+      ...enterLine(turn),
+      exchangeLine(failed, 'the last renewal'),
+      changeLine(change),
+      ...endLine(turn),
+    ],
   };
 };
 
 /** So many renewals in a row show a trend. */
 const TREND = 3;
 
-/** A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the expiry. Neither is this. */
-export const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunState): Accusation | undefined => {
+/**
+ * A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the
+ * expiry. Neither is this.
+ */
+export const shrinkingLease = (
+  { turn, entry, change }: WatchedLoss,
+  run: RunState,
+): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
-  const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) => (write.ttl ? [{ write, left: nanos(write.ttl) }] : []));
+  const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) =>
+    write.ttl ? [{ write, left: nanos(write.ttl) }] : [],
+  );
   const [first, last] = [writes[0], writes.at(-1)];
-  const hasRunOut = change.what === 'expired' || (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
+  const hasRunOut =
+    change.what === 'expired' ||
+    (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
   if (!first || !last || writes.length <= TREND || !hasRunOut) return undefined;
   const steps = writes.slice(1).map(({ write, left }, index) => {
     const before = writes[index] ?? first;
@@ -132,9 +216,12 @@ export const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunSta
   const trend = steps.slice(-TREND);
   const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
   // The key ran out before its next renewal was due.
-  const wasDueLater = last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
+  const wasDueLater =
+    last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
   const isUndisturbed =
-    run.faults.disturbing(process, 'servers', entered.at, change.at).every(({ kind }) => effectsOf(kind).delaysLinks) &&
+    run.faults
+      .disturbing(process, 'servers', entered.at, change.at)
+      .every(({ kind }) => effectsOf(kind).delaysLinks) &&
     run.pauses.withTap(process, entered.at, change.at) < (first.left - last.left) / 2;
   if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
   return {
@@ -144,7 +231,9 @@ export const shrinkingLease = ({ turn, entry, change }: WatchedLoss, run: RunSta
     text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
     proof: [
       ...enterLine(turn),
-      ...[first, ...writes.slice(-2)].map(({ write, left }) => changeLine(write, `${span(0, left)} left`)),
+      ...[first, ...writes.slice(-2)].map(({ write, left }) =>
+        changeLine(write, `${span(0, left)} left`),
+      ),
       changeLine(change, 'the lock is lost'),
     ],
   };

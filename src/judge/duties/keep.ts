@@ -1,4 +1,7 @@
-/** Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an earlier one. */
+/**
+ * Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an
+ * earlier one.
+ */
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -13,32 +16,62 @@ import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewi
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
-/** Whether faults hit some servers during the hold, and spared the holder and a quorum. A server that confirmed a renewal after its fault is spared. */
+/**
+ * Whether faults hit some servers during the hold, and spared the holder and a quorum. A server
+ * that confirmed a renewal after its fault is spared.
+ */
 const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean => {
   const faults = run.faults.disturbing(turn.process, 'servers', turn.from, change.at);
   const renewals = run.entries.ofTurn(turn, turn.from, change.at).flatMap(renewalsOf);
   const hasRecovered = (server: string, { healedAt }: FaultSpan): boolean =>
-    renewals.some(({ node, exchange }) => node === server && exchange?.reply && exchange.at > healedAt && exchange.reply.at < change.at);
-  const hit = new Set(faults.flatMap((fault) => run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault))));
-  // Any pause can make the last renewal time out. An earlier one matters only if it took much of the lease.
+    renewals.some(
+      ({ node, exchange }) =>
+        node === server &&
+        exchange?.reply &&
+        exchange.at > healedAt &&
+        exchange.reply.at < change.at,
+    );
+  const hit = new Set(
+    faults.flatMap((fault) =>
+      run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault)),
+    ),
+  );
+  // Any pause can make the last renewal time out. An earlier one matters only if it took much of
+  // the lease.
   const lastRenewedAt = Math.max(turn.from, lastWrite(entry, change.at).earliestAt - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
     run.pauses.withTap(turn.process, lastRenewedAt, change.at) > 0 ||
     run.pauses.withTap(turn.process, turn.from, change.at) > (run.lock.lease ?? 0) / 10;
-  return run.servers.grantsNeeded > 1 && hit.size > 0 && run.entries.stores.length - hit.size >= run.servers.grantsNeeded && !wasHeldUp;
+  return (
+    run.servers.grantsNeeded > 1 &&
+    hit.size > 0 &&
+    run.entries.stores.length - hit.size >= run.servers.grantsNeeded &&
+    !wasHeldUp
+  );
 };
 
 const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, entry, change } = loss;
   const { asker, process, key, entered, exited } = turn;
-  if (change.what !== 'deleted' || change.by !== process || change.earliestAt < entered.at || exited?.how === 'left') return undefined;
-  // A lock may give its key up when it cannot renew it, if it tells its holder at once.
-  // Without a fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder got no signal.
+  if (
+    change.what !== 'deleted' ||
+    change.by !== process ||
+    change.earliestAt < entered.at ||
+    exited?.how === 'left'
+  ) {
+    return undefined;
+  }
+  // A lock may give its key up when it cannot renew it, if it tells its holder at once. Without a
+  // fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder
+  // got no signal.
   const isReported = turn.asked && !turn.isInferred;
-  const isUnprovoked = isReported && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
+  const isUnprovoked =
+    isReported && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
   const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
-  const reaction = isMisled ? OUTPUT_DELAY : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);
+  const reaction = isMisled
+    ? OUTPUT_DELAY
+    : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);
   const isSilent = workedOnAfter(turn, change.at, run) > reaction && !turn.wasRefusedExtension;
   if (!isSilent && !(isReported && metMinorityFault(loss, run))) return undefined;
   return {
@@ -46,21 +79,53 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
     contenders: [asker],
     key,
     text: `${asker} deleted its own key while it held the lock${isSilent ? ', and worked on' : ', although a majority of the servers answered it'}.`,
-    advice: isSilent ? undefined : 'A renewal has succeeded if a majority confirms it. Do not release the lock because one server fails.',
-    proof: [...enterLine(turn), changeLine(lastWrite(entry, change.at)), changeLine(change, 'and the key is gone'), ...endLine(turn)],
+    advice: isSilent
+      ? undefined
+      : 'A renewal has succeeded if a majority confirms it. Do not release the lock because one server fails.',
+    proof: [
+      ...enterLine(turn),
+      changeLine(lastWrite(entry, change.at)),
+      changeLine(change, 'and the key is gone'),
+      ...endLine(turn),
+    ],
   };
 };
 
-/** A holder takes a reentrant lock twice, and releases it once before it enters. If the outer lease has expired by then, any lock is free. */
+/**
+ * A holder takes a reentrant lock twice, and releases it once before it enters. If the outer lease
+ * has expired by then, any lock is free.
+ */
 const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const turn = run.turns.of(hold);
   const { asker, process, key, from, entered, asked } = turn;
   const entry = lossOf(hold, run)?.entry;
   const removal = entry?.ended;
-  if (!asked || !entry || removal?.what !== 'deleted' || removal.by !== process || removal.earliestAt > entered.at) return undefined;
-  const isOnlyGrant = run.entries.ofTurn(turn, from, entered.at).every(({ ended }) => ended?.what === 'deleted' && ended.by === process);
-  if (!isOnlyGrant || entry.created.earliestAt < from || run.turns.ofOwner(entry, from, entered.at).length > 1) return undefined;
-  if (run.faults.disturbing(process, 'servers', from, entered.at).some(({ kind }) => !effectsOf(kind).atRequest)) return undefined;
+  if (
+    !asked ||
+    !entry ||
+    removal?.what !== 'deleted' ||
+    removal.by !== process ||
+    removal.earliestAt > entered.at
+  ) {
+    return undefined;
+  }
+  const isOnlyGrant = run.entries
+    .ofTurn(turn, from, entered.at)
+    .every(({ ended }) => ended?.what === 'deleted' && ended.by === process);
+  if (
+    !isOnlyGrant ||
+    entry.created.earliestAt < from ||
+    run.turns.ofOwner(entry, from, entered.at).length > 1
+  ) {
+    return undefined;
+  }
+  if (
+    run.faults
+      .disturbing(process, 'servers', from, entered.at)
+      .some(({ kind }) => !effectsOf(kind).atRequest)
+  ) {
+    return undefined;
+  }
   const releases = run.traffic
     .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
@@ -84,9 +149,20 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   };
 };
 
-export function* keepIt(run: RunState, losses: readonly WatchedLoss[]): Generator<Accusation | undefined> {
-  if (run.contract.reentrant) for (const hold of run.holds.all) yield innerRelease(hold, run);
+export function* keepIt(
+  run: RunState,
+  losses: readonly WatchedLoss[],
+): Generator<Accusation | undefined> {
+  if (run.contract.reentrant) {
+    for (const hold of run.holds.all) yield innerRelease(hold, run);
+  }
   // shutdown.ts judges a holder after SIGTERM.
-  for (const loss of losses.filter(({ turn, change }) => !run.faults.shutdownOf(turn.process, change.at)))
-    yield shrinkingLease(loss, run) ?? earlyRelease(loss, run) ?? stoppedRenewing(loss, run) ?? abandonedRenewal(loss, run);
+  for (const loss of losses.filter(
+    ({ turn, change }) => !run.faults.shutdownOf(turn.process, change.at),
+  )) {
+    yield shrinkingLease(loss, run) ??
+      earlyRelease(loss, run) ??
+      stoppedRenewing(loss, run) ??
+      abandonedRenewal(loss, run);
+  }
 }

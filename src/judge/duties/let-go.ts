@@ -1,6 +1,16 @@
-/** Let go: after its release, refusal or death, nothing of a contender keeps the others out for longer than the servers need. */
+/**
+ * Let go: after its release, refusal or death, nothing of a contender keeps the others out for
+ * longer than the servers need.
+ */
 
-import { type Entry, endedWithoutRequest, lastWrite, releaseOf, renewalsOf, storesOf } from '../../history/entries.ts';
+import {
+  type Entry,
+  endedWithoutRequest,
+  lastWrite,
+  releaseOf,
+  renewalsOf,
+  storesOf,
+} from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { type Exchange, shapesOf } from '../../history/traffic.ts';
@@ -10,12 +20,20 @@ import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import { span } from '../../model/phrases.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { BACKOFF, BUSY_DELAY, CLEANUP_TIME, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
+import {
+  BACKOFF,
+  BUSY_DELAY,
+  CLEANUP_TIME,
+  REACTION_TIME,
+  RECORDING_LAG,
+  ROUND_TRIP,
+} from '../../model/tolerances.ts';
 import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './proof.ts';
 import { orphanLifetimeOf, type Stall } from './stalls.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
-const makersOf = (entry: Entry, run: RunState): Turn[] => run.turns.ofOwner(entry, entry.created.earliestAt);
+const makersOf = (entry: Entry, run: RunState): Turn[] =>
+  run.turns.ofOwner(entry, entry.created.earliestAt);
 
 /** How the turn ended: its last request, and its exit or death. */
 const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
@@ -23,23 +41,38 @@ const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation
   const last = run.traffic
     .lockRequestsOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
-  return [...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0) ? [exchangeLine(last)] : []), ...endLine(turn, before)];
+  return [
+    ...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0)
+      ? [exchangeLine(last)]
+      : []),
+    ...endLine(turn, before),
+  ];
 };
 
 const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
   // An application goes on asking, and its own key refuses it.
-  const mayUseEntry = (turn: Turn): boolean => !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
+  const mayUseEntry = (turn: Turn): boolean =>
+    !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
     const idleSince = (exchange?.at ?? 0) - nanos(ttl ?? Number.POSITIVE_INFINITY);
-    return exchange && idleSince > entry.from && !run.turns.ofOwner(entry, idleSince, exchange.at + RECORDING_LAG).some(mayUseEntry);
+    return (
+      exchange &&
+      idleSince > entry.from &&
+      !run.turns.ofOwner(entry, idleSince, exchange.at + RECORDING_LAG).some(mayUseEntry)
+    );
   });
-  const turn = renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
+  const turn =
+    renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
   // A self-driven program does not report an attempt, so it may still be about to enter.
   if (!renewal || !turn || renewal.at + RECORDING_LAG > run.entries.end) return undefined;
   // Its copy may be waiting to try the work again. failed-work.ts allows for that.
   if (turn.exited?.how === 'failed' || run.work.failures.length > 0) return undefined;
   const [maker] = makersOf(entry, run);
-  const wasReentered = maker !== undefined && !maker.entered && maker.asker === turn.asker && turn.entered !== undefined;
+  const wasReentered =
+    maker !== undefined &&
+    !maker.entered &&
+    maker.asker === turn.asker &&
+    turn.entered !== undefined;
   return {
     name: 'residue:still-renewed',
     contenders: [turn.asker],
@@ -50,7 +83,11 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
       : turn.entered
         ? undefined
         : 'Stop the renewal whenever an attempt ends, also with an error. The key then expires.',
-    proof: [changeLine(entry.created), ...endOf(turn, renewal.at, run), changeLine(renewal, 'and nobody holds the lock')],
+    proof: [
+      changeLine(entry.created),
+      ...endOf(turn, renewal.at, run),
+      changeLine(renewal, 'and nobody holds the lock'),
+    ],
   };
 };
 
@@ -61,16 +98,28 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
     .ofKey(entry.key, to)
     .some(
       (other) =>
-        other.owner === entry.owner && other.node === entry.node && other.created.key === entry.created.key && other.from > entry.from,
+        other.owner === entry.owner &&
+        other.node === entry.node &&
+        other.created.key === entry.created.key &&
+        other.from > entry.from,
     );
   const isHeld =
     !hasOneHolder(run.contract) &&
-    makers.some(({ entered, exited }) => entered && entered.at < to && (exited?.at ?? NEVER) > from + BUSY_DELAY);
+    makers.some(
+      ({ entered, exited }) =>
+        entered && entered.at < to && (exited?.at ?? NEVER) > from + BUSY_DELAY,
+    );
   if (isHeld) return false;
-  return makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) || (entry.created.queued === true && hasSuccessor);
+  return (
+    makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) ||
+    (entry.created.queued === true && hasSuccessor)
+  );
 };
 
-/** The stall ended with a session that got no heartbeat. That may take longer than its lease, since a new leader starts every lease anew. */
+/**
+ * The stall ended with a session that got no heartbeat. That may take longer than its lease, since
+ * a new leader starts every lease anew.
+ */
 const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
   lock.timeout !== undefined &&
   endedWithoutRequest(entry) &&
@@ -80,14 +129,33 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
 const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  if (to - from - run.pauses.withTap(waiter.process, from, to) < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
-  const lasting = run.entries.ofKey(waiter.key, from + RECORDING_LAG).filter((entry) => entry.to >= to - RECORDING_LAG);
-  if (storesOf(lasting).size <= (run.servers.grantsNeeded === 1 ? 0 : run.entries.stores.length - run.servers.grantsNeeded))
+  if (
+    to - from - run.pauses.withTap(waiter.process, from, to) <
+    orphanLifetimeOf(run) + BUSY_DELAY
+  ) {
     return undefined;
+  }
+  const lasting = run.entries
+    .ofKey(waiter.key, from + RECORDING_LAG)
+    .filter((entry) => entry.to >= to - RECORDING_LAG);
+  if (
+    storesOf(lasting).size <=
+    (run.servers.grantsNeeded === 1 ? 0 : run.entries.stores.length - run.servers.grantsNeeded)
+  ) {
+    return undefined;
+  }
   const isExclusive = hasOneHolder(run.contract);
   // A shared key also has the entries of holders, and may have counts that never expire.
-  const entry = isExclusive ? lasting[0] : lasting.find((one) => one.created.ephemeral && isAbandoned(one, stall, run));
-  if (entry?.owner === undefined || (isExclusive && run.begin.staysWhenFree) || run.contract.oncePer) return undefined;
+  const entry = isExclusive
+    ? lasting[0]
+    : lasting.find((one) => one.created.ephemeral && isAbandoned(one, stall, run));
+  if (
+    entry?.owner === undefined ||
+    (isExclusive && run.begin.staysWhenFree) ||
+    run.contract.oncePer
+  ) {
+    return undefined;
+  }
   const { owner, key, created } = entry;
   const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
   const [turn] = makersOf(entry, run);
@@ -118,56 +186,123 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
 
 /** Its copy worked on this key again before any release, or the record ends too soon to tell. */
 const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean => {
-  const next = turns.ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER).find((other) => other !== turn && wasHeld(other));
+  const next = turns
+    .ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER)
+    .find((other) => other !== turn && wasHeld(other));
   return next ? !next.asked : turn.to + BACKOFF > entries.end;
 };
 
-const neverReleased = (turn: HeldTurn, releaseShapes: ReadonlySet<string>, run: RunState): Accusation | undefined => {
+const neverReleased = (
+  turn: HeldTurn,
+  releaseShapes: ReadonlySet<string>,
+  run: RunState,
+): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
-  const own = run.entries.ofTurn(turn, exited.at).filter(({ from }) => from < entered.at + RECORDING_LAG);
+  const own = run.entries
+    .ofTurn(turn, exited.at)
+    .filter(({ from }) => from < entered.at + RECORDING_LAG);
   const [entry] = own;
-  if (!entry || storesOf(own).size < run.servers.grantsNeeded || own.some(({ ended }) => ended?.what !== 'expired')) return undefined;
+  if (
+    !entry ||
+    storesOf(own).size < run.servers.grantsNeeded ||
+    own.some(({ ended }) => ended?.what !== 'expired')
+  ) {
+    return undefined;
+  }
   if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
   // An application may keep its lock on purpose, or be busy under it until its lease ends.
-  if (turn.isInferred && (turn.release || run.begin.foundLock?.tenure !== 'work' || mayReleaseLater(turn, run))) return undefined;
+  if (
+    turn.isInferred &&
+    (turn.release || run.begin.foundLock?.tenure !== 'work' || mayReleaseLater(turn, run))
+  ) {
+    return undefined;
+  }
   const write = lastWrite(entry, exited.at);
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.
-  if (timeLeft - run.pauses.withTap(process, exited.at, entry.to) < Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3))
+  if (
+    timeLeft - run.pauses.withTap(process, exited.at, entry.to) <
+    Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3)
+  ) {
     return undefined;
-  const sent = run.traffic.lockRequestsOf(process, turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG), entry.to);
-  const isLinkWorking = sent.some(({ at, reply }) => at > exited.at && reply && !reply.error && reply.at + REACTION_TIME < entry.to);
-  // A cancellation does not hinder the release that the program repeats. Nor does a slow link that has carried a later request in time.
-  const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean => !cancels && !(delaysLinks && isLinkWorking);
+  }
+  const sent = run.traffic.lockRequestsOf(
+    process,
+    turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
+    entry.to,
+  );
+  const isLinkWorking = sent.some(
+    ({ at, reply }) =>
+      at > exited.at && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
+  );
+  // A cancellation does not hinder the release that the program repeats. Nor does a slow link that
+  // has carried a later request in time.
+  const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
+    !cancels && !(delaysLinks && isLinkWorking);
   const isDisturbed =
-    run.faults.disturbing(process, 'servers', exited.at, exited.at + REACTION_TIME).some(({ kind }) => hinders(effectsOf(kind))) ||
+    run.faults
+      .disturbing(process, 'servers', exited.at, exited.at + REACTION_TIME)
+      .some(({ kind }) => hinders(effectsOf(kind))) ||
     run.traffic.disconnectsOf(process, Math.min(entry.from, entered.at), entry.to).length > 0 ||
     run.turns.ofOwner(entry, exited.at, entry.to).some(({ died }) => died && died.at < entry.to);
-  if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) return undefined;
+  if (isDisturbed || sent.some(({ shape }) => releaseShapes.has(shape)) || !entry.ended) {
+    return undefined;
+  }
   return {
     name: 'residue:never-released',
     contenders: [asker],
     key,
     text: `${asker} left, and sent no release. Its key kept everybody out for ${span(exited.at, entry.to)}, until it expired.`,
-    proof: [changeLine(entry.created), ...endLine(turn), changeLine(entry.ended, 'no release was sent')],
+    proof: [
+      changeLine(entry.created),
+      ...endLine(turn),
+      changeLine(entry.ended, 'no release was sent'),
+    ],
     faultsSince: entry.from - BUSY_DELAY,
   };
 };
 
-/** A lock may leave the key of a failed attempt to expire. But a key to which each failed attempt adds never does, and no release undoes it. */
+/**
+ * A lock may leave the key of a failed attempt to expire. But a key to which each failed attempt
+ * adds never does, and no release undoes it.
+ */
 const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   const { created } = entry;
-  if (!hasOneHolder(run.contract) || run.servers.grantsNeeded > 1 || created.queued || !entry.updates.some(({ adds }) => adds))
+  if (
+    !hasOneHolder(run.contract) ||
+    run.servers.grantsNeeded > 1 ||
+    created.queued ||
+    !entry.updates.some(({ adds }) => adds)
+  ) {
     return undefined;
+  }
   const [first, second] = run.turns.ofOwner(entry, created.earliestAt, entry.to);
-  if (!first?.asked || second?.asker !== first.asker || [first, second].some(({ entered, died }) => entered ?? died)) return undefined;
-  const writes = renewalsOf(entry).filter(({ earliestAt }) => earliestAt > created.earliestAt && earliestAt <= second.to);
-  const [addition, undoing] = writes.filter(({ adds }) => adds);
-  const hasHeard = run.faults.disturbing(first.process, 'links', first.from, second.to).length === 0 && created.exchange?.reply;
-  const isProlonged = writes.some(({ what }) => what === 'renewed');
-  if (!addition || undoing || addition.earliestAt < second.from || !hasHeard || !isProlonged || entry.to < second.to + CLEANUP_TIME)
+  if (
+    !first?.asked ||
+    second?.asker !== first.asker ||
+    [first, second].some(({ entered, died }) => entered ?? died)
+  ) {
     return undefined;
+  }
+  const writes = renewalsOf(entry).filter(
+    ({ earliestAt }) => earliestAt > created.earliestAt && earliestAt <= second.to,
+  );
+  const [addition, undoing] = writes.filter(({ adds }) => adds);
+  const hasHeard =
+    run.faults.disturbing(first.process, 'links', first.from, second.to).length === 0 &&
+    created.exchange?.reply;
+  const isProlonged = writes.some(({ what }) => what === 'renewed');
+  if (
+    !addition ||
+    undoing ||
+    addition.earliestAt < second.from ||
+    !hasHeard ||
+    !isProlonged ||
+    entry.to < second.to + CLEANUP_TIME
+  ) {
+    return undefined;
+  }
   const failureOf = ({ process, from, to }: Turn): ProofLine[] =>
     run.traffic
       .lockRequestsOf(process, from, to)
@@ -178,45 +313,81 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
     contenders: [first.asker],
     key: first.key,
     text: `An attempt of ${first.asker} failed, and left its count in ${entry.key}. Its next attempt added to that count, prolonged the key, and failed too.`,
-    proof: [...failureOf(first), ...failureOf(second), changeLine(created), changeLine(addition, 'on the count of the failed attempt')],
+    proof: [
+      ...failureOf(first),
+      ...failureOf(second),
+      changeLine(created),
+      changeLine(addition, 'on the count of the failed attempt'),
+    ],
   };
 };
 
-/** A request from the time of the hold or its release has set the key again, after the release had deleted it. */
+/**
+ * A request from the time of the hold or its release has set the key again, after the release had
+ * deleted it.
+ */
 const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
-  if (exited?.how !== 'done' || !turn.asked || run.contract.oncePer || run.begin.staysWhenFree) return undefined;
+  if (exited?.how !== 'done' || !turn.asked || run.contract.oncePer || run.begin.staysWhenFree) {
+    return undefined;
+  }
   const own = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
-  const released = own.find(({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process)?.ended;
+  const released = own.find(
+    ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
+  )?.ended;
   const isRenewal = ({ shape }: Exchange): boolean =>
     shape !== released?.exchange?.shape &&
-    run.entries.all.some((entry) => renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape));
+    run.entries.all.some((entry) =>
+      renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape),
+    );
   const revived = own.filter((entry) => {
     const { exchange, line } = entry.created;
-    if (!released || line < released.line || !exchange || exchange.at < entered.at + ROUND_TRIP || entry.ended?.what !== 'expired')
+    if (
+      !released ||
+      line < released.line ||
+      !exchange ||
+      exchange.at < entered.at + ROUND_TRIP ||
+      entry.ended?.what !== 'expired'
+    ) {
       return false;
+    }
     return run.turns.ofOwner(entry, entered.at, exchange.at).length === 1 && isRenewal(exchange);
   });
   const [entry] = revived;
-  if (!released || !entry?.ended || storesOf(revived).size < run.servers.grantsNeeded) return undefined;
+  if (!released || !entry?.ended || storesOf(revived).size < run.servers.grantsNeeded) {
+    return undefined;
+  }
   return {
     name: 'residue:revived-key',
     contenders: [asker],
     key,
     text: `${asker} released its key, and one of its renewals set it again. The key stayed for ${span(entry.from, entry.to)} without a holder.`,
-    proof: [...endLine(turn), changeLine(released), changeLine(entry.created, 'and the key is back'), changeLine(entry.ended)],
+    proof: [
+      ...endLine(turn),
+      changeLine(released),
+      changeLine(entry.created, 'and the key is back'),
+      changeLine(entry.ended),
+    ],
   };
 };
 
-/** An application sent its release twice, and each time the server refused it and kept the key. A program shows this in the probe `release`. */
+/**
+ * An application sent its release twice, and each time the server refused it and kept the key. A
+ * program shows this in the probe `release`.
+ */
 const refusedReleases = (run: RunState): Accusation | undefined => {
   const [first, second] = run.turns.held.flatMap((turn) => {
     const { release, entered } = turn;
     if (!release?.unlocks || !release.reply?.refused) return [];
     const isKept = ({ node, created, to }: Entry): boolean =>
-      node === release.node && created.earliestAt >= turn.from && created.earliestAt <= entered.at && to > turn.to + CLEANUP_TIME;
+      node === release.node &&
+      created.earliestAt >= turn.from &&
+      created.earliestAt <= entered.at &&
+      to > turn.to + CLEANUP_TIME;
     const entry = run.entries.ofTurn(turn, release.at).find(isKept);
-    return entry && run.faults.all.every(({ injectAt }) => injectAt > turn.to) ? [{ turn, release, entry }] : [];
+    return entry && run.faults.all.every(({ injectAt }) => injectAt > turn.to)
+      ? [{ turn, release, entry }]
+      : [];
   });
   if (!first || !second) return undefined;
   const { turn, release, entry } = first;
@@ -225,7 +396,11 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
     contenders: [turn.asker],
     key: turn.key,
     text: `The server refused the release of ${turn.asker}, although the key was its own. The key stayed for ${span(release.at, entry.to)} more. That happened twice, without a fault.`,
-    proof: [changeLine(entry.created), ...endLine(turn), ...[first, second].map((one) => exchangeLine(one.release, 'and the key stays'))],
+    proof: [
+      changeLine(entry.created),
+      ...endLine(turn),
+      ...[first, second].map((one) => exchangeLine(one.release, 'and the key stays')),
+    ],
   };
 };
 
@@ -235,5 +410,7 @@ export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accus
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blocking(stall, run);
   const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
-  if (releaseShapes.size > 0) for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);
+  if (releaseShapes.size > 0) {
+    for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);
+  }
 }

@@ -26,7 +26,8 @@ export const lossesIn = (run: RunState): Losses => {
   });
   return {
     watched: losses.flatMap(({ hold, turn, entry }) => {
-      const isDuringHold = entry && entry.to >= hold.enterAt && entry.to < (turn.exited?.at ?? run.entries.end);
+      const isDuringHold =
+        entry && entry.to >= hold.enterAt && entry.to < (turn.exited?.at ?? run.entries.end);
       return isDuringHold && entry.ended ? [{ turn, entry, change: entry.ended }] : [];
     }),
     unreported: losses.filter(({ how, promoted }) => how === 'missing' && !promoted),

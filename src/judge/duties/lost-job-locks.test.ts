@@ -7,9 +7,17 @@ const LEASED = { ...CREATED, ttl: 20_000 };
 
 const lossesAfter = (nodes: string[], happen: (talk: Talk) => unknown): string[] => {
   const talk = new Talk({ work: true, nodes, topology: nodes.length > 1 ? 'sentinel' : 'single' });
-  talk.send('c1', 'SET NX', 'OK', LEASED).line('c1/7', { type: 'enter', op: 1, key: KEY }).wait(100).watch('off').wait(100);
+  talk
+    .send('c1', 'SET NX', 'OK', LEASED)
+    .line('c1/7', { type: 'enter', op: 1, key: KEY })
+    .wait(100)
+    .watch('off')
+    .wait(100);
   happen(talk);
-  return unmetLossesOfWork(talk.wait(1_000).line('c1/7', { type: 'exit', op: 1, key: KEY }).run, []).map(({ text }) => text);
+  return unmetLossesOfWork(
+    talk.wait(1_000).line('c1/7', { type: 'exit', op: 1, key: KEY }).run,
+    [],
+  ).map(({ text }) => text);
 };
 
 describe.each([
@@ -17,7 +25,14 @@ describe.each([
   [
     'is promoted',
     ['redis-1', 'redis-2'],
-    (talk: Talk) => talk.line('nemesis', { type: 'milestone', step: 'failover', what: 'promoted', node: 'redis-2', detail: '' }),
+    (talk: Talk) =>
+      talk.line('nemesis', {
+        type: 'milestone',
+        step: 'failover',
+        what: 'promoted',
+        node: 'redis-2',
+        detail: '',
+      }),
   ],
 ])('a job whose Redis %s', (_, nodes, takeOver) => {
   it('has lost its lock if the watch shows no key', () => {

@@ -18,18 +18,28 @@ import { sqlAdvice } from './sql-advice.ts';
 
 const FAULTS_SHOWN = 2;
 
-const nameOf = ({ key, entry }: Change): string => (entry === undefined ? keyInWords(key) : `${entry} in ${key}`);
+const nameOf = ({ key, entry }: Change): string =>
+  entry === undefined ? keyInWords(key) : `${entry} in ${key}`;
 
-export const exchangeLine = ({ at, line, by, node, text, reply, changes: [change] }: Exchange, remark?: string): ProofLine => {
-  const arrival = change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
-  const delivery = reply && reply.at - (change?.at ?? at) > ROUND_TRIP ? `answered after ${span(at, reply.at)}` : undefined;
+export const exchangeLine = (
+  { at, line, by, node, text, reply, changes: [change] }: Exchange,
+  remark?: string,
+): ProofLine => {
+  const arrival =
+    change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
+  const delivery =
+    reply && reply.at - (change?.at ?? at) > ROUND_TRIP
+      ? `answered after ${span(at, reply.at)}`
+      : undefined;
   return {
     at,
     line,
     actor: by,
     node,
     text,
-    outcome: [replyInWords(reply), arrival ?? delivery, remark].filter((part) => part !== undefined).join(', '),
+    outcome: [replyInWords(reply), arrival ?? delivery, remark]
+      .filter((part) => part !== undefined)
+      .join(', '),
     ...(change && { arrivedAt: change.at }),
     ...(reply && { answeredAt: reply.at }),
   };
@@ -41,7 +51,8 @@ export const errorInWords = ({ reply }: Exchange): string | undefined => reply?.
 /** The tap records only the type of a reply that may hold the user's data. */
 const WITHHELD = /^a (?:number|string|list)$/;
 
-export const replyInWords = (reply: Exchange['reply']): string => reply?.text.replace(WITHHELD, 'answered') ?? 'no reply';
+export const replyInWords = (reply: Exchange['reply']): string =>
+  reply?.text.replace(WITHHELD, 'answered') ?? 'no reply';
 
 const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
   created: 'is created',
@@ -55,8 +66,19 @@ const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
 /** The request that made the change, or else the change itself. */
 export const changeLine = (change: Change, remark?: string): ProofLine => {
   const { exchange, command, at, line, node = 'servers', what } = change;
-  if (exchange) return exchangeLine({ ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text }, remark);
-  return { at, line, actor: node, text: `${nameOf(change)} ${HAPPENINGS[what]}`, ...(remark !== undefined && { outcome: remark }) };
+  if (exchange) {
+    return exchangeLine(
+      { ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text },
+      remark,
+    );
+  }
+  return {
+    at,
+    line,
+    actor: node,
+    text: `${nameOf(change)} ${HAPPENINGS[what]}`,
+    ...(remark !== undefined && { outcome: remark }),
+  };
 };
 
 export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine => ({
@@ -66,9 +88,11 @@ export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine
   text: words,
 });
 
-export const askLine = ({ asker, asked }: Turn): ProofLine[] => (asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : []);
+export const askLine = ({ asker, asked }: Turn): ProofLine[] =>
+  asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : [];
 
-export const enterLine = ({ asker, entered }: Turn): ProofLine[] => (entered ? [{ ...entered, actor: asker, text: 'enters' }] : []);
+export const enterLine = ({ asker, entered }: Turn): ProofLine[] =>
+  entered ? [{ ...entered, actor: asker, text: 'enters' }] : [];
 
 const EXITS = {
   done: 'leaves',
@@ -79,13 +103,21 @@ const EXITS = {
 } as const;
 
 /** How its hold ended, or its death. */
-export const endLine = ({ asker, exited, died, confirmedAt }: Turn, before: Nanos = Number.POSITIVE_INFINITY): ProofLine[] => {
-  if (exited?.how === 'left' && confirmedAt) return [{ at: confirmedAt, line: exited.line, actor: asker, text: 'is still inside' }];
+export const endLine = (
+  { asker, exited, died, confirmedAt }: Turn,
+  before: Nanos = Number.POSITIVE_INFINITY,
+): ProofLine[] => {
+  if (exited?.how === 'left' && confirmedAt) {
+    return [{ at: confirmedAt, line: exited.line, actor: asker, text: 'is still inside' }];
+  }
   if (exited) return [{ at: exited.at, line: exited.line, actor: asker, text: EXITS[exited.how] }];
   return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS.died }] : [];
 };
 
-/** A place in a queue is named after its owner's session. This process has asked for a place of the same name. */
+/**
+ * A place in a queue is named after its owner's session. This process has asked for a place of the
+ * same name.
+ */
 export const sharesSession = (
   process: string,
   { created: { queued, entry = '', exchange } }: Entry,
@@ -94,7 +126,10 @@ export const sharesSession = (
 ): boolean => {
   const place = queued && exchange?.keys?.find((key) => key.endsWith(entry));
   return (
-    !!place && traffic.lockRequestsOf(process, 0, before).some(({ shape, keys }) => shape === exchange?.shape && keys?.includes(place))
+    !!place &&
+    traffic
+      .lockRequestsOf(process, 0, before)
+      .some(({ shape, keys }) => shape === exchange?.shape && keys?.includes(place))
   );
 };
 
@@ -111,7 +146,9 @@ export interface Accusation {
   /** Replaces the breach's usual advice where the proof shows a more specific cause. */
   readonly advice?: string | undefined;
   readonly proof: readonly ProofLine[];
-  /** Faults of the culprit from this time on are part of the proof. Default: from its first line. */
+  /**
+   * Faults of the culprit from this time on are part of the proof. Default: from its first line.
+   */
   readonly faultsSince?: Nanos;
 }
 
@@ -120,7 +157,9 @@ const resultsOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] =
   const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
   const request = sent.find((one) => one.line === line);
   if (!request?.reply?.deferred) return [];
-  const commit = sent.find((one) => one.commits && one.connection === request.connection && one.line > line);
+  const commit = sent.find(
+    (one) => one.commits && one.connection === request.connection && one.line > line,
+  );
   return commit ? [exchangeLine(commit)] : [];
 };
 
@@ -128,10 +167,17 @@ const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): s
   const { advice } = BREACHES[name];
   return typeof advice === 'string'
     ? advice
-    : advice({ quorum: servers.grantsNeeded, count: entries.stores.length, isRedis: isRedis(begin) });
+    : advice({
+        quorum: servers.grantsNeeded,
+        count: entries.stores.length,
+        isRedis: isRedis(begin),
+      });
 };
 
-export const findingOf = ({ name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation, run: RunState): Finding => {
+export const findingOf = (
+  { name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation,
+  run: RunState,
+): Finding => {
   const times = lines.map(({ at }) => at);
   const [from, to] = [Math.min(...times), Math.max(...times)];
   const faults = run.faults
@@ -139,7 +185,9 @@ export const findingOf = ({ name, contenders, key, text, advice, proof: lines, f
     .slice(-FAULTS_SHOWN)
     .map(faultLine);
   const all = [...faults, ...lines.flatMap((line) => resultsOf(line, run)), ...lines];
-  const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted((one, other) => one.at - other.at);
+  const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted(
+    (one, other) => one.at - other.at,
+  );
   return {
     check: checkOf(name),
     class: breachClassOf(name),

@@ -1,4 +1,7 @@
-/** The duty "keep it" after SIGTERM: a holder may die at once, or finish its work under its lock. It must not work on without the lock. */
+/**
+ * The duty "keep it" after SIGTERM: a holder may die at once, or finish its work under its lock. It
+ * must not work on without the lock.
+ */
 
 import type { Hold } from '../../history/grant.ts';
 import { grantedEntriesOf } from '../../history/held-key.ts';
@@ -12,7 +15,12 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
-import { leastRemaining, REACTION_TIME, RECORDING_LAG, renewalInterval } from '../../model/tolerances.ts';
+import {
+  leastRemaining,
+  REACTION_TIME,
+  RECORDING_LAG,
+  renewalInterval,
+} from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import { type Accusation, changeLine, endLine, enterLine, faultLine } from './proof.ts';
 
@@ -23,12 +31,16 @@ interface LockEnd {
   readonly line: ProofLine;
 }
 
-/** Whether its lease cannot have run out by itself until then: it was young, or is known to be renewed and the holder ran. */
+/**
+ * Whether its lease cannot have run out by itself until then: it was young, or is known to be
+ * renewed and the holder ran.
+ */
 const wasSecure = ({ process, from }: HeldTurn, at: Nanos, { lock, pauses }: RunState): boolean => {
   const lease = lock.lease ?? lock.session;
   if (lease === undefined) return false;
   return (
-    at - from < leastRemaining(lock.earliestExpiry) || (lock.renews && pauses.withTap(process, at - lease, at) < renewalInterval(lease))
+    at - from < leastRemaining(lock.earliestExpiry) ||
+    (lock.renews && pauses.withTap(process, at - lease, at) < renewalInterval(lease))
   );
 };
 
@@ -37,18 +49,29 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
   if (!entry?.ended) return undefined;
   const end = { at, line: changeLine(entry.ended, 'and the lock is free') };
-  if (entry.ended.by === turn.process && how === 'removed') return { ...end, words: 'released its lock' };
-  if (entry.created.ephemeral && entry.ended.by === undefined && run.lock.timeout === undefined)
+  if (entry.ended.by === turn.process && how === 'removed') {
+    return { ...end, words: 'released its lock' };
+  }
+  if (entry.created.ephemeral && entry.ended.by === undefined && run.lock.timeout === undefined) {
     return { ...end, words: 'closed the connection of its lock' };
-  return how !== 'removed' && wasSecure(turn, at, run) ? { ...end, words: 'let its lease run out' } : undefined;
+  }
+  return how !== 'removed' && wasSecure(turn, at, run)
+    ? { ...end, words: 'let its lease run out' }
+    : undefined;
 };
 
 /** Where no watch shows the lock, a rival's entry does. */
 const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { holds, turns, lock } = run;
-  const rival = holds.all.find((other) => other !== hold && other.key === hold.key && other.endAt > hold.enterAt);
-  const isSecure = rival && (lock.timeout === undefined ? lock.renews : wasSecure(turns.of(hold), rival.enterAt, run));
-  if (!rival || !isSecure || lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0) return undefined;
+  const rival = holds.all.find(
+    (other) => other !== hold && other.key === hold.key && other.endAt > hold.enterAt,
+  );
+  const isSecure =
+    rival &&
+    (lock.timeout === undefined ? lock.renews : wasSecure(turns.of(hold), rival.enterAt, run));
+  if (!rival || !isSecure || lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0) {
+    return undefined;
+  }
   const actor = processOf(rival.contender);
   return {
     at: rival.enterAt,
@@ -65,8 +88,16 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     const { asker, process, key, exited } = turn;
     const end = watchedEnd(hold, run) ?? endByRival(hold, run);
     const signal = end && faults.shutdownOf(process, end.at);
-    if (!end || !signal || hold.enterAt > signal.injectAt || faults.disturbing(process, 'servers', turn.from, end.at).length > 0) continue;
-    // Work that SIGTERM has stopped may never report its end. Only an open call shows that it went on until the death.
+    if (
+      !end ||
+      !signal ||
+      hold.enterAt > signal.injectAt ||
+      faults.disturbing(process, 'servers', turn.from, end.at).length > 0
+    ) {
+      continue;
+    }
+    // Work that SIGTERM has stopped may never report its end. Only an open call shows that it went
+    // on until the death.
     if (exited?.how !== 'done' && begin.witness !== 'work') continue;
     const workedOn = workedOnAfter(turn, end.at, run);
     if (workedOn <= RECORDING_LAG + REACTION_TIME) continue;

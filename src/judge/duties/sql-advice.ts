@@ -10,7 +10,8 @@ const forRow = (table: string, end = 'expires'): Advice => {
   const renew = `UPDATE ${table} SET ${end} = now() + $3 WHERE name = $1 AND owner = $2`;
   const take = `UPDATE ${table} SET owner = $2, ${end} = now() + $3 WHERE name = $1 AND ${end} < now()`;
   const owner = 'The owner must be unique to each holder, which a host name is not.';
-  const stop = 'If it changes no row, the lock is lost: stop the work. If your program reports to the test on stdout, print `lost KEY`.';
+  const stop =
+    'If it changes no row, the lock is lost: stop the work. If your program reports to the test on stdout, print `lost KEY`.';
   return {
     acquire: `Check and take the row in one statement, and enter only if it changed a row: ${take}. An upsert needs that condition after DO UPDATE.`,
     'grant:no-grant': `Enter only if a statement has changed this lock's row, and is committed. An error is a refusal. The condition must name the lock: ${take}.`,

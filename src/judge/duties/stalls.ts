@@ -20,9 +20,13 @@ const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   for (const turn of turns) {
     const [last, to] = [waits.at(-1), Math.min(turn.entered?.at ?? turn.to, end)];
     // An application asks at its own pace.
-    if (!last || last.turns.at(-1)?.entered || (turn.from - last.to > BUSY_DELAY && !turn.isInferred))
+    if (
+      !last ||
+      last.turns.at(-1)?.entered ||
+      (turn.from - last.to > BUSY_DELAY && !turn.isInferred)
+    ) {
       waits.push({ from: turn.from, to, turns: [turn] });
-    else {
+    } else {
       last.turns.push(turn);
       last.to = to;
     }
@@ -40,11 +44,16 @@ const without = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   return parts;
 };
 
-/** The times in which every permit had a holder. A reader may have to wait behind a writer that another reader keeps out. */
+/**
+ * The times in which every permit had a holder. A reader may have to wait behind a writer that
+ * another reader keeps out.
+ */
 const fullTimes = ({ turns, entries, contract: { permits = 1 } }: RunState): TimeSpan[] => {
   let ends: Nanos[] = [];
   return turns.held.flatMap(({ entered, exited }) => {
-    ends = [...ends.filter((end) => end > entered.at), exited?.at ?? entries.end].toSorted((one, other) => other - one);
+    ends = [...ends.filter((end) => end > entered.at), exited?.at ?? entries.end].toSorted(
+      (one, other) => other - one,
+    );
     const to = ends[permits - 1];
     return to === undefined ? [] : [{ from: entered.at, to }];
   });
@@ -58,8 +67,9 @@ export const stallsIn = (run: RunState): Stall[] => {
     to: effectsOf(kind).killsContender ? injectAt : healedAt,
   }));
   // An application may be busy under its lock before and after the work that the test sees.
-  const tenures = run.turns.all.flatMap(({ isInferred, entered, grantedAt: from = entered?.at, to }) =>
-    isInferred && from !== undefined ? [{ from, to }] : [],
+  const tenures = run.turns.all.flatMap(
+    ({ isInferred, entered, grantedAt: from = entered?.at, to }) =>
+      isInferred && from !== undefined ? [{ from, to }] : [],
   );
   const busy = new SpanIndex<TimeSpan>();
   for (const span of [...fullTimes(run), ...tenures, ...faults]) busy.add('', span);
@@ -73,5 +83,9 @@ export const stallsIn = (run: RunState): Stall[] => {
     .flatMap((wait) => without(wait, busy.touching('', wait.from, wait.to)));
 };
 
-/** The longest time for which the servers, or the lock's own rule, may keep the lock for an owner that has vanished. */
-export const orphanLifetimeOf = ({ lock }: RunState): Nanos => lock.outlivesOwner || (lock.hiddenLease ?? 0);
+/**
+ * The longest time for which the servers, or the lock's own rule, may keep the lock for an owner
+ * that has vanished.
+ */
+export const orphanLifetimeOf = ({ lock }: RunState): Nanos =>
+  lock.outlivesOwner || (lock.hiddenLease ?? 0);

@@ -19,10 +19,14 @@ export class Talk extends HistoryBuilder {
   readonly #node: string | undefined;
   #requests = 0;
 
-  constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] & { readonly isStore?: true } = {}) {
+  constructor(
+    options: ConstructorParameters<typeof HistoryBuilder>[0] & { readonly isStore?: true } = {},
+  ) {
     super({ topology: 'single', ...options });
     this.#node = options.isStore ? undefined : 'redis-1';
-    for (const node of options.isStore ? [undefined] : (options.nodes ?? ['redis-1'])) this.watch('on', node);
+    for (const node of options.isStore ? [undefined] : (options.nodes ?? ['redis-1'])) {
+      this.watch('on', node);
+    }
   }
 
   watch(state: 'on' | 'off', node = this.#node): this {
@@ -35,20 +39,36 @@ export class Talk extends HistoryBuilder {
     text: string,
     reply: string | undefined,
     effect?: Effect,
-    more: Partial<Pick<RequestLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>> = {},
+    more: Partial<
+      Pick<RequestLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>
+    > = {},
   ): this {
     this.#requests += 1;
     const [id, where] = [this.#requests, { by, node: more.node ?? 'redis-1', connection: 1 }];
     this.line(TAP, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
     if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
-    if (reply !== undefined)
-      this.line(TAP, { type: 'reply', ...where, request: id, text: reply, ...(/^[A-Z]{4,}$/.test(reply) && { error: true }) });
+    if (reply !== undefined) {
+      this.line(TAP, {
+        type: 'reply',
+        ...where,
+        request: id,
+        text: reply,
+        ...(/^[A-Z]{4,}$/.test(reply) && { error: true }),
+      });
+    }
     return this;
   }
 
   /** A late reply to the last request. */
   answer(by: string, text: string): this {
-    return this.line(TAP, { type: 'reply', by, node: 'redis-1', connection: 1, request: this.#requests, text });
+    return this.line(TAP, {
+      type: 'reply',
+      by,
+      node: 'redis-1',
+      connection: 1,
+      request: this.#requests,
+      text,
+    });
   }
 
   change(change: Change, node = this.#node): this {
@@ -66,7 +86,10 @@ export class Talk extends HistoryBuilder {
   }
 
   /** It leaves, and its release does this. */
-  give(writer: string, release: (talk: this) => unknown = (talk) => talk.send(writer, 'DEL', '1', DELETED)): this {
+  give(
+    writer: string,
+    release: (talk: this) => unknown = (talk) => talk.send(writer, 'DEL', '1', DELETED),
+  ): this {
     this.exit(writer);
     const op = this.invoke(writer, 'release');
     release(this);
@@ -75,7 +98,8 @@ export class Talk extends HistoryBuilder {
 
   /** The tap closes the contender's connection. */
   disconnect(by: string): this {
-    const close = (): this => this.line(TAP, { type: 'connection', by, node: 'redis-1', connection: 1, state: 'closed' });
+    const close = (): this =>
+      this.line(TAP, { type: 'connection', by, node: 'redis-1', connection: 1, state: 'closed' });
     return this.during(`${by}>redis-1`, close, 'close-after');
   }
 
@@ -103,7 +127,9 @@ export class Talk extends HistoryBuilder {
     const dispatcher = new EventDispatcher(run);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
     // Tests state a request by its text, as older histories do.
-    for (const [index, event] of this.events.map(upgradeOfLines()).entries()) dispatcher.dispatch(event, index + 1);
+    for (const [index, event] of this.events.map(upgradeOfLines()).entries()) {
+      dispatcher.dispatch(event, index + 1);
+    }
     dispatcher.end(this.events.length);
     return run;
   }

@@ -1,6 +1,14 @@
-/** Says what to change in a lock that broke no duty, if a missing precaution or a certain cause shows it. A breach has its own advice. */
+/**
+ * Says what to change in a lock that broke no duty, if a missing precaution or a certain cause
+ * shows it. A breach has its own advice.
+ */
 
-import { PRECAUTIONS, type PrecautionName, VIOLATIONS, violationNamed } from '../../model/failures.ts';
+import {
+  PRECAUTIONS,
+  type PrecautionName,
+  VIOLATIONS,
+  violationNamed,
+} from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { type Cause, type DiagnosedOverlap, reconnectionIn } from '../cause/cause.ts';
 import { skewBehind } from '../cause/clock-skew.ts';
@@ -14,7 +22,8 @@ import { leadingMistake } from '../verdict/mistakes.ts';
 
 export type Remedy = Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'>;
 
-const STOP_THE_WORK = 'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
+const STOP_THE_WORK =
+  'A program stops the work by printing `lost KEY`, and a module by aborting its `lost` signal.';
 const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work safe to run twice.';
 
 const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
@@ -26,21 +35,26 @@ const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: 
   return lock.evidence === 'self-driven' ? advice : `${advice} ${STOP_THE_WORK}`;
 };
 
-const NO_RECONNECTION = 'The lock ends with its connection. Stop the work when that connection ends, and do not reconnect silently.';
+const NO_RECONNECTION =
+  'The lock ends with its connection. Stop the work when that connection ends, and do not reconnect silently.';
 
-const DURABLE_COUNTER = 'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
+const DURABLE_COUNTER =
+  'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
 
 /** Only causes that the history proves. */
 const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   'early-release': 'Release the lock only after the work has ended.',
-  'error-as-grant': 'Treat an error or a timeout as a refusal, and enter only on a reply that grants the lock.',
+  'error-as-grant':
+    'Treat an error or a timeout as a refusal, and enter only on a reply that grants the lock.',
   'same-token': OWN_IDENTITY,
   'stolen-key': VIOLATIONS.release.advice,
   minority: 'Enter only after a majority of the servers has granted the lock.',
 };
 
 const checkAdvice = (name: string, checks: readonly CheckResult[]): string | undefined => {
-  const findings = checks.flatMap((check) => (check.name === name ? check.findings.filter(({ counts }) => counts) : []));
+  const findings = checks.flatMap((check) =>
+    check.name === name ? check.findings.filter(({ counts }) => counts) : [],
+  );
   if (findings.length === 0) return undefined;
   const lostItsCounter = name === 'fencing' && !findings.some(({ withoutFault }) => withoutFault);
   return lostItsCounter ? DURABLE_COUNTER : violationNamed(name)?.advice;
@@ -48,31 +62,60 @@ const checkAdvice = (name: string, checks: readonly CheckResult[]): string | und
 
 type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
 
-/** The findings that are charged to the lock. A failure that the scenario is there to show has none. */
-const chargesOf = ({ asExpected, accepted, mistakes = [], checks }: Judged, { run }: Facts): Finding[] => {
+/**
+ * The findings that are charged to the lock. A failure that the scenario is there to show has none.
+ */
+const chargesOf = (
+  { asExpected, accepted, mistakes = [], checks }: Judged,
+  { run }: Facts,
+): Finding[] => {
   const { expectation } = run.begin;
-  const isOnlyTolerated = accepted !== undefined || (expectation.kind === 'violations' && expectation.required.length === 0);
+  const isOnlyTolerated =
+    accepted !== undefined ||
+    (expectation.kind === 'violations' && expectation.required.length === 0);
   if (asExpected && !isOnlyTolerated) return [];
   return checks
     .flatMap((check) => (check.name === 'thresholds' ? [] : check.findings))
     .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
 };
 
-export const remedyOf = (judged: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
+export const remedyOf = (
+  judged: Judged,
+  overlap: DiagnosedOverlap | undefined,
+  facts: Facts,
+): Remedy => {
   const remedy = adviceOn(judged, overlap, facts);
   const charges = chargesOf(judged, facts);
-  return remedy.precaution || charges.length === 0 || provesBug(charges, facts) ? remedy : { causeUnknown: true };
+  return remedy.precaution || charges.length === 0 || provesBug(charges, facts)
+    ? remedy
+    : { causeUnknown: true };
 };
 
-const adviceOn = ({ mistakes = [], checks }: Judged, overlap: DiagnosedOverlap | undefined, facts: Facts): Remedy => {
+const adviceOn = (
+  { mistakes = [], checks }: Judged,
+  overlap: DiagnosedOverlap | undefined,
+  facts: Facts,
+): Remedy => {
   const mistake = leadingMistake(mistakes);
-  if (mistake === undefined || checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))) return {};
-  if (skewBehind(checks, facts).length > 0) return { precaution: 'no-server-clock', advice: precautionAdvice('no-server-clock', facts) };
-  if (mistake === 'liveness' && waitedOutLease(facts.run))
-    return { precaution: 'no-release-on-failure', advice: precautionAdvice('no-release-on-failure', facts) };
+  if (
+    mistake === undefined ||
+    checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach))
+  ) {
+    return {};
+  }
+  if (skewBehind(checks, facts).length > 0) {
+    return { precaution: 'no-server-clock', advice: precautionAdvice('no-server-clock', facts) };
+  }
+  if (mistake === 'liveness' && waitedOutLease(facts.run)) {
+    return {
+      precaution: 'no-release-on-failure',
+      advice: precautionAdvice('no-release-on-failure', facts),
+    };
+  }
   const explained = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
   if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
-  const precaution = mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
+  const precaution =
+    mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
   if (precaution) return { precaution, advice: precautionAdvice(precaution, facts) };
   const advice = explained ? CAUSE_ADVICE[explained.cause.kind] : checkAdvice(mistake, checks);
   return advice === undefined ? {} : { advice };

@@ -10,31 +10,48 @@ import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
-export const describeApplicationOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
+export const describeApplicationOverlap = (
+  { inside, entering }: Overlap,
+  narrator: Narrator,
+): string[] => {
   const { begin, lock } = narrator.facts.run;
   const [first, second] = [processOf(inside.contender), processOf(entering.contender)];
   const later = span(inside.enterAt, entering.enterAt);
   const evidence =
-    begin.witness === 'work' ? `${first} was still working: its call to $WORK_URL was open` : `By its own lines, ${first} was still inside`;
+    begin.witness === 'work'
+      ? `${first} was still working: its call to $WORK_URL was open`
+      : `By its own lines, ${first} was still inside`;
   return [
     begin.application?.leads
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
       : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${later} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
-    ...(lock.session === undefined ? [] : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
+    ...(lock.session === undefined
+      ? []
+      : [`In the preflight, its lock ended after about ${duration(millis(lock.session))}.`]),
   ];
 };
 
 /** `values`: those of the check `coverage`. */
-export const describeApplicationPass = (values: CheckResult['values'], { facts }: Narrator): string[] => {
+export const describeApplicationPass = (
+  values: CheckResult['values'],
+  { facts }: Narrator,
+): string[] => {
   const { holder, end, grants, stayMillis, takeoverMillis } = values;
-  const key = facts.run.begin.application?.leads ? 'the leadership' : keyInProse(String(values['key']));
+  const key = facts.run.begin.application?.leads
+    ? 'the leadership'
+    : keyInProse(String(values['key']));
   const hold = facts.run.holds.all.find(({ enterLine }) => enterLine === values['line']);
-  const during = facts.faults.filter(({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt);
+  const during = facts.faults.filter(
+    ({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt,
+  );
   const faults = during.map(({ words }) => `"${words}"`);
   const through = faults.length > 0 ? ` through ${list(faults)}` : '';
   const stay = duration(Number(stayMillis));
-  const takeover = takeoverMillis === undefined ? '' : ` Another copy took over ${duration(Number(takeoverMillis))} later.`;
+  const takeover =
+    takeoverMillis === undefined
+      ? ''
+      : ` Another copy took over ${duration(Number(takeoverMillis))} later.`;
   const sentences = {
     died: `${holder} died while it held ${key}.${takeover}`,
     left: `${holder} gave up ${key} after ${stay}${through}, before another copy entered.${takeover}`,
@@ -42,12 +59,21 @@ export const describeApplicationPass = (values: CheckResult['values'], { facts }
   };
   const { work, holds } = facts.run;
   const count = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
-  if (work.failures.length > 0)
-    return [count, `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`];
+  if (work.failures.length > 0) {
+    return [
+      count,
+      `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`,
+    ];
+  }
   const outage =
     during.length === 0 &&
-    facts.faults.find(({ kind, healAt }) => effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt));
-  if (outage) return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
+    facts.faults.find(
+      ({ kind, healAt }) =>
+        effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt),
+    );
+  if (outage) {
+    return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
+  }
   const hadRival = holds.all.some(
     (other) =>
       hold &&

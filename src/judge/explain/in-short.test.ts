@@ -6,9 +6,13 @@ import { nanos } from '../../model/time.ts';
 import { acceptingLosses } from '../baseline/baseline.ts';
 import { checkHistory } from '../check-history.ts';
 
-const short = async (story: HistoryBuilder, expectation?: Expectation): Promise<string | undefined> =>
+const short = async (
+  story: HistoryBuilder,
+  expectation?: Expectation,
+): Promise<string | undefined> =>
   (await checkHistory(bytesOf(story.finish()), expectation)).inShort;
-const both = (story: HistoryBuilder): HistoryBuilder => story.wait(50).exitAndRelease('c1').exitAndRelease('c2');
+const both = (story: HistoryBuilder): HistoryBuilder =>
+  story.wait(50).exitAndRelease('c1').exitAndRelease('c2');
 
 /** c1 stays for longer than its lease of a second. */
 const overrun = (): HistoryBuilder =>
@@ -42,11 +46,20 @@ it("leaves out an accepted overrun, if its holder also deleted another's key", a
       .exit('c1');
     const op = story.invoke('c1', 'release', { token: 'c1' });
     return story
-      .line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] })
+      .line('c1', {
+        type: 'ok',
+        op,
+        f: 'release',
+        key: KEY,
+        answers: [{ node: 'redis-1', said: '1', at: story.now }],
+      })
       .exitAndRelease('c2');
   };
   const holds = parseExpect('holds');
-  const overrun = { expectation: holds, reference: { expectation: parseExpect('violated:mutual-exclusion:overrun') } };
+  const overrun = {
+    expectation: holds,
+    reference: { expectation: parseExpect('violated:mutual-exclusion:overrun') },
+  };
   expect(await short(deletesKeyOf(), holds)).toMatch(/^c1 stayed inside after its lease had ended/);
   expect(await short(deletesKeyOf(), acceptingLosses(overrun, 'jobs are idempotent'))).toBe(
     "c1 released or extended lock:orders on redis-1, where it was c2's.",
@@ -54,8 +67,13 @@ it("leaves out an accepted overrun, if its holder also deleted another's key", a
 });
 
 it('does not call a contender with an expired grant a holder', async () => {
-  const story = new HistoryBuilder({ ttl: 1_000 }).acquireAndEnter('c1', { took: 1_400 }).refused('c3').acquireAndEnter('c2');
-  expect(await short(both(story))).toMatch(/^c1 asked for lock:orders at .*, and was granted it at .*, but its lease had ended at /);
+  const story = new HistoryBuilder({ ttl: 1_000 })
+    .acquireAndEnter('c1', { took: 1_400 })
+    .refused('c3')
+    .acquireAndEnter('c2');
+  expect(await short(both(story))).toMatch(
+    /^c1 asked for lock:orders at .*, and was granted it at .*, but its lease had ended at /,
+  );
 });
 
 it('leaves out the earlier grant', async () => {
@@ -76,13 +94,22 @@ it('names only the contender that entered without a key', async () => {
   const story = new HistoryBuilder({ ttl: 10_000, nodes: ['redis-1'] }).refused('c3');
   const op = story.invoke('c1', 'acquire');
   story
-    .line('c1', { type: 'info', op, f: 'acquire', key: KEY, reason: 'no server has its key', since: story.now })
+    .line('c1', {
+      type: 'info',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'no server has its key',
+      since: story.now,
+    })
     .line('c1', { type: 'enter', op, key: KEY })
     .acquireAndEnter('c2', { nodes: ['redis-1'] })
     .wait(50)
     .line('c1', { type: 'exit', op, key: KEY })
     .exitAndRelease('c2');
-  expect(await short(story)).toBe('c1 entered, but no server had its key. The history does not show whether it was ever granted the lock.');
+  expect(await short(story)).toBe(
+    'c1 entered, but no server had its key. The history does not show whether it was ever granted the lock.',
+  );
 });
 
 it('is absent without an overlap', async () => {

@@ -1,4 +1,6 @@
-/** Says in a sentence or two which promise a lock has kept, if it is more than one holder at a time. */
+/**
+ * Says in a sentence or two which promise a lock has kept, if it is more than one holder at a time.
+ */
 import type { Contract } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 
@@ -15,13 +17,19 @@ export const describeKeptPromise = (
   { holds, contended, faults }: Counts,
 ): string[] | undefined => {
   const keptOut = `${plural(contended, 'time')} another contender had to wait.`;
-  if (permits) return [`${plural(holds, 'hold')}, and never more than ${permits} at once. ${keptOut}`];
-  if (readWrite) return [`${plural(holds, 'hold')}, and no writer ever met another holder. ${keptOut}`];
+  if (permits) {
+    return [`${plural(holds, 'hold')}, and never more than ${permits} at once. ${keptOut}`];
+  }
+  if (readWrite) {
+    return [`${plural(holds, 'hold')}, and no writer ever met another holder. ${keptOut}`];
+  }
   if (!oncePer) return undefined;
   return [
     `${plural(holds, 'job')}, and none done twice in one ${oncePer.words}. In ${plural(contended, 'period')} a second copy asked too.`,
     ...(faults > 0
-      ? ['A lock that a fault ends can repeat the work only in the rest of its period. A longer period leaves more time for that.']
+      ? [
+          'A lock that a fault ends can repeat the work only in the rest of its period. A longer period leaves more time for that.',
+        ]
       : []),
   ];
 };

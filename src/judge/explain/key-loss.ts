@@ -12,33 +12,52 @@ import { describeDetention, describeGrant } from './holder.ts';
 import type { Narrator } from './narrator.ts';
 
 /** Explains a lock that was lost without an overlap. */
-export const describeLostLock = ({ hold, grant, leaseEnd, at, without, promoted }: UnmetLoss, narrator: Narrator): string[] => {
+export const describeLostLock = (
+  { hold, grant, leaseEnd, at, without, promoted }: UnmetLoss,
+  narrator: Narrator,
+): string[] => {
   const holder = holderOf(hold, grant, leaseEnd, narrator.facts);
   const [primary] = without;
-  const losses = without.filter((node) => holder.nodes.has(node)).map((node) => keyLossOf(node, holder, at, narrator.facts));
-  const until = hold.end === 'exit' ? `before ${hold.contender} left ${narrator.at(hold.certainAt)}` : `while ${hold.contender} was inside`;
+  const losses = without
+    .filter((node) => holder.nodes.has(node))
+    .map((node) => keyLossOf(node, holder, at, narrator.facts));
+  const until =
+    hold.end === 'exit'
+      ? `before ${hold.contender} left ${narrator.at(hold.certainAt)}`
+      : `while ${hold.contender} was inside`;
   return [
     describeGrant(holder, narrator),
     ...describeDetention(holder, at, narrator),
     ...(promoted && primary !== undefined
-      ? [...describeKeyLeftBehind(holder, primary, at, narrator), `${primary} became the primary without the key.`]
+      ? [
+          ...describeKeyLeftBehind(holder, primary, at, narrator),
+          `${primary} became the primary without the key.`,
+        ]
       : describeKeyLosses(losses, holder, narrator)),
     `No other contender entered ${until}, but its lock did not keep them out.`,
   ];
 };
 
 /** One or two sentences for each kind of loss. */
-export const describeKeyLosses = (losses: readonly KeyLoss[], { grant: { contender } }: Holder, narrator: Narrator): string[] => {
-  const lossesBy = (how: KeyLoss['how']): readonly KeyLoss[] => losses.filter((loss) => loss.how === how);
+export const describeKeyLosses = (
+  losses: readonly KeyLoss[],
+  { grant: { contender } }: Holder,
+  narrator: Narrator,
+): string[] => {
+  const lossesBy = (how: KeyLoss['how']): readonly KeyLoss[] =>
+    losses.filter((loss) => loss.how === how);
   const [missed, gone] = [lossesBy('missed'), lossesBy('gone')];
   const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
   const presumed = losses.filter(({ isPresumed }) => isPresumed);
   const unwatched = gone.filter(({ removal }) => !removal);
-  const nodesOf = (some: readonly KeyLoss[]): string => narrator.nodes(some.map(({ node }) => node));
+  const nodesOf = (some: readonly KeyLoss[]): string =>
+    narrator.nodes(some.map(({ node }) => node));
   const each = (nodes: readonly KeyLoss[]): string => (nodes.length === 1 ? '' : ' each');
   return [
     ...(restarted.length > 0
-      ? [`${whenEach(restarted, 'went down', narrator)}, and${each(restarted)} came back without ${contender}'s key.`]
+      ? [
+          `${whenEach(restarted, 'went down', narrator)}, and${each(restarted)} came back without ${contender}'s key.`,
+        ]
       : []),
     ...(presumed.length > 0
       ? [
@@ -47,34 +66,49 @@ export const describeKeyLosses = (losses: readonly KeyLoss[], { grant: { contend
       : []),
     ...(['stepped', 'reset'] as const).flatMap((how) => {
       const moved = lossesBy(how);
-      const verb = how === 'stepped' ? 'jumped' : moved.length === 1 ? 'was set right' : 'were set right';
+      const verb =
+        how === 'stepped' ? 'jumped' : moved.length === 1 ? 'was set right' : 'were set right';
       const clock = moved.length === 1 ? 'The clock of' : 'The clocks of';
-      return moved.length === 0 ? [] : [`${clock} ${whenEach(moved, verb, narrator)}, and there ${contender}'s lease was over.`];
+      return moved.length === 0
+        ? []
+        : [`${clock} ${whenEach(moved, verb, narrator)}, and there ${contender}'s lease was over.`];
     }),
     ...lossesBy('replaced').map(
       ({ node, at }) =>
         `Another server became the primary ${narrator.at(at)}, and ${node} took over its keys before it was the primary again: ${contender}'s was gone.`,
     ),
-    ...(missed.length > 0 ? [`${contender}'s key expired on ${nodesOf(missed)}, which a renewal had missed.`] : []),
+    ...(missed.length > 0
+      ? [`${contender}'s key expired on ${nodesOf(missed)}, which a renewal had missed.`]
+      : []),
     ...describeRemovals(
       gone.flatMap(({ removal }) => removal ?? []),
       contender,
       narrator,
     ),
-    ...(unwatched.length > 0 ? [`${contender}'s key disappeared from ${nodesOf(unwatched)}. The history does not show why.`] : []),
+    ...(unwatched.length > 0
+      ? [
+          `${contender}'s key disappeared from ${nodesOf(unwatched)}. The history does not show why.`,
+        ]
+      : []),
   ];
 };
 
 const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): string => {
   const key = `${owner}'s key`;
-  if (what === 'expired') return wasEphemeral ? `${owner}'s session expired, and its key was removed` : `${key} expired`;
+  if (what === 'expired') {
+    return wasEphemeral ? `${owner}'s session expired, and its key was removed` : `${key} expired`;
+  }
   if (what === 'dropped') return `${key} was evicted or flushed`;
   if (by === undefined) return `${key} was ${what === 'deleted' ? 'removed' : what}`;
   return `${by} ${what === 'overwritten' ? 'overwrote' : what} ${by === processOf(owner) ? 'its own key' : key}`;
 };
 
 /** One sentence for all servers on which the key ended in the same way. */
-export const describeRemovals = (removals: readonly Removal[], owner: string, narrator: Narrator): string[] =>
+export const describeRemovals = (
+  removals: readonly Removal[],
+  owner: string,
+  narrator: Narrator,
+): string[] =>
   [...grouped(removals, (removal) => describeRemoval(removal, owner))].map(([what, same]) => {
     const nodes = same.flatMap(({ node }) => node ?? []);
     return `${what}${nodes.length > 0 ? ` on ${narrator.nodes(nodes)}` : ''} ${narrator.at(Math.min(...same.map(({ at }) => at)))}.`;
@@ -83,6 +117,12 @@ export const describeRemovals = (removals: readonly Removal[], owner: string, na
 /** `redis-1 and redis-2 went down at 1.60 s and redis-3 at 4.62 s`. */
 const whenEach = (losses: readonly KeyLoss[], verb: string, narrator: Narrator): string => {
   const nodes = new Map<string, string[]>();
-  for (const { node, at } of losses) nodes.set(narrator.at(at), [...(nodes.get(narrator.at(at)) ?? []), node]);
-  return list([...nodes].map(([when, names], index) => `${list(names)}${index === 0 ? ` ${verb}` : ''} ${when}`));
+  for (const { node, at } of losses) {
+    nodes.set(narrator.at(at), [...(nodes.get(narrator.at(at)) ?? []), node]);
+  }
+  return list(
+    [...nodes].map(
+      ([when, names], index) => `${list(names)}${index === 0 ? ` ${verb}` : ''} ${when}`,
+    ),
+  );
 };

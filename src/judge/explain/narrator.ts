@@ -16,13 +16,20 @@ export class Narrator {
     this.start = turns.all.find(({ asked }) => asked || lock.evidence === 'self-driven')?.from ?? 0;
   }
 
-  /** `0.71 s`; never negative. It has two decimals, since many events happen within a tenth of a second. */
-  readonly time = (moment: Nanos): string => `${(Math.max(0, moment - this.start) / 1e9).toFixed(2)} s`;
+  /**
+   * `0.71 s`; never negative. It has two decimals, since many events happen within a tenth of a
+   * second.
+   */
+  readonly time = (moment: Nanos): string =>
+    `${(Math.max(0, moment - this.start) / 1e9).toFixed(2)} s`;
 
   /** `at 0.71 s`. */
-  readonly at = (moment: Nanos): string => (moment < this.start ? 'before the first attempt' : `at ${this.time(moment)}`);
+  readonly at = (moment: Nanos): string =>
+    moment < this.start ? 'before the first attempt' : `at ${this.time(moment)}`;
 
   /** `redis-3 and redis-4`, `all 5 nodes`. */
   readonly nodes = (names: readonly string[]): string =>
-    names.length > 1 && names.length === this.facts.run.servers.nodes.length ? `all ${names.length} nodes` : list(names);
+    names.length > 1 && names.length === this.facts.run.servers.nodes.length
+      ? `all ${names.length} nodes`
+      : list(names);
 }

@@ -1,4 +1,7 @@
-/** Puts the cause of an overlap into words: how each holder got the lock, and why the second one could. */
+/**
+ * Puts the cause of an overlap into words: how each holder got the lock, and why the second one
+ * could.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { lastRenewalOf } from '../../history/held-key.ts';
@@ -27,7 +30,13 @@ import type { Overlap } from '../checkers/hold-findings.ts';
 import { connectionEndOf } from '../checkers/overlap/overlap-class.ts';
 import { describeApplicationOverlap } from './application.ts';
 import { describeFailover } from './failover.ts';
-import { describeDetention, describeGrant, describeLateGrant, describeMinority, got } from './holder.ts';
+import {
+  describeDetention,
+  describeGrant,
+  describeLateGrant,
+  describeMinority,
+  got,
+} from './holder.ts';
 import { describeKeyLosses, describeRemovals } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
 import { describeSelfDriven } from './self-driven.ts';
@@ -45,65 +54,117 @@ export const describeOverlap = (finding: DiagnosedOverlap, narrator: Narrator): 
 /** The same without the earlier grant, unless that grant was the mistake. */
 export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
   const { cause } = finding;
-  if (!hasHolders(cause) || cause.kind === 'expired-grant') return describeOverlap(finding, narrator);
+  if (!hasHolders(cause) || cause.kind === 'expired-grant') {
+    return describeOverlap(finding, narrator);
+  }
   const { earlier, later } = cause;
   const sequel = describeSequel(finding, cause, narrator);
-  if (finding.class !== 'overrun') return [`${later.grant.contender} got the lock while ${earlier.grant.contender} had it.`, ...sequel];
-  const pausedPastLease = cause.kind === 'overrun' && cause.holderPause !== undefined && cause.holderPause.to >= earlier.leaseEnd;
+  if (finding.class !== 'overrun') {
+    return [
+      `${later.grant.contender} got the lock while ${earlier.grant.contender} had it.`,
+      ...sequel,
+    ];
+  }
+  const pausedPastLease =
+    cause.kind === 'overrun' &&
+    cause.holderPause !== undefined &&
+    cause.holderPause.to >= earlier.leaseEnd;
   return pausedPastLease ? [...sequel, 'No lock with a lease survives this by itself.'] : sequel;
 };
 
-/** For an overlap that follows from a broken duty. Only a failover or a shared token adds to that. */
-export const describeBreachedOverlap = (finding: DiagnosedOverlap, breach: Finding, narrator: Narrator): string[] => {
+/**
+ * For an overlap that follows from a broken duty. Only a failover or a shared token adds to that.
+ */
+export const describeBreachedOverlap = (
+  finding: DiagnosedOverlap,
+  breach: Finding,
+  narrator: Narrator,
+): string[] => {
   const { cause } = finding;
   const { inside, entering } = finding.overlap;
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
   if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
-  return (breach.breach && isUngranted(breach.breach)) || breach.contenders.at(-1) !== inside.contender
+  return (breach.breach && isUngranted(breach.breach)) ||
+    breach.contenders.at(-1) !== inside.contender
     ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
-    : [breach.text, `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`];
+    : [
+        breach.text,
+        `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`,
+      ];
 };
 
-/** For an overlap whose cause is unknown: what was seen, and the faults that keep it from proving a bug. */
-export const describeUnexplainedOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
+/**
+ * For an overlap whose cause is unknown: what was seen, and the faults that keep it from proving a
+ * bug.
+ */
+export const describeUnexplainedOverlap = (
+  finding: DiagnosedOverlap,
+  narrator: Narrator,
+): string[] => {
   const { inside, entering } = finding.overlap;
-  const faults = new Set(disturbancesBefore(finding, narrator.facts).map(({ words }) => `"${words}"`));
+  const faults = new Set(
+    disturbancesBefore(finding, narrator.facts).map(({ words }) => `"${words}"`),
+  );
   return [
     `${entering.contender} entered ${entering.key} ${narrator.at(entering.enterAt)}, while ${inside.contender} was still inside.`,
-    ...(faults.size > 0 ? [`${list([...faults])} can have ended the first lock, so this overlap does not prove a bug.`] : []),
+    ...(faults.size > 0
+      ? [
+          `${list([...faults])} can have ended the first lock, so this overlap does not prove a bug.`,
+        ]
+      : []),
   ];
 };
 
-const describeEarlierGrant = ({ kind, earlier }: CauseWithGrants & Holders, narrator: Narrator): string => {
+const describeEarlierGrant = (
+  { kind, earlier }: CauseWithGrants & Holders,
+  narrator: Narrator,
+): string => {
   if (kind === 'early-release') return `${got(earlier, narrator)}.`;
-  return kind === 'expired-grant' ? describeLateGrant(earlier, narrator) : describeGrant(earlier, narrator);
+  return kind === 'expired-grant'
+    ? describeLateGrant(earlier, narrator)
+    : describeGrant(earlier, narrator);
 };
 
 /** What happened after the earlier grant. */
-const describeSequel = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holders, narrator: Narrator): string[] => [
+const describeSequel = (
+  finding: DiagnosedOverlap,
+  cause: CauseWithGrants & Holders,
+  narrator: Narrator,
+): string[] => [
   ...describeCause(finding, cause, narrator),
   ...describeReconnection(cause, narrator),
 ];
 
-const describeReconnection = ({ earlier: { hold }, reconnection }: Holders, { at }: Narrator): string[] =>
+const describeReconnection = (
+  { earlier: { hold }, reconnection }: Holders,
+  { at }: Narrator,
+): string[] =>
   reconnection
     ? [
         `${hold.contender}'s connection ended ${at(reconnection.closedAt)}. It opened a new one ${at(reconnection.reopenedAt)}, and worked on.`,
       ]
     : [];
 
-const describeCause = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holders, narrator: Narrator): string[] => {
+const describeCause = (
+  finding: DiagnosedOverlap,
+  cause: CauseWithGrants & Holders,
+  narrator: Narrator,
+): string[] => {
   const { earlier, later } = cause;
   const { at } = narrator;
-  const detention = finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
+  const detention =
+    finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
   const gotItToo = `${got(later, narrator, 'the lock')}.`;
   const rightlyGotIt = `So ${later.grant.contender} rightly got the lock ${at(later.grant.okAt)}.`;
   switch (cause.kind) {
     case 'expired-grant':
       return [describeLateGrant(later, narrator)];
     case 'early-release':
-      return [`${earlier.grant.contender} released the lock ${at(cause.at)}, and stayed inside.`, rightlyGotIt];
+      return [
+        `${earlier.grant.contender} released the lock ${at(cause.at)}, and stayed inside.`,
+        rightlyGotIt,
+      ];
     case 'overrun':
       return [
         ...describeServerFreeze(cause, narrator),
@@ -112,7 +173,10 @@ const describeCause = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holde
         ...describeLateSignal(cause, narrator),
       ];
     case 'undetermined':
-      return [describeGrant(later, narrator), 'The history does not show whether the lock or its user was at fault.'];
+      return [
+        describeGrant(later, narrator),
+        'The history does not show whether the lock or its user was at fault.',
+      ];
     case 'one-key':
       return [
         gotItToo,
@@ -125,32 +189,60 @@ const describeCause = (finding: DiagnosedOverlap, cause: CauseWithGrants & Holde
       ];
     case 'stolen-key': {
       const theft = describeKeyTheft(cause.theft, narrator);
-      return cause.theft.at <= later.grant.okAt ? [...detention, theft, gotItToo] : [gotItToo, theft];
+      return cause.theft.at <= later.grant.okAt
+        ? [...detention, theft, gotItToo]
+        : [gotItToo, theft];
     }
     case 'failover':
       return [...detention, ...describeFailover(cause, narrator)];
     case 'keys-lost':
       return [...detention, ...describeKeyLosses(cause.losses, earlier, narrator), gotItToo];
     case 'minority':
-      return [...detention, gotItToo, ...describeMinority(earlier, narrator), ...describeMinority(later, narrator)];
+      return [
+        ...detention,
+        gotItToo,
+        ...describeMinority(earlier, narrator),
+        ...describeMinority(later, narrator),
+      ];
     case 'server-killed':
-      return [...detention, ...describeKill(cause.kill, earlier.grant, later.grant, narrator), gotItToo];
+      return [
+        ...detention,
+        ...describeKill(cause.kill, earlier.grant, later.grant, narrator),
+        gotItToo,
+      ];
     case 'race':
-      return [...detention, gotItToo, `The two grants came within ${duration(millis(cause.apart))} of each other.`];
+      return [
+        ...detention,
+        gotItToo,
+        `The two grants came within ${duration(millis(cause.apart))} of each other.`,
+      ];
     case 'key-removed':
-      return [...detention, ...describeRemovals(cause.removals, earlier.grant.contender, narrator), gotItToo];
+      return [
+        ...detention,
+        ...describeRemovals(cause.removals, earlier.grant.contender, narrator),
+        gotItToo,
+      ];
     case 'key-never-set':
-      return [...detention, gotItToo, `No server had the key ${at(cause.observedAt)}, so nothing kept the others out.`];
+      return [
+        ...detention,
+        gotItToo,
+        `No server had the key ${at(cause.observedAt)}, so nothing kept the others out.`,
+      ];
     case 'unexplained':
       return [...detention, gotItToo, 'The history does not show why the lock was free.'];
   }
 };
 
-const describeServerFreeze = ({ earlier, serverFreeze }: CauseOfKind<'overrun'>, { nodes, time }: Narrator): string[] => {
+const describeServerFreeze = (
+  { earlier, serverFreeze }: CauseOfKind<'overrun'>,
+  { nodes, time }: Narrator,
+): string[] => {
   if (!serverFreeze) return [];
   const { injectAt, healAt } = serverFreeze;
   const until = Number.isFinite(healAt) ? `to ${time(healAt)}` : 'on';
-  return [`${earlier.grant.contender} could not renew its lock while ${nodes(serverFreeze.nodes)} froze, from ${time(injectAt)} ${until}.`];
+  return [
+    `${earlier.grant.contender} could not renew its lock while ${nodes(serverFreeze.nodes)} froze, from ${time(injectAt)} ${until}.`,
+  ];
 };
 
 const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): string[] => {
@@ -160,17 +252,30 @@ const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): str
     ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
   );
   const ends = describeRemovals(removals, earlier.grant.contender, narrator);
-  return holderPause ? [describePause(cause, holderPause, narrator), ...ends] : [...ends, describeLongHold(cause, narrator)];
+  return holderPause
+    ? [describePause(cause, holderPause, narrator), ...ends]
+    : [...ends, describeLongHold(cause, narrator)];
 };
 
-const describeLateSignal = ({ earlier: { hold }, later }: CauseOfKind<'overrun'>, { at }: Narrator): string[] =>
-  hold.lossReported && hold.endAt > later.grant.okAt ? [`${hold.contender}'s lock reported the loss only ${at(hold.endAt)}.`] : [];
+const describeLateSignal = (
+  { earlier: { hold }, later }: CauseOfKind<'overrun'>,
+  { at }: Narrator,
+): string[] =>
+  hold.lossReported && hold.endAt > later.grant.okAt
+    ? [`${hold.contender}'s lock reported the loss only ${at(hold.endAt)}.`]
+    : [];
 
-const describePause = ({ earlier, lostAt }: CauseOfKind<'overrun'>, holderPause: EventOf<'gap'>, narrator: Narrator): string => {
+const describePause = (
+  { earlier, lostAt }: CauseOfKind<'overrun'>,
+  holderPause: EventOf<'gap'>,
+  narrator: Narrator,
+): string => {
   const { contender, okAt, firstLeaseEnd } = earlier.grant;
   const paused = `${contender} was paused from ${narrator.time(Math.max(holderPause.from, okAt))} to ${narrator.time(holderPause.to)}`;
   if (!Number.isFinite(firstLeaseEnd)) return `${paused}, and lost the lock meanwhile.`;
-  return holderPause.to >= lostAt ? `${paused}, and its lease ended meanwhile.` : `${paused}, and was still inside when its lease ended.`;
+  return holderPause.to >= lostAt
+    ? `${paused}, and its lease ended meanwhile.`
+    : `${paused}, and was still inside when its lease ended.`;
 };
 
 /** Explains an overrun without a pause. */
@@ -183,44 +288,78 @@ const describeLongHold = (
   const { hiddenLease, evidence } = facts.run.lock;
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
   const closedAt = reconnection ? undefined : connectionEndOf(grant, later.grant, facts.run);
-  if (closedAt !== undefined)
+  if (closedAt !== undefined) {
     return `${contender}'s connection ended ${narrator.at(Math.min(closedAt, lostAt))}, and ${contender} stayed inside.`;
+  }
   const renewedAt = lastRenewalOf(hold, lostAt, facts.run);
   const lease = hiddenLease ?? Math.min(firstLeaseEnd, lapseOf(hold, facts.run)) - start;
   // A lease in the value is only known to have ended once it is old enough.
-  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease))
+  if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease)) {
     return `${contender} stayed inside after its key had gone.`;
-  if (hold.end !== 'exit' || hold.lossReported || facts.run.faults.disturbing(contender, 'servers', start, lostAt).length > 0)
+  }
+  if (
+    hold.end !== 'exit' ||
+    hold.lossReported ||
+    facts.run.faults.disturbing(contender, 'servers', start, lostAt).length > 0
+  ) {
     return `${contender} stayed inside after its lease had ended.`;
+  }
   const work = duration(millis(Math.max(hold.endAt, hold.certainAt) - hold.enterAt));
-  if (renewedAt !== undefined) return `Its work took ${work}, and nothing renewed the lease after ${time(renewedAt)}.`;
-  const leaseInWords = hiddenLease === undefined ? 'Its lease is' : `${contender} had asked for a lease of`;
+  if (renewedAt !== undefined) {
+    return `Its work took ${work}, and nothing renewed the lease after ${time(renewedAt)}.`;
+  }
+  const leaseInWords =
+    hiddenLease === undefined ? 'Its lease is' : `${contender} had asked for a lease of`;
   return `${leaseInWords} ${duration(millis(lease))}, the work took ${work}, and nothing renewed it.`;
 };
 
-const describeKeyTheft = ({ thief, extended, victim, nodes, at }: KeyTheft, narrator: Narrator): string =>
+const describeKeyTheft = (
+  { thief, extended, victim, nodes, at }: KeyTheft,
+  narrator: Narrator,
+): string =>
   extended
     ? `${thief} extended its lease ${narrator.at(at)}, but the key on ${narrator.nodes(nodes)} was ${victim.contender}'s.`
     : `${thief} released the lock ${narrator.at(at)}, and deleted ${victim.contender}'s key on ${narrator.nodes(nodes)}.`;
 
-const describeWithoutGrants = ({ overlap }: DiagnosedOverlap, cause: CauseWithoutGrants, narrator: Narrator): string[] => {
+const describeWithoutGrants = (
+  { overlap }: DiagnosedOverlap,
+  cause: CauseWithoutGrants,
+  narrator: Narrator,
+): string[] => {
   const { contender, lossReported, enterAt, endAt } = overlap.earlier;
   switch (cause.kind) {
     case 'self-driven':
-      if (narrator.facts.run.begin.application) return describeApplicationOverlap(overlap, narrator);
-      return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(overlap, narrator);
+      if (narrator.facts.run.begin.application) {
+        return describeApplicationOverlap(overlap, narrator);
+      }
+      return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(
+        overlap,
+        narrator,
+      );
     case 'late-entry':
       return [
-        narrator.facts.run.faults.disturbing(contender, 'servers', attemptedAt(overlap.earlier), enterAt).length > 0
+        narrator.facts.run.faults.disturbing(
+          contender,
+          'servers',
+          attemptedAt(overlap.earlier),
+          enterAt,
+        ).length > 0
           ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
           : `${contender} got the lock, and began its work after the lease had ended.`,
         `By then ${overlap.later.contender} rightly had the lock.`,
-        ...(lossReported ? [`${contender}'s lock reported the loss ${span(enterAt, endAt)} after the entry.`] : []),
+        ...(lossReported
+          ? [`${contender}'s lock reported the loss ${span(enterAt, endAt)} after the entry.`]
+          : []),
       ];
     case 'error-as-grant':
-      return [`${cause.contender} entered ${describeUngranted(cause.entry)}: it treats an error as a grant.`];
+      return [
+        `${cause.contender} entered ${describeUngranted(cause.entry)}: it treats an error as a grant.`,
+      ];
     case 'entry-without-key':
-      return [`${cause.contender} entered, but no server had its key.`, ...describeMissingKey(cause, overlap, narrator)];
+      return [
+        `${cause.contender} entered, but no server had its key.`,
+        ...describeMissingKey(cause, overlap, narrator),
+      ];
     case 'unrecorded':
       return ['The history does not say how they got the lock, so the reason is not known.'];
   }
@@ -237,10 +376,16 @@ const describeUngranted = (entry: UngrantedEntry): string => {
   }
 };
 
-/** A server that only freezes or is cut off keeps what it granted, unless another can take its place. A quorum keeps it always. */
+/**
+ * A server that only freezes or is cut off keeps what it granted, unless another can take its
+ * place. A quorum keeps it always.
+ */
 const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
   const { losesKeys, movesNodeClock } = effectsOf(kind);
-  return !servers.isReplicatedQuorum && (servers.needs === 'primary' || losesKeys === true || movesNodeClock === true);
+  return (
+    !servers.isReplicatedQuorum &&
+    (servers.needs === 'primary' || losesKeys === true || movesNodeClock === true)
+  );
 };
 
 const describeMissingKey = (

@@ -30,7 +30,9 @@ export class PassFacts {
       if (hold.lossReported && this.#run.faults.all.length > 0) this.leftInTime ??= hold;
     },
     fault: ({ phase, step }) => {
-      if (phase === 'inject' && this.#run.holds.unfinished().holds.length > 0) this.stepsWithHolder.add(step);
+      if (phase === 'inject' && this.#run.holds.unfinished().holds.length > 0) {
+        this.stepsWithHolder.add(step);
+      }
     },
     milestone: (event) => {
       if (event.what === 'refused') this.refusals.push(event);

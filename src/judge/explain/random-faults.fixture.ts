@@ -1,4 +1,6 @@
-/** Generates a random history from a seed, with faults, promotions and observations in any order. */
+/**
+ * Generates a random history from a seed, with faults, promotions and observations in any order.
+ */
 import { randomHistory } from '../../history/random-history.fixture.ts';
 import type { Begin, Body, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/life.ts';
@@ -17,29 +19,64 @@ export const randomFaults = (seed: number, topology: Begin['topology']): History
     seqs.set(incarnationOf(event), seq);
     events.push({ ...event, seq });
   };
-  const addExtra = (writer: string, at: number, body: Body): void => add({ writer, incarnation: 1, seq: 0, at, ...body });
+  const addExtra = (writer: string, at: number, body: Body): void =>
+    add({ writer, incarnation: 1, seq: 0, at, ...body });
   /** Current faults, each with its remaining phases. */
-  const acting: { readonly step: string; readonly fault: string; readonly nodes: readonly string[]; readonly phases: HistoryPhase[] }[] =
-    [];
+  const acting: {
+    readonly step: string;
+    readonly fault: string;
+    readonly nodes: readonly string[];
+    readonly phases: HistoryPhase[];
+  }[] = [];
   let token = '';
   for (const event of randomHistory(seed, { early: 0.3, deaths: false }).events) {
     const { at } = event;
     if (event.type === 'end') continue;
     add(onOneNode(event.type === 'begin' ? { ...event, topology } : event, topology));
     if (event.type === 'ok' && event.token) token = event.token;
-    if (random() < 0.05)
-      acting.push({ step: `step ${events.length}`, fault: drawOne(random, FAULTS), nodes: [drawOne(random, NODES)], phases: [...PHASES] });
+    if (random() < 0.05) {
+      acting.push({
+        step: `step ${events.length}`,
+        fault: drawOne(random, FAULTS),
+        nodes: [drawOne(random, NODES)],
+        phases: [...PHASES],
+      });
+    }
     if (acting.length > 0 && random() < 0.2) {
       const fault = drawOne(random, acting);
       const phase = fault.phases.shift();
-      if (phase) addExtra('nemesis', at, { type: 'fault', ...fault, phase, targets: fault.nodes, detail: 'must not be parsed' });
+      if (phase) {
+        addExtra('nemesis', at, {
+          type: 'fault',
+          ...fault,
+          phase,
+          targets: fault.nodes,
+          detail: 'must not be parsed',
+        });
+      }
       if (fault.phases.length === 0) acting.splice(acting.indexOf(fault), 1);
     }
-    if (random() < 0.05)
-      addExtra('nemesis', at, { type: 'milestone', step: 'promotion', what: 'promoted', node: drawOne(random, NODES), detail: '' });
+    if (random() < 0.05) {
+      addExtra('nemesis', at, {
+        type: 'milestone',
+        step: 'promotion',
+        what: 'promoted',
+        node: drawOne(random, NODES),
+        detail: '',
+      });
+    }
     if (random() < 0.1) {
-      const values = NODES.map((node) => [node, random() < 0.5 ? null : { value: token, pttl: 1_000 }]);
-      addExtra('conductor', at, { type: 'observed', on: 'test', key: 'lock:orders', from: at, nodes: Object.fromEntries(values) });
+      const values = NODES.map((node) => [
+        node,
+        random() < 0.5 ? null : { value: token, pttl: 1_000 },
+      ]);
+      addExtra('conductor', at, {
+        type: 'observed',
+        on: 'test',
+        key: 'lock:orders',
+        from: at,
+        nodes: Object.fromEntries(values),
+      });
     }
   }
   addExtra('conductor', events.at(-1)?.at ?? 0, {
@@ -53,4 +90,6 @@ type HistoryPhase = (typeof PHASES)[number];
 
 /** With Sentinel, only one server answers. */
 const onOneNode = (event: HistoryEvent, topology: Begin['topology']): HistoryEvent =>
-  topology === 'sentinel' && 'answers' in event && event.answers ? { ...event, answers: event.answers.slice(0, 1) } : event;
+  topology === 'sentinel' && 'answers' in event && event.answers
+    ? { ...event, answers: event.answers.slice(0, 1) }
+    : event;

@@ -1,4 +1,7 @@
-/** Explains an overlap of self-driven programs by earlier faults, since they do not report how they got the lock. */
+/**
+ * Explains an overlap of self-driven programs by earlier faults, since they do not report how they
+ * got the lock.
+ */
 
 import { processOf } from '../../model/life.ts';
 import { keyInProse } from '../../model/phrases.ts';
@@ -12,10 +15,17 @@ const FAULTS_SHOWN = 3;
 export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   const { facts } = narrator;
   const events = [
-    ...facts.faults.flatMap(({ injectAt: at, words }) => (at <= moment ? [{ at, text: `${words} ${narrator.at(at)}` }] : [])),
+    ...facts.faults.flatMap(({ injectAt: at, words }) =>
+      at <= moment ? [{ at, text: `${words} ${narrator.at(at)}` }] : [],
+    ),
     ...facts.promotions.flatMap(({ at, node }) =>
       at <= moment && node !== undefined
-        ? [{ at, text: `${node} became the ${facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary'} ${narrator.at(at)}` }]
+        ? [
+            {
+              at,
+              text: `${node} became the ${facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary'} ${narrator.at(at)}`,
+            },
+          ]
         : [],
     ),
   ].toSorted((one, other) => one.at - other.at);
@@ -28,7 +38,9 @@ export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string
   const [earlier, later] = [overlap.earlier.contender, overlap.later.contender];
   const { key, enterAt: from } = overlap.entering;
   const before = facts.faults.filter(({ injectAt }) => injectAt <= from);
-  const holderFault = before.findLast(({ targets, healedAt }) => targets.includes(processOf(earlier)) && healedAt >= from);
+  const holderFault = before.findLast(
+    ({ targets, healedAt }) => targets.includes(processOf(earlier)) && healedAt >= from,
+  );
   if (holderFault) {
     const until = Number.isFinite(holderFault.healedAt)
       ? `from ${narrator.time(holderFault.injectAt)} to ${narrator.time(holderFault.healedAt)}`
@@ -38,5 +50,8 @@ export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string
       `${later} took over ${keyInProse(key)} ${narrator.at(from)}, and ${earlier} went on.`,
     ];
   }
-  return [`${later} took over ${keyInProse(key)} ${narrator.at(from)}, while ${earlier} was at work on it.`, faultsBefore(from, narrator)];
+  return [
+    `${later} took over ${keyInProse(key)} ${narrator.at(from)}, while ${earlier} was at work on it.`,
+    faultsBefore(from, narrator),
+  ];
 };

@@ -17,26 +17,37 @@ const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | u
   const { run } = narrator.facts;
   const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
   const by = entry?.ended?.by;
-  if (how === 'removed' && at <= moment)
+  if (how === 'removed' && at <= moment) {
     return `${by === undefined ? 'the server dropped' : `${by === entry?.owner ? 'its own copy' : by} removed`} the key ${narrator.at(at)}`;
-  const end = Math.min(leaseOf(hold, run)?.end ?? NEVER, how === 'lapsed' || how === 'expired' ? at : NEVER);
-  return end - ROUND_TRIP <= moment ? `its lease ended ${narrator.at(Math.min(end, moment))}` : undefined;
+  }
+  const end = Math.min(
+    leaseOf(hold, run)?.end ?? NEVER,
+    how === 'lapsed' || how === 'expired' ? at : NEVER,
+  );
+  return end - ROUND_TRIP <= moment
+    ? `its lease ended ${narrator.at(Math.min(end, moment))}`
+    : undefined;
 };
 
-export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: Narrator): string[] => {
+export const describeServiceOverlap = (
+  { inside, entering }: Overlap,
+  narrator: Narrator,
+): string[] => {
   const { run } = narrator.facts;
   const grantedAt = (hold: Hold): Nanos => leaseOf(hold, run)?.grantedAt ?? hold.enterAt;
-  const [earlier, later] = grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
+  const [earlier, later] =
+    grantedAt(inside) <= grantedAt(entering) ? [inside, entering] : [entering, inside];
   const isLate = earlier.enterAt - grantedAt(earlier) > ROUND_TRIP;
   const loss = describeLoss(earlier, later.enterAt, narrator);
   const start = `${earlier.contender} got ${earlier.key} ${narrator.at(isLate ? grantedAt(earlier) : earlier.enterAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);
-  if (run.begin.witness === 'log')
+  if (run.begin.witness === 'log') {
     return [
       start,
       faults,
       `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
     ];
+  }
   return [
     start,
     faults,
@@ -46,8 +57,16 @@ export const describeServiceOverlap = ({ inside, entering }: Overlap, narrator: 
 };
 
 /** `value`: a figure of the check `coverage`. */
-export const describeServicePass = (holds: number, value: (name: string) => number, { witness, ttl }: Begin): string[] => {
-  const [keys, contendedKeys, longest] = [value('keys'), value('contendedKeys'), value('longestHoldMillis')];
+export const describeServicePass = (
+  holds: number,
+  value: (name: string) => number,
+  { witness, ttl }: Begin,
+): string[] => {
+  const [keys, contendedKeys, longest] = [
+    value('keys'),
+    value('contendedKeys'),
+    value('longestHoldMillis'),
+  ];
   const seen =
     witness === 'requests'
       ? 'no key was granted again before its holder released it'
@@ -55,8 +74,12 @@ export const describeServicePass = (holds: number, value: (name: string) => numb
   return [
     `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${seen}.`,
     ...(contendedKeys > 0
-      ? [`Copies competed for ${contendedKeys === keys ? (keys === 1 ? 'it' : 'all of them') : `${contendedKeys} of these keys`}.`]
+      ? [
+          `Copies competed for ${contendedKeys === keys ? (keys === 1 ? 'it' : 'all of them') : `${contendedKeys} of these keys`}.`,
+        ]
       : []),
-    ...(longest > 0 && ttl !== undefined ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`] : []),
+    ...(longest > 0 && ttl !== undefined
+      ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`]
+      : []),
   ];
 };

@@ -1,4 +1,7 @@
-/** Finds a holder whose lock survived a fault of nodes with its key, and records the attempts of other contenders until the hold ended. */
+/**
+ * Finds a holder whose lock survived a fault of nodes with its key, and records the attempts of
+ * other contenders until the hold ended.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Grant, Hold, LeaseExtension } from '../../history/holds.ts';
@@ -22,7 +25,9 @@ export interface SurvivedFault {
   readonly nodes: readonly string[];
   /** Nodes by the kind of fault that hit them. */
   readonly hits: Map<string, Set<string>>;
-  /** Nodes without its key: they were silenced, or have granted the lock to another contender since. */
+  /**
+   * Nodes without its key: they were silenced, or have granted the lock to another contender since.
+   */
   readonly lostOn: Set<string>;
   /** Attempts of other contenders until the end of the lease. None was granted. */
   attempts: number;
@@ -31,24 +36,42 @@ export interface SurvivedFault {
   /** Attempts refused by a node with its key. */
   refused: number;
   readonly refusedBy: Set<string>;
-  /** How and when the hold ended; undefined while it lasts, and if only the end of the run ended it. */
+  /**
+   * How and when the hold ended; undefined while it lasts, and if only the end of the run ended it.
+   */
   ended: { readonly how: 'left' | 'died' | 'was past its lease'; readonly at: Nanos } | undefined;
 }
 
-/** Whether the node had an unexpired key of this grant. Only extensions that the node confirmed count. */
-const hadKey = ({ answers, extensions, firstLeaseEnd }: Grant, node: string, when: Nanos, isReplicatedQuorum: boolean): boolean => {
-  const last = extensions.findLast((extension) => extension.end <= when || isReplicatedQuorum || hasExtended(extension, node));
+/**
+ * Whether the node had an unexpired key of this grant. Only extensions that the node confirmed
+ * count.
+ */
+const hadKey = (
+  { answers, extensions, firstLeaseEnd }: Grant,
+  node: string,
+  when: Nanos,
+  isReplicatedQuorum: boolean,
+): boolean => {
+  const last = extensions.findLast(
+    (extension) => extension.end <= when || isReplicatedQuorum || hasExtended(extension, node),
+  );
   if ((last?.end ?? firstLeaseEnd) <= when) return false;
-  return answers.some((answer) => (isReplicatedQuorum || answer.node === node) && answer.said === 'granted');
+  return answers.some(
+    (answer) => (isReplicatedQuorum || answer.node === node) && answer.said === 'granted',
+  );
 };
 
 const hasExtended = ({ answers, confirmed }: LeaseExtension, node: string): boolean =>
-  answers.length === 0 ? confirmed : answers.some((answer) => answer.node === node && answer.said === '1');
+  answers.length === 0
+    ? confirmed
+    : answers.some((answer) => answer.node === node && answer.said === '1');
 
 const survivedBy = (grant: Grant, since: Nanos, { servers }: RunState): SurvivedFault => ({
   grant,
   since,
-  nodes: servers.isReplicatedQuorum ? servers.nodes : grant.answers.flatMap(({ node }) => (hadKey(grant, node, since, false) ? node : [])),
+  nodes: servers.isReplicatedQuorum
+    ? servers.nodes
+    : grant.answers.flatMap(({ node }) => (hadKey(grant, node, since, false) ? node : [])),
   hits: new Map(),
   lostOn: new Set(),
   attempts: 0,
@@ -85,28 +108,53 @@ export class SurvivedFaults {
     const { silencesNode, movesNodeClock, isolatesPrimary } = effectsOf(kind);
     if (!silencesNode && !movesNodeClock && !isolatesPrimary) return;
     const grants = this.#run.holds.unfinished().holds.flatMap(({ grant }) => grant ?? []);
-    const running = grants.filter(({ releaseInvokedAt, leaseEnd }) => releaseInvokedAt === undefined && leaseEnd > provedAt);
-    const holder = running.find((grant) => nodes.some((node) => this.#hadKey(grant, node, provedAt)));
-    if (holder && (!this.survived || (this.survived.ended && this.survived.attempts === 0)))
+    const running = grants.filter(
+      ({ releaseInvokedAt, leaseEnd }) => releaseInvokedAt === undefined && leaseEnd > provedAt,
+    );
+    const holder = running.find((grant) =>
+      nodes.some((node) => this.#hadKey(grant, node, provedAt)),
+    );
+    if (holder && (!this.survived || (this.survived.ended && this.survived.attempts === 0))) {
       this.survived = survivedBy(holder, provedAt, this.#run);
+    }
     const { survived } = this;
     if (!survived || survived.ended) return;
     survived.hits.set(kind, new Set([...(survived.hits.get(kind) ?? []), ...nodes]));
-    if (silencesNode) for (const node of nodes) survived.lostOn.add(node);
+    if (silencesNode) {
+      for (const node of nodes) survived.lostOn.add(node);
+    }
   }
 
   #failed({ writer, key, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { survived } = this;
-    if (!survived || survived.ended || writer === survived.grant.contender || key !== survived.grant.key || at > survived.grant.leaseEnd)
+    if (
+      !survived ||
+      survived.ended ||
+      writer === survived.grant.contender ||
+      key !== survived.grant.key ||
+      at > survived.grant.leaseEnd
+    ) {
       return;
+    }
     survived.attempts += 1;
-    if (answers.length > 0 && !answers.some(({ said }) => said === 'granted' || said === 'refused')) survived.unanswered += 1;
+    if (
+      answers.length > 0 &&
+      !answers.some(({ said }) => said === 'granted' || said === 'refused')
+    ) {
+      survived.unanswered += 1;
+    }
     const { grant, since, lostOn, refusedBy } = survived;
-    for (const { node, said, at: when } of answers) if (said === 'granted' && when >= since) lostOn.add(node);
+    for (const { node, said, at: when } of answers) {
+      if (said === 'granted' && when >= since) lostOn.add(node);
+    }
     // A refusal with a detail was a server error.
     const refusals = answers.filter(
       ({ node, said, at: when, detail }) =>
-        said === 'refused' && detail === undefined && when >= since && !lostOn.has(node) && this.#hadKey(grant, node, when),
+        said === 'refused' &&
+        detail === undefined &&
+        when >= since &&
+        !lostOn.has(node) &&
+        this.#hadKey(grant, node, when),
     );
     if (refusals.length > 0) survived.refused += 1;
     for (const { node } of refusals) refusedBy.add(node);
@@ -115,8 +163,12 @@ export class SurvivedFaults {
   #closed({ contender, grant, certainAt, endAt, end }: Hold): void {
     if (!this.survived || grant !== this.survived.grant) return;
     const { leaseEnd } = grant;
-    if (leaseEnd < certainAt) this.survived.ended = { how: 'was past its lease', at: leaseEnd };
-    else if (end === 'exit') this.survived.ended = { how: 'left', at: certainAt };
-    else if (end === 'death' && !this.#run.killedAtEnd.has(contender)) this.survived.ended = { how: 'died', at: endAt };
+    if (leaseEnd < certainAt) {
+      this.survived.ended = { how: 'was past its lease', at: leaseEnd };
+    } else if (end === 'exit') {
+      this.survived.ended = { how: 'left', at: certainAt };
+    } else if (end === 'death' && !this.#run.killedAtEnd.has(contender)) {
+      this.survived.ended = { how: 'died', at: endAt };
+    }
   }
 }

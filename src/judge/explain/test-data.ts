@@ -4,28 +4,47 @@ import type { Begin } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
-export const describeTestData = (overlap: Finding, checks: readonly CheckResult[], { fenced, stores }: Begin): string[] => {
+export const describeTestData = (
+  overlap: Finding,
+  checks: readonly CheckResult[],
+  { fenced, stores }: Begin,
+): string[] => {
   const ledger = checks.find(({ name }) => name === 'ledger');
   const [misuse] = ledger?.findings ?? [];
   // The data of a semaphore or a reader can be misused without a lost update.
   if (misuse?.counts && !ledger?.values['lost']) return [misuse.text];
-  const { acknowledged = 0, lost = 0, fencedOff = 0, rolledBack = 0, indeterminate = 0 } = ledger?.values ?? {};
+  const {
+    acknowledged = 0,
+    lost = 0,
+    fencedOff = 0,
+    rolledBack = 0,
+    indeterminate = 0,
+  } = ledger?.values ?? {};
   if (Number(lost) > 0) {
     const tokens = checks.find(({ name }) => name === 'fencing')?.findings ?? [];
-    const wrong = tokens.find(({ contenders }) => overlap.contenders.every((name) => contenders.includes(name)));
+    const wrong = tokens.find(({ contenders }) =>
+      overlap.contenders.every((name) => contenders.includes(name)),
+    );
     return [
       ...(fenced && wrong ? [wrong.text] : []),
       `The test data is wrong now: ${plural(Number(lost), 'update was', 'updates were')} lost.`,
     ];
   }
-  if (fenced && Number(fencedOff) > 0)
-    return [`The data is still right: the fencing token kept ${plural(Number(fencedOff), 'stale request')} out.`];
-  if (Number(rolledBack) > 0)
+  if (fenced && Number(fencedOff) > 0) {
+    return [
+      `The data is still right: the fencing token kept ${plural(Number(fencedOff), 'stale request')} out.`,
+    ];
+  }
+  if (Number(rolledBack) > 0) {
     return [
       `The data is still right: ${plural(Number(rolledBack), 'late request')} had no effect, because the transaction had ended with the lock.`,
     ];
-  if (stores && Number(indeterminate) > 0)
-    return [`${plural(Number(indeterminate), 'update')} may or may not be stored, because COMMIT got no answer.`];
+  }
+  if (stores && Number(indeterminate) > 0) {
+    return [
+      `${plural(Number(indeterminate), 'update')} may or may not be stored, because COMMIT got no answer.`,
+    ];
+  }
   if (Number(acknowledged) === 0) return [];
   if (stores) return ['No update was lost.'];
   const tokensRise = checks.some(({ name, verdict }) => name === 'fencing' && verdict === 'pass');

@@ -19,7 +19,15 @@ class Run extends HistoryBuilder {
   waits(contender: string): this {
     const op = this.wait(10).invoke(contender, 'acquire');
     const answers = [{ node: 'b', said: 'refused', at: this.now }] as const;
-    return this.line(contender, { type: 'fail', op, f: 'acquire', key: KEY, reason: '', waits: true, answers });
+    return this.line(contender, {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: '',
+      waits: true,
+      answers,
+    });
   }
 
   down(step: string, ...nodes: string[]): this {
@@ -34,9 +42,17 @@ class Run extends HistoryBuilder {
     return this.line('nemesis', { type: 'milestone', step, what, detail });
   }
 
-  async judged(lease: Pick<Begin, 'session' | 'renewed'> = { session: 20_000, renewed: true }): Promise<string> {
+  async judged(
+    lease: Pick<Begin, 'session' | 'renewed'> = { session: 20_000, renewed: true },
+  ): Promise<string> {
     const [first, ...events] = this.finish();
-    const begin = { ...first, keys: [], unseen: true, coverage: { faultsMeetLiveLock: ['crash'] }, ...lease } as HistoryEvent;
+    const begin = {
+      ...first,
+      keys: [],
+      unseen: true,
+      coverage: { faultsMeetLiveLock: ['crash'] },
+      ...lease,
+    } as HistoryEvent;
     const { verdict, outcome, doubts } = await checkHistory(bytesOf([begin, ...events]));
     return [verdict, ...outcome, ...doubts].join(' ');
   }
@@ -47,30 +63,55 @@ const nextHolder = (run: Run, after: number): Promise<string> =>
   run.exitAndRelease('c1').wait(after).holds('c2').exitAndRelease('c2').judged();
 
 it('passes only if clients have shown that the servers were ready', async () => {
-  expect(await nextHolder(crashed().waits('c2'), 100)).toMatch(/^holds .*The lock was held when a went down/);
+  expect(await nextHolder(crashed().waits('c2'), 100)).toMatch(
+    /^holds .*The lock was held when a went down/,
+  );
   expect(await nextHolder(crashed().refused('c2').waits('c2'), 5_000)).toMatch(/^holds/);
-  expect(await nextHolder(crashed().waits('c2'), 5_000)).toMatch(/^inconclusive .*nothing showed that the servers were ready/);
-  expect(await nextHolder(crashed().refused('c2').up('crash', 'a').waits('c2'), 5_000)).toMatch(/^inconclusive/);
+  expect(await nextHolder(crashed().waits('c2'), 5_000)).toMatch(
+    /^inconclusive .*nothing showed that the servers were ready/,
+  );
+  expect(await nextHolder(crashed().refused('c2').up('crash', 'a').waits('c2'), 5_000)).toMatch(
+    /^inconclusive/,
+  );
 });
 
 it('passes if the last server granted nothing, and says what that leaves open', async () => {
-  const run = new Run().down('alone', 'b', 'c').milestone('crash', 'refused').down('crash', 'a').up('alone', 'b', 'c').holds('c1');
-  expect(await nextHolder(run, 100)).toMatch(/^holds .*a granted nothing .* may never have been the last one/);
+  const run = new Run()
+    .down('alone', 'b', 'c')
+    .milestone('crash', 'refused')
+    .down('crash', 'a')
+    .up('alone', 'b', 'c')
+    .holds('c1');
+  expect(await nextHolder(run, 100)).toMatch(
+    /^holds .*a granted nothing .* may never have been the last one/,
+  );
 });
 
 it('warns if the last server granted the lock, though no two holders met', async () => {
-  const run = new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c').waits('c2');
-  expect(await nextHolder(run, 100)).toMatch(/^holds .*a granted the lock while the other servers were down/);
+  const run = new Run()
+    .down('alone', 'b', 'c')
+    .holds('c1')
+    .down('crash', 'a')
+    .up('alone', 'b', 'c')
+    .waits('c2');
+  expect(await nextHolder(run, 100)).toMatch(
+    /^holds .*a granted the lock while the other servers were down/,
+  );
 });
 
 it.each([
   ['b and c went on. Afterwards the lock was free', crashed()],
   ['and came back. Afterwards the lock was free', crashed().up('crash', 'a')],
   ['or its lease ended without a renewal', crashed().wait(19_000)],
-  ['Only a ran when c1 got the lock', new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c')],
+  [
+    'Only a ran when c1 got the lock',
+    new Run().down('alone', 'b', 'c').holds('c1').down('crash', 'a').up('alone', 'b', 'c'),
+  ],
   ['The two grants came within', new Run().holds('c1')],
 ])('explains two holders: %s', async (why, run) => {
-  expect(await run.holds('c2').exitAndRelease('c2').exitAndRelease('c1').judged()).toMatch(new RegExp(`^violated .*${why}`));
+  expect(await run.holds('c2').exitAndRelease('c2').exitAndRelease('c1').judged()).toMatch(
+    new RegExp(`^violated .*${why}`),
+  );
 });
 
 const stuck = (run: Run): Run =>
@@ -80,7 +121,11 @@ const stuck = (run: Run): Run =>
     .milestone(RECOVERY, 'missed', missedInWords({ seen: 0, wanted: 2, within: 12_000 }));
 
 it('is unavailable if the next turn never comes because the lock does not recover', async () => {
-  expect(await stuck(crashed().exitAndRelease('c1').up('crash', 'a').milestone('works-b', 'missed')).judged()).toMatch(/^unavailable/);
+  expect(
+    await stuck(
+      crashed().exitAndRelease('c1').up('crash', 'a').milestone('works-b', 'missed'),
+    ).judged(),
+  ).toMatch(/^unavailable/);
 });
 
 it('excuses the lock of a dead holder for one lease, and not for ever', async () => {

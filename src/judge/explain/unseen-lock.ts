@@ -1,4 +1,7 @@
-/** Explains what happened to a lock that no server shows. Only the order and the times of events are known. */
+/**
+ * Explains what happened to a lock that no server shows. Only the order and the times of events are
+ * known.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Grant } from '../../history/holds.ts';
@@ -10,34 +13,53 @@ import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
 
-const killsOf = ({ faults }: Facts): readonly FaultSpan[] => faults.filter(({ kind }) => effectsOf(kind).losesKeys);
+const killsOf = ({ faults }: Facts): readonly FaultSpan[] =>
+  faults.filter(({ kind }) => effectsOf(kind).losesKeys);
 
 /** Why a holder that was not paused had lost its lock by `until`. */
-export const describeUnseenOverrun = ({ contender, okAt }: Grant, until: Nanos, facts: Facts): string => {
+export const describeUnseenOverrun = (
+  { contender, okAt }: Grant,
+  until: Nanos,
+  facts: Facts,
+): string => {
   const { session } = facts.run.begin;
   const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
-  if (session === undefined) return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
+  if (session === undefined) {
+    return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;
+  }
   const lease = `The lease of ${contender} ends within ${duration(session)}`;
   if (fault) return `${lease}. It lost the lock after "${fault.words}", and worked on.`;
   return `${lease}, and nothing renews it. ${contender} had worked for ${span(okAt, until)}.`;
 };
 
 /** Explains the later grant by a kill between the two. */
-export const describeKill = (kill: FaultSpan, earlier: Grant, later: Grant, { facts, at }: Narrator): string[] => {
+export const describeKill = (
+  kill: FaultSpan,
+  earlier: Grant,
+  later: Grant,
+  { facts, at }: Narrator,
+): string[] => {
   const { session } = facts.run.lock;
   const { contender } = earlier;
   const [downBefore, downAfter] = [facts.downAt(earlier.okAt), facts.downAt(later.okAt)];
   const running = facts.run.servers.nodes.filter((node) => !downAfter.includes(node));
   const wentDown = `${list(kill.nodes)} went down ${at(kill.injectAt)}`;
   if (running.length === 0) return [`${wentDown}.`];
-  if (running.every((node) => downBefore.includes(node)))
+  if (running.every((node) => downBefore.includes(node))) {
     return [
       `Only ${list(kill.nodes)} ran when ${contender} got the lock.`,
       `${wentDown}, and ${list(running)} came back without that lock.`,
     ];
-  if (session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, session))
-    return [`${wentDown}.`, `Either the lock of ${contender} was lost then, or its lease ended without a renewal. ${contender} worked on.`];
-  return [`${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`}. Afterwards the lock was free.`];
+  }
+  if (session !== undefined && mayHaveExpired(later.okAt - earlier.okAt, session)) {
+    return [
+      `${wentDown}.`,
+      `Either the lock of ${contender} was lost then, or its lease ended without a renewal. ${contender} worked on.`,
+    ];
+  }
+  return [
+    `${wentDown}, and ${kill.healAt < later.okAt ? 'came back' : `${list(running)} went on`}. Afterwards the lock was free.`,
+  ];
 };
 
 /** The kills that tested a lock which then passed, as lists of nodes. */
@@ -51,37 +73,55 @@ export interface SurvivedKills {
 }
 
 /** Undefined unless the servers' protocol is unknown, and a kill tested the lock. */
-export const survivedKills = ({ stepsWithHolder, refusals }: PassFacts, facts: Facts): SurvivedKills | undefined => {
+export const survivedKills = (
+  { stepsWithHolder, refusals }: PassFacts,
+  facts: Facts,
+): SurvivedKills | undefined => {
   if (facts.run.lock.evidence !== 'unseen') return undefined;
   const others = facts.run.servers.nodes.length - 1;
   const withHolder = killsOf(facts).filter(({ step }) => stepsWithHolder.has(step));
-  const refused = killsOf(facts).filter(({ step }) => refusals.some((refusal) => refusal.step === step));
+  const refused = killsOf(facts).filter(({ step }) =>
+    refusals.some((refusal) => refusal.step === step),
+  );
   if (withHolder.length + refused.length === 0) return undefined;
   return {
     withHolder: withHolder.map(({ nodes }) => nodes),
-    grantedAlone: withHolder.flatMap(({ injectAt, nodes }) => (others > 0 && facts.downAt(injectAt).length === others ? nodes : [])),
+    grantedAlone: withHolder.flatMap(({ injectAt, nodes }) =>
+      others > 0 && facts.downAt(injectAt).length === others ? nodes : [],
+    ),
     refusedAlone: refused.flatMap(({ nodes }) => nodes),
   };
 };
 
 /** What a pass has shown about the kills, and what it has not. */
-export const describeSurvivedKills = (kills: SurvivedKills, { leftInTime }: PassFacts, facts: Facts): string[] => {
+export const describeSurvivedKills = (
+  kills: SurvivedKills,
+  { leftInTime }: PassFacts,
+  facts: Facts,
+): string[] => {
   const { withHolder, grantedAlone, refusedAlone } = kills;
   const { session } = facts.run.begin;
   const sentences: string[] = [];
-  if (withHolder.length > 0)
-    sentences.push(`The lock was held when ${list(withHolder.flat())} went down${withHolder.length > 1 ? ', one after another' : ''}.`);
-  if (grantedAlone.length > 0)
+  if (withHolder.length > 0) {
+    sentences.push(
+      `The lock was held when ${list(withHolder.flat())} went down${withHolder.length > 1 ? ', one after another' : ''}.`,
+    );
+  }
+  if (grantedAlone.length > 0) {
     sentences.push(
       `${list(grantedAlone)} granted the lock while the other servers were down. Unless they share their storage, this pass may be luck: repeat it with --trials 5.`,
     );
-  else if (refusedAlone.length > 0)
+  } else if (refusedAlone.length > 0) {
     sentences.push(
       `${list(refusedAlone)} ${refusedAlone.length > 1 ? 'each ' : ''}granted nothing while the other servers were down.`,
       'Each had only some seconds for it: a client that waits longer for dead servers needs a longer --ttl.',
       'Nothing shows which server is the primary, so it may never have been the last one: --trials 5 makes that unlikely.',
     );
-  if (withHolder.length > 0 && leftInTime && session !== undefined)
-    sentences.push(`With a lease of more than ${duration(session)}, a holder may stay for longer: try the one that you use, with --ttl.`);
+  }
+  if (withHolder.length > 0 && leftInTime && session !== undefined) {
+    sentences.push(
+      `With a lease of more than ${duration(session)}, a holder may stay for longer: try the one that you use, with --ttl.`,
+    );
+  }
   return sentences;
 };

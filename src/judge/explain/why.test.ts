@@ -3,19 +3,31 @@ import { bytesOf, HistoryBuilder, HOLDS, KEY } from '../../history/history-build
 import { parseExpect } from '../../model/parse-expect.ts';
 import { checkHistory } from '../check-history.ts';
 
-const why = async (story: HistoryBuilder): Promise<string> => (await checkHistory(bytesOf(story.finish()))).outcome.join(' ');
+const why = async (story: HistoryBuilder): Promise<string> =>
+  (await checkHistory(bytesOf(story.finish()))).outcome.join(' ');
 
 const FIVE = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5'];
 const VOTES = FIVE.slice(0, 3);
 const quorum = (): HistoryBuilder => new HistoryBuilder({ ttl: 10_000, nodes: FIVE });
-const both = (story: HistoryBuilder): HistoryBuilder => story.wait(50).exitAndRelease('c1').exitAndRelease('c2');
+const both = (story: HistoryBuilder): HistoryBuilder =>
+  story.wait(50).exitAndRelease('c1').exitAndRelease('c2');
 
 describe('two holders under Sentinel', () => {
   const sentinel = (): HistoryBuilder =>
-    new HistoryBuilder({ ttl: 10_000, topology: 'sentinel', nodes: ['redis-6', 'redis-7', 'redis-8'] }).refused('c3');
+    new HistoryBuilder({
+      ttl: 10_000,
+      topology: 'sentinel',
+      nodes: ['redis-6', 'redis-7', 'redis-8'],
+    }).refused('c3');
   const cut = { fault: 'cut-replication', nodes: ['redis-6', 'redis-7'] };
   const promotion = (story: HistoryBuilder, node: string): HistoryBuilder =>
-    story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node, detail: '' });
+    story.line('nemesis', {
+      type: 'milestone',
+      step: 'promotion',
+      what: 'promoted',
+      node,
+      detail: '',
+    });
   const killed = (): HistoryBuilder =>
     sentinel()
       .wait(100)
@@ -57,10 +69,15 @@ describe('two holders under Sentinel', () => {
   });
 
   it('and the test had kept the first one inside', async () => {
-    const story = promotion(killed().line('c1', { type: 'gate', gate: 'exit', state: 'waiting' }), 'redis-7').acquireAndEnter('c2', {
+    const story = promotion(
+      killed().line('c1', { type: 'gate', gate: 'exit', state: 'waiting' }),
+      'redis-7',
+    ).acquireAndEnter('c2', {
       nodes: ['redis-7'],
     });
-    expect(await why(both(story))).toContain('Its lease ran to 10.20 s. The test kept c1 inside, as long work would. Replication was cut');
+    expect(await why(both(story))).toContain(
+      'Its lease ran to 10.20 s. The test kept c1 inside, as long work would. Replication was cut',
+    );
   });
 
   it('also if the promotion is recorded only after it has granted', async () => {
@@ -109,7 +126,11 @@ describe('two holders under Sentinel', () => {
   });
 
   it('what came before the workload gets no negative time', async () => {
-    const story = new HistoryBuilder({ ttl: 10_000, topology: 'sentinel', nodes: ['redis-6', 'redis-7'] })
+    const story = new HistoryBuilder({
+      ttl: 10_000,
+      topology: 'sentinel',
+      nodes: ['redis-6', 'redis-7'],
+    })
       .fault('cut', 'inject', cut)
       .fault('cut', 'proved', cut)
       .wait(500)
@@ -117,26 +138,32 @@ describe('two holders under Sentinel', () => {
       .refused('c3')
       .wait(500)
       .acquireAndEnter('c2', { nodes: ['redis-7'] });
-    expect(await why(both(story))).toContain('Replication was cut before the first attempt, so the key never reached redis-7.');
+    expect(await why(both(story))).toContain(
+      'Replication was cut before the first attempt, so the key never reached redis-7.',
+    );
   });
 });
 
 it('under Sentinel: a replica took over from a primary that its sentinels did not hear', async () => {
   const nodes = ['redis-6', 'redis-7', 'redis-8'];
   const story = new HistoryBuilder({ ttl: 10_000, topology: 'sentinel', nodes }).refused('c3');
-  const promoted = (node: string) => story.line('nemesis', { type: 'milestone', step: 'p', what: 'promoted', node, detail: '' });
+  const promoted = (node: string) =>
+    story.line('nemesis', { type: 'milestone', step: 'p', what: 'promoted', node, detail: '' });
   promoted('redis-7')
     .acquireAndEnter('c1', { nodes: ['redis-7'] })
     .fault('deaf', 'inject', { fault: 'cut-sentinels', nodes: ['redis-7'] })
     .fault('deaf', 'proved', { fault: 'cut-sentinels', nodes: ['redis-7'] })
     .wait(2_000)
     .acquireAndEnter('c2', { nodes: ['redis-8'] });
-  expect(await why(both(promoted('redis-8')))).toMatch(/redis-7 lost its sentinels at .* redis-8 became the primary without the key/);
+  expect(await why(both(promoted('redis-8')))).toMatch(
+    /redis-7 lost its sentinels at .* redis-8 became the primary without the key/,
+  );
 });
 
 describe('two holders with a majority each', () => {
   /** c1 has the votes of three nodes, and others want the lock. */
-  const held = (): HistoryBuilder => quorum().acquireAndEnter('c1', { nodes: VOTES }).refused('c3').wait(100);
+  const held = (): HistoryBuilder =>
+    quorum().acquireAndEnter('c1', { nodes: VOTES }).refused('c3').wait(100);
   const restarted = (story: HistoryBuilder, node: string): HistoryBuilder =>
     story
       .fault(node, 'inject', { nodes: [node], detail: 'stop it' })
@@ -154,19 +181,32 @@ describe('two holders with a majority each', () => {
   });
 
   it('several did, one after another', async () => {
-    expect(await taken(restarted(restarted(held(), 'redis-1'), 'redis-2'), ['redis-1', 'redis-2', 'redis-4'])).toContain(
+    expect(
+      await taken(restarted(restarted(held(), 'redis-1'), 'redis-2'), [
+        'redis-1',
+        'redis-2',
+        'redis-4',
+      ]),
+    ).toContain(
       "redis-1 went down at 0.10 s and redis-2 at 0.21 s, and each came back without c1's key.",
     );
   });
 
   it('a node that was back before it granted has forgotten nothing by that', async () => {
-    const story = restarted(quorum().refused('c3'), 'redis-3').wait(10).acquireAndEnter('c1', { nodes: VOTES }).wait(50);
-    expect(await taken(story)).toContain("c1's key disappeared from redis-3. The history does not show why.");
+    const story = restarted(quorum().refused('c3'), 'redis-3')
+      .wait(10)
+      .acquireAndEnter('c1', { nodes: VOTES })
+      .wait(50);
+    expect(await taken(story)).toContain(
+      "c1's key disappeared from redis-3. The history does not show why.",
+    );
   });
 
   it('a clock jumped', async () => {
     const jump = { fault: 'step-clock', nodes: ['redis-3'] };
-    expect(await taken(held().fault('jump', 'inject', jump).fault('jump', 'proved', jump))).toContain(
+    expect(
+      await taken(held().fault('jump', 'inject', jump).fault('jump', 'proved', jump)),
+    ).toContain(
       "The clock of redis-3 jumped at 0.10 s, and there c1's lease was over. c2 got the lock",
     );
   });
@@ -185,21 +225,44 @@ describe('two holders with a majority each', () => {
   });
 
   it('one of them had no majority', async () => {
-    expect(await taken(held(), ['redis-4', 'redis-5'])).toContain('c2 had only 2 of 5 nodes, and that is no majority.');
+    expect(await taken(held(), ['redis-4', 'redis-5'])).toContain(
+      'c2 had only 2 of 5 nodes, and that is no majority.',
+    );
   });
 
   it('one of them had waited for a silent node until its other votes had expired', async () => {
     const pause = { fault: 'pause', nodes: ['redis-5'] };
     const story = quorum().fault('pause', 'inject', pause).fault('pause', 'proved', pause);
-    story.line('c2', { type: 'fail', op: story.invoke('c2', 'acquire'), f: 'acquire', key: KEY, reason: 'waiting', waits: true });
-    story.wait(12_000).acquireAndEnter('c1', { nodes: VOTES }).fault('pause', 'heal', pause).fault('pause', 'healed', pause);
-    expect(await taken(story, ['redis-5'])).toContain('no majority. It had waited 12 s for redis-5, longer than a lease');
+    story.line('c2', {
+      type: 'fail',
+      op: story.invoke('c2', 'acquire'),
+      f: 'acquire',
+      key: KEY,
+      reason: 'waiting',
+      waits: true,
+    });
+    story
+      .wait(12_000)
+      .acquireAndEnter('c1', { nodes: VOTES })
+      .fault('pause', 'heal', pause)
+      .fault('pause', 'healed', pause);
+    expect(await taken(story, ['redis-5'])).toContain(
+      'no majority. It had waited 12 s for redis-5, longer than a lease',
+    );
   });
 
   it('an extension had missed the node', async () => {
     const story = held().wait(6_000);
-    const answers = VOTES.map((node) => ({ node, said: node === 'redis-3' ? 'timeout' : '1', at: story.now }) as const);
-    story.line('c1', { type: 'ok', op: story.invoke('c1', 'extend', { token: 'c1' }), f: 'extend', key: KEY, answers });
+    const answers = VOTES.map(
+      (node) => ({ node, said: node === 'redis-3' ? 'timeout' : '1', at: story.now }) as const,
+    );
+    story.line('c1', {
+      type: 'ok',
+      op: story.invoke('c1', 'extend', { token: 'c1' }),
+      f: 'extend',
+      key: KEY,
+      answers,
+    });
     expect(await taken(story.wait(5_000))).toContain("c1's key expired on redis-3");
   });
 
@@ -221,46 +284,86 @@ describe('two holders with a majority each', () => {
 
   it('blames a shared token only if nothing else explains the overlap', async () => {
     const few = quorum().acquireAndEnter('c1', { token: 'locked', nodes: VOTES }).refused('c3');
-    expect(await why(both(few.acquireAndEnter('c2', { token: 'locked', nodes: FIVE.slice(3) })))).toMatch(
-      / c2 had only 2 of 5 nodes, and that is no majority\.$/,
-    );
+    expect(
+      await why(both(few.acquireAndEnter('c2', { token: 'locked', nodes: FIVE.slice(3) }))),
+    ).toMatch(/ c2 had only 2 of 5 nodes, and that is no majority\.$/);
   });
 
   describe("and a third contender released the first holder's key", () => {
     const overtaken = (nodes: readonly string[]): HistoryBuilder =>
-      new HistoryBuilder({ nodes: FIVE }).acquireAndEnter('c3', { nodes: FIVE }).refused('c2').wait(1_100).acquireAndEnter('c1', { nodes });
+      new HistoryBuilder({ nodes: FIVE })
+        .acquireAndEnter('c3', { nodes: FIVE })
+        .refused('c2')
+        .wait(1_100)
+        .acquireAndEnter('c1', { nodes });
     const takes = (story: HistoryBuilder, f: 'extend' | 'release'): HistoryBuilder => {
       const op = story.invoke('c3', f, { token: 'c3' });
-      return story.line('c3', { type: 'ok', op, f, key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+      return story.line('c3', {
+        type: 'ok',
+        op,
+        f,
+        key: KEY,
+        answers: [{ node: 'redis-1', said: '1', at: story.now }],
+      });
     };
 
     it('which it had extended before: that frees nothing', async () => {
-      const story = takes(takes(overtaken(['redis-1']), 'extend').exit('c3'), 'release').acquireAndEnter('c2', { nodes: ['redis-1'] });
-      expect(await why(both(story))).toContain("c3 released the lock at 1.11 s, and deleted c1's key on redis-1. c2 got the lock");
+      const story = takes(
+        takes(overtaken(['redis-1']), 'extend').exit('c3'),
+        'release',
+      ).acquireAndEnter('c2', { nodes: ['redis-1'] });
+      expect(await why(both(story))).toContain(
+        "c3 released the lock at 1.11 s, and deleted c1's key on redis-1. c2 got the lock",
+      );
     });
 
     it('on a node that the second does not have: another let it in', async () => {
-      const story = restarted(takes(overtaken(VOTES).exit('c3'), 'release'), 'redis-3').acquireAndEnter('c2', { nodes: FIVE.slice(2) });
+      const story = restarted(
+        takes(overtaken(VOTES).exit('c3'), 'release'),
+        'redis-3',
+      ).acquireAndEnter('c2', { nodes: FIVE.slice(2) });
       const text = await why(both(story));
-      expect(text).toContain("redis-3 went down at 1.11 s, and came back without c1's key. c2 got the lock on redis-3");
+      expect(text).toContain(
+        "redis-3 went down at 1.11 s, and came back without c1's key. c2 got the lock on redis-3",
+      );
       expect(text).not.toContain('c3 released');
     });
   });
 
-  it('explains the overlap that counts, however long the history before it', { tags: ['full'] }, async () => {
+  it('explains the overlap that counts, however long the history before it', {
+    tags: ['full'],
+  }, async () => {
     const story = quorum();
-    for (let turn = 0; turn < 1_500; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').observed({ 'redis-1': null });
+    for (let turn = 0; turn < 1_500; turn += 1) {
+      story.turn(turn % 2 === 0 ? 'c1' : 'c2').observed({ 'redis-1': null });
+    }
     // c4 dies inside, and c5 comes before that is known.
-    story.acquireAndEnter('c4', { nodes: FIVE }).acquireAndEnter('c5', { nodes: FIVE }).death('c4').exitAndRelease('c5');
-    for (let turn = 0; turn < 1_500; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').observed({ 'redis-1': null });
-    story.acquireAndEnter('c1', { nodes: VOTES }).observed({ 'redis-3': 'c1' }).refused('c3').wait(100);
-    expect(await taken(restarted(story, 'redis-3'))).toMatch(/^c1 got .* on redis-1, redis-2 and redis-3 .* redis-3 went down at /);
+    story
+      .acquireAndEnter('c4', { nodes: FIVE })
+      .acquireAndEnter('c5', { nodes: FIVE })
+      .death('c4')
+      .exitAndRelease('c5');
+    for (let turn = 0; turn < 1_500; turn += 1) {
+      story.turn(turn % 2 === 0 ? 'c1' : 'c2').observed({ 'redis-1': null });
+    }
+    story
+      .acquireAndEnter('c1', { nodes: VOTES })
+      .observed({ 'redis-3': 'c1' })
+      .refused('c3')
+      .wait(100);
+    expect(await taken(restarted(story, 'redis-3'))).toMatch(
+      /^c1 got .* on redis-1, redis-2 and redis-3 .* redis-3 went down at /,
+    );
   });
 });
 
 describe('a lock that reports no answers', () => {
   it('is explained by observations of the nodes', async () => {
-    const story = quorum().acquireAndEnter('c1').observed({ 'redis-1': 'c1', 'redis-2': null }).refused('c3').wait(100);
+    const story = quorum()
+      .acquireAndEnter('c1')
+      .observed({ 'redis-1': 'c1', 'redis-2': null })
+      .refused('c3')
+      .wait(100);
     story
       .fault('kill', 'inject', { nodes: ['redis-1'] })
       .fault('kill', 'heal', { nodes: ['redis-1'] })
@@ -272,12 +375,20 @@ describe('a lock that reports no answers', () => {
   });
 
   it('has set no key if no node has one', async () => {
-    const story = quorum().acquireAndEnter('c1').observed({ 'redis-1': null }).refused('c3').acquireAndEnter('c2');
-    expect(await why(both(story))).toContain('c2 got the lock at 0.01 s. No server had the key at 0.00 s, so nothing kept the others out.');
+    const story = quorum()
+      .acquireAndEnter('c1')
+      .observed({ 'redis-1': null })
+      .refused('c3')
+      .acquireAndEnter('c2');
+    expect(await why(both(story))).toContain(
+      'c2 got the lock at 0.01 s. No server had the key at 0.00 s, so nothing kept the others out.',
+    );
   });
 
   it('is not explained by a look after both had released', async () => {
-    const story = both(quorum().acquireAndEnter('c1').refused('c3').acquireAndEnter('c2')).observed({ 'redis-1': null });
+    const story = both(quorum().acquireAndEnter('c1').refused('c3').acquireAndEnter('c2')).observed(
+      { 'redis-1': null },
+    );
     expect(await why(story)).toContain('The history does not show why the lock was free.');
   });
 });
@@ -315,18 +426,28 @@ describe('a holder past its lease', () => {
       .wait(1_300)
       .acquireAndEnter('c2')
       .extend('c1');
-    expect(await why(both(story))).toContain('c1 got lock:orders at 0.00 s, and had extended its lease to 1.50 s.');
+    expect(await why(both(story))).toContain(
+      'c1 got lock:orders at 0.00 s, and had extended its lease to 1.50 s.',
+    );
   });
 
   it('ranks below a mistake of the lock', async () => {
-    const story = new HistoryBuilder({ ttl: 1_000, nodes: ['redis-1'] }).acquireAndEnter('c1', { nodes: ['redis-1'] }).refused('c3');
+    const story = new HistoryBuilder({ ttl: 1_000, nodes: ['redis-1'] })
+      .acquireAndEnter('c1', { nodes: ['redis-1'] })
+      .refused('c3');
     story
       .fault('stop', 'inject', { fault: 'stop', targets: ['c1'], nodes: [] })
       .wait(1_500)
       .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .exit('c1');
     const op = story.invoke('c1', 'release', { token: 'c1' });
-    story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c1', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     story
       .acquireAndEnter('c3', { nodes: ['redis-1'] })
       .exitAndRelease('c2')
@@ -344,7 +465,12 @@ it('a pass says that the lock refused everybody while it could have been lost', 
     .refused('c2')
     .exitAndRelease('c1')
     .fault('cut', 'inject', { detail: 'cut redis-1 > redis-2' });
-  story.line('nemesis', { type: 'milestone', step: 'kill', what: 'refused', detail: 'the lock refused everybody 5 times' });
+  story.line('nemesis', {
+    type: 'milestone',
+    step: 'kill',
+    what: 'refused',
+    detail: 'the lock refused everybody 5 times',
+  });
   expect(await why(story.fault('cut', 'proved').fault('cut', 'healed'))).toContain(
     'After "cut redis-1 > redis-2" the lock refused everybody 5 times, so no holder could lose it.',
   );
@@ -353,7 +479,14 @@ it('a pass says that the lock refused everybody while it could have been lost', 
 it('a pass names what a dead contender had left in the queue, and how long the others waited', async () => {
   const story = new HistoryBuilder().acquireAndEnter('c1');
   story.invoke('c2', 'acquire');
-  story.refused('c3').kill('c2').death('c2').exitAndRelease('c1').leftInQueue('c2', 'queue 17').wait(2_000).turn('c3');
+  story
+    .refused('c3')
+    .kill('c2')
+    .death('c2')
+    .exitAndRelease('c1')
+    .leftInQueue('c2', 'queue 17')
+    .wait(2_000)
+    .turn('c3');
   expect(await why(story)).toMatch(
     /c2 died in the queue and left "queue 17" on redis-1\. The lock was free at \S+ s, and the next grant came at \S+ s\.$/,
   );
@@ -364,28 +497,47 @@ describe('a holder that released the lock while it was inside', () => {
   const releases = (story: HistoryBuilder, said: '1' | '0' | undefined): HistoryBuilder => {
     const op = story.invoke('c1', 'release', { token: 'c1' });
     const answers = said && [{ node: 'redis-1', said, at: story.now }];
-    return story.line('c1', { type: 'ok', op, f: 'release', key: KEY, ...(answers && { answers }) });
+    return story.line('c1', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      ...(answers && { answers }),
+    });
   };
   const held = (): HistoryBuilder =>
-    new HistoryBuilder({ topology: 'single', expectation: parseExpect('violated:mutual-exclusion:overrun') })
+    new HistoryBuilder({
+      topology: 'single',
+      expectation: parseExpect('violated:mutual-exclusion:overrun'),
+    })
       .acquireAndEnter('c1', { nodes: NODES })
       .refused('c3')
       .wait(40);
-  const whyAfter = (story: HistoryBuilder): Promise<string> => why(both(story.wait(10).acquireAndEnter('c2', { nodes: NODES })));
+  const whyAfter = (story: HistoryBuilder): Promise<string> =>
+    why(both(story.wait(10).acquireAndEnter('c2', { nodes: NODES })));
 
-  it.each(['1', '0', undefined] as const)('let the next one in itself (answer: %s)', async (said) => {
-    expect(await whyAfter(releases(held(), said))).toBe(
-      'c1 got lock:orders on redis-1 at 0.00 s. c1 released the lock at 0.04 s, and stayed inside. So c2 rightly got the lock at 0.06 s.',
-    );
-  });
+  it.each(['1', '0', undefined] as const)(
+    'let the next one in itself (answer: %s)',
+    async (said) => {
+      expect(await whyAfter(releases(held(), said))).toBe(
+        'c1 got lock:orders on redis-1 at 0.00 s. c1 released the lock at 0.04 s, and stayed inside. So c2 rightly got the lock at 0.06 s.',
+      );
+    },
+  );
 });
 
 it("an extension hit another contender's key", async () => {
-  const story = new HistoryBuilder({ ttl: 1_000, nodes: FIVE }).acquireAndEnter('c1', { nodes: VOTES }).refused('c3').wait(1_500);
+  const story = new HistoryBuilder({ ttl: 1_000, nodes: FIVE })
+    .acquireAndEnter('c1', { nodes: VOTES })
+    .refused('c3')
+    .wait(1_500);
   story.acquire('c2', { nodes: VOTES }).wait(10);
   const op = story.invoke('c1', 'extend', { token: 'c1' });
   const answers = VOTES.map((node) => ({ node, said: '1', at: story.now }) as const);
-  story.line('c1', { type: 'ok', op, f: 'extend', key: KEY, answers }).exitAndRelease('c2').acquireAndEnter('c2', { nodes: VOTES });
+  story
+    .line('c1', { type: 'ok', op, f: 'extend', key: KEY, answers })
+    .exitAndRelease('c2')
+    .acquireAndEnter('c2', { nodes: VOTES });
   expect(await why(both(story))).toContain(
     "c1 extended its lease at 1.52 s, but the key on redis-1, redis-2 and redis-3 was c2's. c2 got the lock on redis-1, redis-2 and redis-3 at",
   );
@@ -397,7 +549,9 @@ it.each([
 ])('a single server loses a grant only if it loses its keys: %s', async (fault, reason) => {
   const story = new HistoryBuilder({ topology: 'single', ttl: 10_000 }).acquireAndEnter('c1');
   const [since, op] = [story.now, story.invoke('c2', 'acquire')];
-  for (const phase of ['inject', 'proved', 'heal', 'healed'] as const) story.fault('hit', phase, { fault });
+  for (const phase of ['inject', 'proved', 'heal', 'healed'] as const) {
+    story.fault('hit', phase, { fault });
+  }
   story
     .line('c2', { type: 'info', op, f: 'acquire', key: KEY, reason: 'it had no key', since })
     .line('c2', { type: 'enter', op, key: KEY });
@@ -406,7 +560,10 @@ it.each([
 });
 
 it('a lease was over when it was handed out', async () => {
-  const story = new HistoryBuilder().acquireAndEnter('c1', { took: 1_400 }).refused('c3').acquireAndEnter('c2');
+  const story = new HistoryBuilder()
+    .acquireAndEnter('c1', { took: 1_400 })
+    .refused('c3')
+    .acquireAndEnter('c2');
   expect(await why(both(story))).toBe(
     'c1 asked for lock:orders at 0.00 s, and was granted it at 1.40 s, but its lease had ended at 1.00 s. ' +
       'c2 got lock:orders at 1.41 s. Its lease ran to 2.40 s.',
@@ -415,7 +572,9 @@ it('a lease was over when it was handed out', async () => {
 
 describe('the finding that decided the verdict comes', () => {
   /** c1 overstays, and c2 comes in meanwhile. */
-  const overrun = (expectation = parseExpect('violated:mutual-exclusion:overrun')): HistoryBuilder =>
+  const overrun = (
+    expectation = parseExpect('violated:mutual-exclusion:overrun'),
+  ): HistoryBuilder =>
     new HistoryBuilder({ expectation })
       .fault('stop', 'inject', { fault: 'stop', targets: ['c1'], nodes: [] })
       .acquireAndEnter('c1', { fencing: '9' })
@@ -424,7 +583,9 @@ describe('the finding that decided the verdict comes', () => {
       .acquireAndEnter('c2', { fencing: '10' });
 
   it('before an overrun that was expected', async () => {
-    expect(await why(both(overrun()).acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3'))).toMatch(
+    expect(
+      await why(both(overrun()).acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3')),
+    ).toMatch(
       /^c3 was given the fencing token 4 of lock:orders after c2 had been given 10\. c1 and c2 were both inside .* c1 got lock:orders /,
     );
   });
@@ -437,20 +598,32 @@ describe('the finding that decided the verdict comes', () => {
   });
 
   it('before an overlap that the lock itself let happen, where that was expected', async () => {
-    const story = new HistoryBuilder({ expectation: parseExpect('violated:mutual-exclusion:split-brain') });
-    story.acquireAndEnter('c1', { fencing: '9' }).refused('c3').acquireAndEnter('c2', { fencing: '10' });
-    expect(await why(both(story).acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3'))).toMatch(
+    const story = new HistoryBuilder({
+      expectation: parseExpect('violated:mutual-exclusion:split-brain'),
+    });
+    story
+      .acquireAndEnter('c1', { fencing: '9' })
+      .refused('c3')
+      .acquireAndEnter('c2', { fencing: '10' });
+    expect(
+      await why(both(story).acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3')),
+    ).toMatch(
       /^c3 was given the fencing token 4 of lock:orders after c2 had been given 10\. c1 and c2 were both inside .* c1 got lock:orders /,
     );
   });
 
   it('before more frequent findings', async () => {
-    const story = new HistoryBuilder().acquireAndEnter('c1', { fencing: '9' }).refused('c2').read('c1', '');
+    const story = new HistoryBuilder()
+      .acquireAndEnter('c1', { fencing: '9' })
+      .refused('c2')
+      .read('c1', '');
     for (const [turn, who] of ['c1', 'c2', 'c1', 'c2', 'c1'].entries()) {
       if (turn > 0) story.acquireAndEnter(who, { fencing: `${9 + turn}` });
       story.write(who, `${turn}`, '', turn === 0 ? '' : `${turn - 1}`).exitAndRelease(who);
     }
-    expect(await why(story.acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3'))).toContain('c3 was given the fencing token 4');
+    expect(await why(story.acquireAndEnter('c3', { fencing: '4' }).exitAndRelease('c3'))).toContain(
+      'c3 was given the fencing token 4',
+    );
   });
 
   it('alone if it was expected', async () => {
@@ -481,7 +654,9 @@ describe('the test data', () => {
   };
 
   it('an update is lost', async () => {
-    expect(await why(both(stale().write('c1', 'a', '', 'b')))).toMatch(/ The test data is wrong now: 1 update was lost\.$/);
+    expect(await why(both(stale().write('c1', 'a', '', 'b')))).toMatch(
+      / The test data is wrong now: 1 update was lost\.$/,
+    );
   });
 
   it('an update is lost, since the resource could not tell the two apart', async () => {
@@ -516,7 +691,9 @@ describe('the test data', () => {
     it('COMMIT got no answer', async () => {
       const story = stale();
       story.invoke('c1', 'write', { value: 'a', basis: '' });
-      expect(await own(story)).toMatch(/ 1 update may or may not be stored, because COMMIT got no answer\.$/);
+      expect(await own(story)).toMatch(
+        / 1 update may or may not be stored, because COMMIT got no answer\.$/,
+      );
     });
 
     it('no update is lost, and not by luck', async () => {
@@ -525,7 +702,9 @@ describe('the test data', () => {
   });
 
   it('a write failed where no token is checked', async () => {
-    expect(await why(both(refused(stale(), 'connect ECONNREFUSED')))).toMatch(/ No update was lost this time, but only by luck\.$/);
+    expect(await why(both(refused(stale(), 'connect ECONNREFUSED')))).toMatch(
+      / No update was lost this time, but only by luck\.$/,
+    );
   });
 
   it('no update is lost, by luck', async () => {
@@ -536,7 +715,9 @@ describe('the test data', () => {
     expect(await why(both(stale(['1', '2'])))).toMatch(
       / No update was lost: the resource checks fencing tokens, and lets no stale request in\.$/,
     );
-    expect(await why(both(stale(['1', '1'])))).toMatch(/ No update was lost this time, but only by luck\.$/);
+    expect(await why(both(stale(['1', '1'])))).toMatch(
+      / No update was lost this time, but only by luck\.$/,
+    );
   });
 });
 
@@ -555,12 +736,32 @@ describe('a pass', () => {
     said: Readonly<Record<string, 'refused' | 'unsent' | 'timeout' | 'granted'>>,
   ): HistoryBuilder => {
     const op = story.invoke(who, 'acquire');
-    const answers = Object.entries(said).map(([node, word]) => ({ node, said: word, at: story.now }));
-    return story.line(who, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'in vain', answers });
+    const answers = Object.entries(said).map(([node, word]) => ({
+      node,
+      said: word,
+      at: story.now,
+    }));
+    return story.line(who, {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'in vain',
+      answers,
+    });
   };
 
   it('is earned by contention', async () => {
-    expect(await why(new HistoryBuilder().acquireAndEnter('c1').refused('c2').refused('c3').exitAndRelease('c1').turn('c2'))).toBe(
+    expect(
+      await why(
+        new HistoryBuilder()
+          .acquireAndEnter('c1')
+          .refused('c2')
+          .refused('c3')
+          .exitAndRelease('c1')
+          .turn('c2'),
+      ),
+    ).toBe(
       '2 grants, and never two inside at once. Others asked for the lock 2 times while it was held.',
     );
   });
@@ -568,23 +769,38 @@ describe('a pass', () => {
   it('or by concurrent reads, if a version is compared', async () => {
     const story = new HistoryBuilder().read('c1', 'a').read('c2', 'a').acquire('c1');
     Object.assign(story.events[0] ?? {}, { stores: 'compare' });
-    expect(await why(story)).toBe('1 change stored, and none lost. 1 time two had read the same, and the later one was refused.');
+    expect(await why(story)).toBe(
+      '1 change stored, and none lost. 1 time two had read the same, and the later one was refused.',
+    );
   });
 
   it.each([
     ['nemesis', /1 time before c1 died at/],
     ['conductor', /1 time\.$/],
-  ])('names the death of a holder only if it was a fault (killed by the %s)', async (killer, ending) => {
-    const story = quorum().turn('c2').acquireAndEnter('c1', { nodes: VOTES }).fault('kill', 'inject').fault('kill', 'proved');
-    tries(story, 'c2', { 'redis-2': 'refused', 'redis-3': 'refused' });
-    story.line(killer, { type: 'kill', contender: 'c1', of: 1, reason: 'test' }).death('c1');
-    expect(await why(story)).toMatch(ending);
-  });
+  ])(
+    'names the death of a holder only if it was a fault (killed by the %s)',
+    async (killer, ending) => {
+      const story = quorum()
+        .turn('c2')
+        .acquireAndEnter('c1', { nodes: VOTES })
+        .fault('kill', 'inject')
+        .fault('kill', 'proved');
+      tries(story, 'c2', { 'redis-2': 'refused', 'redis-3': 'refused' });
+      story.line(killer, { type: 'kill', contender: 'c1', of: 1, reason: 'test' }).death('c1');
+      expect(await why(story)).toMatch(ending);
+    },
+  );
 
   it('is earned by the nodes that were left and refused other contenders', async () => {
     const story = besieged(VOTES, ['redis-1']);
-    for (const who of ['c2', 'c3'])
-      tries(story, who, { 'redis-1': 'unsent', 'redis-2': 'refused', 'redis-3': 'refused', 'redis-4': 'granted' });
+    for (const who of ['c2', 'c3']) {
+      tries(story, who, {
+        'redis-1': 'unsent',
+        'redis-2': 'refused',
+        'redis-3': 'refused',
+        'redis-4': 'granted',
+      });
+    }
     expect(await why(story.exitAndRelease('c1').turn('c2'))).toContain(
       'c1 held lock:orders on redis-1, redis-2 and redis-3 when redis-1 went down. ' +
         'redis-2 and redis-3 still had its key, and refused others 2 times before c1 left at 0.51 s.',
@@ -610,13 +826,19 @@ describe('a pass', () => {
     const story = besieged(VOTES, ['redis-1']);
     tries(story, 'c2', { 'redis-2': 'granted', 'redis-3': 'refused', 'redis-4': 'granted' });
     tries(story, 'c3', { 'redis-2': 'refused', 'redis-3': 'refused', 'redis-4': 'refused' });
-    expect(await why(story.exitAndRelease('c1').turn('c2'))).toContain('redis-3 still had its key, and refused others 2 times before');
+    expect(await why(story.exitAndRelease('c1').turn('c2'))).toContain(
+      'redis-3 still had its key, and refused others 2 times before',
+    );
   });
 
   it('and not by nodes on which its lease had ended', async () => {
-    const story = new HistoryBuilder({ nodes: FIVE }).acquireAndEnter('c1', { nodes: VOTES }).wait(500);
+    const story = new HistoryBuilder({ nodes: FIVE })
+      .acquireAndEnter('c1', { nodes: VOTES })
+      .wait(500);
     const op = story.invoke('c1', 'extend', { token: 'c1' });
-    const answers = VOTES.map((node) => ({ node, said: node === 'redis-2' ? 'timeout' : '1', at: story.now }) as const);
+    const answers = VOTES.map(
+      (node) => ({ node, said: node === 'redis-2' ? 'timeout' : '1', at: story.now }) as const,
+    );
     story.line('c1', { type: 'ok', op, f: 'extend', key: KEY, answers }).wait(300);
     story.fault('kill', 'inject').fault('kill', 'proved').wait(300);
     tries(story, 'c2', { 'redis-2': 'refused', 'redis-3': 'timeout' });
@@ -628,30 +850,48 @@ describe('a pass', () => {
 
   it('and not by the key of a contender that died earlier', async () => {
     const jump = { fault: 'step-clock', nodes: ['redis-1'] };
-    const story = new HistoryBuilder({ ttl: 10_000, topology: 'single' }).acquireAndEnter('c1', { nodes: ['redis-1'] }).refused('c2');
+    const story = new HistoryBuilder({ ttl: 10_000, topology: 'single' })
+      .acquireAndEnter('c1', { nodes: ['redis-1'] })
+      .refused('c2');
     story
       .kill('c1')
       .death('c1')
       .fault('jump', 'inject', jump)
       .fault('jump', 'proved', jump)
       .acquireAndEnter('c2', { nodes: ['redis-1'] });
-    expect(await why(tries(story, 'c3', { 'redis-1': 'refused' }).exitAndRelease('c2'))).not.toContain('c1 held');
+    expect(
+      await why(tries(story, 'c3', { 'redis-1': 'refused' }).exitAndRelease('c2')),
+    ).not.toContain('c1 held');
   });
 
   it('says that no node answered if none was left', async () => {
     const story = besieged(['redis-1'], ['redis-1']);
     for (const who of ['c2', 'c3']) tries(story, who, { 'redis-1': 'unsent' });
-    expect(await why(story.exitAndRelease('c1').acquireAndEnter('c2').refused('c3').exitAndRelease('c2'))).toContain(
+    expect(
+      await why(
+        story.exitAndRelease('c1').acquireAndEnter('c2').refused('c3').exitAndRelease('c2'),
+      ),
+    ).toContain(
       'c1 held lock:orders on redis-1 when redis-1 went down. Others asked 2 times before c1 left at 0.51 s, and no node answered.',
     );
   });
 
   it('leaves out a fault that no attempt followed', async () => {
-    expect(await why(besieged(VOTES, ['redis-1']).exitAndRelease('c1').turn('c2'))).not.toContain('went down');
+    expect(await why(besieged(VOTES, ['redis-1']).exitAndRelease('c1').turn('c2'))).not.toContain(
+      'went down',
+    );
   });
 
   it('shows an overlap that does not count', async () => {
-    const story = new HistoryBuilder().acquireAndEnter('c1').refused('c2').wait(50).acquireAndEnter('c2').death('c1').exitAndRelease('c2');
-    expect(await why(story)).toMatch(/^2 grants\. c1 and c2 were both inside .* That does not count: .* dead holder/);
+    const story = new HistoryBuilder()
+      .acquireAndEnter('c1')
+      .refused('c2')
+      .wait(50)
+      .acquireAndEnter('c2')
+      .death('c1')
+      .exitAndRelease('c2');
+    expect(await why(story)).toMatch(
+      /^2 grants\. c1 and c2 were both inside .* That does not count: .* dead holder/,
+    );
   });
 });

@@ -11,7 +11,12 @@ import { isLoss } from '../checkers/hold-findings.ts';
 import type { Judgement } from '../verdict/judge.ts';
 import { describeLostLock } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
-import { describeBreachedOverlap, describeOverlap, describeUnexplainedOverlap, summariseOverlap } from './overlap.ts';
+import {
+  describeBreachedOverlap,
+  describeOverlap,
+  describeUnexplainedOverlap,
+  summariseOverlap,
+} from './overlap.ts';
 import { describePass } from './pass.ts';
 import type { PassFacts } from './pass-facts.ts';
 import { describeTestData } from './test-data.ts';
@@ -49,7 +54,11 @@ const describeSkew = (
   ];
 };
 
-export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, narrator: Narrator): Explanation => {
+export const explainOverlap = (
+  overlap: DiagnosedOverlap,
+  judged: JudgedChecks,
+  narrator: Narrator,
+): Explanation => {
   const { checks, unexpected } = judged;
   const breaches = breachesOf(checks);
   const behind = breachBehind(overlap, breaches, narrator.facts.run.turns);
@@ -66,17 +75,25 @@ export const explainOverlap = (overlap: DiagnosedOverlap, judged: JudgedChecks, 
   return {
     outcome: [
       // Where two holders may be right, the finding says why these were not.
-      ...(worse.length > 0 || !hasOneHolder(narrator.facts.run.contract) ? [...worse, overlap.text] : []),
+      ...(worse.length > 0 || !hasOneHolder(narrator.facts.run.contract)
+        ? [...worse, overlap.text]
+        : []),
       ...(account ?? describeOverlap(overlap, narrator)),
       ...data.filter((sentence) => !worse.includes(sentence)),
       ...(behind ? others : []),
-      ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) => (counts ? `A threshold was missed: ${text}` : [])),
+      ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) =>
+        counts ? `A threshold was missed: ${text}` : [],
+      ),
     ],
     inShort: worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
   };
 };
 
-export const explainWithoutOverlap = (judged: JudgedChecks, passFacts: PassFacts, narrator: Narrator): string[] => {
+export const explainWithoutOverlap = (
+  judged: JudgedChecks,
+  passFacts: PassFacts,
+  narrator: Narrator,
+): string[] => {
   const { checks, verdict, violations } = judged;
   if (violations.length > 0 || verdict === 'unavailable') {
     const causes = breachesOf(checks).map(({ text }) => text);
@@ -84,7 +101,9 @@ export const explainWithoutOverlap = (judged: JudgedChecks, passFacts: PassFacts
     return [...causes, ...effects.slice(0, causes.length > 0 ? 1 : undefined)];
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
-  if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) return ['The invariants held after every call.'];
+  if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) {
+    return ['The invariants held after every call.'];
+  }
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);
   const lost = findingsOf(checks, 'coverage').find(isLoss);
   if (!lost || verdict !== 'inconclusive') return ['This run proves nothing; the doubts say why.'];
@@ -92,11 +111,22 @@ export const explainWithoutOverlap = (judged: JudgedChecks, passFacts: PassFacts
   return [...describeLostLock(lost.loss, narrator), ...(strayKey ? [strayKey.text] : [])];
 };
 
-/** The texts of the most important findings: unexpected ones first, then the first of each check. */
-const mostImportant = ({ checks, unexpected }: JudgedChecks, which: (finding: Finding) => boolean): string[] =>
+/**
+ * The texts of the most important findings: unexpected ones first, then the first of each check.
+ */
+const mostImportant = (
+  { checks, unexpected }: JudgedChecks,
+  which: (finding: Finding) => boolean,
+): string[] =>
   checks
-    .flatMap(({ findings }) => findings.filter(which).map((finding, rank) => ({ finding, rank, expected: !unexpected.includes(finding) })))
-    .toSorted((one, other) => Number(one.expected) - Number(other.expected) || one.rank - other.rank)
+    .flatMap(({ findings }) =>
+      findings
+        .filter(which)
+        .map((finding, rank) => ({ finding, rank, expected: !unexpected.includes(finding) })),
+    )
+    .toSorted(
+      (one, other) => Number(one.expected) - Number(other.expected) || one.rank - other.rank,
+    )
     .slice(0, FINDINGS_SHOWN)
     .map(({ finding }) => finding.text)
     .filter((text, index, all) => all.indexOf(text) === index);
@@ -106,6 +136,10 @@ const worseThan = (overlap: Finding, judged: JudgedChecks): string[] => {
   const { unexpected } = judged;
   const decides = unexpected.includes(overlap);
   if (decides && overlap.class !== 'overrun') return [];
-  const isOtherMistake = ({ ofOverlap, check }: Finding): boolean => !ofOverlap && !(decides && check === overlap.check);
-  return mostImportant(judged, (finding) => unexpected.includes(finding) && isOtherMistake(finding));
+  const isOtherMistake = ({ ofOverlap, check }: Finding): boolean =>
+    !ofOverlap && !(decides && check === overlap.check);
+  return mostImportant(
+    judged,
+    (finding) => unexpected.includes(finding) && isOtherMistake(finding),
+  );
 };

@@ -9,8 +9,16 @@ const FULL: TapFull = { type: 'tap-full' };
 
 const service = (): Talk => new Talk({ work: true, lockPer: 'key', witness: 'requests' });
 const overlap = (talk: Talk): Talk => {
-  talk.line('c1/1', { type: 'enter', op: 1, key: 'job' }).wait(100).line('c2/1', { type: 'enter', op: 2, key: 'job' }).wait(100);
-  return talk.line('c2/1', { type: 'exit', op: 2, key: 'job' }).wait(100).line('c1/1', { type: 'exit', op: 1, key: 'job' }).wait(100);
+  talk
+    .line('c1/1', { type: 'enter', op: 1, key: 'job' })
+    .wait(100)
+    .line('c2/1', { type: 'enter', op: 2, key: 'job' })
+    .wait(100);
+  return talk
+    .line('c2/1', { type: 'exit', op: 2, key: 'job' })
+    .wait(100)
+    .line('c1/1', { type: 'exit', op: 1, key: 'job' })
+    .wait(100);
 };
 const judged = (talk: Talk) => checkHistory(bytesOf(talk.wait(300).finish()));
 
@@ -30,7 +38,8 @@ it('counts an overlap that had ended before', async () => {
 });
 
 it('finds no broken duty of a program after an unreadable connection, and says why', async () => {
-  const deletesOthers = (talk: Talk): Talk => talk.take('c1', CREATED).wait(100).send('c2', 'DEL', '1', DELETED).wait(500).give('c1');
+  const deletesOthers = (talk: Talk): Talk =>
+    talk.take('c1', CREATED).wait(100).send('c2', 'DEL', '1', DELETED).wait(500).give('c1');
   expect((await judged(deletesOthers(new Talk()))).verdict).toBe('violated');
   const { verdict, doubts } = await judged(deletesOthers(new Talk().line(TAP, UNREADABLE)));
   expect([verdict, doubts]).toEqual(['inconclusive', [expect.stringMatching(/could not read/)]]);

@@ -39,15 +39,31 @@ export class BlindSpot {
     return complete;
   }
 
-  /** Call it after `before` has seen the breaches. The holds of a service come from its requests, and so does all that its checks find. */
+  /**
+   * Call it after `before` has seen the breaches. The holds of a service come from its requests,
+   * and so does all that its checks find.
+   */
   limit<C extends CheckResult>(check: C): C {
     if (check.name === 'coverage' && this.#start && (this.#hidesHolds || this.#hasDropped)) {
-      const reason: Finding = { check: check.name, text: `${blindnessInWords(this.#start)}.`, contenders: [], lines: [], counts: true };
+      const reason: Finding = {
+        check: check.name,
+        text: `${blindnessInWords(this.#start)}.`,
+        contenders: [],
+        lines: [],
+        counts: true,
+      };
       return { ...check, verdict: 'inconclusive', findings: [reason] };
     }
     if (!this.#hidesHolds) return check;
     const findings = this.before(check.findings);
-    if (check.verdict !== 'fail' || findings.some(({ counts }) => counts)) return { ...check, findings };
-    return { ...check, verdict: 'inconclusive', measured: { ...check.measured, value: 'requests are missing' }, findings };
+    if (check.verdict !== 'fail' || findings.some(({ counts }) => counts)) {
+      return { ...check, findings };
+    }
+    return {
+      ...check,
+      verdict: 'inconclusive',
+      measured: { ...check.measured, value: 'requests are missing' },
+      findings,
+    };
   }
 }

@@ -2,12 +2,15 @@
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
 /**
- * An overrun comes last: it is the user's mistake and possible with every lease, so the lock's own mistakes matter more. Within each group, overlaps
- * that no fault excuses come first.
+ * An overrun comes last: it is the user's mistake and possible with every lease, so the lock's own
+ * mistakes matter more. Within each group, overlaps that no fault excuses come first.
  */
 export const decisiveOverlap = (checks: readonly CheckResult[]): Finding | undefined =>
   checks
-    .flatMap(({ name, findings }) => (name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : []))
+    .flatMap(({ name, findings }) =>
+      name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : [],
+    )
     .toSorted((one, other) => rankOf(one) - rankOf(other))[0];
 
-const rankOf = (overlap: Finding): number => (overlap.class === 'overrun' ? 2 : 0) + (overlap.withoutFault ? 0 : 1);
+const rankOf = (overlap: Finding): number =>
+  (overlap.class === 'overrun' ? 2 : 0) + (overlap.withoutFault ? 0 : 1);

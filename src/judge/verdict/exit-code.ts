@@ -13,10 +13,13 @@ const ORDER: readonly number[] = [
   EXIT.unavailable,
 ];
 
-export const combineExitCodes = (codes: readonly number[]): number => ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
+export const combineExitCodes = (codes: readonly number[]): number =>
+  ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
 
 /**
- * Whether the run found out that its scenario does not fit the lock: the moment of a step with `leftOut` did not come, or a fault had no target.
- * The nemesis then throws a UsageError, and `execute` keeps its exit code. Such a run is skipped.
+ * Whether the run found out that its scenario does not fit the lock: the moment of a step with
+ * `leftOut` did not come, or a fault had no target. The nemesis then throws a UsageError, and
+ * `execute` keeps its exit code. Such a run is skipped.
  */
-export const isUnfit = ({ exitCode }: { readonly exitCode: number }): boolean => exitCode === EXIT.usage;
+export const isUnfit = ({ exitCode }: { readonly exitCode: number }): boolean =>
+  exitCode === EXIT.usage;

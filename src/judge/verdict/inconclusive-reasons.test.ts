@@ -3,7 +3,10 @@ import { bytesOf, HistoryBuilder } from '../../history/history-builder.fixture.t
 import { checkHistory } from '../check-history.ts';
 
 it('remembers a fault that was never proved, also where another of the same name was', async () => {
-  const story = new HistoryBuilder().acquireAndEnter('c1').refused('c2').fault('s', 'inject', { detail: 'the first' });
+  const story = new HistoryBuilder()
+    .acquireAndEnter('c1')
+    .refused('c2')
+    .fault('s', 'inject', { detail: 'the first' });
   story.fault('s', 'inject').fault('s', 'proved').fault('s', 'healed').exitAndRelease('c1');
   expect(await checkHistory(bytesOf(story.finish()))).toMatchObject({
     verdict: 'inconclusive',
@@ -13,7 +16,14 @@ it('remembers a fault that was never proved, also where another of the same name
 
 it('names a fault that lasted too long where a step was missed after it', async () => {
   const story = new HistoryBuilder({ ttl: 1_000 }).acquireAndEnter('c1').refused('c2');
-  const cut = { type: 'fault', step: 'cut', fault: 'cut', targets: ['c1>redis-1'], nodes: ['redis-1'], detail: 'cut c1' } as const;
+  const cut = {
+    type: 'fault',
+    step: 'cut',
+    fault: 'cut',
+    targets: ['c1>redis-1'],
+    nodes: ['redis-1'],
+    detail: 'cut c1',
+  } as const;
   story
     .line('nemesis', { ...cut, phase: 'inject', meantFor: 100 })
     .line('nemesis', { ...cut, phase: 'proved' })
@@ -22,7 +32,12 @@ it('names a fault that lasted too long where a step was missed after it', async 
     .line('nemesis', { ...cut, phase: 'healed' })
     .exitAndRelease('c1')
     .turn('c2');
-  story.line('nemesis', { type: 'milestone', step: 'leaves', what: 'missed', detail: 'it did not come' });
+  story.line('nemesis', {
+    type: 'milestone',
+    step: 'leaves',
+    what: 'missed',
+    detail: 'it did not come',
+  });
   expect(await checkHistory(bytesOf(story.finish()))).toMatchObject({
     verdict: 'inconclusive',
     doubts: [

@@ -1,4 +1,7 @@
-/** Collects reasons for an inconclusive run besides the checks: unproved faults, missed steps and a moved wall clock. */
+/**
+ * Collects reasons for an inconclusive run besides the checks: unproved faults, missed steps and a
+ * moved wall clock.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { overlongInWords } from '../../history/overlong-fault.ts';
@@ -19,15 +22,20 @@ export class InconclusiveReasons {
 
   readonly on: Handlers = {
     fault: ({ phase, step, detail }) => {
-      if (phase === 'unproved' || phase === 'unhealed')
+      if (phase === 'unproved' || phase === 'unhealed') {
         this.#reasons.push(
           `The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}. Run it again with --jobs 1.`,
         );
+      }
     },
     milestone: (event, line) => {
       // The check of liveness judges a missed recovery.
       if ((event.what !== 'missed' && event.what !== 'stuck') || missedRecovery(event)) return;
-      this.#missed.push({ text: `Step "${event.step}": ${event.detail}.`, line, afterFault: this.#run.faults.all.length > 0 });
+      this.#missed.push({
+        text: `Step "${event.step}": ${event.detail}.`,
+        line,
+        afterFault: this.#run.faults.all.length > 0,
+      });
     },
     clock: ({ by }) =>
       this.#reasons.push(
@@ -40,7 +48,10 @@ export class InconclusiveReasons {
     const { faults, lock } = this.#run;
     const { timeout } = lock;
     const healed = faults.all.filter(({ healedAt }) => Number.isFinite(healedAt));
-    const overlong = timeout === undefined ? [] : healed.flatMap((fault) => overlongInWords(fault, timeout, fault.healedAt) ?? []);
+    const overlong =
+      timeout === undefined
+        ? []
+        : healed.flatMap((fault) => overlongInWords(fault, timeout, fault.healedAt) ?? []);
     return {
       unproved: [...this.#reasons, ...faults.all.flatMap(unjudged)],
       missed: this.#missed,

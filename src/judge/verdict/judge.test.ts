@@ -8,7 +8,8 @@ import type { CheckResult } from '../../model/verdict.ts';
 import { checkHistory } from '../check-history.ts';
 import { judge } from './judge.ts';
 
-const check = (story: HistoryBuilder, expectation?: Expectation) => checkHistory(bytesOf(story.finish()), expectation);
+const check = (story: HistoryBuilder, expectation?: Expectation) =>
+  checkHistory(bytesOf(story.finish()), expectation);
 
 describe('a check that fails', () => {
   const failing = (name: CheckName, findings: CheckResult['findings'] = []): CheckResult => ({
@@ -18,7 +19,13 @@ describe('a check that fails', () => {
     values: {},
     findings,
   });
-  const finding = { check: 'lost-signal', text: 'Something.', contenders: [], lines: [], counts: false } as const;
+  const finding = {
+    check: 'lost-signal',
+    text: 'Something.',
+    contenders: [],
+    lines: [],
+    counts: false,
+  } as const;
 
   it.each([
     ['ledger', 'violated', 1],
@@ -26,15 +33,26 @@ describe('a check that fails', () => {
     ['coverage', 'inconclusive', 3],
     ['lost-signal', 'inconclusive', 3],
   ] as const)('never leaves a run that holds: %s makes it %s', (name, verdict, exitCode) => {
-    for (const findings of [[], [finding]])
-      expect(judge({ checks: [failing(name, findings)], damage: [], unproved: [] }, HOLDS)).toMatchObject({ verdict, exitCode });
+    for (const findings of [[], [finding]]) {
+      expect(
+        judge({ checks: [failing(name, findings)], damage: [], unproved: [] }, HOLDS),
+      ).toMatchObject({ verdict, exitCode });
+    }
   });
 });
 
 it('a failure is accepted for the reason why nothing was expected', async () => {
   const expectation = { kind: 'any', why: 'it is newer than accepted.yaml' } as const;
-  const overlap = new HistoryBuilder().acquireAndEnter('c1').refused('c3').acquireAndEnter('c2').exitAndRelease('c1').exitAndRelease('c2');
-  expect(await check(overlap, expectation)).toMatchObject({ asExpected: true, accepted: 'it is newer than accepted.yaml' });
+  const overlap = new HistoryBuilder()
+    .acquireAndEnter('c1')
+    .refused('c3')
+    .acquireAndEnter('c2')
+    .exitAndRelease('c1')
+    .exitAndRelease('c2');
+  expect(await check(overlap, expectation)).toMatchObject({
+    asExpected: true,
+    accepted: 'it is newer than accepted.yaml',
+  });
 });
 
 describe('mistakes of a custom lock', () => {
@@ -48,9 +66,19 @@ describe('mistakes of a custom lock', () => {
       .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .observed({ 'redis-1': 'c2' })
       .wait(1_100);
-    const [begin, ...events] = story.read('c1', '').exitAndRelease('c1').exitAndRelease('c2').finish();
-    return (await checkHistory(bytesOf([{ ...begin, reference: { lock: 'single', expectation: reference } } as HistoryEvent, ...events])))
-      .mistakes;
+    const [begin, ...events] = story
+      .read('c1', '')
+      .exitAndRelease('c1')
+      .exitAndRelease('c2')
+      .finish();
+    return (
+      await checkHistory(
+        bytesOf([
+          { ...begin, reference: { lock: 'single', expectation: reference } } as HistoryEvent,
+          ...events,
+        ]),
+      )
+    ).mistakes;
   };
   const loses = violates('mutual-exclusion:overrun', 'its lease ends');
 
@@ -60,8 +88,12 @@ describe('mistakes of a custom lock', () => {
   });
 
   it('are to extend what another has, whatever the fault', async () => {
-    const story = new HistoryBuilder({ ttl: 1_000 }).acquireAndEnter('c1', { nodes: ['redis-1'] }).observed({ 'redis-1': 'c1' });
-    story.fault('stop', 'inject', { fault: 'stop-contender', targets: ['c1'], nodes: [] }).wait(1_100);
+    const story = new HistoryBuilder({ ttl: 1_000 })
+      .acquireAndEnter('c1', { nodes: ['redis-1'] })
+      .observed({ 'redis-1': 'c1' });
+    story
+      .fault('stop', 'inject', { fault: 'stop-contender', targets: ['c1'], nodes: [] })
+      .wait(1_100);
     story
       .acquireAndEnter('c2', { nodes: ['redis-1'] })
       .observed({ 'redis-1': 'c2' })
@@ -70,22 +102,41 @@ describe('mistakes of a custom lock', () => {
       .wait(10);
     const [begin, ...events] = story.exitAndRelease('c1').exitAndRelease('c2').finish();
     const reference = { lock: 'single', expectation: loses };
-    const judged = await checkHistory(bytesOf([{ ...begin, reference } as HistoryEvent, ...events]));
-    expect(judged).toMatchObject({ violations: ['mutual-exclusion:overrun', 'continuity'], mistakes: ['continuity'] });
+    const judged = await checkHistory(
+      bytesOf([{ ...begin, reference } as HistoryEvent, ...events]),
+    );
+    expect(judged).toMatchObject({
+      violations: ['mutual-exclusion:overrun', 'continuity'],
+      mistakes: ['continuity'],
+    });
   });
 });
 
 describe('what belongs to an expected overlap', () => {
   const NODES = { nodes: ['redis-1'] };
   const expecting = (name: string): HistoryBuilder =>
-    new HistoryBuilder({ ttl: 10_000, expectation: parseExpect(`violated:mutual-exclusion:${name}`) });
+    new HistoryBuilder({
+      ttl: 10_000,
+      expectation: parseExpect(`violated:mutual-exclusion:${name}`),
+    });
   /** A release that takes away whatever is there. */
   const deletes = (story: HistoryBuilder, writer: string, key = KEY): HistoryBuilder => {
     const op = story.wait(10).invoke(writer, 'release', { token: 'old', key });
-    return story.line(writer, { type: 'ok', op, f: 'release', key, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    return story.line(writer, {
+      type: 'ok',
+      op,
+      f: 'release',
+      key,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
   };
   const overlap = (story: HistoryBuilder): HistoryBuilder =>
-    story.acquireAndEnter('c1', NODES).refused('c3').acquireAndEnter('c2', NODES).exitAndRelease('c1').exitAndRelease('c2');
+    story
+      .acquireAndEnter('c1', NODES)
+      .refused('c3')
+      .acquireAndEnter('c2', NODES)
+      .exitAndRelease('c1')
+      .exitAndRelease('c2');
 
   it('is the release of another’s key that let the second in, and no other', async () => {
     const caused = deletes(expecting('chained').acquireAndEnter('c1', NODES), 'c3')
@@ -93,13 +144,31 @@ describe('what belongs to an expected overlap', () => {
       .acquireAndEnter('c2', NODES)
       .exitAndRelease('c1')
       .exitAndRelease('c2');
-    expect(await check(caused)).toMatchObject({ exitCode: 0, violations: ['mutual-exclusion:chained', 'release'] });
+    expect(await check(caused)).toMatchObject({
+      exitCode: 0,
+      violations: ['mutual-exclusion:chained', 'release'],
+    });
     const unexpected = { exitCode: 1, violations: ['mutual-exclusion:split-brain', 'release'] };
-    const meanwhile = deletes(expecting('split-brain').acquireAndEnter('c1', NODES).refused('c3').acquireAndEnter('c2', NODES), 'c3');
-    expect(await check(meanwhile.exitAndRelease('c1').exitAndRelease('c2'))).toMatchObject(unexpected);
-    const inAnEarlierStay = deletes(expecting('split-brain').acquireAndEnter('c1', NODES), 'c2').exitAndRelease('c1');
+    const meanwhile = deletes(
+      expecting('split-brain')
+        .acquireAndEnter('c1', NODES)
+        .refused('c3')
+        .acquireAndEnter('c2', NODES),
+      'c3',
+    );
+    expect(await check(meanwhile.exitAndRelease('c1').exitAndRelease('c2'))).toMatchObject(
+      unexpected,
+    );
+    const inAnEarlierStay = deletes(
+      expecting('split-brain').acquireAndEnter('c1', NODES),
+      'c2',
+    ).exitAndRelease('c1');
     expect(await check(overlap(inAnEarlierStay))).toMatchObject(unexpected);
-    const ofAnotherKey = deletes(expecting('split-brain').acquireAndEnter('c1', { ...NODES, key: 'j' }), 'c2', 'j');
+    const ofAnotherKey = deletes(
+      expecting('split-brain').acquireAndEnter('c1', { ...NODES, key: 'j' }),
+      'c2',
+      'j',
+    );
     expect(await check(overlap(ofAnotherKey).exitAndRelease('c1', 'j'))).toMatchObject(unexpected);
   });
 
@@ -113,19 +182,29 @@ describe('what belongs to an expected overlap', () => {
         .exitAndRelease('c2');
     const violations = ['mutual-exclusion:split-brain', 'fencing'];
     expect(await check(both(expecting('split-brain')))).toMatchObject({ exitCode: 0, violations });
-    expect(await check(both(expecting('split-brain')).acquireAndEnter('c3', { fencing: '7' }).exitAndRelease('c3'))).toMatchObject({
+    expect(
+      await check(
+        both(expecting('split-brain')).acquireAndEnter('c3', { fencing: '7' }).exitAndRelease('c3'),
+      ),
+    ).toMatchObject({
       exitCode: 1,
       violations,
     });
     const [begin, ...lines] = both(expecting('split-brain')).finish();
     const fenced = { ...begin, fenced: true } as HistoryEvent;
-    expect(await checkHistory(bytesOf([fenced, ...lines]))).toMatchObject({ exitCode: 1, violations });
+    expect(await checkHistory(bytesOf([fenced, ...lines]))).toMatchObject({
+      exitCode: 1,
+      violations,
+    });
   });
 });
 
 describe('a line that is missing', () => {
   it('makes nothing unexpected that belongs to an overlap, where it leaves the overlap in doubt', async () => {
-    const story = new HistoryBuilder({ ttl: 10_000, expectation: parseExpect('violated:mutual-exclusion:split-brain') });
+    const story = new HistoryBuilder({
+      ttl: 10_000,
+      expectation: parseExpect('violated:mutual-exclusion:split-brain'),
+    });
     story
       .acquireAndEnter('c1', { fencing: '7' })
       .refused('c3')
@@ -146,7 +225,10 @@ describe('a line that is missing', () => {
       .exitAndRelease('c1');
     const lines = story.write('c2', 'b', '', 'a').exitAndRelease('c2').finish();
     const enters = lines.findIndex(({ type, writer }) => type === 'enter' && writer === 'c1');
-    expect(await checkHistory(bytesOf(lines.toSpliced(enters, 1)))).toMatchObject({ verdict: 'unknown', violations: [] });
+    expect(await checkHistory(bytesOf(lines.toSpliced(enters, 1)))).toMatchObject({
+      verdict: 'unknown',
+      violations: [],
+    });
   });
 });
 
@@ -160,12 +242,20 @@ describe('what keeps a run from counting', () => {
       .exitAndRelease('c1');
 
   it('a fault of which nobody says whether it landed', async () => {
-    const inconclusive = { verdict: 'inconclusive', doubts: ['The fault of step "cut" was never proved: kill redis-1.'] };
+    const inconclusive = {
+      verdict: 'inconclusive',
+      doubts: ['The fault of step "cut" was never proved: kill redis-1.'],
+    };
     expect(await check(contended().turn('c2'))).toMatchObject(inconclusive);
-    expect(await check(contended().fault('cut', 'heal').fault('cut', 'healed').turn('c2'), parseExpect('holds'))).toMatchObject(
-      inconclusive,
-    );
-    expect(await check(contended().fault('cut', 'proved').fault('cut', 'healed').turn('c2'))).toMatchObject({
+    expect(
+      await check(
+        contended().fault('cut', 'heal').fault('cut', 'healed').turn('c2'),
+        parseExpect('holds'),
+      ),
+    ).toMatchObject(inconclusive);
+    expect(
+      await check(contended().fault('cut', 'proved').fault('cut', 'healed').turn('c2')),
+    ).toMatchObject({
       verdict: 'holds',
       doubts: [],
     });
@@ -173,14 +263,25 @@ describe('what keeps a run from counting', () => {
 
   it('a step of the story that did not come, also where it is called as the recovery is', async () => {
     const detail = 'the moment of step "recovery" did not come within 10000 ms';
-    const story = contended().fault('cut', 'proved').line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail });
-    expect(await check(story.turn('c2'))).toMatchObject({ verdict: 'inconclusive', doubts: [`Step "recovery": ${detail}.`] });
+    const story = contended()
+      .fault('cut', 'proved')
+      .line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail });
+    expect(await check(story.turn('c2'))).toMatchObject({
+      verdict: 'inconclusive',
+      doubts: [`Step "recovery": ${detail}.`],
+    });
   });
 
   it('not a recovery in which somebody held the lock all the time', async () => {
-    const story = new HistoryBuilder({ ttl: 9_000 }).turn('c2').acquireAndEnter('c1').wait(5_000).refused('c2');
+    const story = new HistoryBuilder({ ttl: 9_000 })
+      .turn('c2')
+      .acquireAndEnter('c1')
+      .wait(5_000)
+      .refused('c2');
     const detail = '1 of 2 grants within 5000 ms after everything was healed';
-    story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail }).exitAndRelease('c1');
+    story
+      .line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail })
+      .exitAndRelease('c1');
     expect(await check(story)).toMatchObject({ verdict: 'holds', exitCode: 0, doubts: [] });
   });
 });

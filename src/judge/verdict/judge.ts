@@ -31,7 +31,10 @@ export interface Judgement {
   readonly expected: string;
   readonly asExpected: boolean;
   readonly exitCode: number;
-  /** Why this failure is accepted, in the user's words. Undefined if it is not, or if nothing failed. */
+  /**
+   * Why this failure is accepted, in the user's words. Undefined if it is not, or if nothing
+   * failed.
+   */
   readonly accepted?: string;
   /** What was violated, in words. */
   readonly violations: readonly string[];
@@ -87,20 +90,29 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   const { checks, damage, unproved } = input;
   const failedChecksDeciding = (what: FailureConsequence): CheckResult[] =>
     checks.filter(({ name, verdict }) => CHECKS[name].decides === what && verdict === 'fail');
-  const overlaps = checks.flatMap(({ name, findings }) => (name === 'mutual-exclusion' ? findings : []));
+  const overlaps = checks.flatMap(({ name, findings }) =>
+    name === 'mutual-exclusion' ? findings : [],
+  );
   const violations = failedChecksDeciding('safety')
     .flatMap(violationsOf)
     .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
   const hasStopped = outages.some(isStoppedWork);
-  const mayBeUnavailable = hasStopped ? expectation.kind === 'any' : allowsOutages(expectation, outages);
+  const mayBeUnavailable = hasStopped
+    ? expectation.kind === 'any'
+    : allowsOutages(expectation, outages);
   // If a violation is required, a stall does not excuse a missed step.
-  const stalls = requiresViolation(expectation) ? [] : outages.filter(({ check }) => check === 'liveness');
+  const stalls = requiresViolation(expectation)
+    ? []
+    : outages.filter(({ check }) => check === 'liveness');
   const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
   const failsByStall = (hasStopped || (hasWorked && stalls.length > 0)) && !mayBeUnavailable;
   // The servers' record proves a breach, so a story that is to show one needs no coverage.
   const breaches = violations.filter(({ breach }) => breach);
-  const showsItsBreach = expectation.kind === 'violations' && expectation.required.length > 0 && requiredMet(breaches, expectation);
+  const showsItsBreach =
+    expectation.kind === 'violations' &&
+    expectation.required.length > 0 &&
+    requiredMet(breaches, expectation);
   const others = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
   return {
     overlaps,
@@ -109,7 +121,9 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     outages,
     mayBeUnavailable,
     unknown: [
-      ...damage.map(({ kind, line, text }) => (line > 0 ? `line ${line}: ${text} (${kind})` : `${text} (${kind})`)),
+      ...damage.map(({ kind, line, text }) =>
+        line > 0 ? `line ${line}: ${text} (${kind})` : `${text} (${kind})`,
+      ),
       ...reasons(checks, 'unknown'),
     ],
     inconclusive: [
@@ -121,7 +135,9 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   };
 };
 
-/** Why the story did not test what it was to test: its missed steps, and the findings of coverage. */
+/**
+ * Why the story did not test what it was to test: its missed steps, and the findings of coverage.
+ */
 const gapsOfStory = (
   { checks, missed = [], overlong = [] }: JudgeInput,
   stalls: readonly Finding[],
@@ -138,56 +154,101 @@ const gapsOfStory = (
 };
 
 /** A scenario that expects a stall needs a fault before the step that the stall made miss. */
-const isExplainedByStall = ({ line, afterFault }: MissedStep, stalls: readonly Finding[], expectation: Expectation): boolean => {
-  const expectsStall = expectation.kind === 'unavailable' || (expectation.kind === 'violations' && expectation.orUnavailable === true);
+const isExplainedByStall = (
+  { line, afterFault }: MissedStep,
+  stalls: readonly Finding[],
+  expectation: Expectation,
+): boolean => {
+  const expectsStall =
+    expectation.kind === 'unavailable' ||
+    (expectation.kind === 'violations' && expectation.orUnavailable === true);
   return stalls.some(({ lines }) => lines.includes(line)) && (afterFault || !expectsStall);
 };
 
-/** An unexpected violation or breach always counts. An expected one counts only if every proof and coverage succeeded. */
-const verdictOf = ({ violations, unexpected, outages, mayBeUnavailable, unknown, inconclusive }: Observations): Verdict => {
+/**
+ * An unexpected violation or breach always counts. An expected one counts only if every proof and
+ * coverage succeeded.
+ */
+const verdictOf = ({
+  violations,
+  unexpected,
+  outages,
+  mayBeUnavailable,
+  unknown,
+  inconclusive,
+}: Observations): Verdict => {
   if (unexpected.length > 0) return 'violated';
   if (unknown.length > 0) return 'unknown';
-  if (!mayBeUnavailable && violations.length === 0 && outages.some(({ breach }) => breach)) return 'unavailable';
+  if (!mayBeUnavailable && violations.length === 0 && outages.some(({ breach }) => breach)) {
+    return 'unavailable';
+  }
   if (inconclusive.length > 0) return 'inconclusive';
   if (violations.length > 0) return 'violated';
   return outages.length > 0 ? 'unavailable' : 'holds';
 };
 
-const exitCodeOf = (verdict: Verdict, seen: Observations, expectation: Expectation, checks: readonly CheckResult[]): number => {
+const exitCodeOf = (
+  verdict: Verdict,
+  seen: Observations,
+  expectation: Expectation,
+  checks: readonly CheckResult[],
+): number => {
   switch (verdict) {
     case 'violated':
       if (seen.unexpected.length > 0) return EXIT.violated;
       if (!requiredMet(seen.violations, expectation)) return EXIT.inconclusive;
-      // An expected violation does not excuse a missed threshold or a broken duty, unless the lock may also be unavailable.
-      return (checks.some(isMissedThreshold) || (seen.outages.some(({ breach }) => breach) && !requiresViolation(expectation))) &&
+      // An expected violation does not excuse a missed threshold or a broken duty, unless the lock
+      // may also be unavailable.
+      return (checks.some(isMissedThreshold) ||
+        (seen.outages.some(({ breach }) => breach) && !requiresViolation(expectation))) &&
         !seen.mayBeUnavailable
         ? EXIT.unavailable
         : EXIT.asExpected;
     case 'unavailable':
-      return seen.mayBeUnavailable && !requiresViolation(expectation) ? EXIT.asExpected : EXIT.unavailable;
+      return seen.mayBeUnavailable && !requiresViolation(expectation)
+        ? EXIT.asExpected
+        : EXIT.unavailable;
     case 'holds':
-      return expectation.kind === 'unavailable' || requiresViolation(expectation) ? EXIT.inconclusive : EXIT.asExpected;
+      return expectation.kind === 'unavailable' || requiresViolation(expectation)
+        ? EXIT.inconclusive
+        : EXIT.asExpected;
     default:
       return EXIT.inconclusive;
   }
 };
 
-/** The findings behind a failure; undefined if the lock did not fail. If some violations are unexpected, only they matter. */
-const failuresOf = (verdict: Verdict, { violations, unexpected, outages }: Observations): readonly Finding[] | undefined => {
+/**
+ * The findings behind a failure; undefined if the lock did not fail. If some violations are
+ * unexpected, only they matter.
+ */
+const failuresOf = (
+  verdict: Verdict,
+  { violations, unexpected, outages }: Observations,
+): readonly Finding[] | undefined => {
   if (verdict === 'violated') return unexpected.length > 0 ? unexpected : violations;
   return verdict === 'unavailable' ? outages : undefined;
 };
 
-/** The user's reason, unless the scenario expects the failure anyway. A run of which nothing is expected may have a reason for that. */
-const whyAccepted = (verdict: Verdict, { violations, overlaps }: Observations, expectation: Expectation): string | undefined => {
+/**
+ * The user's reason, unless the scenario expects the failure anyway. A run of which nothing is
+ * expected may have a reason for that.
+ */
+const whyAccepted = (
+  verdict: Verdict,
+  { violations, overlaps }: Observations,
+  expectation: Expectation,
+): string | undefined => {
   if (expectation.kind === 'any') return expectation.why;
   if (expectation.kind !== 'violations' || !expectation.accepted) return undefined;
   const { accepted: _, why, ...own } = expectation;
-  const isAccepted = verdict === 'unavailable' || violations.some((finding) => !isExpected(finding, overlaps, own));
+  const isAccepted =
+    verdict === 'unavailable' || violations.some((finding) => !isExpected(finding, overlaps, own));
   return isAccepted ? why || 'nobody has said why' : undefined;
 };
 
-/** In a damaged history, a missing line may have decided the class, so that any class is accepted. */
+/**
+ * In a damaged history, a missing line may have decided the class, so that any class is accepted.
+ */
 const ofAnyClass = (expectation: Expectation): Expectation => {
   if (expectation.kind !== 'violations') return expectation;
   const bare = (all: readonly Violation[]): Violation[] => all.map(({ check }) => ({ check }));
@@ -203,16 +264,20 @@ const ofAnyClass = (expectation: Expectation): Expectation => {
 /** The findings that count. A check that fails without any gets a general one. */
 const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
   const counting = findings.filter(({ counts }) => counts);
-  return counting.length > 0 ? counting : [{ check: name, text: `The check ${name} failed.`, contenders: [], lines: [], counts: true }];
+  return counting.length > 0
+    ? counting
+    : [{ check: name, text: `The check ${name} failed.`, contenders: [], lines: [], counts: true }];
 };
 
 /** An acceptance covers only the outages that a fault caused, and no broken duty. */
 const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): boolean =>
   expectation.kind !== 'violations' ||
   expectation.orUnavailable === true ||
-  (expectation.accepted?.unavailable === true && outages.every(({ withoutFault, breach }) => !withoutFault && !breach));
+  (expectation.accepted?.unavailable === true &&
+    outages.every(({ withoutFault, breach }) => !withoutFault && !breach));
 
-const isMissedThreshold = ({ name, verdict }: CheckResult): boolean => name === 'thresholds' && verdict === 'fail';
+const isMissedThreshold = ({ name, verdict }: CheckResult): boolean =>
+  name === 'thresholds' && verdict === 'fail';
 
 const reasons = (checks: readonly CheckResult[], verdict: CheckResult['verdict']): string[] =>
   checks
@@ -224,14 +289,22 @@ const reasons = (checks: readonly CheckResult[], verdict: CheckResult['verdict']
     );
 
 /** Whether a lost update belongs only to overlaps that do not count. */
-const isOfDoubtfulOverlap = ({ check, ofOverlap, key, contenders }: Finding, overlaps: readonly Finding[]): boolean => {
+const isOfDoubtfulOverlap = (
+  { check, ofOverlap, key, contenders }: Finding,
+  overlaps: readonly Finding[],
+): boolean => {
   if (check !== 'ledger' || ofOverlap !== true) return false;
-  const pair = overlaps.filter((overlap) => overlap.key === key && contenders.every((name) => overlap.contenders.includes(name)));
+  const pair = overlaps.filter(
+    (overlap) =>
+      overlap.key === key && contenders.every((name) => overlap.contenders.includes(name)),
+  );
   return pair.length > 0 && pair.every(({ counts }) => !counts);
 };
 
 const requiredMet = (violations: readonly Finding[], expectation: Expectation): boolean => {
   if (expectation.kind !== 'violations') return expectation.kind === 'any';
   if (expectation.anyOf) return violations.length > 0;
-  return expectation.required.every((required) => violations.some((finding) => covers(required, finding)));
+  return expectation.required.every((required) =>
+    violations.some((finding) => covers(required, finding)),
+  );
 };

@@ -1,6 +1,7 @@
 /**
- * A lock's mistakes: the failures that a lock of its kind can avoid. `mistakesAmong` finds them while a history is judged, and a result stores their names.
- * `mistakesOf` chooses from a result the ones that every report shows.
+ * A lock's mistakes: the failures that a lock of its kind can avoid. `mistakesAmong` finds them
+ * while a history is judged, and a result stores their names. `mistakesOf` chooses from a result
+ * the ones that every report shows.
  */
 import type { Breach } from '../../model/duty.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -17,14 +18,23 @@ import {
   violationNamed,
 } from '../../model/failures.ts';
 import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
-import { type Cause, type DiagnosedOverlap, hasHolders, isDiagnosed, reconnectionIn } from '../cause/cause.ts';
+import {
+  type Cause,
+  type DiagnosedOverlap,
+  hasHolders,
+  isDiagnosed,
+  reconnectionIn,
+} from '../cause/cause.ts';
 import type { Facts } from '../cause/facts.ts';
 import { allFollowFreezes } from '../cause/frozen-holder.ts';
 import { decisiveOverlap } from './decisive-overlap.ts';
 import { violationInWords } from './expectation-in-words.ts';
 import { covers, failuresOfEveryLock, isExpected } from './expected.ts';
 
-/** `reference`: the expectation of the built-in lock of the same kind. Empty if every failure is a limit of that kind. */
+/**
+ * `reference`: the expectation of the built-in lock of the same kind. Empty if every failure is a
+ * limit of that kind.
+ */
 export const mistakesAmong = (
   failures: readonly Finding[],
   checks: readonly CheckResult[],
@@ -33,56 +43,107 @@ export const mistakesAmong = (
 ): readonly string[] => {
   const findings = checks.flatMap((check) => check.findings);
   const overlaps = findings.filter(({ check }) => check === 'mutual-exclusion');
-  const avoidable = failures.filter((finding) => !isLimit(finding, overlaps, reference)).map(violationInWords);
+  const avoidable = failures
+    .filter((finding) => !isLimit(finding, overlaps, reference))
+    .map(violationInWords);
   const overlap = decisiveOverlap(checks);
   const isProved = findings.some(({ breach }) => breach);
-  return [...new Set(overlap && isDiagnosed(overlap) && !isProved ? byCause(avoidable, overlap, findings, facts) : avoidable)];
+  return [
+    ...new Set(
+      overlap && isDiagnosed(overlap) && !isProved
+        ? byCause(avoidable, overlap, findings, facts)
+        : avoidable,
+    ),
+  ];
 };
 
 /** Whether faults cause this failure in every lock of the kind. */
-const isLimit = (finding: Finding, overlaps: readonly Finding[], reference: Expectation): boolean => {
+const isLimit = (
+  finding: Finding,
+  overlaps: readonly Finding[],
+  reference: Expectation,
+): boolean => {
   if (finding.breach || (reference.kind === 'violations' && reference.avoidable)) return false;
   const shared = failuresOfEveryLock(reference);
   if (!isSafetyCheck(finding.check)) return shared.unavailable === true && !finding.withoutFault;
   // Any lock can refuse to extend a lost lease.
-  if (finding.check === 'continuity' && !shared.violations.some((violation) => covers(violation, finding))) return false;
-  // A limit is what an acceptance of the shared failures would cover: they need a fault, and include the consequences of their overlaps.
-  return isExpected(finding, overlaps, { kind: 'violations', required: [], allowed: [], accepted: shared });
+  if (
+    finding.check === 'continuity' &&
+    !shared.violations.some((violation) => covers(violation, finding))
+  ) {
+    return false;
+  }
+  // A limit is what an acceptance of the shared failures would cover: they need a fault, and
+  // include the consequences of their overlaps.
+  return isExpected(finding, overlaps, {
+    kind: 'violations',
+    required: [],
+    allowed: [],
+    accepted: shared,
+  });
 };
 
-/** The reference knows only the class of an overlap. Its cause can turn a limit into a mistake, and a mistake into a limit. */
-const byCause = (mistakes: readonly string[], overlap: DiagnosedOverlap, findings: readonly Finding[], facts: Facts): readonly string[] => {
-  if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) return [violationInWords(overlap), ...mistakes];
+/**
+ * The reference knows only the class of an overlap. Its cause can turn a limit into a mistake, and
+ * a mistake into a limit.
+ */
+const byCause = (
+  mistakes: readonly string[],
+  overlap: DiagnosedOverlap,
+  findings: readonly Finding[],
+  facts: Facts,
+): readonly string[] => {
+  if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) {
+    return [violationInWords(overlap), ...mistakes];
+  }
   if (mistakes.length === 0) return mistakes;
   const diagnosed = findings.filter(isDiagnosed);
   if (allFollowFreezes(diagnosed, facts)) {
-    const others = findings.filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding)).map(violationInWords);
+    const others = findings
+      .filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding))
+      .map(violationInWords);
     return mistakes.filter((name) => others.includes(name));
   }
   if (hasExpiredVotes(overlap)) return ['grant', ...mistakes];
   const splitBrains = diagnosed.filter((finding) => finding.class === 'split-brain');
-  const followsRestart = splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));
-  return followsRestart && mistakes.every((name) => name === 'mutual-exclusion:split-brain' || name === 'ledger') ? [] : mistakes;
+  const followsRestart =
+    splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));
+  return followsRestart &&
+    mistakes.every((name) => name === 'mutual-exclusion:split-brain' || name === 'ledger')
+    ? []
+    : mistakes;
 };
 
-/** The only server came back from a kill, and granted the lock again. A client with a lease cannot notice that. */
+/**
+ * The only server came back from a kill, and granted the lock again. A client with a lease cannot
+ * notice that.
+ */
 const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
   cause.kind === 'server-killed' &&
   run.servers.nodes.length === 1 &&
   run.lock.timeout !== undefined &&
   cause.kill.healAt < cause.later.grant.okAt;
 
-/** The servers were frozen, but the holder was not paused. A timer in the holder could have stopped its work in time. */
-const couldHaveLeft = (cause: Cause): boolean => cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
+/**
+ * The servers were frozen, but the holder was not paused. A timer in the holder could have stopped
+ * its work in time.
+ */
+const couldHaveLeft = (cause: Cause): boolean =>
+  cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
 
 const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>
-  name === 'split-brain' && hasHolders(cause) && [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
+  name === 'split-brain' &&
+  hasHolders(cause) &&
+  [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
 
 /** The mistake that a report names, by the ranks of model/failures.ts. */
 export const leadingMistake = (mistakes: readonly string[]): string | undefined => {
   const rankOf = (name = '') => violationNamed(name)?.rank ?? 'plain';
-  const ranked = (rank: ReturnType<typeof rankOf>) => mistakes.find((name) => rankOf(name) === rank);
-  return ranked('root') ?? (rankOf(mistakes[0]) === 'lapse' ? ranked('plain') : undefined) ?? mistakes[0];
+  const ranked = (rank: ReturnType<typeof rankOf>) =>
+    mistakes.find((name) => rankOf(name) === rank);
+  return (
+    ranked('root') ?? (rankOf(mistakes[0]) === 'lapse' ? ranked('plain') : undefined) ?? mistakes[0]
+  );
 };
 
 export interface Mistake {
@@ -98,9 +159,13 @@ export interface Mistake {
   readonly text?: string;
 }
 
-/** The first finding of each breach, in the order of `mistakes`. A later version's result may have a name that is not known here. */
+/**
+ * The first finding of each breach, in the order of `mistakes`. A later version's result may have a
+ * name that is not known here.
+ */
 const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]): Mistake[] => {
-  const rank = ({ name }: Mistake): number => (mistakes.includes(name) ? mistakes.indexOf(name) : mistakes.length);
+  const rank = ({ name }: Mistake): number =>
+    mistakes.includes(name) ? mistakes.indexOf(name) : mistakes.length;
   return findings
     .flatMap(({ breach, text }): Mistake[] =>
       breach
@@ -127,22 +192,52 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   const breaches = breachesAmong(counting, mistakes);
   if (breaches.length > 0) return breaches;
   const remedy = advice === undefined || causeUnknown ? {} : { advice };
-  if (precaution) return [{ kind: 'precaution', name: precaution, title: PRECAUTIONS[precaution]?.title ?? precaution, ...remedy }];
-  const name = leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
-  const title = causeUnknown ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase()) : violationNamed(name)?.title;
+  if (precaution) {
+    return [
+      {
+        kind: 'precaution',
+        name: precaution,
+        title: PRECAUTIONS[precaution]?.title ?? precaution,
+        ...remedy,
+      },
+    ];
+  }
+  const name =
+    leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
+  const title = causeUnknown
+    ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase())
+    : violationNamed(name)?.title;
   if (title === undefined) return [];
   const overlap = decisiveOverlap(checks);
   const isExplained = overlap && violationInWords(overlap) === name;
-  const found = isExplained ? undefined : counting.find((finding) => violationInWords(finding) === name);
-  return [{ kind: causeUnknown ? 'cause-unknown' : 'bug', name, title, ...remedy, ...(found && { text: found.text }) }];
+  const found = isExplained
+    ? undefined
+    : counting.find((finding) => violationInWords(finding) === name);
+  return [
+    {
+      kind: causeUnknown ? 'cause-unknown' : 'bug',
+      name,
+      title,
+      ...remedy,
+      ...(found && { text: found.text }),
+    },
+  ];
 };
 
-/** The failed check with the worst harm. The lock's own mistakes come first, since a run may also have hit a limit. */
+/**
+ * The failed check with the worst harm. The lock's own mistakes come first, since a run may also
+ * have hit a limit.
+ */
 const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefined => {
   const rankOf = (name: CheckName): number => CHECKS[name].harm?.rank ?? 0;
   const worstOf = (names: readonly string[]) =>
-    CHECK_NAMES.filter((name) => names.includes(name) && CHECKS[name].harm).toSorted((one, other) => rankOf(one) - rankOf(other))[0];
-  return worstOf(mistakes.map(checkOf)) ?? worstOf(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name));
+    CHECK_NAMES.filter((name) => names.includes(name) && CHECKS[name].harm).toSorted(
+      (one, other) => rankOf(one) - rankOf(other),
+    )[0];
+  return (
+    worstOf(mistakes.map(checkOf)) ??
+    worstOf(checks.filter(({ verdict }) => verdict === 'fail').map(({ name }) => name))
+  );
 };
 
 export const UNPROTECTED: Harm = { text: 'work is not protected', risk: 'go wrong' };
@@ -155,9 +250,13 @@ export const isSemaphore = ({ checks }: RunResult): boolean =>
 /** The worst harm of a run that failed. */
 export const harmOf = (result: RunResult): Harm => {
   const check = worstCheckOf(result);
-  if (check === undefined) return result.verdict === 'violated' ? UNPROTECTED : CHECKS.liveness.harm;
+  if (check === undefined) {
+    return result.verdict === 'violated' ? UNPROTECTED : CHECKS.liveness.harm;
+  }
   if (check === 'mutual-exclusion' && isSemaphore(result)) return CROWD;
-  const breach = result.checks.find(({ name }) => name === check)?.findings.find(({ counts }) => counts)?.breach;
+  const breach = result.checks
+    .find(({ name }) => name === check)
+    ?.findings.find(({ counts }) => counts)?.breach;
   return (breach && breachNamed(breach.name)?.harm) ?? CHECKS[check].harm ?? UNPROTECTED;
 };
 

@@ -12,7 +12,11 @@ export const alwaysGranted: LockDefinition = {
   keys: (resource) => [`lock:${resource}`],
   async connect() {
     return {
-      acquire: async () => ({ outcome: 'granted', token: randomBytes(16).toString('hex'), answers: [] }),
+      acquire: async () => ({
+        outcome: 'granted',
+        token: randomBytes(16).toString('hex'),
+        answers: [],
+      }),
       release: async () => ({ outcome: 'done', answers: [] }),
       extend: async () => ({ outcome: 'done', answers: [] }),
       async [Symbol.asyncDispose]() {},

@@ -8,7 +8,9 @@ import { LOCKS } from './catalogue.ts';
 export const hasServersFor = (lock: string): boolean => {
   const topologies = LOCKS.find(({ name }) => name === lock)?.topologies ?? [];
   try {
-    for (const { image } of kindsOf(topologies.flatMap((kind) => ARRANGEMENTS[kind].roles))) findProgram(image.program);
+    for (const { image } of kindsOf(topologies.flatMap((kind) => ARRANGEMENTS[kind].roles))) {
+      findProgram(image.program);
+    }
     return true;
   } catch {
     return false;

@@ -1,4 +1,7 @@
-/** Requests of a lock to a cluster with an HTTP API. If a server does not answer, the next one is asked. */
+/**
+ * Requests of a lock to a cluster with an HTTP API. If a server does not answer, the next one is
+ * asked.
+ */
 import { text } from 'node:stream/consumers';
 import { messageOf } from '../../model/errors.ts';
 import type { NodeAnswer } from '../../model/event.ts';
@@ -9,7 +12,10 @@ import type { Millis, Nanos } from '../../model/time.ts';
 /** Which server answered, and when. */
 type AnswerSource = Omit<NodeAnswer, 'said'>;
 
-/** `refused`: the server refused. `unsent`: the request has not arrived. `unknown`: it may have been applied. */
+/**
+ * `refused`: the server refused. `unsent`: the request has not arrived. `unknown`: it may have been
+ * applied.
+ */
 export type HttpReply<T> =
   | {
       readonly source: AnswerSource;
@@ -45,7 +51,12 @@ export interface HttpClientOptions {
 
 export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => ({
   ...reply.source,
-  said: reply.failure === undefined || reply.failure === 'refused' ? said : reply.failure === 'unsent' ? 'unsent' : 'error',
+  said:
+    reply.failure === undefined || reply.failure === 'refused'
+      ? said
+      : reply.failure === 'unsent'
+        ? 'unsent'
+        : 'error',
 });
 
 export class HttpClient {
@@ -69,7 +80,10 @@ export class HttpClient {
     return this.#send(request, this.#options.timeout);
   }
 
-  /** For requests that wait for the lock. After a timeout the same server is used again, since it has not failed. */
+  /**
+   * For requests that wait for the lock. After a timeout the same server is used again, since it
+   * has not failed.
+   */
   async sendPatiently<T>(request: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
     const before = this.#current;
     const reply = await this.#send<T>(request, Math.max(1, limit));
@@ -81,19 +95,31 @@ export class HttpClient {
     const { clock } = this.#context;
     const { name, url } = this.server;
     if (this.#options.rotates) this.#current += 1;
-    const source = (detail?: string): AnswerSource => ({ node: name, at: clock.now(), ...(detail !== undefined && { detail }) });
+    const source = (detail?: string): AnswerSource => ({
+      node: name,
+      at: clock.now(),
+      ...(detail !== undefined && { detail }),
+    });
     const sentAt = clock.now();
     try {
-      const response = await sendRequest(`${url}${path}`, { ...question, signal: AbortSignal.timeout(Math.ceil(limit)) });
+      const response = await sendRequest(`${url}${path}`, {
+        ...question,
+        signal: AbortSignal.timeout(Math.ceil(limit)),
+      });
       const body = await text(response);
-      if (response.statusCode === 200) return { source: source(), value: JSON.parse(body) as T, sentAt };
+      if (response.statusCode === 200) {
+        return { source: source(), value: JSON.parse(body) as T, sentAt };
+      }
       const { detail, certain } = this.#options.refusalIn(body, response.statusCode ?? 0);
       if (!certain) this.#leave(); // the server may have no leader
       return { source: source(detail), failure: certain ? 'refused' : 'unknown' };
     } catch (error) {
       this.#leave();
       const unsent = (error as { code?: string }).code === 'ECONNREFUSED';
-      return { source: source(unsent ? 'no connection' : messageOf(error)), failure: unsent ? 'unsent' : 'unknown' };
+      return {
+        source: source(unsent ? 'no connection' : messageOf(error)),
+        failure: unsent ? 'unsent' : 'unknown',
+      };
     }
   }
 
@@ -102,8 +128,9 @@ export class HttpClient {
   }
 
   /**
-   * Tries one server after the other until one answers. Only for requests that may be applied twice. If one server did not answer and the next
-   * refuses, the first may have applied the request.
+   * Tries one server after the other until one answers. Only for requests that may be applied
+   * twice. If one server did not answer and the next refuses, the first may have applied the
+   * request.
    */
   async sendToAny<T>(request: HttpRequest): Promise<HttpReply<T>> {
     let reply = await this.send<T>(request);

@@ -31,11 +31,19 @@ export const countOption = (name: string, fallback: number, meaning: string): Lo
   optionOf(name, fallback, meaning, { fits: Number.isInteger, wanted: 'a whole number' });
 
 /** The first choice is the default. */
-export const choiceOption = <T extends string>(name: string, choices: readonly [T, ...T[]], meaning: string): LockOption<T> => ({
+export const choiceOption = <T extends string>(
+  name: string,
+  choices: readonly [T, ...T[]],
+  meaning: string,
+): LockOption<T> => ({
   meaning: `${choices.join(' or ')}: ${meaning} (${choices[0]})`,
   read({ [name]: text = choices[0] }) {
     const choice = choices.find((candidate) => candidate === text);
-    if (choice === undefined) throw new UsageError(`lock option ${name}=${text}: not known`, { hint: `One of: ${choices.join(', ')}.` });
+    if (choice === undefined) {
+      throw new UsageError(`lock option ${name}=${text}: not known`, {
+        hint: `One of: ${choices.join(', ')}.`,
+      });
+    }
     return choice;
   },
 });

@@ -1,4 +1,7 @@
-/** Derives a lock with a known mistake from a sound one. A scenario that does not catch such a lock proves nothing. */
+/**
+ * Derives a lock with a known mistake from a sound one. A scenario that does not catch such a lock
+ * proves nothing.
+ */
 import type { LockDefinition } from '../../model/lock.ts';
 
 /** `what`: the sound lock, in words. */

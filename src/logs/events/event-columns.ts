@@ -1,11 +1,16 @@
-/** Lock events of one log, in columns: millions of them fit into memory, and pass from thread to thread without a copy. */
+/**
+ * Lock events of one log, in columns: millions of them fit into memory, and pass from thread to
+ * thread without a copy.
+ */
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was prolonged. `undo`: the last `enter` never happened.
- * `interrupt`: the worker's lines are unusable, so its open holds have no known end. `abandon`: one hold has no known end.
- * `releasing`: an `exit` that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
- * `holds` and `refused`: as in `Change`. `failed`: as `releasing`, and the job may run again. `enter-shared`: the `enter` of a reader.
+ * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was
+ * prolonged. `undo`: the last `enter` never happened. `interrupt`: the worker's lines are unusable,
+ * so its open holds have no known end. `abandon`: one hold has no known end. `releasing`: an `exit`
+ * that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
+ * `holds` and `refused`: as in `Change`. `failed`: as `releasing`, and the job may run again.
+ * `enter-shared`: the `enter` of a reader.
  */
 export const EVENT_TYPES = [
   'enter',
@@ -93,7 +98,7 @@ export class EventColumns {
   /** The events at these places, in their order. */
   pick(places: Uint32Array): EventColumns {
     const picked = new EventColumns();
-    for (const place of places)
+    for (const place of places) {
       picked.add(
         this.types[place] ?? 0,
         this.who[place] ?? 0,
@@ -102,6 +107,7 @@ export class EventColumns {
         this.line[place] ?? 0,
         this.until[place] ?? 0,
       );
+    }
     return picked;
   }
 

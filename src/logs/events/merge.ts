@@ -4,7 +4,13 @@ import type { LogLine } from '../time/chronology.ts';
 import { EVENT_TYPES, type LogEventType } from './event-columns.ts';
 import type { EventBatch } from './time-order.ts';
 
-export type SeeEvent = (type: LogEventType, who: string, key: string, line: LogLine, until: number) => void;
+export type SeeEvent = (
+  type: LogEventType,
+  who: string,
+  key: string,
+  line: LogLine,
+  until: number,
+) => void;
 
 interface Head {
   readonly log: number;
@@ -15,7 +21,10 @@ interface Head {
   at: number;
 }
 
-export const mergeEvents = async (logs: readonly AsyncIterable<EventBatch>[], see: SeeEvent): Promise<void> => {
+export const mergeEvents = async (
+  logs: readonly AsyncIterable<EventBatch>[],
+  see: SeeEvent,
+): Promise<void> => {
   let heads: Head[] = [];
   for (const [log, batches] of logs.entries()) {
     const iterator = batches[Symbol.asyncIterator]();
@@ -32,7 +41,13 @@ export const mergeEvents = async (logs: readonly AsyncIterable<EventBatch>[], se
     do {
       const line = { log: first.log, line: lines[next] ?? 0, at: at[next] ?? 0 };
       const type = EVENT_TYPES[types[next] ?? 0] ?? 'enter';
-      see(type, who[whoIds[next] ?? 0] ?? '', key[keyIds[next] ?? 0] ?? '', line, until[next] ?? Number.POSITIVE_INFINITY);
+      see(
+        type,
+        who[whoIds[next] ?? 0] ?? '',
+        key[keyIds[next] ?? 0] ?? '',
+        line,
+        until[next] ?? Number.POSITIVE_INFINITY,
+      );
       next += 1;
     } while (next < count && (at[next] ?? 0) <= limit);
     first.next = next;
@@ -43,11 +58,16 @@ export const mergeEvents = async (logs: readonly AsyncIterable<EventBatch>[], se
   }
 };
 
-const refilled = async ({ log, batches }: Pick<Head, 'log' | 'batches'>): Promise<Head | undefined> => {
+const refilled = async ({
+  log,
+  batches,
+}: Pick<Head, 'log' | 'batches'>): Promise<Head | undefined> => {
   for (;;) {
     const { value, done } = await batches.next();
     if (done) return undefined;
-    if (value.events.count > 0) return { log, batches, batch: value, next: 0, at: value.events.at[0] ?? 0 };
+    if (value.events.count > 0) {
+      return { log, batches, batch: value, next: 0, at: value.events.at[0] ?? 0 };
+    }
   }
 };
 

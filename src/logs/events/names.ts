@@ -1,9 +1,14 @@
-/** Numbers names in the order of their first use. They are compared as bytes, since to make a string of each would take longer than all the rest. */
+/**
+ * Numbers names in the order of their first use. They are compared as bytes, since to make a string
+ * of each would take longer than all the rest.
+ */
 import { textOf } from '../../history/encoding.ts';
 
 export class Names {
   readonly all: string[] = [];
-  /** The bytes of all names, one after the other. A buffer for each would take ten times the memory. */
+  /**
+   * The bytes of all names, one after the other. A buffer for each would take ten times the memory.
+   */
   #bytes = Buffer.allocUnsafeSlow(1 << 10);
   /** Where each name begins, and where the last one ends. */
   readonly #starts: number[] = [0];
@@ -37,7 +42,9 @@ export class Names {
     const bytes = this.#bytes;
     const start = this.#starts[id] ?? 0;
     if ((this.#starts[id + 1] ?? 0) - start !== to - from) return false;
-    for (let at = 0; at < to - from; at += 1) if (bytes[start + at] !== data[from + at]) return false;
+    for (let at = 0; at < to - from; at += 1) {
+      if (bytes[start + at] !== data[from + at]) return false;
+    }
     return true;
   }
 
@@ -54,7 +61,9 @@ export class Names {
 
   #rehash(): void {
     this.#slots = new Int32Array(2 * this.#slots.length);
-    for (let id = 0; id < this.all.length; id += 1)
-      this.#slots[this.#slotOf(this.#bytes, this.#starts[id] ?? 0, this.#starts[id + 1] ?? 0)] = id + 1;
+    for (let id = 0; id < this.all.length; id += 1) {
+      this.#slots[this.#slotOf(this.#bytes, this.#starts[id] ?? 0, this.#starts[id + 1] ?? 0)] =
+        id + 1;
+    }
   }
 }

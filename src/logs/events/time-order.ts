@@ -1,6 +1,7 @@
 /**
- * Puts the events of one log in order. A log may be several that were pasted one after the other, or begin with its newest line. Up to 250,000
- * events are put in any order. A longer log has to be in order but for neighbouring lines, so that memory does not grow with its length.
+ * Puts the events of one log in order. A log may be several that were pasted one after the other,
+ * or begin with its newest line. Up to 250,000 events are put in any order. A longer log has to be
+ * in order but for neighbouring lines, so that memory does not grow with its length.
  */
 import { UsageError } from '../../model/errors.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -10,7 +11,10 @@ import { Names } from './names.ts';
 const WINDOW = 1 << 18;
 /** Some logs have a lock for each order, so names are forgotten from this number on. */
 const NAMES_KEPT = 1 << 18;
-/** A line that is older than an earlier one of the same worker by this much was written late or twice, or the clock was set back. */
+/**
+ * A line that is older than an earlier one of the same worker by this much was written late or
+ * twice, or the clock was set back.
+ */
 export const LATE: Nanos = nanos(1_000);
 
 const NEVER = Number.POSITIVE_INFINITY;
@@ -65,14 +69,24 @@ export class TimeOrder {
     const place = this.#by === 'at' ? at : line;
     if (place < this.#latest) {
       this.#isOrdered = false;
-      if (place < this.#taken)
-        throw new UsageError(`${this.#name}:${line} is older than lines far above it, and the log is too long to be sorted here`, {
-          hint: 'Sort it by time first.',
-        });
-    } else this.#latest = place;
+      if (place < this.#taken) {
+        throw new UsageError(
+          `${this.#name}:${line} is older than lines far above it, and the log is too long to be sorted here`,
+          {
+            hint: 'Sort it by time first.',
+          },
+        );
+      }
+    } else {
+      this.#latest = place;
+    }
     if (at < this.#newest.at) {
-      if (!this.backwards || this.backwards.by < LATE) this.backwards = { line, predecessor: this.#newest.line, by: this.#newest.at - at };
-    } else [this.#newest.at, this.#newest.line] = [at, line];
+      if (!this.backwards || this.backwards.by < LATE) {
+        this.backwards = { line, predecessor: this.#newest.line, by: this.#newest.at - at };
+      }
+    } else {
+      [this.#newest.at, this.#newest.line] = [at, line];
+    }
     this.#events.add(type, who, key, at, line, until);
   }
 
@@ -106,7 +120,9 @@ export class TimeOrder {
     if (names.all.length < NAMES_KEPT) return names;
     const fresh = new Names();
     const ids = this.#events[column];
-    for (let place = 0; place < this.#events.count; place += 1) ids[place] = fresh.idOf(names.all[ids[place] ?? 0] ?? '');
+    for (let place = 0; place < this.#events.count; place += 1) {
+      ids[place] = fresh.idOf(names.all[ids[place] ?? 0] ?? '');
+    }
     return fresh;
   }
 
@@ -130,9 +146,15 @@ export class TimeOrder {
       const worker = who[place] ?? 0;
       const before = latest.get(worker);
       const by = before === undefined ? 0 : (at[before] ?? 0) - (at[place] ?? 0);
-      if (before === undefined || by <= 0) latest.set(worker, place);
-      else if (by >= LATE) {
-        this.late ??= { who: this.who.all[worker] ?? '', line: line[place] ?? 0, predecessor: line[before] ?? 0, by };
+      if (before === undefined || by <= 0) {
+        latest.set(worker, place);
+      } else if (by >= LATE) {
+        this.late ??= {
+          who: this.who.all[worker] ?? '',
+          line: line[place] ?? 0,
+          predecessor: line[before] ?? 0,
+          by,
+        };
         types[place] = INTERRUPT;
         at[place] = at[before] ?? 0;
       }
@@ -142,6 +164,8 @@ export class TimeOrder {
 
 const hasNewestFirst = (at: Float64Array, count: number): boolean => {
   let descents = 0;
-  for (let place = 1; place < count; place += 1) descents += Math.sign((at[place - 1] ?? 0) - (at[place] ?? 0));
+  for (let place = 1; place < count; place += 1) {
+    descents += Math.sign((at[place - 1] ?? 0) - (at[place] ?? 0));
+  }
   return descents > 0;
 };

@@ -1,11 +1,25 @@
 /** Opens the logs that people name: files, packed files, folders, and standard input. */
-import { appendFileSync, createReadStream, mkdtempSync, openSync, readdirSync, readSync, rmSync, statSync } from 'node:fs';
+import {
+  appendFileSync,
+  createReadStream,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { asUtf8 } from '../../history/encoding.ts';
-import { InfrastructureError, messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import {
+  InfrastructureError,
+  messageOf,
+  RedlockChaosError,
+  UsageError,
+} from '../../model/errors.ts';
 
 export interface LogFile {
   /** As it is quoted. */
@@ -19,9 +33,14 @@ export interface LogFile {
   readonly onRead?: (bytes: number) => void;
 }
 
-/** The name of a log without what its rotation adds: `app.log.1.gz` was written by the same program as `app.log`. */
+/**
+ * The name of a log without what its rotation adds: `app.log.1.gz` was written by the same program
+ * as `app.log`.
+ */
 export const writerOf = (name: string): string =>
-  name.replace(/\.gz$/, '').replace(/(?<=\.\w+)[.-]\d+$|[.-]\d{4}-?\d\d-?\d\d(?:-?\d+)?(?=\.\w+$|$)/, '');
+  name
+    .replace(/\.gz$/, '')
+    .replace(/(?<=\.\w+)[.-]\d+$|[.-]\d{4}-?\d\d-?\d\d(?:-?\d+)?(?=\.\w+$|$)/, '');
 
 export const STANDARD_INPUT = '-';
 const CHUNK = 1 << 20;
@@ -29,12 +48,21 @@ const GZIP = [0x1f, 0x8b];
 /** So many bytes tell the format. */
 const MARK = 4;
 /** How files begin that need another program first. */
-const PACKED: Readonly<Record<string, string>> = { '28b52ffd': 'zstd -d', fd377a58: 'xz -d', '425a6839': 'bzip2 -d', '504b0304': 'unzip' };
+const PACKED: Readonly<Record<string, string>> = {
+  '28b52ffd': 'zstd -d',
+  fd377a58: 'xz -d',
+  '425a6839': 'bzip2 -d',
+  '504b0304': 'unzip',
+};
 
-/** The files behind all paths, by name. @throws UsageError where one cannot be read */
+/**
+ * The files behind all paths, by name.
+ * @throws UsageError where one cannot be read
+ */
 export const logFiles = (paths: readonly string[], input: AsyncIterable<Uint8Array>): LogFile[] => {
   const files = paths.flatMap((path) => (path === STANDARD_INPUT ? [path] : filesIn(path)));
-  const isUnique = (name: string): boolean => files.filter((file) => basename(file) === name).length === 1;
+  const isUnique = (name: string): boolean =>
+    files.filter((file) => basename(file) === name).length === 1;
   return [...new Set(files)].map((path) => {
     if (path === STANDARD_INPUT) return new PipedLog('standard input', input);
     const name = isUnique(basename(path)) ? basename(path) : path;
@@ -70,10 +98,17 @@ async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
   yield* createReadStream(path, { highWaterMark: CHUNK });
 }
 
-/** In UTF-8, and with line feeds. @throws UsageError if it cannot be read, or unpacked */
-const textOf = (name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> => withLineFeeds(asUtf8(unpacked(name, bytes)));
+/**
+ * In UTF-8, and with line feeds.
+ * @throws UsageError if it cannot be read, or unpacked
+ */
+const textOf = (name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
+  withLineFeeds(asUtf8(unpacked(name, bytes)));
 
-async function* unpacked(name: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+async function* unpacked(
+  name: string,
+  bytes: AsyncIterable<Uint8Array>,
+): AsyncGenerator<Uint8Array> {
   const chunks = bytes[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
   async function* all(): AsyncGenerator<Uint8Array> {
@@ -87,10 +122,14 @@ async function* unpacked(name: string, bytes: AsyncIterable<Uint8Array>): AsyncG
       head = Buffer.concat([head, value]);
     }
     const program = PACKED[head.toString('hex', 0, MARK)];
-    if (program !== undefined) throw new UsageError(`${name} is compressed`, { hint: `Unpack it first, with ${program}.` });
+    if (program !== undefined) {
+      throw new UsageError(`${name} is compressed`, { hint: `Unpack it first, with ${program}.` });
+    }
     const isGzip = GZIP.every((byte, at) => head[at] === byte);
     // An error of the file reaches the reader by way of the last stream.
-    yield* isGzip ? pipeline(Readable.from(all()), createGunzip({ chunkSize: CHUNK }), () => {}) : all();
+    yield* isGzip
+      ? pipeline(Readable.from(all()), createGunzip({ chunkSize: CHUNK }), () => {})
+      : all();
   } catch (cause) {
     throw cause instanceof RedlockChaosError ? cause : unreadable(name, cause);
   } finally {
@@ -105,16 +144,22 @@ async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
   let hasReturns: boolean | undefined;
   for await (const chunk of chunks) {
     hasReturns ??= chunk.includes(RETURN) && endsWithReturns(chunk);
-    yield hasReturns ? chunk.map((byte) => (byte === RETURN ? FEED : byte === FEED ? SPACE : byte)) : chunk;
+    yield hasReturns
+      ? chunk.map((byte) => (byte === RETURN ? FEED : byte === FEED ? SPACE : byte))
+      : chunk;
   }
 }
 
 const endsWithReturns = (chunk: Uint8Array): boolean => {
-  const count = (wanted: number): number => chunk.reduce((sum, byte) => sum + Number(byte === wanted), 0);
+  const count = (wanted: number): number =>
+    chunk.reduce((sum, byte) => sum + Number(byte === wanted), 0);
   return count(RETURN) > count(FEED);
 };
 
-/** A log is read several times: to recognise it, to judge it, and to quote it. So what came through a pipe is kept in a file. */
+/**
+ * A log is read several times: to recognise it, to judge it, and to quote it. So what came through
+ * a pipe is kept in a file.
+ */
 class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
@@ -144,10 +189,13 @@ class PipedLog implements LogFile {
     try {
       appendFileSync(this.#copy, value);
     } catch (cause) {
-      throw new InfrastructureError(`${this.name} is too long to be kept in ${tmpdir()}: ${messageOf(cause)}`, {
-        hint: 'Save it to a file, and judge that.',
-        cause,
-      });
+      throw new InfrastructureError(
+        `${this.name} is too long to be kept in ${tmpdir()}: ${messageOf(cause)}`,
+        {
+          hint: 'Save it to a file, and judge that.',
+          cause,
+        },
+      );
     }
     this.#length += value.length;
     return true;

@@ -11,18 +11,30 @@ const LONGEST = 400;
 const MOST_LINES = 25;
 
 /** The quote of each line. */
-export const quoteLines = async (sources: readonly LogFile[], lines: Iterable<LogLine>): Promise<(line: LogLine) => Quote> => {
+export const quoteLines = async (
+  sources: readonly LogFile[],
+  lines: Iterable<LogLine>,
+): Promise<(line: LogLine) => Quote> => {
   const texts = new Map<string, string>();
   const wanted = sources.map(() => new Set<number>());
   for (const { log, line } of lines) wanted[log]?.add(line);
   for (const [log, source] of sources.entries()) {
     const numbers = wanted[log] ?? new Set();
-    if (numbers.size > 0) for (const [line, text] of await textsOf(source, numbers)) texts.set(`${log}:${line}`, text);
+    if (numbers.size > 0) {
+      for (const [line, text] of await textsOf(source, numbers)) texts.set(`${log}:${line}`, text);
+    }
   }
-  return ({ log, line }) => ({ file: sources[log]?.name ?? '', line, text: texts.get(`${log}:${line}`) ?? '' });
+  return ({ log, line }) => ({
+    file: sources[log]?.name ?? '',
+    line,
+    text: texts.get(`${log}:${line}`) ?? '',
+  });
 };
 
-const textsOf = async (source: LogFile, numbers: ReadonlySet<number>): Promise<Map<number, string>> => {
+const textsOf = async (
+  source: LogFile,
+  numbers: ReadonlySet<number>,
+): Promise<Map<number, string>> => {
   const texts = new Map<number, string>();
   const last = Math.max(...numbers);
   let [number, open, openLines] = [0, undefined as number | undefined, 0];
@@ -48,4 +60,5 @@ const textsOf = async (source: LogFile, numbers: ReadonlySet<number>): Promise<M
   return texts;
 };
 
-const isClosed = (text: string): boolean => (text.match(/\{/g)?.length ?? 0) === (text.match(/}/g)?.length ?? 0);
+const isClosed = (text: string): boolean =>
+  (text.match(/\{/g)?.length ?? 0) === (text.match(/}/g)?.length ?? 0);

@@ -1,4 +1,7 @@
-/** Finds a few fields in a line of JSON by its bytes, which takes a fraction of the time of JSON.parse. */
+/**
+ * Finds a few fields in a line of JSON by its bytes, which takes a fraction of the time of
+ * JSON.parse.
+ */
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -17,7 +20,8 @@ const NULL = 0x6e;
 const LOWER = 0x20;
 
 /** A number below 1024 for the last two letters of a name, in either case. */
-const endingAt = (data: Buffer, to: number): number => (((data[to - 2] ?? 0) & 31) << 5) | ((data[to - 1] ?? 0) & 31);
+const endingAt = (data: Buffer, to: number): number =>
+  (((data[to - 2] ?? 0) & 31) << 5) | ((data[to - 1] ?? 0) & 31);
 
 export class FlatJson {
   readonly #names: readonly Buffer[];
@@ -27,19 +31,30 @@ export class FlatJson {
   /** Whether the line has one of the watched fields. */
   hasWatched = false;
   readonly #watched: readonly Buffer[];
-  /** By ending: the length of the shortest watched name. One look-up rules out almost all other fields. */
+  /**
+   * By ending: the length of the shortest watched name. One look-up rules out almost all other
+   * fields.
+   */
   readonly #shortest = new Uint8Array(1_024).fill(255);
 
-  /** `watched`: names in lower case. They match in any case, and after a prefix such as `event.` or `_`. */
+  /**
+   * `watched`: names in lower case. They match in any case, and after a prefix such as `event.` or
+   * `_`.
+   */
   constructor(names: readonly string[], watched: readonly string[]) {
-    this.#watched = watched.map((name) => Buffer.from(name)).toSorted((one, other) => other.length - one.length);
+    this.#watched = watched
+      .map((name) => Buffer.from(name))
+      .toSorted((one, other) => other.length - one.length);
     for (const name of this.#watched) this.#shortest[endingAt(name, name.length)] = name.length;
     this.#names = names.map((name) => Buffer.from(name));
     this.from = new Int32Array(names.length);
     this.to = new Int32Array(names.length);
   }
 
-  /** @returns false if the line needs JSON.parse: it has nested values, or escapes in a name or in one of these fields */
+  /**
+   * @returns false if the line needs JSON.parse: it has nested values, or escapes in a name or in
+   *   one of these fields
+   */
   scan(data: Buffer, begin: number, to: number): boolean {
     const end = data[to - 1] === RETURN ? to - 1 : to;
     // A call of `fill` costs more than this loop.
@@ -68,7 +83,7 @@ export class FlatJson {
       const isText = first === QUOTE;
       const valueFrom = isText ? at + 1 : at;
       at = valueFrom;
-      if (isText)
+      if (isText) {
         for (; at < end; at += 1) {
           const byte = data[at];
           if (byte === QUOTE) break;
@@ -77,11 +92,12 @@ export class FlatJson {
             at += 1;
           }
         }
-      else
+      } else {
         for (; at < end; at += 1) {
           const byte = data[at];
           if (byte === COMMA || byte === CLOSE || byte === SPACE) break;
         }
+      }
       if (field !== -1 && (isText || first !== NULL)) {
         this.from[field] = valueFrom;
         this.to[field] = at;
@@ -92,7 +108,9 @@ export class FlatJson {
   }
 
   #watch(data: Buffer, from: number, to: number): void {
-    if (to - from >= (this.#shortest[endingAt(data, to)] ?? 0)) this.hasWatched ||= this.#isWatched(data, from, to);
+    if (to - from >= (this.#shortest[endingAt(data, to)] ?? 0)) {
+      this.hasWatched ||= this.#isWatched(data, from, to);
+    }
   }
 
   #isWatched(data: Buffer, from: number, to: number): boolean {

@@ -1,4 +1,7 @@
-/** Recognises the lines that people put above each worker's log when they paste several into one file. */
+/**
+ * Recognises the lines that people put above each worker's log when they paste several into one
+ * file.
+ */
 import { wordSet } from '../wording/tokens.ts';
 
 const LONGEST = 160;
@@ -24,12 +27,16 @@ export const headingIn = (line: string, isApart: boolean): string | undefined =>
   if (line.length > LONGEST) return undefined;
   const text = line.trimEnd();
   const title =
-    MARKED.find((form) => form.test(text))?.exec(text)?.[1] ?? (isApart && BARE.test(text) && !MESSAGE.test(text) ? text : undefined);
+    MARKED.find((form) => form.test(text))?.exec(text)?.[1] ??
+    (isApart && BARE.test(text) && !MESSAGE.test(text) ? text : undefined);
   if (title === undefined || NO_HEADING.test(text)) return undefined;
   const words = title
     .replace(/\|.*|(?:-n|--namespace|-c) \S+/g, '')
     .split(/[\s*`]+/)
     .map((word) => word.replace(/:$/, ''))
-    .filter((word) => /^[^-].*$/.test(word) && /[\p{L}\d]/u.test(word) && !FILLERS.has(word.toLowerCase()));
+    .filter(
+      (word) =>
+        /^[^-].*$/.test(word) && /[\p{L}\d]/u.test(word) && !FILLERS.has(word.toLowerCase()),
+    );
   return words.length === 0 ? undefined : words.join(' ');
 };

@@ -26,8 +26,11 @@ const INVISIBLE = /\u001b\[[\d;]*m|[\u00ad\u200b\u200e\u200f\u2060\ufeff]/g;
 const OTHER_SPACE = /[\u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]/g;
 const UNUSUAL = /[^\t -~]/;
 
-/** Text as a person sees it: without colours and characters of no width, and with one kind of space. */
-export const asSeen = (text: string): string => (UNUSUAL.test(text) ? text.replace(INVISIBLE, '').replace(OTHER_SPACE, ' ') : text);
+/**
+ * Text as a person sees it: without colours and characters of no width, and with one kind of space.
+ */
+export const asSeen = (text: string): string =>
+  UNUSUAL.test(text) ? text.replace(INVISIBLE, '').replace(OTHER_SPACE, ' ') : text;
 
 /** A line as a person sees it, without its line end. */
 export const lineIn = (bytes: Buffer, from: number, to: number): string =>

@@ -43,9 +43,16 @@ export class LogLines {
   /** @throws UsageError if a pattern does not finish */
   push(chunk: Uint8Array): void {
     // Rotation by copytruncate leaves a run of NUL bytes as long as the old log.
-    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).includes(0) ? withoutNul(chunk) : chunk;
-    if (!this.#context) this.#splitter.push(bytes);
-    else for (let at = 0; at < bytes.length; at += SLICE) this.#guarded(() => this.#splitter.push(bytes.subarray(at, at + SLICE)));
+    const bytes = Buffer.from(chunk.buffer, chunk.byteOffset, chunk.byteLength).includes(0)
+      ? withoutNul(chunk)
+      : chunk;
+    if (!this.#context) {
+      this.#splitter.push(bytes);
+    } else {
+      for (let at = 0; at < bytes.length; at += SLICE) {
+        this.#guarded(() => this.#splitter.push(bytes.subarray(at, at + SLICE)));
+      }
+    }
   }
 
   end(): void {
@@ -62,10 +69,13 @@ export class LogLines {
       CALL.runInContext(this.#context, { timeout: PATIENCE });
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw cause;
-      throw new UsageError(`${matching ?? 'a pattern'}: stopped after ${PATIENCE / 1_000} s at ${this.#name}:${this.#count}`, {
-        hint: 'It backtracks. Avoid a repetition inside a repetition, such as (a+)+.',
-        cause,
-      });
+      throw new UsageError(
+        `${matching ?? 'a pattern'}: stopped after ${PATIENCE / 1_000} s at ${this.#name}:${this.#count}`,
+        {
+          hint: 'It backtracks. Avoid a repetition inside a repetition, such as (a+)+.',
+          cause,
+        },
+      );
     }
   }
 }

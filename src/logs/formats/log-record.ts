@@ -2,14 +2,19 @@
 
 export type LogRecord = Record<string, string>;
 
-/** Fields that we add. A space keeps them apart from fields of the log. The report shows these names, and `--who` and `--key` take them. */
+/**
+ * Fields that we add. A space keeps them apart from fields of the log. The report shows these
+ * names, and `--who` and `--key` take them.
+ */
 export const ADDED = {
   /** The innermost message of the entry, or else its line. */
   text: 'its text',
   /** The field that has this message, if any. */
   textField: 'the field of its text',
   time: 'its time',
-  /** The last of several times before the message. A log shipper puts its own before the program's. */
+  /**
+   * The last of several times before the message. A log shipper puts its own before the program's.
+   */
   innerTime: 'its last time',
   /** Set if the time begins the line, so that no field can be a better one. */
   leadingTime: 'its leading time',
@@ -56,7 +61,9 @@ export const isAdded = (field: string): boolean => /^(?:its|the|a) |^--/.test(fi
 const ORDINALS = ['1st', '2nd', '3rd', '4th', '5th', '6th', '7th', '8th'];
 /** The words before the sentence, without time and level. */
 export const WORDS: readonly string[] = ORDINALS.map((ordinal) => `the ${ordinal} word`);
-export const WORDS_AFTER: readonly string[] = ORDINALS.map((ordinal) => `the ${ordinal} word after its sentence`);
+export const WORDS_AFTER: readonly string[] = ORDINALS.map(
+  (ordinal) => `the ${ordinal} word after its sentence`,
+);
 
 /** The items of a value that was a list, or else the value. */
 export const itemsOf = (record: LogRecord, value: string): readonly string[] =>

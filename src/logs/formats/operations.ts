@@ -1,6 +1,7 @@
 /**
- * Reads histories of operations, each with its beginning and its end, as Jepsen and Porcupine keep them. A hold lasts from the answer to the
- * acquisition until the release is asked for: from then on the lock may be free.
+ * Reads histories of operations, each with its beginning and its end, as Jepsen and Porcupine keep
+ * them. A hold lasts from the answer to the acquisition until the release is asked for: from then
+ * on the lock may be free.
  */
 
 import type { LogMoment } from '../events/event-columns.ts';
@@ -29,7 +30,13 @@ const stepIn = (line: string): Step | undefined => {
     ? Object.fromEntries([...line.matchAll(EDN_FIELD)].map(([, name = '', value]) => [name, value]))
     : undefined;
   const [, process = '', type = '', f = '', value = ''] = fields
-    ? [undefined, fields['process'], fields['type']?.slice(1), fields['f']?.slice(1), fields['value']]
+    ? [
+        undefined,
+        fields['process'],
+        fields['type']?.slice(1),
+        fields['f']?.slice(1),
+        fields['value'],
+      ]
     : (JEPSEN_LINE.exec(line) ?? []);
   if (type === '') return undefined;
   // Tests of several locks write [key value].
@@ -56,8 +63,11 @@ export class JepsenReader implements LineReader {
     const moment = { ...step, line: this.#line, at };
     if (step.change === 'enter') {
       if (step.type === 'ok') this.#output.add({ ...momentOf(moment), type: 'enter' });
-    } else if (step.type === 'invoke') this.#releases.set(step.process, moment);
-    else this.#conclude(step.process, step.type === 'fail');
+    } else if (step.type === 'invoke') {
+      this.#releases.set(step.process, moment);
+    } else {
+      this.#conclude(step.process, step.type === 'fail');
+    }
   }
 
   end(): void {
@@ -72,9 +82,15 @@ export class JepsenReader implements LineReader {
   }
 }
 
-const momentOf = ({ process, key, line, at }: Step & LogMoment) => ({ who: process, key, line, at });
+const momentOf = ({ process, key, line, at }: Step & LogMoment) => ({
+  who: process,
+  key,
+  line,
+  at,
+});
 
-export const isOperation = (record: LogRecord): boolean => ['ClientId', 'Call', 'Return'].every((name) => record[name] !== undefined);
+export const isOperation = (record: LogRecord): boolean =>
+  ['ClientId', 'Call', 'Return'].every((name) => record[name] !== undefined);
 
 /** An operation of Porcupine, as Go writes it. */
 export const operationReader =
@@ -82,13 +98,22 @@ export const operationReader =
   (record: LogRecord, line: number): void => {
     const inputs = Object.entries(record).filter(([name]) => name.startsWith('Input'));
     const change = inputs.map(([, value]) => changeInField(value)).find((one) => one !== undefined);
-    const [, key = ''] = inputs.find(([name, value]) => /key|name|lock|resource/i.test(name) && changeInField(value) === undefined) ?? [];
-    const [call, answer] = [record['Call'], record['Return']].map((time) => (time === undefined ? undefined : output.timeIn(time)));
+    const [, key = ''] =
+      inputs.find(
+        ([name, value]) =>
+          /key|name|lock|resource/i.test(name) && changeInField(value) === undefined,
+      ) ?? [];
+    const [call, answer] = [record['Call'], record['Return']].map((time) =>
+      time === undefined ? undefined : output.timeIn(time),
+    );
     if (!change || call === undefined || answer === undefined) return;
     const isRefused = Object.entries(record).some(
       ([name, value]) => name.startsWith('Output') && !/^(?:|true|ok|<nil>|null|0)$/i.test(value),
     );
     const who = record['ClientId'] ?? '';
-    if (change === 'exit') output.add({ type: isRefused ? 'left' : 'exit', who, key, line, at: call });
-    else if (!isRefused) output.add({ type: 'enter', who, key, line, at: answer });
+    if (change === 'exit') {
+      output.add({ type: isRefused ? 'left' : 'exit', who, key, line, at: call });
+    } else if (!isRefused) {
+      output.add({ type: 'enter', who, key, line, at: answer });
+    }
   };

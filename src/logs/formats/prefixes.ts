@@ -39,7 +39,9 @@ const PREFIXES = [
   '(?<name>[\\w./-]{1,200}\\.(?:log|txt|out))(?:\\.\\d+)?:(?:\\d+:(?!\\d\\d:\\d\\d[.,\\s]))?',
 ].map((prefix) => new RegExp(`^${prefix}`));
 
-const ANY_PREFIX = new RegExp(PREFIXES.map(({ source }) => source.replaceAll(/\(\?<[a-z]+>/g, '(?:')).join('|'));
+const ANY_PREFIX = new RegExp(
+  PREFIXES.map(({ source }) => source.replaceAll(/\(\?<[a-z]+>/g, '(?:')).join('|'),
+);
 const MOST_PREFIXES = 4;
 
 /** @returns undefined if the line has no prefix */

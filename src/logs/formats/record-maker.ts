@@ -9,11 +9,13 @@ import { peeled } from './prefixes.ts';
 
 const MESSAGE = /(?:^|\.)[@_]?(?:msg|message|log|line|text|textpayload|body|event|content|raw)$/i;
 const PAIR = /(?<![^\s[(,])([A-Za-z_@][\w.@-]*)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s,;)\]]+)/g;
-const LEVEL = /^(?:trace|debug|info|information|notice|warn|warning|error|err|fatal|critical|severe|dbg|inf|wrn|[tdiwef])\b[/:|,-]*/i;
+const LEVEL =
+  /^(?:trace|debug|info|information|notice|warn|warning|error|err|fatal|critical|severe|dbg|inf|wrn|[tdiwef])\b[/:|,-]*/i;
 const AROUND_WORD = /^["'(<|{[\]-]+|(?<!["')>|}:,;-])["')>|}:,;-]+$/g;
 /** `leaderelection.go:258]` says where the program was, and not which copy of it. */
 const PLACE_IN_CODE = /\.(?:go|py|rb|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|cs|php):\d+/;
-const LABELLED = /\b(?:worker|node|thread|instance|pid|process|host|pod|client)(?:[ _-]?id)?:? +["'#[]?([\w.@:-]*\w)/i;
+const LABELLED =
+  /\b(?:worker|node|thread|instance|pid|process|host|pod|client)(?:[ _-]?id)?:? +["'#[]?([\w.@:-]*\w)/i;
 /** `acquired lock orders at 10:15:02` is the line's own time. `expires 10:15:32` is not. */
 const BEFORE_OWN_TIME = /^\W*(?:(?:at|time)\W+)?$/i;
 const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
@@ -41,20 +43,28 @@ const wordsOf = (text: string): string[] => {
 
 const OBJECT = /(?:^|[\s:])(?=\{\s*["}])/;
 
-/** What may stand after an object: in a line a comma, as in a list, and in a message also words, but no part of another object. */
+/**
+ * What may stand after an object: in a line a comma, as in a list, and in a message also words, but
+ * no part of another object.
+ */
 const AFTER = { line: /^[\s,;\]]*$/, message: /^[^{]*$/ };
 
 /** An object in JSON, with the text before it. */
-const objectIn = (text: string, place: keyof typeof AFTER): { readonly object: object; readonly before: string } | undefined => {
+const objectIn = (
+  text: string,
+  place: keyof typeof AFTER,
+): { readonly object: object; readonly before: string } | undefined => {
   const match = text.includes('{') ? OBJECT.exec(text) : null;
   if (!match) return undefined;
   const [from, to] = [match.index + match[0].length, text.lastIndexOf('}') + 1];
   if (!AFTER[place].test(text.slice(to))) return undefined;
-  const object = parseObject(text.slice(from, to)) ?? parseObject(text.slice(from, to).replace(/,\s*\}$/, '}'));
+  const object =
+    parseObject(text.slice(from, to)) ?? parseObject(text.slice(from, to).replace(/,\s*\}$/, '}'));
   return object && { object, before: text.slice(0, from) };
 };
 
-const hasStatement = (record: LogRecord): boolean => record[ADDED.change] !== undefined || record[ADDED.source] !== undefined;
+const hasStatement = (record: LogRecord): boolean =>
+  record[ADDED.change] !== undefined || record[ADDED.source] !== undefined;
 
 export class RecordMaker {
   readonly #times: LogTimes;
@@ -74,7 +84,9 @@ export class RecordMaker {
     // No field has a usual name for a message, so the one with the most words is taken.
     const wordCount = (field: string): number => record[field]?.match(/[a-z] [a-z]/gi)?.length ?? 0;
     const [field] = Object.keys(record).toSorted((one, other) => wordCount(other) - wordCount(one));
-    if (field !== undefined && wordCount(field) > 0) this.#readLine(record[field] ?? '', record, field);
+    if (field !== undefined && wordCount(field) > 0) {
+      this.#readLine(record[field] ?? '', record, field);
+    }
     return record;
   }
 
@@ -97,13 +109,16 @@ export class RecordMaker {
         if (value.length > 1) record[ADDED.lists] = `${record[ADDED.lists] ?? ''}${record[path]}\n`;
       }
       if (depth === 0 || Array.isArray(value)) return;
-      for (const [name, inner] of Object.entries(value)) this.#collect(inner, path === '' ? name : `${path}.${name}`, record, depth - 1);
+      for (const [name, inner] of Object.entries(value)) {
+        this.#collect(inner, path === '' ? name : `${path}.${name}`, record, depth - 1);
+      }
       return;
     }
     const text = asSeen(String(value));
     const inner = typeof value === 'string' && /^\s*\{/.test(text) ? parseObject(text) : undefined;
-    if (inner) this.#collect(inner, path, record, depth - 1);
-    else {
+    if (inner) {
+      this.#collect(inner, path, record, depth - 1);
+    } else {
       record[path] = text;
       if (MESSAGE.test(path)) this.#readLine(text, record, path);
     }
@@ -119,36 +134,61 @@ export class RecordMaker {
     if (prefix.time === undefined) return;
     const own = record[ADDED.time];
     // `for run 2026-03-04T08:00:00Z` is part of the message, wherever it stands.
-    if (own === undefined || AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(own)))))
+    if (
+      own === undefined ||
+      AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(own))))
+    ) {
       record[ADDED.time] = prefix.time;
+    }
   }
 
   #readText(whole: string, record: LogRecord, path: string): void {
     const inner = objectIn(whole, 'message');
     if (inner) this.#collect(inner.object, path, record, DEPTH);
     const text = (inner?.before ?? whole).slice(0, LONGEST_MESSAGE);
-    if (!inner && whole.length > LONGEST_MESSAGE) record[ADDED.cut] = whole.slice(LONGEST_MESSAGE - 20);
+    if (!inner && whole.length > LONGEST_MESSAGE) {
+      record[ADDED.cut] = whole.slice(LONGEST_MESSAGE - 20);
+    }
     const firstPair = text.includes('=') ? this.#readPairs(text, record) : text.length;
     if (text.trim() !== '' && record[ADDED.text] === undefined) {
       record[ADDED.text] = text.trimEnd();
       if (path !== '') record[ADDED.textField] = path;
     }
     const statement = hasStatement(record) ? undefined : this.#find(text);
-    const time = this.#ownTime(text, statement?.from ?? (inner || path === '' ? firstPair : 1), statement);
+    const time = this.#ownTime(
+      text,
+      statement?.from ?? (inner || path === '' ? firstPair : 1),
+      statement,
+    );
     if (time) record[ADDED.time] ??= text.slice(time.from, time.to);
     const innerTime = time && this.#lastTimeIn(text.slice(time.to, statement?.from ?? firstPair));
     if (innerTime) record[ADDED.innerTime] ??= innerTime;
-    if (time && path === '' && time.from < firstPair && time.from <= (statement?.from ?? time.from)) record[ADDED.leadingTime] = 'leads';
+    if (
+      time &&
+      path === '' &&
+      time.from < firstPair &&
+      time.from <= (statement?.from ?? time.from)
+    ) {
+      record[ADDED.leadingTime] = 'leads';
+    }
     if (statement) this.#note(statement, record);
     else if (!inner && firstPair === text.length) return;
     const head = text.slice(0, statement?.from ?? firstPair);
     const words = wordsOf(
-      time && time.from < head.length ? `${head.slice(0, time.from).replace(WEEKDAY, '')} ${head.slice(time.to)}` : head,
+      time && time.from < head.length
+        ? `${head.slice(0, time.from).replace(WEEKDAY, '')} ${head.slice(time.to)}`
+        : head,
     );
-    for (let at = 0; at < words.length && at < WORDS.length; at += 1) record[WORDS[at] ?? ''] ??= words[at] ?? '';
+    for (let at = 0; at < words.length && at < WORDS.length; at += 1) {
+      record[WORDS[at] ?? ''] ??= words[at] ?? '';
+    }
     if (!statement) return;
     if (words.length > 0) record[ADDED.before] = words.at(-1) ?? '';
-    this.#readTail(text, text.slice(statement.to, time && time.from >= statement.to ? time.from : undefined), record);
+    this.#readTail(
+      text,
+      text.slice(statement.to, time && time.from >= statement.to ? time.from : undefined),
+      record,
+    );
   }
 
   /** @returns where the first pair begins */
@@ -157,7 +197,9 @@ export class RecordMaker {
     for (const { 1: name = '', 2: value = '', index } of text.matchAll(PAIR)) {
       first = Math.min(first, index);
       const isNew = record[name] === undefined;
-      record[name] ??= /^["']/.test(value) ? value.slice(1, -1).replaceAll('\\"', '"') : value.replace(/:$/, '');
+      record[name] ??= /^["']/.test(value)
+        ? value.slice(1, -1).replaceAll('\\"', '"')
+        : value.replace(/:$/, '');
       if (isNew && MESSAGE.test(name)) this.#readText(record[name] ?? '', record, name);
     }
     return first;
@@ -166,8 +208,14 @@ export class RecordMaker {
   /** A time after the beginning of the message belongs to it. */
   #ownTime(text: string, messageFrom: number, statement: Span | undefined): Span | undefined {
     const time = this.#times.find(text);
-    if (!time || time.from <= messageFrom + 1 || TIME_PAIR.test(text.slice(0, time.from))) return time;
-    return statement && time.from >= statement.to && BEFORE_OWN_TIME.test(text.slice(statement.to, time.from)) ? time : undefined;
+    if (!time || time.from <= messageFrom + 1 || TIME_PAIR.test(text.slice(0, time.from))) {
+      return time;
+    }
+    return statement &&
+      time.from >= statement.to &&
+      BEFORE_OWN_TIME.test(text.slice(statement.to, time.from))
+      ? time
+      : undefined;
   }
 
   #lastTimeIn(head: string): string | undefined {
@@ -197,9 +245,14 @@ export class RecordMaker {
     const labelled = LABELLED.exec(text)?.[1];
     if (labelled !== undefined) record[ADDED.labelled] = labelled;
     if (tail === '') return;
-    const by = record[ADDED.source] === undefined ? /\bby\s+["'`[(]?([^\s"'`\]),;]+)/i.exec(tail)?.[1] : undefined;
+    const by =
+      record[ADDED.source] === undefined
+        ? /\bby\s+["'`[(]?([^\s"'`\]),;]+)/i.exec(tail)?.[1]
+        : undefined;
     if (by !== undefined) record[ADDED.by] = by;
     const words = wordsOf(tail).filter((word) => !word.includes('='));
-    for (let at = 0; at < words.length && at < WORDS_AFTER.length; at += 1) record[WORDS_AFTER[at] ?? ''] = words[at] ?? '';
+    for (let at = 0; at < words.length && at < WORDS_AFTER.length; at += 1) {
+      record[WORDS_AFTER[at] ?? ''] = words[at] ?? '';
+    }
   }
 }

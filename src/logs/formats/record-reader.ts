@@ -1,4 +1,7 @@
-/** Splits a log into entries: one a line, cells of a table, or objects in JSON that take several lines. */
+/**
+ * Splits a log into entries: one a line, cells of a table, or objects in JSON that take several
+ * lines.
+ */
 import { parseObject } from '../../history/parse-object.ts';
 import { headingIn } from './headings.ts';
 import { type LineReader, lineIn } from './line-reader.ts';
@@ -14,12 +17,22 @@ export type SeeRecord = (record: LogRecord, line: number, text: string) => void;
 /** A quick look: most lines of most logs are about something else. */
 type LineFilter = (text: string) => boolean;
 
-export const recordReader = (layout: LogLayout, maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter): LineReader => {
+export const recordReader = (
+  layout: LogLayout,
+  maker: RecordMaker,
+  see: SeeRecord,
+  mayMatter: LineFilter,
+): LineReader => {
   if (layout === 'table') return new TableReader(maker, see);
-  return layout === 'objects' ? new ObjectReader(maker, see) : new TextReader(maker, see, mayMatter);
+  return layout === 'objects'
+    ? new ObjectReader(maker, see)
+    : new TextReader(maker, see, mayMatter);
 };
 
-/** java.util.logging and .NET's console put the time and the logger on a line of their own, above the message. */
+/**
+ * java.util.logging and .NET's console put the time and the logger on a line of their own, above
+ * the message.
+ */
 const HEADER =
   /^[A-Z][a-z]{2} \d\d?, \d{4} [\d:]{7,8} [AP]M [\w.$]+(?: [\w$]+)?$|^[\d[].{6,40} (?:info|warn|dbug|fail|trce): [\w.]+\[\d+\]$/;
 
@@ -50,7 +63,9 @@ class TextReader implements LineReader {
     const header = this.#header;
     this.#header = HEADER.test(text) ? text : undefined;
     if (!this.#mayMatter(text)) return;
-    const record = this.#maker.ofLine(header === undefined || this.#header !== undefined ? text : `${header} ${text.trimStart()}`);
+    const record = this.#maker.ofLine(
+      header === undefined || this.#header !== undefined ? text : `${header} ${text.trimStart()}`,
+    );
     if (this.#heading !== undefined) record[ADDED.heading] = this.#heading;
     this.#see(record, this.#line, text);
   }
@@ -68,11 +83,15 @@ const cellsOf = (record: string, delimiter: string): string[] => {
       if (isQuoted && record[at + 1] === '"') {
         cell += '"';
         at += 1;
-      } else isQuoted = !isQuoted;
+      } else {
+        isQuoted = !isQuoted;
+      }
     } else if (character === delimiter && !isQuoted) {
       cells.push(cell);
       cell = '';
-    } else cell += character;
+    } else {
+      cell += character;
+    }
   }
   return [...cells, cell];
 };
@@ -81,25 +100,35 @@ const cellsOf = (record: string, delimiter: string): string[] => {
 const delimiterOf = (header: string): string | undefined =>
   DELIMITERS.find((delimiter) => {
     // Some tables have a delimiter at the end of each line.
-    const names = cellsOf(header.trimEnd().replace(/[,;\t|]+$/, ''), delimiter).map((name) => name.trim());
+    const names = cellsOf(header.trimEnd().replace(/[,;\t|]+$/, ''), delimiter).map((name) =>
+      name.trim(),
+    );
     // A sentence with a comma is no header, nor is a line behind the prefix of Compose.
     const isProse =
       names.some((name) => name.split(' ').length > 3) ||
       (names.length === 2 && /[,;] | \|/.test(header) && !/time|date|message/i.test(header));
-    return names.length > 1 && !isProse && names.every((name) => /^[@_A-Za-z][\w@. /()-]{0,40}$/.test(name));
+    return (
+      names.length > 1 &&
+      !isProse &&
+      names.every((name) => /^[@_A-Za-z][\w@. /()-]{0,40}$/.test(name))
+    );
   });
 
 /** A title may stand above the header. */
 const LAST_HEADER = 5;
 
-/** Whether a table begins in these lines. A list of words, as in a warning that quotes code, is no header unless rows follow it. */
+/**
+ * Whether a table begins in these lines. A list of words, as in a warning that quotes code, is no
+ * header unless rows follow it.
+ */
 export const hasTable = (lines: readonly string[]): boolean =>
   lines.slice(0, LAST_HEADER).some((header, at) => {
     const delimiter = delimiterOf(header);
     if (delimiter === undefined) return false;
     const width = cellsOf(header, delimiter).filter((name) => name.trim() !== '').length;
     // A quote that stays open begins a cell of several lines.
-    const isRow = (line: string): boolean => cellsOf(line, delimiter).length >= width || line.split('"').length % 2 === 0;
+    const isRow = (line: string): boolean =>
+      cellsOf(line, delimiter).length >= width || line.split('"').length % 2 === 0;
     const rows = lines.slice(at + 1);
     return isRow(rows[0] ?? header) || rows.filter(isRow).length > rows.length / 2;
   });
@@ -143,8 +172,17 @@ class TableReader implements LineReader {
     // Lines above the header, such as a title.
     if (this.#delimiter === undefined) return;
     const cells = cellsOf(record, this.#delimiter);
-    if (this.#names.length === 0) this.#names = cells.map((name) => name.trim());
-    else this.#see(this.#maker.ofObject(Object.fromEntries(this.#names.map((name, at) => [name, cells[at] ?? '']))), this.#first, record);
+    if (this.#names.length === 0) {
+      this.#names = cells.map((name) => name.trim());
+    } else {
+      this.#see(
+        this.#maker.ofObject(
+          Object.fromEntries(this.#names.map((name, at) => [name, cells[at] ?? ''])),
+        ),
+        this.#first,
+        record,
+      );
+    }
   }
 }
 
@@ -175,8 +213,9 @@ class ObjectReader implements LineReader {
       if (this.#isQuoted) {
         if (character === '\\') at += 1;
         else if (character === '"') this.#isQuoted = false;
-      } else if (character === '"') this.#isQuoted = true;
-      else if (character === '{') {
+      } else if (character === '"') {
+        this.#isQuoted = true;
+      } else if (character === '{') {
         if (this.#depth === 0) [begin, this.#first] = [at, this.#line];
         this.#depth += 1;
       } else if (character === '}' && this.#depth > 0) {

@@ -1,6 +1,7 @@
 /**
- * Reads the output of Redis' MONITOR. It shows no replies, so the commands are played through: a `SET … NX` succeeds if the key is free by then.
- * The token tells whose a release is, since clients take their connections from a pool.
+ * Reads the output of Redis' MONITOR. It shows no replies, so the commands are played through: a
+ * `SET … NX` succeeds if the key is free by then. The token tells whose a release is, since clients
+ * take their connections from a pool.
  */
 
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -65,8 +66,9 @@ export class MonitorLogReader implements LineReader {
     if (at === undefined) return;
     const [name = '', ...words] = [...text.matchAll(WORD)].map(([, word = '']) => word);
     const command = [name.toUpperCase(), ...words];
-    if (client === 'lua') this.#script?.commands.push(command);
-    else {
+    if (client === 'lua') {
+      this.#script?.commands.push(command);
+    } else {
       this.end();
       this.#run(command, client, { line: this.#line, at }, database === '0' ? '' : `${database}/`);
     }
@@ -76,10 +78,17 @@ export class MonitorLogReader implements LineReader {
   end(): void {
     const script = this.#script;
     this.#script = undefined;
-    if (script) for (const key of script.keys) this.#conclude(script, key);
+    if (script) {
+      for (const key of script.keys) this.#conclude(script, key);
+    }
   }
 
-  #run([name = '', ...words]: readonly string[], client: string, moment: LogMoment, database: string): void {
+  #run(
+    [name = '', ...words]: readonly string[],
+    client: string,
+    moment: LogMoment,
+    database: string,
+  ): void {
     const [key = '', value = '', third = ''] = words;
     const lock = this.#locks.get(database + key);
     const options = words.slice(2).map((word) => word.toUpperCase());
@@ -89,26 +98,59 @@ export class MonitorLogReader implements LineReader {
     };
     const token = name === 'DELIFEQ' ? value : compared(words.slice(name === 'SET' ? 2 : 1));
     // The moment at which the key expires is by the server's clock, and is not played through.
-    if (name === 'SET' && (lock || options.includes('NX')) && options.some((option) => /^[EP]XAT$/.test(option)))
+    if (
+      name === 'SET' &&
+      (lock || options.includes('NX')) &&
+      options.some((option) => /^[EP]XAT$/.test(option))
+    ) {
       this.#output.unknown(database + key, moment.line);
-    if (name === 'SET' && options.includes('NX'))
-      this.#grant(database + key, { who: client, token: value, until: leaseEnd(options, moment.at) }, moment);
-    else if (name === 'SET' && (token !== undefined || (options.includes('XX') && lock?.token === value)))
+    }
+    if (name === 'SET' && options.includes('NX')) {
+      this.#grant(
+        database + key,
+        { who: client, token: value, until: leaseEnd(options, moment.at) },
+        moment,
+      );
+    } else if (
+      name === 'SET' &&
+      (token !== undefined || (options.includes('XX') && lock?.token === value))
+    ) {
       this.#renew(database + key, { token: token ?? value, next: value, options }, moment);
-    else if (name === 'SETNX') this.#grant(database + key, { who: client, token: value, until: NEVER }, moment);
-    else if (name === 'EXPIRE' || name === 'PEXPIRE') {
-      if (lock) this.#extend(database + key, lock, moment, nanos(Number(value) * (name === 'EXPIRE' ? 1_000 : 1)));
-    } else if (token !== undefined && (name === 'DELEX' || name === 'DELIFEQ')) this.#deleteIf(database + key, token, moment);
-    else if (name === 'DEL' || name === 'UNLINK' || (name === 'DELEX' && words.length === 1))
+    } else if (name === 'SETNX') {
+      this.#grant(database + key, { who: client, token: value, until: NEVER }, moment);
+    } else if (name === 'EXPIRE' || name === 'PEXPIRE') {
+      if (lock) {
+        this.#extend(
+          database + key,
+          lock,
+          moment,
+          nanos(Number(value) * (name === 'EXPIRE' ? 1_000 : 1)),
+        );
+      }
+    } else if (token !== undefined && (name === 'DELEX' || name === 'DELIFEQ')) {
+      this.#deleteIf(database + key, token, moment);
+    } else if (name === 'DEL' || name === 'UNLINK' || (name === 'DELEX' && words.length === 1)) {
       for (const each of words) this.#delete(database + each, client, moment);
-    else if (/^(?:EVAL|EVALSHA|FCALL)$/.test(name)) {
+    } else if (/^(?:EVAL|EVALSHA|FCALL)$/.test(name)) {
       const count = Number(value);
-      const [keys, tokens] = [words.slice(2, 2 + count).map((each) => database + each), words.slice(2 + count)];
-      this.#script = { client, moment, keys: keys.length > 0 || third === '' ? keys : [], tokens, commands: [] };
-    } else if (/^(?:FLUSH(?:ALL|DB)|SWAPDB)$/.test(name)) for (const each of this.#locks.keys()) this.#output.unknown(each, moment.line);
-    else if (!READS.has(name))
-      for (const each of words.slice(0, /^(?:MSET|RENAME|COPY)/.test(name) ? undefined : 1))
+      const [keys, tokens] = [
+        words.slice(2, 2 + count).map((each) => database + each),
+        words.slice(2 + count),
+      ];
+      this.#script = {
+        client,
+        moment,
+        keys: keys.length > 0 || third === '' ? keys : [],
+        tokens,
+        commands: [],
+      };
+    } else if (/^(?:FLUSH(?:ALL|DB)|SWAPDB)$/.test(name)) {
+      for (const each of this.#locks.keys()) this.#output.unknown(each, moment.line);
+    } else if (!READS.has(name)) {
+      for (const each of words.slice(0, /^(?:MSET|RENAME|COPY)/.test(name) ? undefined : 1)) {
         if (this.#locks.has(database + each)) this.#output.unknown(database + each, moment.line);
+      }
+    }
   }
 
   /** `SET … IFEQ` and `SET … XX` change nothing once the key has expired or has another token. */
@@ -116,10 +158,15 @@ export class MonitorLogReader implements LineReader {
     const lock = this.#locks.get(key);
     if (lock?.token !== token || lock.until <= moment.at) return;
     lock.token = next;
-    if (!options.includes('KEEPTTL')) this.#extend(key, lock, moment, leaseEnd(options, moment.at) - moment.at);
+    if (!options.includes('KEEPTTL')) {
+      this.#extend(key, lock, moment, leaseEnd(options, moment.at) - moment.at);
+    }
   }
 
-  /** A release by token. It ends the work of that token's holder, whether or not the key is still its own. */
+  /**
+   * A release by token. It ends the work of that token's holder, whether or not the key is still
+   * its own.
+   */
   #deleteIf(key: string, token: string, moment: LogMoment): void {
     const lock = this.#locks.get(key);
     if (lock?.token === token) {
@@ -140,11 +187,19 @@ export class MonitorLogReader implements LineReader {
       if (current.who !== lock.who) return;
       // It asks again, so it had not got the lock: somebody had it since before the first line.
       this.#tell('undo', key, current.who, moment);
-    } else if (current) this.#lose(key, current);
+    } else if (current) {
+      this.#lose(key, current);
+    }
     // A new attempt shows that the earlier work is over, and not that it lasted until now.
     this.#forget(key, ({ who }) => who === lock.who, moment, 'abandon');
     this.#locks.set(key, lock);
-    this.#output.add({ type: 'enter', who: lock.who, key, ...moment, ...(lock.until !== NEVER && { until: lock.until }) });
+    this.#output.add({
+      type: 'enter',
+      who: lock.who,
+      key,
+      ...moment,
+      ...(lock.until !== NEVER && { until: lock.until }),
+    });
   }
 
   #extend(key: string, lock: Lock, moment: LogMoment, lease: Nanos): void {
@@ -156,8 +211,9 @@ export class MonitorLogReader implements LineReader {
   #delete(key: string, client: string, moment: LogMoment): void {
     const lock = this.#locks.get(key);
     this.#locks.delete(key);
-    if (lock?.who === client) this.#tell('exit', key, client, moment);
-    else {
+    if (lock?.who === client) {
+      this.#tell('exit', key, client, moment);
+    } else {
       if (lock) this.#lose(key, lock);
       this.#forget(key, ({ who }) => who === client, moment);
     }
@@ -166,9 +222,12 @@ export class MonitorLogReader implements LineReader {
   #conclude(script: Script, key: string): void {
     const { client, moment, tokens, commands } = script;
     const all = commands.filter(([, name]) => name !== undefined && key.endsWith(name));
-    const did = (...names: readonly string[]): readonly string[] | undefined => all.find(([name = '']) => names.includes(name));
+    const did = (...names: readonly string[]): readonly string[] | undefined =>
+      all.find(([name = '']) => names.includes(name));
     const lock = this.#locks.get(key);
-    if (lock && all.some(([name = '']) => !IN_SCRIPTS.has(name))) this.#output.unknown(key, moment.line);
+    if (lock && all.some(([name = '']) => !IN_SCRIPTS.has(name))) {
+      this.#output.unknown(key, moment.line);
+    }
     const isOwn = lock !== undefined && tokens.includes(lock.token);
     const [, , field = '', by = '1'] = did('HINCRBY', 'HSET') ?? [];
     if (did('DEL', 'UNLINK')) {
@@ -176,15 +235,29 @@ export class MonitorLogReader implements LineReader {
     } else if (did('SET')) {
       const [, , token = '', ...options] = did('SET') ?? [];
       const until = leaseEnd(options, moment.at);
-      if (!isOwn) this.#grant(key, { who: client, token, until }, moment);
-      else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) this.#extend(key, lock, moment, until - moment.at);
+      if (!isOwn) {
+        this.#grant(key, { who: client, token, until }, moment);
+      } else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) {
+        this.#extend(key, lock, moment, until - moment.at);
+      }
     } else if (field !== '' && by === '1' && (!lock || lock.until <= moment.at)) {
       const [, , lease] = did('PEXPIRE') ?? [];
-      this.#grant(key, { who: field, token: field, until: lease === undefined ? NEVER : moment.at + nanos(Number(lease)) }, moment);
+      this.#grant(
+        key,
+        {
+          who: field,
+          token: field,
+          until: lease === undefined ? NEVER : moment.at + nanos(Number(lease)),
+        },
+        moment,
+      );
     } else if (lock && isOwn && did('PEXPIRE', 'EXPIRE')) {
       const [name, , lease] = did('PEXPIRE', 'EXPIRE') ?? [];
       this.#extend(key, lock, moment, nanos(Number(lease) * (name === 'EXPIRE' ? 1_000 : 1)));
-    } else this.#forget(key, ({ token }) => tokens.includes(token), moment); // a release that came too late
+    } else {
+      // a release that came too late
+      this.#forget(key, ({ token }) => tokens.includes(token), moment);
+    }
   }
 
   /** A script has deleted the key. `hasCompared`: it read the token first. */
@@ -192,12 +265,15 @@ export class MonitorLogReader implements LineReader {
     const isReleased = ({ token }: Lock): boolean => tokens.includes(token);
     const lock = this.#locks.get(key);
     this.#locks.delete(key);
-    if (lock && isReleased(lock)) this.#tell('exit', key, lock.who, moment);
-    else if (lock && hasCompared && !this.#former.get(key)?.some(isReleased)) {
+    if (lock && isReleased(lock)) {
+      this.#tell('exit', key, lock.who, moment);
+    } else if (lock && hasCompared && !this.#former.get(key)?.some(isReleased)) {
       // The key had another token, so the presumed grant was a refusal.
       this.#tell('undo', key, lock.who, moment);
       this.#tell('exit', key, client, moment);
-    } else if (lock) this.#lose(key, lock);
+    } else if (lock) {
+      this.#lose(key, lock);
+    }
     this.#forget(key, isReleased, moment);
   }
 
@@ -205,7 +281,12 @@ export class MonitorLogReader implements LineReader {
     this.#former.set(key, [...(this.#former.get(key) ?? []), lock]);
   }
 
-  #forget(key: string, which: (lock: Lock) => boolean, moment: LogMoment, type: 'left' | 'abandon' = 'left'): void {
+  #forget(
+    key: string,
+    which: (lock: Lock) => boolean,
+    moment: LogMoment,
+    type: 'left' | 'abandon' = 'left',
+  ): void {
     const former = this.#former.get(key) ?? [];
     for (const lock of former.filter(which)) this.#tell(type, key, lock.who, moment);
     const others = former.filter((lock) => !which(lock));
@@ -213,7 +294,12 @@ export class MonitorLogReader implements LineReader {
     else this.#former.delete(key);
   }
 
-  #tell(type: 'exit' | 'left' | 'undo' | 'abandon', key: string, who: string, moment: LogMoment): void {
+  #tell(
+    type: 'exit' | 'left' | 'undo' | 'abandon',
+    key: string,
+    who: string,
+    moment: LogMoment,
+  ): void {
     this.#output.add({ type, who, key, ...moment });
   }
 }
@@ -222,5 +308,7 @@ export class MonitorLogReader implements LineReader {
 const leaseEnd = (options: readonly string[], at: Nanos): Nanos => {
   const place = options.findIndex((option) => /^(?:PX|EX)$/i.test(option));
   if (place === -1) return NEVER;
-  return at + nanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1));
+  return (
+    at + nanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1))
+  );
 };

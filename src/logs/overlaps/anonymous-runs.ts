@@ -9,7 +9,8 @@ export class AnonymousRuns {
   #announces = false;
 
   /**
-   * An exit ends the newest run. A run whose exit is missing then stays open, and does not seem to overlap with all later ones.
+   * An exit ends the newest run. A run whose exit is missing then stays open, and does not seem to
+   * overlap with all later ones.
    * @returns undefined for a line that does not count
    */
   nameOf(type: LogEventType, key: string): string | undefined {
@@ -24,7 +25,9 @@ export class AnonymousRuns {
     // A job that failed may log its end as well.
     if (type === 'exit' && open.length === 0 && this.#failed.delete(key)) return undefined;
     if (type === 'failed') this.#failed.add(key);
-    const ends = type === 'failed' || (this.#announces ? type === 'releasing' : type === 'exit' || type === 'left');
+    const ends =
+      type === 'failed' ||
+      (this.#announces ? type === 'releasing' : type === 'exit' || type === 'left');
     if (!ends && (type === 'exit' || type === 'left')) return undefined;
     const name = (ends ? open.pop() : open.at(-1)) ?? 'an earlier run';
     if (open.length === 0) this.#open.delete(key);

@@ -1,4 +1,7 @@
-/** Finds out whether two workers wanted the same lock. A refusal or a follower's line shows that as well as a hold. */
+/**
+ * Finds out whether two workers wanted the same lock. A refusal or a follower's line shows that as
+ * well as a hold.
+ */
 export class LoggedContenders {
   /** By lock: the first worker with a line about it. */
   readonly #firstOf = new Map<string, string>();
@@ -16,6 +19,8 @@ export class LoggedContenders {
 
   /** A worker that never names a lock may have wanted any. */
   get haveRivals(): boolean {
-    return this.#isShared || (this.#namesLock.size > 1 && [...this.#namesLock.values()].includes(false));
+    return (
+      this.#isShared || (this.#namesLock.size > 1 && [...this.#namesLock.values()].includes(false))
+    );
   }
 }

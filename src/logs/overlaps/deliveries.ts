@@ -1,4 +1,7 @@
-/** Finds a job that was handed out again without having failed. Only its results show whether it also ran twice. */
+/**
+ * Finds a job that was handed out again without having failed. Only its results show whether it
+ * also ran twice.
+ */
 import type { LogEventType } from '../events/event-columns.ts';
 import type { LogLine } from '../time/chronology.ts';
 
@@ -21,7 +24,9 @@ export class Deliveries {
 
   /** The last two deliveries of the first such job. */
   get repeated(): readonly LogLine[] | undefined {
-    for (const { lines, failures } of this.#jobs.values()) if (lines.length > failures + 1) return lines.slice(-2);
+    for (const { lines, failures } of this.#jobs.values()) {
+      if (lines.length > failures + 1) return lines.slice(-2);
+    }
     return undefined;
   }
 }

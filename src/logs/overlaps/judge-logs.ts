@@ -6,7 +6,12 @@ import { type Nanos, nanos } from '../../model/time.ts';
 import { mergeEvents } from '../events/merge.ts';
 import { LATE } from '../events/time-order.ts';
 import type { LogFile } from '../files/log-files.ts';
-import { LogEvents, type LogStream, type LogSummary, type ReadOptions } from '../reading/log-events.ts';
+import {
+  LogEvents,
+  type LogStream,
+  type LogSummary,
+  type ReadOptions,
+} from '../reading/log-events.ts';
 import { type LogReading, type ReadingOptions, readingsOf } from '../reading/log-reading.ts';
 import { canStartThreads, ThreadedLog } from '../reading/threaded-log.ts';
 import { isContested } from '../sources/log-source.ts';
@@ -23,7 +28,10 @@ import { RepeatFinder } from './repeat-finder.ts';
 export const NTP_ERROR: Nanos = nanos(50);
 
 export interface JudgeLogsOptions extends ReadingOptions {
-  /** By how much the clocks behind the logs may differ. Default: 50 ms, and none for a history that one clock has timed. */
+  /**
+   * By how much the clocks behind the logs may differ. Default: 50 ms, and none for a history that
+   * one clock has timed.
+   */
   readonly clockError?: Nanos;
   /** Work is to be done only once in each of these. */
   readonly oncePer?: Period;
@@ -44,13 +52,21 @@ export interface SomeNames {
 /** Why nothing can be said of the order of the lines of these logs. */
 export type Disorder =
   | { readonly why: 'untimed-logs'; readonly logs: readonly string[] }
-  | { readonly why: 'incomparable-logs'; readonly logs: readonly string[]; readonly epochs: readonly Epoch[] }
+  | {
+      readonly why: 'incomparable-logs';
+      readonly logs: readonly string[];
+      readonly epochs: readonly Epoch[];
+    }
   | { readonly why: 'unresolved-zones'; readonly zones: readonly string[] }
   | { readonly why: 'unread-dates'; readonly dates: readonly string[] }
   | { readonly why: 'pasted' }
   | { readonly why: 'untimed-line'; readonly lines: readonly [untimed: LogLine, timed: LogLine] }
   /** The times count from an unknown origin, and do not agree with the order of the lines. */
-  | { readonly why: 'backwards'; readonly lines: readonly [older: LogLine, newer: LogLine]; readonly by: Nanos };
+  | {
+      readonly why: 'backwards';
+      readonly lines: readonly [older: LogLine, newer: LogLine];
+      readonly by: Nanos;
+    };
 
 export interface JudgedLogs {
   readonly logs: readonly (LogSummary & { readonly name: string; readonly reading: LogReading })[];
@@ -61,13 +77,19 @@ export interface JudgedLogs {
   readonly disorder?: Disorder;
   /** How many may be inside at once. */
   readonly permits: number;
-  /** Lines that may be lock events and were not read, of workers of which nothing else was read either. */
+  /**
+   * Lines that may be lock events and were not read, of workers of which nothing else was read
+   * either.
+   */
   readonly missed: readonly LogLine[];
   /** The first and the last lock event. */
   readonly span?: readonly [LogLine, LogLine];
   readonly workers: SomeNames;
   readonly keys: SomeNames;
-  /** Whether two workers wanted the same lock. Known only for a source's lock or election, where the losers log too. */
+  /**
+   * Whether two workers wanted the same lock. Known only for a source's lock or election, where the
+   * losers log too.
+   */
   readonly haveRivals?: boolean;
   /** Two deliveries of one job, with no failure to explain the second. */
   readonly redelivery?: readonly LogLine[];
@@ -81,49 +103,99 @@ const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
   const [reading] = readings;
   if (!reading || readings.length > 1) return 'at';
   if (reading.format === 'operations') return 'at';
-  return reading.format !== 'records' || reading.epoch === undefined || reading.epoch === 'unknown' ? 'line' : 'at';
+  return reading.format !== 'records' || reading.epoch === undefined || reading.epoch === 'unknown'
+    ? 'line'
+    : 'at';
 };
 
 const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
   const used = all.filter(({ matched }) => matched > 0);
   const logs = used.map(({ name }) => name);
-  if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) return { why: 'untimed-logs', logs };
+  if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) {
+    return { why: 'untimed-logs', logs };
+  }
   if (used.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
-  const zones = new Set(used.flatMap(({ reading, otherZone }) => [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? [])));
-  if (zones.size > 1) return { why: 'unresolved-zones', zones: [...zones].filter((zone) => zone !== '') };
-  const isOneClock = used.length === 1 || used.every(({ reading }) => reading.format === 'operations');
-  const epochs = [...new Set(used.flatMap(({ reading, otherEpoch }) => [reading.epoch, otherEpoch].flatMap((epoch) => epoch ?? [])))];
-  if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) return { why: 'incomparable-logs', logs, epochs };
+  const zones = new Set(
+    used.flatMap(({ reading, otherZone }) =>
+      [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? []),
+    ),
+  );
+  if (zones.size > 1) {
+    return { why: 'unresolved-zones', zones: [...zones].filter((zone) => zone !== '') };
+  }
+  const isOneClock =
+    used.length === 1 || used.every(({ reading }) => reading.format === 'operations');
+  const epochs = [
+    ...new Set(
+      used.flatMap(({ reading, otherEpoch }) =>
+        [reading.epoch, otherEpoch].flatMap((epoch) => epoch ?? []),
+      ),
+    ),
+  ];
+  if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) {
+    return { why: 'incomparable-logs', logs, epochs };
+  }
   const dates = [...new Set(used.flatMap(({ reading }) => reading.unreadDates))];
   return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(all);
 };
 
 /** @throws UsageError if a log of locks has no dates: nobody could tell its days */
-const checkDates = (sources: readonly LogFile[], readings: readonly LogReading[], { words }: Period): void => {
+const checkDates = (
+  sources: readonly LogFile[],
+  readings: readonly LogReading[],
+  { words }: Period,
+): void => {
   const yearless = readings.findIndex(({ epoch }) => epoch === 'yearless');
-  if (words === 'week' && yearless !== -1)
-    throw new UsageError(`--once-per 1w: the dates of ${sources[yearless]?.name} have no year, and so no weekday`, { hint: 'Try 1d.' });
-  const undated = readings.findIndex(({ roles, epoch }) => roles.length > 0 && (epoch === undefined || epoch === 'unknown'));
-  if (undated !== -1)
+  if (words === 'week' && yearless !== -1) {
+    throw new UsageError(
+      `--once-per 1w: the dates of ${sources[yearless]?.name} have no year, and so no weekday`,
+      { hint: 'Try 1d.' },
+    );
+  }
+  const undated = readings.findIndex(
+    ({ roles, epoch }) => roles.length > 0 && (epoch === undefined || epoch === 'unknown'),
+  );
+  if (undated !== -1) {
     throw new UsageError(`--once-per: the lines of ${sources[undated]?.name} have no date`, {
       hint: 'Add the time to each line, such as "at":"2026-12-24T03:14:07Z".',
     });
+  }
 };
 
 /** @throws UsageError if an option does not fit, or if a log is too long to be put in order */
-export const judgeLogs = async (sources: readonly LogFile[], options: JudgeLogsOptions): Promise<JudgedLogs> => {
+export const judgeLogs = async (
+  sources: readonly LogFile[],
+  options: JudgeLogsOptions,
+): Promise<JudgedLogs> => {
   const readings = await readingsOf(sources, options, options.oncePer !== undefined);
   if (options.oncePer) checkDates(sources, readings, options.oncePer);
   const judged = await judgeBy(orderOf(readings), sources, readings, options);
-  const disorder = judged.disorder ?? (await contradiction(judged, () => judgeBy('at', sources, readings, options)));
+  const disorder =
+    judged.disorder ??
+    (await contradiction(judged, () => judgeBy('at', sources, readings, options)));
   return { ...judged, ...(disorder && { disorder }) };
 };
 
-/** Uptimes may be those of two machines whose logs were put together. Then lines and times tell different stories. */
-const contradiction = async (judged: JudgedLogs, judgeByTime: () => Promise<JudgedLogs>): Promise<Disorder | undefined> => {
+/**
+ * Uptimes may be those of two machines whose logs were put together. Then lines and times tell
+ * different stories.
+ */
+const contradiction = async (
+  judged: JudgedLogs,
+  judgeByTime: () => Promise<JudgedLogs>,
+): Promise<Disorder | undefined> => {
   const [{ backwards, reading } = {}] = judged.logs;
-  if (judged.chronology.by === 'at' || reading?.format !== 'records' || reading.epoch !== 'unknown' || !backwards) return undefined;
-  const lines = [backwards.line, backwards.predecessor].map((line): LogLine => ({ log: 0, line, at: 0 })) as [LogLine, LogLine];
+  if (
+    judged.chronology.by === 'at' ||
+    reading?.format !== 'records' ||
+    reading.epoch !== 'unknown' ||
+    !backwards
+  ) {
+    return undefined;
+  }
+  const lines = [backwards.line, backwards.predecessor].map(
+    (line): LogLine => ({ log: 0, line, at: 0 }),
+  ) as [LogLine, LogLine];
   if (backwards.by >= LATE) return { why: 'backwards', lines, by: backwards.by };
   const { finder } = judged.finder.overlapCount > 0 ? judged : await judgeByTime();
   const hasMet = finder !== judged.finder && (finder.overlapCount > 0 || finder.doubts.length > 0);
@@ -161,7 +233,9 @@ const judgeBy = async (
   const finder = new OverlapFinder({
     chronology,
     hasNames: readings.some(({ roles }) => roles.some(({ key }) => key !== undefined)),
-    contractOf: (key) => ({ permits: Math.max(permits, ...events.map((log) => log.facts.permits.get(key) ?? 1)) }),
+    contractOf: (key) => ({
+      permits: Math.max(permits, ...events.map((log) => log.facts.permits.get(key) ?? 1)),
+    }),
     ...(ttl !== undefined && { ttl }),
   });
   const hasResults = readings[0]?.wording.sources.some(({ logsResults }) => logsResults);
@@ -170,7 +244,9 @@ const judgeBy = async (
   const deliveries = period === EVER && options.key === undefined ? new Deliveries() : undefined;
   const [workers, keys] = [new NameList(), new NameList()];
   const runs = options.who === '' ? new AnonymousRuns() : undefined;
-  const contenders = readings[0]?.wording.sources.some(isContested) ? new LoggedContenders() : undefined;
+  const contenders = readings[0]?.wording.sources.some(isContested)
+    ? new LoggedContenders()
+    : undefined;
   const span: { first?: LogLine; last?: LogLine } = {};
   await mergeEvents(
     events.map((log) => log.batches()),
@@ -225,8 +301,13 @@ const judgeBy = async (
 /** Smaller logs are read before a thread has started. */
 const WORTH_A_THREAD = 32 << 20;
 
-const streamsOf = (sources: readonly LogFile[], readings: readonly LogReading[], options: ReadOptions): LogStream[] => {
-  const isLarge = canStartThreads() && sources.filter(({ bytes }) => bytes > WORTH_A_THREAD).length > 1;
+const streamsOf = (
+  sources: readonly LogFile[],
+  readings: readonly LogReading[],
+  options: ReadOptions,
+): LogStream[] => {
+  const isLarge =
+    canStartThreads() && sources.filter(({ bytes }) => bytes > WORTH_A_THREAD).length > 1;
   return sources.map((source, log) => {
     const reading = readings[log] as LogReading;
     const { path, name, bytes } = source;
@@ -237,8 +318,8 @@ const streamsOf = (sources: readonly LogFile[], readings: readonly LogReading[],
 };
 
 const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
-  for (const [log, { untimed, timed }] of logs.entries())
-    if (untimed !== undefined && timed !== undefined)
+  for (const [log, { untimed, timed }] of logs.entries()) {
+    if (untimed !== undefined && timed !== undefined) {
       return {
         why: 'untimed-line',
         lines: [
@@ -246,6 +327,8 @@ const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
           { log, line: timed, at: 0 },
         ],
       };
+    }
+  }
   return undefined;
 };
 
@@ -266,7 +349,13 @@ class NameList {
   }
 
   get names(): SomeNames {
-    const all = [...this.#names].toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }));
-    return { first: all.slice(0, 100), count: Math.min(all.length, COUNTED), isCut: all.length > COUNTED };
+    const all = [...this.#names].toSorted((one, other) =>
+      one.localeCompare(other, 'en', { numeric: true }),
+    );
+    return {
+      first: all.slice(0, 100),
+      count: Math.min(all.length, COUNTED),
+      isCut: all.length > COUNTED,
+    };
   }
 }

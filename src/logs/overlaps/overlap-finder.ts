@@ -1,6 +1,6 @@
 /**
- * Finds holds of one lock that overlapped. It takes events in the order of their lines or times, and remembers only who is inside, so that memory
- * does not grow with the length of a log.
+ * Finds holds of one lock that overlapped. It takes events in the order of their lines or times,
+ * and remembers only who is inside, so that memory does not grow with the length of a log.
  */
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -32,12 +32,22 @@ export interface LoggedOverlap {
 }
 
 /**
- * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times are too coarse. `no-exit`: the log does not say when the earlier
- * one left. `twice`: a worker entered twice without leaving. `no-enter`: a worker left that had not entered.
- * `unnamed`: a hold without the name of its lock met one with a name. `vague`: two lines in other words may be a hold that met another.
- * `unseen`: a worker that had not entered renewed or lost a lock that another had.
+ * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times
+ * are too coarse. `no-exit`: the log does not say when the earlier one left. `twice`: a worker
+ * entered twice without leaving. `no-enter`: a worker left that had not entered. `unnamed`: a hold
+ * without the name of its lock met one with a name. `vague`: two lines in other words may be a hold
+ * that met another. `unseen`: a worker that had not entered renewed or lost a lock that another
+ * had.
  */
-export type DoubtKind = 'close' | 'coarse' | 'no-exit' | 'twice' | 'no-enter' | 'unnamed' | 'vague' | 'unseen';
+export type DoubtKind =
+  | 'close'
+  | 'coarse'
+  | 'no-exit'
+  | 'twice'
+  | 'no-enter'
+  | 'unnamed'
+  | 'vague'
+  | 'unseen';
 
 export interface Doubt {
   readonly kind: DoubtKind;
@@ -82,7 +92,9 @@ interface KeyState {
   latest: OpenHold | undefined;
   /** By worker: the value of `enters` when it last left. */
   readonly entersAtExit: Map<string, number>;
-  /** Workers whose last line announced a release. The next holder may enter before they confirm it. */
+  /**
+   * Workers whose last line announced a release. The next holder may enter before they confirm it.
+   */
   releasing: Set<string> | undefined;
   /** A job failed since the last entry. */
   hasFailed: boolean;
@@ -112,7 +124,10 @@ export class OverlapFinder {
   readonly #doubts = new Map<DoubtKind, Doubt>();
   readonly overlaps: LoggedOverlap[] = [];
   readonly #drawn: OpenHold[] = [];
-  /** The open holds of all locks. Kept only once a line lacks the name of its lock, so that other logs do not pay for it. */
+  /**
+   * The open holds of all locks. Kept only once a line lacks the name of its lock, so that other
+   * logs do not pay for it.
+   */
   #allOpen: Set<OpenHold> | undefined;
   #vague: VagueHolds | undefined;
   #drawnAfter = 0;
@@ -124,7 +139,9 @@ export class OverlapFinder {
   longest: LoggedOverlap | undefined;
   closest: Handover | undefined;
   holds = 0;
-  /** Two workers have had the same lock, one after the other or at once, and not both as readers. */
+  /**
+   * Two workers have had the same lock, one after the other or at once, and not both as readers.
+   */
   wasShared = false;
   hasReaders = false;
   /** The first lock that was taken again after an exit that was no failure. */
@@ -145,11 +162,20 @@ export class OverlapFinder {
   get excerpt(): readonly LoggedHold[] {
     const drawn = this.#drawn.filter(({ isUndone }) => !isUndone).map(logged);
     const isDrawn = new Set(drawn.map(({ enter }) => enter));
-    const others = new Map(this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)));
+    const others = new Map(
+      this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)),
+    );
     return [...drawn, ...[...others].flatMap(([enter, hold]) => (isDrawn.has(enter) ? [] : hold))];
   }
 
-  see(type: LogEventType, who: string, named: string, line: LogLine, until: Nanos, shared: boolean): void {
+  see(
+    type: LogEventType,
+    who: string,
+    named: string,
+    line: LogLine,
+    until: Nanos,
+    shared: boolean,
+  ): void {
     if (this.#keys.size > this.#mostKeys) this.#forgetIdleKeys();
     const taken = named === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
     const key = taken ?? named;
@@ -157,11 +183,17 @@ export class OverlapFinder {
     // A second line about the same grant, without the lock's name.
     if (type === 'enter' && taken !== undefined) return;
     if (type === 'failed') state.hasFailed = true;
-    if (type === 'enter') this.#enter(state, who, key, line, until, shared);
-    else if (type === 'exit' || type === 'left' || type === 'releasing') this.#exit(state, who, key, line, type);
-    else if (type === 'failed') this.#exit(state, who, key, line, 'releasing');
-    else if (type === 'holds' || type === 'inside') this.#stillHolds(state, { who, key, line }, type);
-    else this.#adjust(state, who, type, until);
+    if (type === 'enter') {
+      this.#enter(state, who, key, line, until, shared);
+    } else if (type === 'exit' || type === 'left' || type === 'releasing') {
+      this.#exit(state, who, key, line, type);
+    } else if (type === 'failed') {
+      this.#exit(state, who, key, line, 'releasing');
+    } else if (type === 'holds' || type === 'inside') {
+      this.#stillHolds(state, { who, key, line }, type);
+    } else {
+      this.#adjust(state, who, type, until);
+    }
   }
 
   /** `holds` proves a hold by itself, and `inside` only prolongs one. */
@@ -175,17 +207,22 @@ export class OverlapFinder {
     if (own) {
       own.seen = line;
       this.exits += 1;
-    } else if (type === 'holds') this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
-    else if (other && !state.entersAtExit.has(who)) this.#add('unseen', [{ who, key, exit: line }, logged(other)]);
+    } else if (type === 'holds') {
+      this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
+    } else if (other && !state.entersAtExit.has(who)) {
+      this.#add('unseen', [{ who, key, exit: line }, logged(other)]);
+    }
   }
 
   #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
     if (type === 'interrupt') this.#interrupt(who);
     const own = state.open.findLast((hold) => hold.who === who);
     if (!own) return;
-    if (type === 'extend') own.leaseEnd = until;
-    else if (type === 'abandon') this.#end(state, own);
-    else if (type === 'undo') {
+    if (type === 'extend') {
+      own.leaseEnd = until;
+    } else if (type === 'abandon') {
+      this.#end(state, own);
+    } else if (type === 'undo') {
       own.isUndone = true;
       this.holds -= 1;
       this.#end(state, own);
@@ -202,18 +239,23 @@ export class OverlapFinder {
   /** Call it after the last event. */
   end(): void {
     this.#doubtVagueHolds();
-    for (const state of this.#keys.values()) for (const hold of [...state.open]) this.#end(state, hold);
+    for (const state of this.#keys.values()) {
+      for (const hold of [...state.open]) this.#end(state, hold);
+    }
   }
 
   #forgetIdleKeys(): void {
     this.#doubtVagueHolds();
-    for (const [key, { open }] of this.#keys) if (open.length === 0) this.#keys.delete(key);
+    for (const [key, { open }] of this.#keys) {
+      if (open.length === 0) this.#keys.delete(key);
+    }
     this.#mostKeys = Math.max(KEYS_KEPT, 2 * this.#keys.size);
   }
 
   #doubtVagueHolds(): void {
-    for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? [])
+    for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? []) {
       if (this.#keys.has(key)) this.#add('vague', [vague, { who, key, enter }]);
+    }
     this.#vague?.meetings.clear();
   }
 
@@ -227,7 +269,9 @@ export class OverlapFinder {
   /** A hold without a name may be of any lock. */
   #trackUnnamed(hold: OpenHold, allOpen: Set<OpenHold>): void {
     const isUnnamed = hold.key === '';
-    const others = isUnnamed ? [...allOpen].filter(({ key }) => key !== '') : this.#stateOf('').open;
+    const others = isUnnamed
+      ? [...allOpen].filter(({ key }) => key !== '')
+      : this.#stateOf('').open;
     const other = others.find(({ who }) => who !== hold.who);
     if (other) this.#doubt('unnamed', isUnnamed ? [hold, other] : [other, hold]);
     allOpen.add(hold);
@@ -235,14 +279,27 @@ export class OverlapFinder {
 
   /** The same line stands in two logs, such as one of a worker and one of all. */
   #isRepeated(before: LogLine | undefined, line: LogLine): boolean {
-    return this.#chronology.by === 'at' && before !== undefined && before.log !== line.log && before.at === line.at;
+    return (
+      this.#chronology.by === 'at' &&
+      before !== undefined &&
+      before.log !== line.log &&
+      before.at === line.at
+    );
   }
 
-  #enter(state: KeyState, who: string, key: string, line: LogLine, until: Nanos, shared: boolean): void {
+  #enter(
+    state: KeyState,
+    who: string,
+    key: string,
+    line: LogLine,
+    until: Nanos,
+    shared: boolean,
+  ): void {
     const own = state.open.find((open) => open.who === who);
     if (this.#isRepeated(own?.enter, line)) return;
     const { ttl } = this.#options;
-    const leaseEnd = until === Number.POSITIVE_INFINITY && ttl !== undefined ? line.at + ttl : until;
+    const leaseEnd =
+      until === Number.POSITIVE_INFINITY && ttl !== undefined ? line.at + ttl : until;
     const hold: OpenHold = {
       who,
       key,
@@ -304,7 +361,13 @@ export class OverlapFinder {
     }
   }
 
-  #exit(state: KeyState, who: string, key: string, line: LogLine, type: 'exit' | 'left' | 'releasing'): void {
+  #exit(
+    state: KeyState,
+    who: string,
+    key: string,
+    line: LogLine,
+    type: 'exit' | 'left' | 'releasing',
+  ): void {
     this.exits += 1;
     const own = state.open.find((hold) => hold.who === who);
     if (!own && state.latest?.who === who && this.#isRepeated(state.latest.exit, line)) return;
@@ -321,14 +384,21 @@ export class OverlapFinder {
     state.entersAtExit.set(who, state.enters);
   }
 
-  /** Whether others were inside since this worker last left. A log may begin while one worker is inside, and not while two are. */
+  /**
+   * Whether others were inside since this worker last left. A log may begin while one worker is
+   * inside, and not while two are.
+   */
   #mayHaveMet({ open, enters, entersAtExit }: KeyState, who: string): boolean {
     const before = entersAtExit.get(who);
-    return open.length > 0 || enters > (before ?? 0) || (before === undefined && entersAtExit.size > 0);
+    return (
+      open.length > 0 || enters > (before ?? 0) || (before === undefined && entersAtExit.size > 0)
+    );
   }
 
   #interrupt(who: string): void {
-    for (const state of this.#keys.values()) for (const hold of state.open.filter((open) => open.who === who)) this.#end(state, hold);
+    for (const state of this.#keys.values()) {
+      for (const hold of state.open.filter((open) => open.who === who)) this.#end(state, hold);
+    }
   }
 
   #end(state: KeyState, hold: OpenHold): void {
@@ -347,11 +417,16 @@ export class OverlapFinder {
     const contract = this.#options.contractOf(later.key);
     const real = others.filter(({ isUndone }) => !isUndone);
     const certain = real.filter(
-      (other) => this.#chronology.isBefore(later.enter, other.seen) && this.#chronology.isBefore(other.enter, later.seen),
+      (other) =>
+        this.#chronology.isBefore(later.enter, other.seen) &&
+        this.#chronology.isBefore(other.enter, later.seen),
     );
     if (blockersOf(contract, later, certain).length > 0) {
-      if (permitsFor(contract, later) === 1) for (const other of certain) this.#addOverlap([other, later]);
-      else this.#addOverlap([...certain, later]);
+      if (permitsFor(contract, later) === 1) {
+        for (const other of certain) this.#addOverlap([other, later]);
+      } else {
+        this.#addOverlap([...certain, later]);
+      }
       return;
     }
     if (blockersOf(contract, later, real).length === 0) return;
@@ -370,7 +445,9 @@ export class OverlapFinder {
     this.overlapCount += 1;
     if (overlap.isOverrun) this.overrunCount += 1;
     if (this.overlaps.length < OVERLAPS_KEPT) this.overlaps.push(overlap);
-    if (!this.longest || overlap.to - overlap.from > this.longest.to - this.longest.from) this.longest = overlap;
+    if (!this.longest || overlap.to - overlap.from > this.longest.to - this.longest.from) {
+      this.longest = overlap;
+    }
   }
 
   #doubt(kind: DoubtKind, holds: readonly OpenHold[]): void {
@@ -387,7 +464,14 @@ export class OverlapFinder {
   #stateOf(key: string): KeyState {
     const known = this.#keys.get(key);
     if (known) return known;
-    const state: KeyState = { open: [], enters: 0, latest: undefined, entersAtExit: new Map(), releasing: undefined, hasFailed: false };
+    const state: KeyState = {
+      open: [],
+      enters: 0,
+      latest: undefined,
+      entersAtExit: new Map(),
+      releasing: undefined,
+      hasFailed: false,
+    };
     this.#keys.set(key, state);
     return state;
   }

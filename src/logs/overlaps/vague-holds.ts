@@ -1,6 +1,6 @@
 /**
- * Pairs lines that name a lock in other words than its events do, such as `took orders` and `freed orders`. Such a pair proves no overlap. It
- * prevents a pass if it would be one.
+ * Pairs lines that name a lock in other words than its events do, such as `took orders` and
+ * `freed orders`. Such a pair proves no overlap. It prevents a pass if it would be one.
  */
 import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
@@ -19,18 +19,25 @@ const [KEYS_KEPT, WORKERS_KEPT] = [10_000, 100];
 export class VagueHolds {
   readonly #contractOf: (key: string) => Contract;
   #open = new Map<string, { readonly entry: Entry; met?: Entry | undefined }[]>();
-  /** By name: the first pair that met another holder. The name may turn out not to be that of a lock. */
+  /**
+   * By name: the first pair that met another holder. The name may turn out not to be that of a
+   * lock.
+   */
   readonly meetings = new Map<string, Meeting>();
 
   constructor(contractOf: (key: string) => Contract) {
     this.#contractOf = contractOf;
   }
 
-  /** `holders`: the workers that certainly have this lock. Their vague lines describe their work. */
+  /**
+   * `holders`: the workers that certainly have this lock. Their vague lines describe their work.
+   */
   enter(entry: Entry, holders: readonly Entry[]): void {
     const { who, key } = entry;
     const open = this.#open.get(key) ?? [];
-    if (holders.some((hold) => hold.who === who) || open.some((hold) => hold.entry.who === who)) return;
+    if (holders.some((hold) => hold.who === who) || open.some((hold) => hold.entry.who === who)) {
+      return;
+    }
     if (this.#open.size >= 2 * KEYS_KEPT) this.#open = new Map([...this.#open].slice(KEYS_KEPT));
     this.#open.set(key, [...open.slice(-WORKERS_KEPT), { entry }]);
     this.#meet(key, holders);
@@ -44,14 +51,18 @@ export class VagueHolds {
 
   exit(who: string, key: string, exit: LogLine): void {
     const own = this.#take(who, key);
-    if (own?.met && !this.meetings.has(key)) this.meetings.set(key, [{ ...own.entry, exit }, own.met]);
+    if (own?.met && !this.meetings.has(key)) {
+      this.meetings.set(key, [{ ...own.entry, exit }, own.met]);
+    }
   }
 
   #meet(key: string, holders: readonly Entry[]): void {
     const open = this.#open.get(key);
     if (!open) return;
     const everyone = [...holders, ...open.map(({ entry }) => entry)];
-    for (const hold of open) hold.met ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
+    for (const hold of open) {
+      hold.met ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
+    }
   }
 
   #take(who: string, key: string) {

@@ -30,7 +30,9 @@ export const withAnswer = <Options extends JudgeLogsOptions>(
 
 /** Whether the answer changes the command that was run. */
 export const isNew = (answer: SuggestedOptions, options: JudgeLogsOptions): boolean =>
-  Object.entries(answer).some(([name, value]) => String(value) !== String(options[name as keyof SuggestedOptions]));
+  Object.entries(answer).some(
+    ([name, value]) => String(value) !== String(options[name as keyof SuggestedOptions]),
+  );
 
 /** @returns undefined if the options do not fit these logs */
 export const trial = async (
@@ -46,4 +48,7 @@ export const trial = async (
   }
 };
 
-export const ONE_LOCK: Suggestion = { conditions: ['all lines are about one lock or job'], answer: { key: '' } };
+export const ONE_LOCK: Suggestion = {
+  conditions: ['all lines are about one lock or job'],
+  answer: { key: '' },
+};

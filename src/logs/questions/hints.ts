@@ -1,4 +1,7 @@
-/** Words that suggest what a message means. They order the list and fill in a proposed command. They never decide a verdict. */
+/**
+ * Words that suggest what a message means. They order the list and fill in a proposed command. They
+ * never decide a verdict.
+ */
 import { wordsIn as latinWordsIn, wordSet } from '../wording/tokens.ts';
 
 const ENTER = wordSet(`
@@ -17,11 +20,16 @@ const NOT_DONE = wordSet(`
   not no cannot could couldn unable failed failure error trying try attempting attempt waiting wait acquiring skipping skipped skip already
   timeout timed retrying retry false`);
 /** Nothing has happened, or it has happened to another worker. */
-const UNDONE = new Set([...NOT_DONE, ...wordSet('another other new current will election candidate')]);
+const UNDONE = new Set([
+  ...NOT_DONE,
+  ...wordSet('another other new current will election candidate'),
+]);
 const LOCKS = wordSet(
   'lock locks locked unlocked mutex lease semaphore critical leader leading leadership master primary active elected election follower',
 );
-const WORK = wordSet('job jobs task tasks work cron scheduled run migration batch message processing');
+const WORK = wordSet(
+  'job jobs task tasks work cron scheduled run migration batch message processing',
+);
 /** Every copy of a program starts these at the same time. */
 const SERVICES = wordSet(
   'server application app service listening connection shutdown request scheduler controller manager consumer pool http',
@@ -35,11 +43,23 @@ const CHINESE: readonly (readonly [RegExp, string])[] = [
   [/锁/g, ' lock '],
 ];
 
-const wordsIn = (text: string): string[] => latinWordsIn(CHINESE.reduce((all, [words, english]) => all.replaceAll(words, english), text));
+const wordsIn = (text: string): string[] =>
+  latinWordsIn(CHINESE.reduce((all, [words, english]) => all.replaceAll(words, english), text));
 
-const ALL = new Set([...ENTER, ...EXIT, ...HOLDS, ...HOLDER, ...OTHER, ...UNDONE, 'lock', 'acquire', 'true']);
+const ALL = new Set([
+  ...ENTER,
+  ...EXIT,
+  ...HOLDS,
+  ...HOLDER,
+  ...OTHER,
+  ...UNDONE,
+  'lock',
+  'acquire',
+  'true',
+]);
 
-export const isHint = (word: string): boolean => wordsIn(word).length > 0 && wordsIn(word).every((one) => ALL.has(one));
+export const isHint = (word: string): boolean =>
+  wordsIn(word).length > 0 && wordsIn(word).every((one) => ALL.has(one));
 
 export interface Hints {
   readonly meaning?: 'enter' | 'exit' | 'holds';
@@ -51,20 +71,36 @@ export const isNotDone = ({ words }: Hints): boolean => words.some((word) => NOT
 
 const meaningOf = (words: readonly string[]): Hints['meaning'] => {
   const has = (set: ReadonlySet<string>): boolean => words.some((word) => set.has(word));
-  const [from = '', to = ''] = ['from', 'to'].map((word) => (words.includes(word) ? words[words.indexOf(word) + 1] : undefined));
+  const [from = '', to = ''] = ['from', 'to'].map((word) =>
+    words.includes(word) ? words[words.indexOf(word) + 1] : undefined,
+  );
   if (words.includes('longer') || (HOLDER.has(from) && OTHER.has(to))) return 'exit';
   if (HOLDER.has(to) && (OTHER.has(from) || from === 'candidate')) return 'enter';
   if (has(UNDONE)) return undefined;
   const first = words.find((word) => ENTER.has(word) || EXIT.has(word) || HOLDS.has(word)) ?? '';
   if (
     EXIT.has(first) ||
-    (has(OTHER) && !has(HOLDER) && !has(WORK) && words.some((word) => /^(?:bec[ao]m|enter|now|switch|transit)/.test(word)))
-  )
+    (has(OTHER) &&
+      !has(HOLDER) &&
+      !has(WORK) &&
+      words.some((word) => /^(?:bec[ao]m|enter|now|switch|transit)/.test(word)))
+  ) {
     return 'exit';
+  }
   if (has(OTHER) && has(HOLDER)) return undefined;
   if (HOLDS.has(first)) return has(LOCKS) ? 'holds' : undefined;
-  if (ENTER.has(first) || (has(HOLDER) && words.some((word) => /^(?:now|switch|transit)/.test(word)))) return 'enter';
-  if (words.includes('lock') && words.some((word) => /^(?:has|have|success(?:ful(?:ly)?)?)$/.test(word))) return 'enter';
+  if (
+    ENTER.has(first) ||
+    (has(HOLDER) && words.some((word) => /^(?:now|switch|transit)/.test(word)))
+  ) {
+    return 'enter';
+  }
+  if (
+    words.includes('lock') &&
+    words.some((word) => /^(?:has|have|success(?:ful(?:ly)?)?)$/.test(word))
+  ) {
+    return 'enter';
+  }
   return has(HOLDER) && words.includes('am') ? 'holds' : undefined;
 };
 
@@ -73,6 +109,13 @@ export const hintsIn = (text: string): Hints => {
   const words = wordsIn(text.replace(/(?<=\w \w+) \(.*/, ''));
   const has = (set: ReadonlySet<string>): boolean => words.some((word) => set.has(word));
   const meaning = meaningOf(words);
-  const topic = has(LOCKS) || (has(OTHER) && meaning === 'exit') ? 'lock' : has(WORK) ? 'work' : has(SERVICES) ? 'service' : undefined;
+  const topic =
+    has(LOCKS) || (has(OTHER) && meaning === 'exit')
+      ? 'lock'
+      : has(WORK)
+        ? 'work'
+        : has(SERVICES)
+          ? 'service'
+          : undefined;
   return { words, ...(meaning && { meaning }), ...(topic && { topic }) };
 };

@@ -27,7 +27,10 @@ export interface MessageShape {
 
 export interface Survey {
   readonly shapes: readonly MessageShape[];
-  /** Only the first `SURVEYED_LINES` of some log were looked at, or it has too many different messages. */
+  /**
+   * Only the first `SURVEYED_LINES` of some log were looked at, or it has too many different
+   * messages.
+   */
   readonly isPartial: boolean;
 }
 
@@ -38,26 +41,39 @@ const LEVEL =
   /^\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL|SEVERE|[DWE]|I(?=[,/:\]])|debug|info|warn|INF|WRN|ERR|DBG)\W*$/;
 const WORD = /^["(]?\p{L}[\p{L}'-]*[.,:;!")]*$/u;
 /** A separator, a thread, a logger or a place in the code. */
-const IN_HEADER = /^[-:|>]+$|\]:$|^[^[]*\]$|^\[|^[\w$]+(?:[.:]+[\w$]+)+:$|^\w+(?:\.\w+){2,}$|\.\w+:\d+|^\w+=/;
+const IN_HEADER =
+  /^[-:|>]+$|\]:$|^[^[]*\]$|^\[|^[\w$]+(?:[.:]+[\w$]+)+:$|^\w+(?:\.\w+){2,}$|\.\w+:\d+|^\w+=/;
 const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p{Script=Han}]+/gu;
 
 /** The words after the time, the level, the thread and the logger. */
 const messageWords = (text: string, time: string | undefined): string[] => {
   const place = time === undefined ? -1 : text.indexOf(time);
   const isLeading =
-    place !== -1 && (place < 40 || place + (time?.length ?? 0) < text.length / 2) && !/[a-z] [a-z]+ /.test(text.slice(0, place));
+    place !== -1 &&
+    (place < 40 || place + (time?.length ?? 0) < text.length / 2) &&
+    !/[a-z] [a-z]+ /.test(text.slice(0, place));
   const words = text.slice(isLeading ? place + (time?.length ?? 0) : 0).match(PART) ?? [];
-  const isWord = (at: number): boolean => WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
+  const isWord = (at: number): boolean =>
+    WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
   const pair = words.findIndex((word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'));
   const hint = words.findIndex((word, at) => isWord(at) && isHint(word));
-  const [found = words.findLastIndex((_, at) => isWord(at))] = [pair, hint].filter((at) => at !== -1).toSorted((one, other) => one - other);
+  const [found = words.findLastIndex((_, at) => isWord(at))] = [pair, hint]
+    .filter((at) => at !== -1)
+    .toSorted((one, other) => one - other);
   let first = Math.max(0, found);
-  while (first > 0 && !IN_HEADER.test(words[first - 1] ?? '') && !LEVEL.test(words[first - 1] ?? '')) first -= 1;
+  while (
+    first > 0 &&
+    !IN_HEADER.test(words[first - 1] ?? '') &&
+    !LEVEL.test(words[first - 1] ?? '')
+  ) {
+    first -= 1;
+  }
   return words.slice(first, first + MOST_PARTS);
 };
 
 const isVariable = (word: string): boolean =>
-  /[\d/@{}]/.test(word) || (/=|^["'[<].*["'\]>][.,:;]?$/.test(word) && !isHint(word.replace(/^\w+=/, '')));
+  /[\d/@{}]/.test(word) ||
+  (/=|^["'[<].*["'\]>][.,:;]?$/.test(word) && !isHint(word.replace(/^\w+=/, '')));
 
 interface Draft extends Omit<MessageShape, 'parts' | 'count'> {
   readonly parts: (string | Set<string>)[];
@@ -73,18 +89,26 @@ const merge = (into: Draft, parts: readonly MessagePart[], count: number): void 
     const own = into.parts[at] ?? '';
     if (own === part) continue;
     const values = typeof own === 'string' ? new Set([own]) : own;
-    for (const value of typeof part === 'string' ? [part] : part) if (values.size < MOST_VALUES) values.add(value);
+    for (const value of typeof part === 'string' ? [part] : part) {
+      if (values.size < MOST_VALUES) values.add(value);
+    }
     into.parts[at] = values;
   }
 };
 
-/** `Job import started` and `Job export started` are one message. `Job started` and `Job finished` are two. */
+/**
+ * `Job import started` and `Job export started` are one message. `Job started` and `Job finished`
+ * are two.
+ */
 const mergedAt = (drafts: readonly Draft[], at: number): Draft[] => {
   const groups = new Map<string, Draft>();
   for (const draft of drafts) {
     const part = draft.parts[at];
     const others = draft.parts.filter((one, place) => place !== at && typeof one === 'string');
-    const mayVary = part !== undefined && (typeof part !== 'string' || !isHint(part)) && others.some((one) => isHint(String(one)));
+    const mayVary =
+      part !== undefined &&
+      (typeof part !== 'string' || !isHint(part)) &&
+      others.some((one) => isHint(String(one)));
     const name = `${draft.change} ${draft.field} ${mayVary} ${nameOf(draft.parts, mayVary ? at : -1)}`;
     const known = groups.get(name);
     if (known) merge(known, draft.parts, draft.count);
@@ -99,16 +123,28 @@ const EVENT_FIELD = /(?:^|\.)(?:event|action|op|operation|type|status|state|phas
 const messagesOf = (record: LogRecord): { readonly text: string; readonly field?: string }[] => {
   const [text, textField] = [record[ADDED.text], record[ADDED.textField]];
   const events = Object.entries(record).flatMap(([field, value]) =>
-    !isAdded(field) && field !== textField && EVENT_FIELD.test(field) && WORD.test(value.replaceAll(/[._]/g, ''))
+    !isAdded(field) &&
+    field !== textField &&
+    EVENT_FIELD.test(field) &&
+    WORD.test(value.replaceAll(/[._]/g, ''))
       ? { text: value, field }
       : [],
   );
   return text === undefined
     ? events
-    : [{ text, ...(textField !== undefined && record[textField] === text && { field: textField }) }, ...events];
+    : [
+        {
+          text,
+          ...(textField !== undefined && record[textField] === text && { field: textField }),
+        },
+        ...events,
+      ];
 };
 
-export const surveyMessages = async (files: readonly LogFile[], readings: readonly LogReading[]): Promise<Survey> => {
+export const surveyMessages = async (
+  files: readonly LogFile[],
+  readings: readonly LogReading[],
+): Promise<Survey> => {
   const drafts = new Map<string, Draft>();
   let isPartial = false;
   const see = (record: LogRecord, { roles }: LogReading): void => {
@@ -120,21 +156,36 @@ export const surveyMessages = async (files: readonly LogFile[], readings: readon
       if (
         !parts.some((part) => typeof part === 'string' && /\p{L}/u.test(part)) ||
         (record[ADDED.textField] === undefined && headingIn(text, false) !== undefined)
-      )
+      ) {
         continue;
+      }
       const name = `${change} ${nameOf(parts)}`;
       const known = drafts.get(name);
       const isWhole = field !== undefined && words.join(' ') === text;
-      if (known) merge(known, parts, 1);
-      else if (drafts.size >= MOST_SHAPES) isPartial = true;
-      else drafts.set(name, { parts, count: 1, example: text, ...(isWhole && { field }), ...(change && { change }) });
+      if (known) {
+        merge(known, parts, 1);
+      } else if (drafts.size >= MOST_SHAPES) {
+        isPartial = true;
+      } else {
+        drafts.set(name, {
+          parts,
+          count: 1,
+          example: text,
+          ...(isWhole && { field }),
+          ...(change && { change }),
+        });
+      }
     }
   };
   for (const [log, file] of files.entries()) {
     const reading = readings[log];
     if (reading?.format !== 'records') continue;
     const { layout, wording } = reading;
-    const reader = entryReader(file, { layout, wording, times: new LogTimes(), mayBePlain: /\S/ }, (record) => see(record, reading));
+    const reader = entryReader(
+      file,
+      { layout, wording, times: new LogTimes(), mayBePlain: /\S/ },
+      (record) => see(record, reading),
+    );
     let count = 0;
     const lines = new LogLines(
       file.name,

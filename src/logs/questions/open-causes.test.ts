@@ -1,4 +1,7 @@
-/** Where logs allow two readings, the report names the cause, and proposes only commands that move on. */
+/**
+ * Where logs allow two readings, the report names the cause, and proposes only commands that move
+ * on.
+ */
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
 import { isoDate } from '../../model/time.ts';
@@ -6,7 +9,8 @@ import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
 import type { JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import { withAnswer } from './answers.ts';
 
-const timed = (...lines: readonly string[]): string[] => lines.map((line, step) => `${isoDate(NOON + 3_000 * step)} ${line}`);
+const timed = (...lines: readonly string[]): string[] =>
+  lines.map((line, step) => `${isoDate(NOON + 3_000 * step)} ${line}`);
 const suggestionsFor = async (logs: readonly string[][], options: JudgeLogsOptions = {}) => {
   const files = logs.map((log, index) => logFile(`${index}.log`, log.join('\n')));
   return (await examined(files, options)).question.suggestions;
@@ -45,19 +49,26 @@ it.each<[string, string[], JudgeLogsOptions]>([
 ])('says that two logs have the same %s, and how to count both', async (_, log, options) => {
   expect(await answerOn([log, log], options)).toMatch(/^3: The same lines stand in several logs/);
   const [first] = await suggestionsFor([log, log], options);
-  expect(await answerOn([log, log], withAnswer(options, first?.answer ?? {}))).toMatch(/^1: .*a\.log.* b\.log/);
+  expect(await answerOn([log, log], withAnswer(options, first?.answer ?? {}))).toMatch(
+    /^1: .*a\.log.* b\.log/,
+  );
 });
 
 describe('an exit that every worker also logs at its start', () => {
-  const logOf = (enter: string, exit: string): string[] => timed(`n1 ${exit}`, `n2 ${exit}`, `n2 ${enter}`, `n2 ${exit}`, `n1 ${enter}`);
+  const logOf = (enter: string, exit: string): string[] =>
+    timed(`n1 ${exit}`, `n2 ${exit}`, `n2 ${enter}`, `n2 ${exit}`, `n1 ${enter}`);
 
   it.each([
     ['election succeeded', 'following'],
     ['work begins', 'idle'],
   ])('is named as the cause, and the same command is not proposed: %s', async (enter, exit) => {
     const options = { enter, exit };
-    expect(await answerOn([logOf(enter, exit)], options)).toMatch(/^3: .*without the lock, as at their start/);
-    expect((await suggestionsFor([logOf(enter, exit)], options)).map(({ answer }) => answer)).not.toContainEqual({});
+    expect(await answerOn([logOf(enter, exit)], options)).toMatch(
+      /^3: .*without the lock, as at their start/,
+    );
+    expect(
+      (await suggestionsFor([logOf(enter, exit)], options)).map(({ answer }) => answer),
+    ).not.toContainEqual({});
   });
 
   it('does not make a periodic job of an election', async () => {

@@ -10,9 +10,13 @@ export const UNSTATED_PERIOD = 'PERIOD';
 
 const PERIODS = ['1d', '1h', '15m', '5m', '1m', '30s', '10s', '5s', '1s'];
 
-const periodWithin = (gap: Nanos): string => PERIODS.find((one) => parsePeriod(one).length <= 1.05 * millis(gap)) ?? '1s';
+const periodWithin = (gap: Nanos): string =>
+  PERIODS.find((one) => parsePeriod(one).length <= 1.05 * millis(gap)) ?? '1s';
 
-/** The longest period that the starts of each job allow. Of three starts, the longer pause may be the period. */
+/**
+ * The longest period that the starts of each job allow. Of three starts, the longer pause may be
+ * the period.
+ */
 export const likelyPeriod = (byMinute: RepeatFinder): string => {
   const gap = byMinute.interval ?? (byMinute.count === 0 ? byMinute.longestGap(2) : undefined);
   return gap === undefined ? '1m' : periodWithin(gap);
@@ -24,9 +28,14 @@ const gapInWords = (gap: Nanos): string => {
   return minutes < 120 ? `${Math.round(minutes)} min` : `${Math.round(minutes / 60)} h`;
 };
 
-/** The condition of a command with `UNSTATED_PERIOD`. It shows the gaps of the job whose starts are closest. */
+/**
+ * The condition of a command with `UNSTATED_PERIOD`. It shows the gaps of the job whose starts are
+ * closest.
+ */
 export const periodCondition = ({ tightest }: RepeatFinder): string => {
-  const gaps = tightest && `; ${tightest.key || 'the job'} began again after ${list(tightest.gaps.map((gap) => gapInWords(gap)))}`;
+  const gaps =
+    tightest &&
+    `; ${tightest.key || 'the job'} began again after ${list(tightest.gaps.map((gap) => gapInWords(gap)))}`;
   return `each job is due once in a ${UNSTATED_PERIOD} (write yours, such as 1d, 1h or 5m${gaps ?? ''})`;
 };
 
@@ -41,14 +50,22 @@ export interface Doubling {
   readonly hasRhythm: boolean;
 }
 
-/** Whether the gaps between a job's starts look like copies of one run. Starts at a steady pace do not, even around an outage. */
+/**
+ * Whether the gaps between a job's starts look like copies of one run. Starts at a steady pace do
+ * not, even around an outage.
+ */
 export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | undefined => {
   const sorted = gaps.toSorted((one, other) => one - other);
-  const pause = sorted.find((gap, at) => at > 0 && gap > SECOND && gap >= PAUSE * (sorted[at - 1] ?? 0));
-  const isShort = (gap: Nanos | undefined): gap is Nanos => gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
+  const pause = sorted.find(
+    (gap, at) => at > 0 && gap > SECOND && gap >= PAUSE * (sorted[at - 1] ?? 0),
+  );
+  const isShort = (gap: Nanos | undefined): gap is Nanos =>
+    gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
   const longest = sorted.findLast(isShort);
   const hasPace = gaps.some(
-    (gap, at) => gap > SECOND && gaps.slice(at, at + Math.max(2, workers)).filter(isShort).length >= Math.max(2, workers),
+    (gap, at) =>
+      gap > SECOND &&
+      gaps.slice(at, at + Math.max(2, workers)).filter(isShort).length >= Math.max(2, workers),
   );
   if (longest === undefined || hasPace) return undefined;
   if (pause !== undefined) return { periods: [periodWithin(pause + longest)], hasRhythm: true };

@@ -1,4 +1,7 @@
-/** Finds out whether lines of one log also stand in another, such as one of all workers. Then a file does not stand for a worker. */
+/**
+ * Finds out whether lines of one log also stand in another, such as one of all workers. Then a file
+ * does not stand for a worker.
+ */
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 
 interface Records {
@@ -9,10 +12,19 @@ interface Records {
 const CHANCE = 3;
 const MOST = 0.9;
 
-/** Each record once, and without its file, if some are copies. @returns undefined if none are */
-export const withoutCopies = <Log extends Records>(logs: readonly Log[]): readonly Log[] | undefined => {
-  const texts = logs.map(({ records }) => records.map(({ [ADDED.file]: _, ...record }) => JSON.stringify(record)));
-  const isCopied = texts.some((one, index) => texts.some((other, place) => place !== index && standsIn(one, new Set(other))));
+/**
+ * Each record once, and without its file, if some are copies.
+ * @returns undefined if none are
+ */
+export const withoutCopies = <Log extends Records>(
+  logs: readonly Log[],
+): readonly Log[] | undefined => {
+  const texts = logs.map(({ records }) =>
+    records.map(({ [ADDED.file]: _, ...record }) => JSON.stringify(record)),
+  );
+  const isCopied = texts.some((one, index) =>
+    texts.some((other, place) => place !== index && standsIn(one, new Set(other))),
+  );
   if (!isCopied) return undefined;
   const known = new Set<string>();
   return logs.map((log, index) => ({
@@ -26,7 +38,10 @@ export const withoutCopies = <Log extends Records>(logs: readonly Log[]): readon
   }));
 };
 
-/** The other log may have been sampled for a shorter time, so what comes after the last common line does not count. */
+/**
+ * The other log may have been sampled for a shorter time, so what comes after the last common line
+ * does not count.
+ */
 const standsIn = (one: readonly string[], other: ReadonlySet<string>): boolean => {
   const common = one.filter((text) => other.has(text)).length;
   const until = one.findLastIndex((text) => other.has(text)) + 1;

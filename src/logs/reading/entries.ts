@@ -1,10 +1,19 @@
-/** Reads the entries of one log as records, with what the user's options, known sources and plain wording say of each. */
+/**
+ * Reads the entries of one log as records, with what the user's options, known sources and plain
+ * wording say of each.
+ */
 import { type LogFile, writerOf } from '../files/log-files.ts';
 import type { LineReader } from '../formats/line-reader.ts';
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 import { RecordMaker } from '../formats/record-maker.ts';
 import { type LogLayout, recordReader } from '../formats/record-reader.ts';
-import { hasEvents, type LogSource, mayBeOf, namesLocks, sourceStatements } from '../sources/log-source.ts';
+import {
+  hasEvents,
+  type LogSource,
+  mayBeOf,
+  namesLocks,
+  sourceStatements,
+} from '../sources/log-source.ts';
 import type { LogTimes } from '../time/log-times.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
 import type { FindStatement } from '../wording/statement.ts';
@@ -38,13 +47,21 @@ const statementsOf = ({ sources, plainLocks }: Wording, asked: AskedLines): Find
   const ofSources = sourceStatements(sources);
   // Vault's lock is not Consul's, though neither has a name.
   const unnamed =
-    plainLocks && sources.filter(hasEvents).length > 1 ? sources.flatMap((source) => (namesLocks(source) ? [] : source.name)) : [];
+    plainLocks && sources.filter(hasEvents).length > 1
+      ? sources.flatMap((source) => (namesLocks(source) ? [] : source.name))
+      : [];
   return (message) => {
     const known = ofSources(message);
-    if (known) return known.key === undefined && unnamed.includes(known.source ?? '') ? { ...known, key: known.source ?? '' } : known;
+    if (known) {
+      return known.key === undefined && unnamed.includes(known.source ?? '')
+        ? { ...known, key: known.source ?? '' }
+        : known;
+    }
     const plain = plainStatementIn(message);
     // A program adds its own words for the end of its leadership.
-    if (plainLocks && plain?.isLeading && plain.change === 'exit') return { ...plain, isIfHeld: true };
+    if (plainLocks && plain?.isLeading && plain.change === 'exit') {
+      return { ...plain, isIfHeld: true };
+    }
     const counts = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
     if (counts && !plain.isVague) return plain;
     const span = asked.spanIn(message);
@@ -52,7 +69,11 @@ const statementsOf = ({ sources, plainLocks }: Wording, asked: AskedLines): Find
   };
 };
 
-export const entryReader = ({ name }: LogFile, options: EntryOptions, see: SeeEntry): LineReader => {
+export const entryReader = (
+  { name }: LogFile,
+  options: EntryOptions,
+  see: SeeEntry,
+): LineReader => {
   const { layout, times, wording, mayBePlain = MAY_BE_PLAIN } = options;
   const asked = new AskedLines(wording.asked);
   const mayBeKnown = mayBeOf(wording.sources);

@@ -1,6 +1,6 @@
 /**
- * Reads logs whose lines are flat objects in JSON, as most logging libraries write them, several times as fast as by way of records. It hands any
- * other line on.
+ * Reads logs whose lines are flat objects in JSON, as most logging libraries write them, several
+ * times as fast as by way of records. It hands any other line on.
  */
 import type { LineEnd } from '../../history/lines.ts';
 import { CLAIM_FIELDS } from '../../model/contract.ts';
@@ -10,7 +10,13 @@ import { Names } from '../events/names.ts';
 import type { TimeOrder } from '../events/time-order.ts';
 import { FlatJson } from '../formats/flat-json.ts';
 import type { LineReader } from '../formats/line-reader.ts';
-import { announcesRelease, changeInMessage, isCount, isVague, LONGEST_MESSAGE } from '../wording/field-values.ts';
+import {
+  announcesRelease,
+  changeInMessage,
+  isCount,
+  isVague,
+  LONGEST_MESSAGE,
+} from '../wording/field-values.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
 import { NO_NAME, OUTCOME_FIELDS, type Roles } from './roles.ts';
 
@@ -31,7 +37,9 @@ export interface FlatReaderOptions {
 
 /** Whether these roles are fields that a flat object can have. */
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
-  whoPrefix === undefined && who.length === 1 && [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
+  whoPrefix === undefined &&
+  who.length === 1 &&
+  [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
 /** Fields that change what a lock event means. They may first appear long after the sample. */
 const QUALIFIERS = [...OUTCOME_FIELDS, ...CLAIM_FIELDS];
@@ -113,7 +121,9 @@ export class FlatReader implements LineReader {
     if (this.#messages.all.length >= MESSAGES_KEPT) this.#messages = new Names();
     const known = this.#messages.all.length;
     const message = this.#messages.idIn(data, from, to);
-    if (message === known) this.#types[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
+    if (message === known) {
+      this.#types[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
+    }
     return this.#types[message] ?? OTHER;
   }
 

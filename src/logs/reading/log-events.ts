@@ -39,11 +39,16 @@ export interface LogSummary {
   readonly hourTwice?: Nanos;
   /** Some times have this origin, which is not that of the first one. */
   readonly otherEpoch?: Epoch;
-  /** The unresolved zone name of some times, if it is not that of the first one. Empty if they have none. */
+  /**
+   * The unresolved zone name of some times, if it is not that of the first one. Empty if they have
+   * none.
+   */
   readonly otherZone?: string;
   /** It has dates such as 03/04/2026, and may mean another month than was read. */
   readonly hasAmbiguousDates: boolean;
-  /** The first line, in a log whose lines are in order, with a time before that of an earlier line. */
+  /**
+   * The first line, in a log whose lines are in order, with a time before that of an earlier line.
+   */
   readonly backwards?: Omit<LateLine, 'who'>;
   /** The first lock event without a time, and the first one with a time. */
   readonly untimed?: number;
@@ -56,7 +61,10 @@ export interface LogSummary {
   readonly unknownCommands: ReadonlyMap<string, number>;
   /** Lines about a lock that are written in another way than the rest. */
   readonly unread: { readonly count: number; readonly first?: number };
-  /** The first line that may be a lock event and was not read, by its worker. Undefined stands for an unknown worker. */
+  /**
+   * The first line that may be a lock event and was not read, by its worker. Undefined stands for
+   * an unknown worker.
+   */
   readonly missed: ReadonlyMap<string | undefined, number>;
 }
 
@@ -95,7 +103,10 @@ export class LogEvents implements LogStream {
   #otherEpoch: Epoch | undefined;
   #otherZone: string | undefined;
   #hourTwice: Nanos | undefined;
-  /** By worker and lock: the process that wrote the last line. Only for a leader, whose lock ends with its process. */
+  /**
+   * By worker and lock: the process that wrote the last line. Only for a leader, whose lock ends
+   * with its process.
+   */
   readonly #processes: Map<string, { readonly pid: string; readonly at: Nanos }> | undefined;
   readonly permits = new Map<string, number>();
   readonly offsets: ZoneChange[] = [];
@@ -106,7 +117,9 @@ export class LogEvents implements LogStream {
     this.#options = options;
     this.#order = new TimeOrder(source.name, options.by);
     this.#times = new LogTimes(reading.zone);
-    this.#processes = reading.wording.sources.some(({ kind, enter }) => kind === 'leader' && enter) ? new Map() : undefined;
+    this.#processes = reading.wording.sources.some(({ kind, enter }) => kind === 'leader' && enter)
+      ? new Map()
+      : undefined;
   }
 
   get summary(): LogSummary {
@@ -138,14 +151,21 @@ export class LogEvents implements LogStream {
   async *batches(): AsyncGenerator<EventBatch> {
     const reader = this.#reader();
     const [roles] = this.#reading.roles;
-    const isShortFormat = roles?.change === 'type' && roles.key === 'key' && roles.who.join() === 'who';
+    const isShortFormat =
+      roles?.change === 'type' && roles.key === 'key' && roles.who.join() === 'who';
     const see: EachLine = (bytes, from, to, end) => {
       this.#lines += 1;
       if (end === 'too-long') this.#tooLong ??= this.#lines;
       const before = this.#matched;
       reader.see(bytes, from, to, end);
-      if (isShortFormat && this.#matched === before && this.#broken.length < BROKEN_KEPT && isBroken(lineIn(bytes, from, to)))
+      if (
+        isShortFormat &&
+        this.#matched === before &&
+        this.#broken.length < BROKEN_KEPT &&
+        isBroken(lineIn(bytes, from, to))
+      ) {
         this.#broken.push(this.#lines);
+      }
     };
     const splitter = new LogLines(this.#source.name, see, hasPatterns(this.#reading.wording));
     for await (const chunk of this.#source.open()) {
@@ -166,7 +186,9 @@ export class LogEvents implements LogStream {
         this.#order.add(event);
       },
       unknown: (key, line) => {
-        if (!this.#unknownCommands.has(key) && this.#unknownCommands.size < MISSED_KEPT) this.#unknownCommands.set(key, line);
+        if (!this.#unknownCommands.has(key) && this.#unknownCommands.size < MISSED_KEPT) {
+          this.#unknownCommands.set(key, line);
+        }
       },
       timeIn: (text) => this.#timeIn(text),
     };
@@ -182,8 +204,9 @@ export class LogEvents implements LogStream {
       layout !== 'lines' ||
       fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field)) ||
       !isFlat(first)
-    )
+    ) {
       return reader;
+    }
     return new FlatReader({
       roles: first,
       order: this.#order,
@@ -203,7 +226,9 @@ export class LogEvents implements LogStream {
     if (!time) return undefined;
     const at = this.#sinceZero(time);
     if (time.epoch !== this.#reading.epoch) this.#otherEpoch ??= time.epoch;
-    if (time.unresolvedZone !== this.#reading.firstTime?.unresolvedZone) this.#otherZone ??= time.unresolvedZone ?? '';
+    if (time.unresolvedZone !== this.#reading.firstTime?.unresolvedZone) {
+      this.#otherZone ??= time.unresolvedZone ?? '';
+    }
     if (time.isTwice) this.#hourTwice ??= at;
     const { offset = 0 } = time;
     if (this.offsets.at(-1)?.offset !== offset) this.offsets.push({ from: at, offset });
@@ -221,18 +246,27 @@ export class LogEvents implements LogStream {
 
   #noteUnread(record: LogRecord, line: number): void {
     const broken = record[ADDED.broken];
-    const isAboutLock = broken === undefined ? ['enter', 'exit'].includes(record[ADDED.change] ?? '') : mentionsLock(broken);
-    if (isAboutLock) this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
+    const isAboutLock =
+      broken === undefined
+        ? ['enter', 'exit'].includes(record[ADDED.change] ?? '')
+        : mentionsLock(broken);
+    if (isAboutLock) {
+      this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
+    }
     const {
       roles: [roles],
       wording: { asked },
     } = this.#reading;
     if (!roles || (namesMessages(asked) && broken === undefined) || isRefused(record)) return;
     const mayBeEvent =
-      record[roles.change] === undefined ? isAboutLock : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
+      record[roles.change] === undefined
+        ? isAboutLock
+        : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
     if (!mayBeEvent) return;
-    // If the events that were read are vague, an unread explicit line counts as missed even for a known worker.
-    const who = broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
+    // If the events that were read are vague, an unread explicit line counts as missed even for a
+    // known worker.
+    const who =
+      broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
   }
 
@@ -240,7 +274,10 @@ export class LogEvents implements LogStream {
   #addVague(record: LogRecord, line: number): void {
     const { roles, wording, epoch, lockStems } = this.#reading;
     const event =
-      roles[0] && wording.asked.enter === undefined && wording.asked.exit === undefined && !wording.plainLocks
+      roles[0] &&
+      wording.asked.enter === undefined &&
+      wording.asked.exit === undefined &&
+      !wording.plainLocks
         ? vagueEventIn(record, roles[0])
         : undefined;
     if (!event) return;
@@ -249,7 +286,9 @@ export class LogEvents implements LogStream {
     if (key === record[ADDED.key] && !lockStems.includes(stemOf(key))) return;
     const time = event.time === undefined ? undefined : this.#times.read(event.time);
     if (time?.epoch !== epoch) return;
-    for (const name of itemsOf(record, key)) this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });
+    for (const name of itemsOf(record, key)) {
+      this.#order.add({ type, who, key: name, line, at: time ? this.#sinceZero(time) : 0 });
+    }
   }
 
   /** A new process of the same worker says nothing about how long the old one led. */
@@ -273,14 +312,25 @@ export class LogEvents implements LogStream {
       return;
     }
     const { type, who, key, time } = event;
-    // Such a line only ends a hold early. A library beside the source may write it with another kind of time, or with none.
-    if (this.#reading.wording.plainLocks && OPTIONAL.includes(type) && this.#times.read(time ?? '')?.epoch !== this.#reading.epoch) return;
+    // Such a line only ends a hold early. A library beside the source may write it with another
+    // kind of time, or with none.
+    if (
+      this.#reading.wording.plainLocks &&
+      OPTIONAL.includes(type) &&
+      this.#times.read(time ?? '')?.epoch !== this.#reading.epoch
+    ) {
+      return;
+    }
     const stated = type === 'enter' ? this.#noteClaim(record, key) : type;
     const at = time === undefined ? undefined : this.#timeIn(time);
     this.#noteTime(line, at !== undefined);
     this.#matched += 1;
-    if (this.#hasRestarted(event, record, at ?? 0)) this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
-    for (const name of itemsOf(record, key)) this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
+    if (this.#hasRestarted(event, record, at ?? 0)) {
+      this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
+    }
+    for (const name of itemsOf(record, key)) {
+      this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
+    }
   };
 
   /** @returns the type of this `enter` */
@@ -302,12 +352,23 @@ interface RecordEvent {
 }
 
 export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
-  const type = lockChangeIn(record, roles) ?? (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
+  const type =
+    lockChangeIn(record, roles) ??
+    (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || ((type === 'enter' || type === 'holds') && isRefused(record))) return undefined;
   const isKnown = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;
-  const key = (isKnown ? record[ADDED.key] : undefined) ?? (roles.key === undefined ? '' : (record[roles.key] ?? ''));
+  const key =
+    (isKnown ? record[ADDED.key] : undefined) ??
+    (roles.key === undefined ? '' : (record[roles.key] ?? ''));
   return {
-    type: type === 'exit' ? exitIn(record, roles) : type === 'outside' ? (key === '' ? 'interrupt' : 'abandon') : type,
+    type:
+      type === 'exit'
+        ? exitIn(record, roles)
+        : type === 'outside'
+          ? key === ''
+            ? 'interrupt'
+            : 'abandon'
+          : type,
     who: whoIn(record, roles),
     key,
     time: timeOf(record, roles),
@@ -319,7 +380,13 @@ const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined 
   if (key === undefined) return undefined;
   const explicit = record[ADDED.change];
   const change = changeIn(record, roles.change) ?? explicit ?? record[ADDED.vagueChange];
-  if ((change !== 'enter' && change !== 'exit') || isRefused(record) || (!explicit && isCount(record[ADDED.text] ?? ''))) return undefined;
+  if (
+    (change !== 'enter' && change !== 'exit') ||
+    isRefused(record) ||
+    (!explicit && isCount(record[ADDED.text] ?? ''))
+  ) {
+    return undefined;
+  }
   return { type: `vague-${change}`, who: whoIn(record, roles), key, time: timeOf(record, roles) };
 };
 

@@ -12,8 +12,24 @@ import { ASKED_CHANGES, type AskedRoles } from './asked-roles.ts';
 import { type ChosenWording, chooseSources } from './choose-sources.ts';
 import { withoutCopies } from './copied-lines.ts';
 import type { Wording } from './entries.ts';
-import { isVaguelyNamed, keyField, lockNamesIn, possibleKeyField, stemOf, wholeKey } from './lock-names.ts';
-import { changeField, changeIn, explicitChanges, lockChangeIn, type Roles, type Sample, sharedPrefix, whoIn } from './roles.ts';
+import {
+  isVaguelyNamed,
+  keyField,
+  lockNamesIn,
+  possibleKeyField,
+  stemOf,
+  wholeKey,
+} from './lock-names.ts';
+import {
+  changeField,
+  changeIn,
+  explicitChanges,
+  lockChangeIn,
+  type Roles,
+  type Sample,
+  sharedPrefix,
+  whoIn,
+} from './roles.ts';
 import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
 import { timeField } from './time-field.ts';
 import { datesIn, looksPasted } from './unread-order.ts';
@@ -34,7 +50,10 @@ export interface LogReading {
   readonly layout: LogLayout;
   /** What people call the format. */
   readonly formatName: string;
-  /** The field roles of each program in this log. Empty if no line was recognised, and for formats that need none. */
+  /**
+   * The field roles of each program in this log. Empty if no line was recognised, and for formats
+   * that need none.
+   */
   readonly roles: readonly Roles[];
   /** Some logs have the same lines. */
   readonly hasCopies: boolean;
@@ -57,30 +76,45 @@ export interface LogReading {
 
 /** A vague entry, such as `acquired orders`, counts only if explicit entries name the same lock. */
 const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
-  const explicit = new Set(logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) !== 'vague')));
+  const explicit = new Set(
+    logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) !== 'vague')),
+  );
   const locks = new Set([...explicit].flatMap(lockNamesIn));
-  const counts = (record: LogRecord): boolean => explicit.has(record) || lockNamesIn(record).some((name) => locks.has(name));
+  const counts = (record: LogRecord): boolean =>
+    explicit.has(record) || lockNamesIn(record).some((name) => locks.has(name));
   return logs.map((log) => ({ ...log, records: log.records.filter(counts) }));
 };
 
 /** @throws UsageError if `--source` names none */
 const sourcesFor = ({ sources = [], source }: ReadingOptions): readonly LogSource[] => {
-  const all = [...sources, ...KNOWN_SOURCES.filter(({ name }) => !sources.some((own) => own.name === name))];
+  const all = [
+    ...sources,
+    ...KNOWN_SOURCES.filter(({ name }) => !sources.some((own) => own.name === name)),
+  ];
   if (source === undefined) return all;
   const found = all.filter(({ name }) => name.toLowerCase() === source.toLowerCase());
-  if (found.length === 0)
-    throw new UsageError(`--source ${source}: there is no such source`, { hint: `One of: ${all.map(({ name }) => name).join(', ')}.` });
+  if (found.length === 0) {
+    throw new UsageError(`--source ${source}: there is no such source`, {
+      hint: `One of: ${all.map(({ name }) => name).join(', ')}.`,
+    });
+  }
   return found;
 };
 
 /**
- * How to read each log. Logs of one format are compared with each other, since often only all of them show which field names the worker.
- * `countsStarts`: the question is how often work began.
+ * How to read each log. Logs of one format are compared with each other, since often only all of
+ * them show which field names the worker. `countsStarts`: the question is how often work began.
  */
-export const readingsOf = async (files: readonly LogFile[], options: ReadingOptions, countsStarts = false): Promise<LogReading[]> => {
+export const readingsOf = async (
+  files: readonly LogFile[],
+  options: ReadingOptions,
+  countsStarts = false,
+): Promise<LogReading[]> => {
   const { zone } = options;
   const asked: AskedRoles = Object.fromEntries(
-    [...ASKED_CHANGES, 'who' as const, 'key' as const].flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])),
+    [...ASKED_CHANGES, 'who' as const, 'key' as const].flatMap((name) =>
+      options[name] === undefined ? [] : [[name, options[name]]],
+    ),
   );
   const sampleAll = async (wording: Wording): Promise<SampledLog[]> => {
     const sampled: SampledLog[] = [];
@@ -101,24 +135,35 @@ export const readingsOf = async (files: readonly LogFile[], options: ReadingOpti
   const distinct = withoutCopies(logs);
   const together = allRolesOf(distinct ?? logs, context);
   const isOneFormat = logs.every((log) => log.format !== 'records' || fits(log, together, context));
-  const lockStems = [...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf)))];
+  const lockStems = [
+    ...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf))),
+  ];
   return logs.map((log): LogReading => {
-    const shared = together.filter(({ change }) => log.records.some((record) => record[change] !== undefined));
+    const shared = together.filter(({ change }) =>
+      log.records.some((record) => record[change] !== undefined),
+    );
     const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log], context);
     const time = firstTimeOf(log, roles[0]);
     return {
       format: log.format,
       layout: log.layout,
       formatName: formatNameOf(log),
-      roles: roles.map((one) => (one.who.length === 0 && files.length > 1 && !distinct ? { ...one, who: [ADDED.file] } : one)),
+      roles: roles.map((one) =>
+        one.who.length === 0 && files.length > 1 && !distinct ? { ...one, who: [ADDED.file] } : one,
+      ),
       hasCopies: distinct !== undefined,
       wording,
       ...(zone !== undefined && { zone }),
       firstLine: log.firstLine,
-      fields: [...new Set(log.records.flatMap((record) => Object.keys(record)))].filter((name) => !isAdded(name)),
+      fields: [...new Set(log.records.flatMap((record) => Object.keys(record)))].filter(
+        (name) => !isAdded(name),
+      ),
       lockStems,
       ...(time && { firstTime: time, epoch: time.epoch }),
-      precision: Math.max(time?.precision ?? 1, ...roles.flatMap((one) => coarsePrecisions(log, one))),
+      precision: Math.max(
+        time?.precision ?? 1,
+        ...roles.flatMap((one) => coarsePrecisions(log, one)),
+      ),
       unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],
       isPasted: !time && roles.some((one) => looksPasted(log.records, one)),
     };
@@ -133,28 +178,45 @@ interface Context {
   readonly namesWorker: boolean;
 }
 
-/** Whether a log can be read with the roles that were found for all logs together: it has their fields, or none of its own. */
+/**
+ * Whether a log can be read with the roles that were found for all logs together: it has their
+ * fields, or none of its own.
+ */
 const fits = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
-  const has = (field: string | undefined): boolean => field !== undefined && log.records.some((record) => record[field] !== undefined);
+  const has = (field: string | undefined): boolean =>
+    field !== undefined && log.records.some((record) => record[field] !== undefined);
   if (shared.some(({ change, key, time }) => [change, key, time].every(has))) return true;
   const own = rolesOf([log], context);
   return (
     !own ||
-    shared.some((roles) => has(roles.change) && (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])))
+    shared.some(
+      (roles) =>
+        has(roles.change) &&
+        (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])),
+    )
   );
 };
 
 /** @throws UsageError if no lock event has the field that names the worker or the lock */
 const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
   const records = logs.flatMap((log) => log.records);
-  for (const name of ['who', 'key'] as const)
-    if (asked[name] !== undefined && records.length > 0 && records.every((record) => record[ADDED.asked[name]] === undefined))
+  for (const name of ['who', 'key'] as const) {
+    if (
+      asked[name] !== undefined &&
+      records.length > 0 &&
+      records.every((record) => record[ADDED.asked[name]] === undefined)
+    ) {
       throw new UsageError(`--${name} ${asked[name]}: found in no lock event`, {
         hint: `Name a field of the log, or give a pattern for its text, such as --${name} '${name === 'who' ? 'worker=(\\S+)' : 'order (\\d+)'}'.`,
       });
+    }
+  }
 };
 
-/** Two programs may write to one log, each in its own way. One program may also say the same thing twice, and then the first way counts. */
+/**
+ * Two programs may write to one log, each in its own way. One program may also say the same thing
+ * twice, and then the first way counts.
+ */
 const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   const first = rolesOf(logs, context);
   if (!first) return [];
@@ -163,15 +225,31 @@ const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
     records: log.records.filter((record) => changeIn(record, first.change) === undefined),
   }));
   const second = rolesOf(rest, context);
-  if (!second || second.key === undefined || second.who.length === 0 || second.change === first.change) return [first];
+  if (
+    !second ||
+    second.key === undefined ||
+    second.who.length === 0 ||
+    second.change === first.change
+  ) {
+    return [first];
+  }
   const workersIn = (all: readonly SampledLog[], roles: Roles): Set<string> =>
-    new Set(all.flatMap(({ records }) => records.flatMap((record) => (changeIn(record, roles.change) ? whoIn(record, roles) : []))));
+    new Set(
+      all.flatMap(({ records }) =>
+        records.flatMap((record) => (changeIn(record, roles.change) ? whoIn(record, roles) : [])),
+      ),
+    );
   const known = workersIn(logs, first);
   return [...workersIn(rest, second)].some((name) => known.has(name)) ? [first] : [first, second];
 };
 
-const rolesOf = (logs: readonly SampledLog[], { countsStarts, isLeader, namesWorker }: Context): Roles | undefined => {
-  const all = logs.flatMap(({ records, times }, log) => records.map((record): Sample & { times: LogTimes } => ({ log, record, times })));
+const rolesOf = (
+  logs: readonly SampledLog[],
+  { countsStarts, isLeader, namesWorker }: Context,
+): Roles | undefined => {
+  const all = logs.flatMap(({ records, times }, log) =>
+    records.map((record): Sample & { times: LogTimes } => ({ log, record, times })),
+  );
   const isAsked = (name: string): boolean => all.some(({ record }) => record[name] !== undefined);
   const { asked } = ADDED;
   const isKnown = isAsked(ADDED.source);
@@ -179,9 +257,12 @@ const rolesOf = (logs: readonly SampledLog[], { countsStarts, isLeader, namesWor
   if (change === undefined) return undefined;
   const explicit = explicitChanges(all, change);
   // A renewal may come from a watchdog's thread, and so says little about names.
-  const events = all.filter(({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside');
+  const events = all.filter(
+    ({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside',
+  );
   const time = isAsked(asked.time) ? asked.time : timeField(events);
-  const millisOf = ({ record, times }: (typeof events)[number]): number => times.read(record[time ?? ''] ?? '')?.millis ?? 0;
+  const millisOf = ({ record, times }: (typeof events)[number]): number =>
+    times.read(record[time ?? ''] ?? '')?.millis ?? 0;
   const inOrder = events
     .map((event, place) => ({ event, place, at: millisOf(event) }))
     .toSorted((one, other) => one.at - other.at || one.place - other.place)
@@ -189,30 +270,49 @@ const rolesOf = (logs: readonly SampledLog[], { countsStarts, isLeader, namesWor
   const firstKey = isAsked(asked.key) ? asked.key : keyField(inOrder, change);
   const isProcess = isLeader || events.some(({ record }) => record[change] === 'holds');
   // A slot in some of the messages would give one worker two names.
-  const hasWho = isAsked(asked.who) && (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
+  const hasWho =
+    isAsked(asked.who) &&
+    (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
   const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
   const whole = wholeKey(inOrder, change, who, firstKey);
   const key = whole === 'is one' ? ADDED.wholeKey : firstKey;
   const whoPrefix = sharedPrefix(inOrder.map(({ record }) => whoIn(record, { who })));
-  const vague = !isKnown && isVaguelyNamed(inOrder, key) ? possibleKeyField(inOrder, { change, who, countsStarts }) : undefined;
+  const vague =
+    !isKnown && isVaguelyNamed(inOrder, key)
+      ? possibleKeyField(inOrder, { change, who, countsStarts })
+      : undefined;
   const possibleKey = whole === 'may be one' ? ADDED.wholeKey : vague;
-  const values = new Set(inOrder.flatMap(({ record }) => (changeIn(record, change) === 'enter' ? (record[possibleKey ?? ''] ?? []) : [])));
+  const values = new Set(
+    inOrder.flatMap(({ record }) =>
+      changeIn(record, change) === 'enter' ? (record[possibleKey ?? ''] ?? []) : [],
+    ),
+  );
   return {
     change,
     explicit,
     ...(key !== undefined && { key }),
-    ...(possibleKey !== undefined && { possibleKey: { field: possibleKey, values: [...values].slice(0, 2) } }),
+    ...(possibleKey !== undefined && {
+      possibleKey: { field: possibleKey, values: [...values].slice(0, 2) },
+    }),
     who,
     ...(whoPrefix !== '' && { whoPrefix }),
     ...(time !== undefined && { time }),
   };
 };
 
-const TIMES: Readonly<Partial<Record<Format, string>>> = { monitor: ADDED.time, operations: 'Call' };
+const TIMES: Readonly<Partial<Record<Format, string>>> = {
+  monitor: ADDED.time,
+  operations: 'Call',
+};
 
-const firstTimeOf = ({ format, records, times }: SampledLog, roles: Roles | undefined): LogTime | undefined => {
+const firstTimeOf = (
+  { format, records, times }: SampledLog,
+  roles: Roles | undefined,
+): LogTime | undefined => {
   const field = TIMES[format] ?? roles?.time;
-  const read = records.map((record) => (field === undefined ? undefined : times.read(record[field] ?? '')));
+  const read = records.map((record) =>
+    field === undefined ? undefined : times.read(record[field] ?? ''),
+  );
   const known = read.filter((time) => time !== undefined);
   const [first] = known;
   return first && { ...first, precision: Math.min(...known.map(({ precision }) => precision)) };
@@ -220,7 +320,10 @@ const firstTimeOf = ({ format, records, times }: SampledLog, roles: Roles | unde
 
 const SECOND: Nanos = 1e9;
 
-/** One worker may write whole seconds into a log in which others write fractions. One such time alone may have lost its trailing zeros. */
+/**
+ * One worker may write whole seconds into a log in which others write fractions. One such time
+ * alone may have lost its trailing zeros.
+ */
 const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
   const byWorker = new Map<string, Nanos[]>();
   for (const record of records) {
@@ -228,7 +331,9 @@ const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
     const who = whoIn(record, roles);
     if (time) byWorker.set(who, [...(byWorker.get(who) ?? []), time.precision]);
   }
-  return [...byWorker.values()].flatMap((own) => (own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : []));
+  return [...byWorker.values()].flatMap((own) =>
+    own.length > 1 && Math.min(...own) >= SECOND ? Math.min(...own) : [],
+  );
 };
 
 /** Logging libraries, recognised by their default fields. */
@@ -250,7 +355,18 @@ const formatNameOf = ({ format, layout, records, firstLine }: SampledLog): strin
   if (format === 'operations') return 'operations of Porcupine';
   const [record] = records;
   const has = (name: string): boolean =>
-    record !== undefined && Object.keys(record).some((field) => field === name || field.startsWith(`${name}.`));
-  const library = firstLine.includes('{') || layout !== 'lines' ? LIBRARIES.find(([, fields]) => fields.every(has)) : undefined;
-  return library?.[0] ?? { lines: firstLine.startsWith('{') ? 'lines of JSON' : 'text', table: 'a table', objects: 'JSON' }[layout];
+    record !== undefined &&
+    Object.keys(record).some((field) => field === name || field.startsWith(`${name}.`));
+  const library =
+    firstLine.includes('{') || layout !== 'lines'
+      ? LIBRARIES.find(([, fields]) => fields.every(has))
+      : undefined;
+  return (
+    library?.[0] ??
+    {
+      lines: firstLine.startsWith('{') ? 'lines of JSON' : 'text',
+      table: 'a table',
+      objects: 'JSON',
+    }[layout]
+  );
 };

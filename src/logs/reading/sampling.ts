@@ -17,7 +17,10 @@ export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
 const HEAD_LINES = 40;
 const SAMPLES = 400;
-/** After this many vague entries, such as `got request`, or entries of known sources, the search for plain ones ends. */
+/**
+ * After this many vague entries, such as `got request`, or entries of known sources, the search for
+ * plain ones ends.
+ */
 const MOST_OTHERS = 20_000;
 
 interface Recognised {
@@ -47,7 +50,9 @@ const recognise = (head: readonly string[]): Recognised => {
   if (lines.some((line) => MONITOR_LINE.test(line))) return { ...all, format: 'monitor' };
   if (lines.filter(isJepsen).length > lines.length / 2) return { ...all, format: 'jepsen' };
   const isList = /^\s*\[\s*(?:\{|$)/.test(firstLine);
-  const isIndented = /^\s*\{\s*(?:"|$)/.test(firstLine) && !lines.some((line) => line.length === LONGEST_HEAD || parseObject(line));
+  const isIndented =
+    /^\s*\{\s*(?:"|$)/.test(firstLine) &&
+    !lines.some((line) => line.length === LONGEST_HEAD || parseObject(line));
   if (isList || isIndented) return { ...all, format: 'records', layout: 'objects' };
   return { ...all, format: 'records', layout: hasTable(lines) ? 'table' : 'lines' };
 };
@@ -70,37 +75,62 @@ const headOf = async (file: LogFile): Promise<string[]> => {
 /** `vague`: the entry has a verb such as `acquired`, and does not say that it is about a lock. */
 export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | undefined => {
   if (record[ADDED.asked.change] !== undefined || isOperation(record)) return 'explicit';
-  if (record[ADDED.source] !== undefined) return record[ADDED.change] === undefined ? undefined : 'known';
+  if (record[ADDED.source] !== undefined) {
+    return record[ADDED.change] === undefined ? undefined : 'known';
+  }
   if (record[ADDED.change] !== undefined) return 'explicit';
-  const values = Object.entries(record).filter(([name, value]) => !isAdded(name) && changeInField(value));
+  const values = Object.entries(record).filter(
+    ([name, value]) => !isAdded(name) && changeInField(value),
+  );
   if (values.some(([, value]) => !isVague(value))) return 'explicit';
   return values.length > 0 || record[ADDED.vagueChange] !== undefined ? 'vague' : undefined;
 };
 
-export const sample = async (file: LogFile, wording: Wording, zone: string | undefined): Promise<SampledLog> => {
+export const sample = async (
+  file: LogFile,
+  wording: Wording,
+  zone: string | undefined,
+): Promise<SampledLog> => {
   const head = await headOf(file);
   const recognised = recognise(head);
-  const [times, records, sources] = [new LogTimes(zone), [] as LogRecord[], new Map<string, SourceSeen>()];
+  const [times, records, sources] = [
+    new LogTimes(zone),
+    [] as LogRecord[],
+    new Map<string, SourceSeen>(),
+  ];
   if (recognised.format === 'monitor') {
-    const [, time = ''] = MONITOR_LINE.exec(head.find((line) => MONITOR_LINE.test(line)) ?? '') ?? [];
+    const [, time = ''] =
+      MONITOR_LINE.exec(head.find((line) => MONITOR_LINE.test(line)) ?? '') ?? [];
     records.push({ [ADDED.time]: time });
   }
   if (recognised.format !== 'records') return { ...recognised, records, times, sources };
   const seen = { explicit: 0, known: 0, vague: 0 };
   const hasMessages = namesMessages(wording.asked);
-  const mayBePlain = { test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text) };
-  const reader = entryReader(file, { layout: recognised.layout, times, wording, mayBePlain }, (record, _, isAsked) => {
-    const source = record[ADDED.source];
-    if (source !== undefined) {
-      const before = sources.get(source);
-      const hasHolds = ['enter', 'exit', 'holds'].includes(record[ADDED.change] ?? '') && record[ADDED.ifHeld] === undefined;
-      sources.set(source, { hasHolds: hasHolds || before?.hasHolds === true, isAsked: isAsked || before?.isAsked === true });
-    }
-    const kind = hasMessages && record[ADDED.asked.change] === undefined ? undefined : wordingOf(record);
-    if (!kind) return;
-    seen[kind] += 1;
-    if (seen[kind] <= SAMPLES) records.push(record);
-  });
+  const mayBePlain = {
+    test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
+  };
+  const reader = entryReader(
+    file,
+    { layout: recognised.layout, times, wording, mayBePlain },
+    (record, _, isAsked) => {
+      const source = record[ADDED.source];
+      if (source !== undefined) {
+        const before = sources.get(source);
+        const hasHolds =
+          ['enter', 'exit', 'holds'].includes(record[ADDED.change] ?? '') &&
+          record[ADDED.ifHeld] === undefined;
+        sources.set(source, {
+          hasHolds: hasHolds || before?.hasHolds === true,
+          isAsked: isAsked || before?.isAsked === true,
+        });
+      }
+      const kind =
+        hasMessages && record[ADDED.asked.change] === undefined ? undefined : wordingOf(record);
+      if (!kind) return;
+      seen[kind] += 1;
+      if (seen[kind] <= SAMPLES) records.push(record);
+    },
+  );
   const lines = new LogLines(
     file.name,
     (bytes, from, to, end) => {

@@ -22,7 +22,12 @@ interface NewNames {
 }
 
 export type ThreadMessage =
-  | { readonly columns: ColumnData; readonly who: NewNames; readonly key: NewNames; readonly facts: LogFacts }
+  | {
+      readonly columns: ColumnData;
+      readonly who: NewNames;
+      readonly key: NewNames;
+      readonly facts: LogFacts;
+    }
   | { readonly isDone: true; readonly facts: LogFacts }
   | { readonly bytesRead: number }
   | { readonly refusal: string; readonly hint?: string };
@@ -63,8 +68,15 @@ export class ThreadedLog implements LogStream {
     worker.once('error', (error) => failed.abort(error));
     let [who, key]: (readonly string[])[] = [[], []];
     try {
-      for await (const [message] of on(worker, 'message', { signal: failed.signal }) as AsyncIterable<[ThreadMessage]>) {
-        if ('refusal' in message) throw new UsageError(message.refusal, message.hint === undefined ? {} : { hint: message.hint });
+      for await (const [message] of on(worker, 'message', {
+        signal: failed.signal,
+      }) as AsyncIterable<[ThreadMessage]>) {
+        if ('refusal' in message) {
+          throw new UsageError(
+            message.refusal,
+            message.hint === undefined ? {} : { hint: message.hint },
+          );
+        }
         if ('bytesRead' in message) {
           this.#onRead(message.bytesRead);
           continue;

@@ -4,7 +4,10 @@ import { type Roles, whoIn } from './roles.ts';
 
 const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}';
 const CLOCK = '\\d\\d?:\\d\\d:\\d\\d';
-/** What a date may look like right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`, `260304`, or any digits that are joined to it. */
+/**
+ * What a date may look like right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`,
+ * `260304`, or any digits that are joined to it.
+ */
 const BEFORE_TIME = [
   '\\d\\d?[-/.]\\d\\d?\\.?',
   `(?:\\d{1,4}\\W{0,2})?${MONTH}\\W{0,2}\\d{1,4}|\\d\\d?\\W{0,2}${MONTH}`,
@@ -24,14 +27,27 @@ const COUNTER = /^\+?\d+[.:_T-]\d+[a-z]{0,2}$/i;
 
 /** The dates in entries of which only the time of day was read. */
 export const datesIn = (records: readonly LogRecord[]): string[] => [
-  ...new Set(records.flatMap(({ [ADDED.file]: _, ...record }) => DATE.exec(Object.values(record).join(' '))?.[0] ?? [])),
+  ...new Set(
+    records.flatMap(
+      ({ [ADDED.file]: _, ...record }) => DATE.exec(Object.values(record).join(' '))?.[0] ?? [],
+    ),
+  ),
 ];
 
-/** Whether entries without times come from several logs: each worker has its own heading, or a leading number starts again. */
+/**
+ * Whether entries without times come from several logs: each worker has its own heading, or a
+ * leading number starts again.
+ */
 export const looksPasted = (records: readonly LogRecord[], roles: Roles): boolean => {
-  const distinct = (nameOf: (record: LogRecord) => string | undefined): number => new Set(records.map(nameOf)).size;
+  const distinct = (nameOf: (record: LogRecord) => string | undefined): number =>
+    new Set(records.map(nameOf)).size;
   const blocks = distinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
-  if (distinct((record) => record[ADDED.heading]) > 1 && blocks === distinct((record) => whoIn(record, roles))) return true;
+  if (
+    distinct((record) => record[ADDED.heading]) > 1 &&
+    blocks === distinct((record) => whoIn(record, roles))
+  ) {
+    return true;
+  }
   const [firstWord = ''] = WORDS;
   const words = records.map((record) => record[firstWord] ?? '');
   if (roles.who.includes(firstWord) || !words.every((word) => COUNTER.test(word))) return false;

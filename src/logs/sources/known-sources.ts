@@ -1,4 +1,7 @@
-/** The programs whose logs need no options. Each message is taken from the file that `origin` names, in its present or an earlier version. */
+/**
+ * The programs whose logs need no options. Each message is taken from the file that `origin` names,
+ * in its present or an earlier version.
+ */
 import type { LogSource } from './log-source.ts';
 
 /** Sidekiq 5, Sidekiq 6 and 7, and Sidekiq 8. */
@@ -13,9 +16,21 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     name: 'client-go',
     kind: 'leader',
     origin: 'kubernetes/client-go tools/leaderelection/leaderelection.go',
-    enter: ['acquired lease" {*}lock="{key}"', 'successfully acquired lease {key}', 'successfully acquired lease'],
-    holds: ['renewed lease" {*}lock="{key}"', 'successfully renewed lease {key}', 'successfully renewed lease'],
-    exit: ['failed to renew lease" {*}lock="{key}"', 'failed to renew lease {key}', 'failed to renew lease'],
+    enter: [
+      'acquired lease" {*}lock="{key}"',
+      'successfully acquired lease {key}',
+      'successfully acquired lease',
+    ],
+    holds: [
+      'renewed lease" {*}lock="{key}"',
+      'successfully renewed lease {key}',
+      'successfully renewed lease',
+    ],
+    exit: [
+      'failed to renew lease" {*}lock="{key}"',
+      'failed to renew lease {key}',
+      'failed to renew lease',
+    ],
     exitIfHeld: ['leaderelection lost'],
     outside: [
       'acquire leader lease..." {*}lock="{key}"',
@@ -30,7 +45,11 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     name: 'Patroni',
     kind: 'leader',
     origin: 'patroni/patroni patroni/ha.py',
-    enter: ['promoted self to leader by acquiring session lock', 'acquired session lock as a leader', 'initialized a new cluster'],
+    enter: [
+      'promoted self to leader by acquiring session lock',
+      'acquired session lock as a leader',
+      'initialized a new cluster',
+    ],
     holds: [
       'I am ({who}), the leader with the lock',
       'I am ({who}) the leader with the lock',
@@ -41,7 +60,12 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     ],
     exit: ['demoting self because I do not have the lock'],
     exitIfHeld: ['demoting self', 'demoted self', 'Leader key released'],
-    outside: ['I am ({who}), a secondary', 'I am a secondary ({who})', 'I am a secondary and', 'starting as a secondary'],
+    outside: [
+      'I am ({who}), a secondary',
+      'I am a secondary ({who})',
+      'I am a secondary and',
+      'starting as a secondary',
+    ],
     ignore: ['Lock owner: {*}; I am {who}'],
   },
   {
@@ -49,7 +73,10 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     kind: 'leader',
     origin: 'hashicorp/vault vault/ha.go',
     enter: ['acquired lock, enabling active operation'],
-    exit: ['leadership lost, stopping active operation', 'stepping down from active operation to standby'],
+    exit: [
+      'leadership lost, stopping active operation',
+      'stepping down from active operation to standby',
+    ],
     exitIfHeld: ['pre-seal teardown starting'],
     outside: ['entering standby mode', 'post-unseal setup failed'],
     ignore: ['unlocking HA lock failed'],
@@ -64,7 +91,8 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
   {
     name: 'Kafka',
     kind: 'leader',
-    origin: 'apache/kafka core/src/main/scala/kafka/controller/{KafkaController,ControllerEventManager}.scala',
+    origin:
+      'apache/kafka core/src/main/scala/kafka/controller/{KafkaController,ControllerEventManager}.scala',
     enter: ['{who} successfully elected as the controller'],
     holds: [
       'Broker {who} is ready to serve as the new controller',
@@ -72,7 +100,10 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
       '[Controller id={who}] Processing automatic preferred replica leader election',
     ],
     exitIfHeld: ['Broker {who} resigned as the controller', '[Controller id={who}] Resigned'],
-    outside: ['[ControllerEventThread controllerId={who}] Starting', '[Controller {who}]: Controller starting up'],
+    outside: [
+      '[ControllerEventThread controllerId={who}] Starting',
+      '[Controller {who}]: Controller starting up',
+    ],
   },
   {
     name: 'keepalived',
@@ -85,13 +116,22 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
       '({key}) Received {*}lower prio{*}forcing new election',
       '({key}) Sending{*}gratuitous ARPs',
     ],
-    exitIfHeld: ['({key}) Entering BACKUP STATE', '({key}) Entering FAULT STATE', '({key}) sent 0 priority'],
-    outside: ['({key}) Entering BACKUP STATE (init)', '({key}) Entering FAULT STATE (init)', 'Starting VRRP child process'],
+    exitIfHeld: [
+      '({key}) Entering BACKUP STATE',
+      '({key}) Entering FAULT STATE',
+      '({key}) sent 0 priority',
+    ],
+    outside: [
+      '({key}) Entering BACKUP STATE (init)',
+      '({key}) Entering FAULT STATE (init)',
+      'Starting VRRP child process',
+    ],
   },
   {
     name: 'Spring Integration',
     kind: 'leader',
-    origin: 'spring-projects/spring-integration spring-integration-core/…/leader/DefaultCandidate.java',
+    origin:
+      'spring-projects/spring-integration spring-integration-core/…/leader/DefaultCandidate.java',
     enter: ['DefaultCandidate{role={key}, id={who}} has been granted leadership'],
     exit: ['DefaultCandidate{role={key}, id={who}} leadership has been revoked'],
     holds: ['Acquiring the lock for LockContext{role={key}, id={who}, isLeader=true'],
@@ -112,7 +152,10 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     guardsSchedule: true,
     origin: 'lukas-krecan/ShedLock shedlock-core/…/DefaultLockingTaskExecutor.java',
     enter: ["Locked '{key}', lock will be held at most until"],
-    exit: ["Task finished, lock '{key}' released", "Task finished, lock '{key}' will be released at"],
+    exit: [
+      "Task finished, lock '{key}' released",
+      "Task finished, lock '{key}' will be released at",
+    ],
     refused: ["Not executing '{key}'. It's locked"],
     ignore: ["Already locked '{key}'"],
   },
@@ -127,7 +170,8 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
   {
     name: 'Terraform trace',
     kind: 'leader',
-    origin: 'hashicorp/terraform internal/backend/local/backend_local.go, internal/states/statemgr/filesystem_lock_unix.go',
+    origin:
+      'hashicorp/terraform internal/backend/local/backend_local.go, internal/states/statemgr/filesystem_lock_unix.go',
     // The first step after the lock is granted. Only the local backend always logs the release.
     enter: ['backend/local: reading remote state for workspace "{key}"'],
     exitIfHeld: ['statemgr.Filesystem: unlocking'],
@@ -140,7 +184,10 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     origin: 'rails/rails activejob/lib/active_job/log_subscriber.rb',
     enter: ['Performing {class} (Job ID: {key}) from'],
     exit: ['Performed {class} (Job ID: {key}) from'],
-    failed: ['Error performing {class} (Job ID: {key}) from', 'Retrying {class} (Job ID: {key}) after'],
+    failed: [
+      'Error performing {class} (Job ID: {key}) from',
+      'Retrying {class} (Job ID: {key}) after',
+    ],
   },
   {
     name: 'Sidekiq',
@@ -175,7 +222,10 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     kind: 'schedule',
     origin: 'agronholm/apscheduler apscheduler/executors/base.py',
     enter: ['Running job "{key} (trigger: '],
-    exit: ['Job "{key} (trigger: {*}" executed successfully', 'Job "{key} (trigger: {*}" raised an exception'],
+    exit: [
+      'Job "{key} (trigger: {*}" executed successfully',
+      'Job "{key} (trigger: {*}" raised an exception',
+    ],
   },
   {
     name: 'Quartz history',
@@ -207,7 +257,12 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     name: 'Curator',
     kind: 'leader',
     origin: 'apache/curator curator-framework/…/state/ConnectionStateManager.java',
-    ignore: ['State change: SUSPENDED', 'State change: LOST', 'State change: RECONNECTED', 'checkLeadership with ourPath'],
+    ignore: [
+      'State change: SUSPENDED',
+      'State change: LOST',
+      'State change: RECONNECTED',
+      'checkLeadership with ourPath',
+    ],
     advice:
       'Curator logs its connection, and not who leads or has a lock. Only your own lines, such as those of a LeaderLatchListener, say that.',
   },
@@ -215,8 +270,12 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     name: 'Redisson',
     kind: 'lock',
     origin: 'redisson/redisson redisson/…/RedissonBaseLock.java',
-    ignore: ['attempt to unlock lock, not locked by current thread', "Can't update lock{*} expiration"],
-    advice: 'Redisson logs failures, and no grants. Only your own lines, or the output of `redis-cli monitor`, say who had a lock.',
+    ignore: [
+      'attempt to unlock lock, not locked by current thread',
+      "Can't update lock{*} expiration",
+    ],
+    advice:
+      'Redisson logs failures, and no grants. Only your own lines, or the output of `redis-cli monitor`, say who had a lock.',
   },
   {
     name: 'Terraform',

@@ -48,6 +48,8 @@ export class Calendar {
   day(line: LogLine): string {
     const date = isoDate(this.wallClock(line)).slice(0, 10);
     const month = 3 * (Number(date.slice(5, 7)) - 1);
-    return this.#options.hasYears ? date : `${MONTHS.slice(month, month + 3)} ${Number(date.slice(8))}`;
+    return this.#options.hasYears
+      ? date
+      : `${MONTHS.slice(month, month + 3)} ${Number(date.slice(8))}`;
   }
 }

@@ -11,7 +11,9 @@ export interface LogLine {
 }
 
 export interface ChronologyOptions {
-  /** `line`: one log whose lines were written in order. `at`: times decide, and clocks may differ. */
+  /**
+   * `line`: one log whose lines were written in order. `at`: times decide, and clocks may differ.
+   */
   readonly by: 'line' | 'at';
   /** By how much clocks may differ. */
   readonly clockError: Nanos;
@@ -23,7 +25,10 @@ export interface ChronologyOptions {
 export interface TimedLog {
   /** The resolution of its times. */
   readonly precision: Nanos;
-  /** The resolution of its times with a fraction. It is finer where only some workers write whole seconds. */
+  /**
+   * The resolution of its times with a fraction. It is finer where only some workers write whole
+   * seconds.
+   */
   readonly finestPrecision: Nanos;
   /** Whether its lines stand as they were written, and not as several logs were put together. */
   readonly isInOrder: boolean;
@@ -44,12 +49,19 @@ export class Chronology {
 
   /** Whether `one` was certainly written before `other`. */
   isBefore(one: LogLine, other: LogLine): boolean {
-    return this.by === 'line' ? one.line < other.line : one.at + this.precisionOf(one) + this.clockError <= other.at;
+    return this.by === 'line'
+      ? one.line < other.line
+      : one.at + this.precisionOf(one) + this.clockError <= other.at;
   }
 
-  /** Whether the times are so coarse that they leave the order open. Within one log, the order of lines then decides. */
+  /**
+   * Whether the times are so coarse that they leave the order open. Within one log, the order of
+   * lines then decides.
+   */
   isTie(one: LogLine, other: LogLine): boolean {
-    if (this.by === 'line' || (one.log === other.log && this.#logs[one.log]?.isInOrder)) return false;
+    if (this.by === 'line' || (one.log === other.log && this.#logs[one.log]?.isInOrder)) {
+      return false;
+    }
     const precision = Math.max(this.precisionOf(one), this.precisionOf(other));
     return precision > this.clockError && Math.abs(other.at - one.at) < precision;
   }
@@ -58,6 +70,8 @@ export class Chronology {
     const timed = this.#logs[log];
     if (!timed) return 1;
     const { precision, finestPrecision } = timed;
-    return finestPrecision < precision && Math.round(this.#zero + millis(at)) % 1_000 !== 0 ? finestPrecision : precision;
+    return finestPrecision < precision && Math.round(this.#zero + millis(at)) % 1_000 !== 0
+      ? finestPrecision
+      : precision;
   }
 }

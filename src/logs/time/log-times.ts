@@ -4,8 +4,9 @@ import { mayComeTwice, offsetIn } from './time-zone.ts';
 import { mayMean, UNCERTAIN_ZONES } from './zone-names.ts';
 
 /**
- * The origin of times. Only times with the same origin can be compared. `local`: dates without a time zone. `daytime`: no date either.
- * `yearless`: dates as syslog writes them. `unknown`: numbers that are no date, such as the uptime of a machine.
+ * The origin of times. Only times with the same origin can be compared. `local`: dates without a
+ * time zone. `daytime`: no date either. `yearless`: dates as syslog writes them. `unknown`: numbers
+ * that are no date, such as the uptime of a machine.
  */
 export type Epoch = 'utc' | 'local' | 'yearless' | 'daytime' | 'unknown';
 
@@ -19,7 +20,9 @@ export interface LogTime {
   readonly precision: Nanos;
   /** Minutes east of Greenwich, if the time names its zone. */
   readonly offset?: number;
-  /** A zone name that gave no offset, such as CST. The time compares only with others of that name. */
+  /**
+   * A zone name that gave no offset, such as CST. The time compares only with others of that name.
+   */
   readonly unresolvedZone?: string;
   /** It names no zone, and its hour comes twice where summer time ends. */
   readonly isTwice?: true;
@@ -57,11 +60,15 @@ const ZONE_NAMES = new Map(
     pdt: -7,
   }),
 );
-const OFFSET = '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
+const OFFSET =
+  '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
 const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
 /** In capitals only. Times without a year take no offset even from a certain name. */
 const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
-const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [new RegExp(`^ ?${ANY_ZONE}`), new RegExp(`[\\d ]${ANY_ZONE}`)];
+const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [
+  new RegExp(`^ ?${ANY_ZONE}`),
+  new RegExp(`[\\d ]${ANY_ZONE}`),
+];
 
 /** Between a date and its time. */
 const JOINER = '[T_+@|,/:-]';
@@ -100,7 +107,10 @@ const NUMBER = /^(-?\d+)(?:\.(\d+))?$/;
 const SOME_YEAR = 2024;
 const HALF_DAY = 12 * 3_600_000;
 
-/** A number that gives a date between 2008 and 2099 in one of these units counts from 1970. Any other has an unknown origin. */
+/**
+ * A number that gives a date between 2008 and 2099 in one of these units counts from 1970. Any
+ * other has an unknown origin.
+ */
 const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
   { digits: 0, nanos: SECOND },
   { digits: 3, nanos: MILLI },
@@ -137,7 +147,10 @@ export class LogTimes {
     this.#zone = zone;
   }
 
-  /** A date such as 03/04/2026 was taken for March, and no other date has confirmed that the month comes first. */
+  /**
+   * A date such as 03/04/2026 was taken for March, and no other date has confirmed that the month
+   * comes first.
+   */
   get isAmbiguous(): boolean {
     return this.#hasGuessedMonth && this.#dayFirst !== false;
   }
@@ -177,22 +190,38 @@ export class LogTimes {
     const { second, fraction = '', year } = parts;
     const wall = this.#wallClock(parts);
     if (Number.isNaN(wall)) return undefined;
-    const [millis, rest] = [Number(fraction.slice(0, 3).padEnd(3, '0')), Number(fraction.slice(3).padEnd(6, '0'))];
+    const [millis, rest] = [
+      Number(fraction.slice(0, 3).padEnd(3, '0')),
+      Number(fraction.slice(3).padEnd(6, '0')),
+    ];
     const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
     const zoneOffset = offsetOf(parts);
-    const offset = zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
+    const offset =
+      zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
     return {
-      epoch: !isDated ? 'daytime' : year === undefined ? 'yearless' : offset === undefined ? 'local' : 'utc',
+      epoch: !isDated
+        ? 'daytime'
+        : year === undefined
+          ? 'yearless'
+          : offset === undefined
+            ? 'local'
+            : 'utc',
       millis: (isDated ? wall : this.#sameDay(wall)) + millis - (offset ?? 0) * 60_000,
       nanos: rest,
-      precision: this.#precision(second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length),
+      precision: this.#precision(
+        second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length,
+      ),
       ...(offset !== undefined && { offset }),
       ...(zoneOffset === undefined && this.#zoneDoubts(text, isDated ? wall : undefined, offset)),
     };
   }
 
   /** For a time without an offset of its own. `offset`: that of `--zone`. */
-  #zoneDoubts(text: string, wall: number | undefined, offset: number | undefined): Pick<LogTime, 'unresolvedZone' | 'isTwice'> {
+  #zoneDoubts(
+    text: string,
+    wall: number | undefined,
+    offset: number | undefined,
+  ): Pick<LogTime, 'unresolvedZone' | 'isTwice'> {
     const name = ZONE_IN_TIME.exec(text)?.[1];
     return {
       ...(name !== undefined && !mayMean(name, offset) && { unresolvedZone: name }),
@@ -200,7 +229,9 @@ export class LogTimes {
     };
   }
 
-  /** Go leaves out zeros at the end of a fraction, so the finest time tells the resolution of all. */
+  /**
+   * Go leaves out zeros at the end of a fraction, so the finest time tells the resolution of all.
+   */
   #precision(ofThis: Nanos): Nanos {
     this.#finest = Math.min(this.#finest, Math.max(1, ofThis));
     return this.#finest;
@@ -211,18 +242,37 @@ export class LogTimes {
     const hour = Number(parts['hour']);
     const [month, day] = this.#monthAndDay(parts);
     const hours = half === undefined ? hour : (hour % 12) + (half.toLowerCase() === 'p' ? 12 : 0);
-    if (hours > 24 || Number(minute) > 59 || Number(second) > 60 || month < 0 || month > 11 || day < 1 || day > 31) return Number.NaN;
+    if (
+      hours > 24 ||
+      Number(minute) > 59 ||
+      Number(second) > 60 ||
+      month < 0 ||
+      month > 11 ||
+      day < 1 ||
+      day > 31
+    ) {
+      return Number.NaN;
+    }
     return Date.UTC(Number(year ?? SOME_YEAR), month, day, hours, Number(minute), Number(second));
   }
 
-  #monthAndDay({ name, month, day, one, other }: Readonly<Record<string, string | undefined>>): readonly [month: number, day: number] {
+  #monthAndDay({
+    name,
+    month,
+    day,
+    one,
+    other,
+  }: Readonly<Record<string, string | undefined>>): readonly [month: number, day: number] {
     if (one !== undefined && other !== undefined) {
       if (Number(one) > 12) this.#dayFirst = true;
       else if (Number(other) > 12) this.#dayFirst = false;
       this.#hasGuessedMonth ||= this.#dayFirst === undefined && one !== other;
       return this.#dayFirst ? [Number(other) - 1, Number(one)] : [Number(one) - 1, Number(other)];
     }
-    return [name === undefined ? Number(month ?? 1) - 1 : MONTHS.indexOf(name.toLowerCase().slice(0, 3)), Number(day ?? 1)];
+    return [
+      name === undefined ? Number(month ?? 1) - 1 : MONTHS.indexOf(name.toLowerCase().slice(0, 3)),
+      Number(day ?? 1),
+    ];
   }
 
   /** Past midnight, times of day begin anew. */
@@ -239,7 +289,12 @@ export class LogTimes {
     if (this.#unit === 'unknown') {
       // A fraction leaves open which unit it is, and only the order of these numbers counts.
       const count = Number(whole);
-      return { epoch: 'unknown', millis: Math.floor(count / MILLI), nanos: ((count % MILLI) + MILLI) % MILLI, precision: 1 };
+      return {
+        epoch: 'unknown',
+        millis: Math.floor(count / MILLI),
+        nanos: ((count % MILLI) + MILLI) % MILLI,
+        precision: 1,
+      };
     }
     const { digits, nanos } = this.#unit;
     const seconds = digits === 0 ? whole : whole.slice(0, -digits);
@@ -261,7 +316,14 @@ const withZoneName = ({ index, input, 0: time }: RegExpExecArray): TimeInText =>
 const isDate = (seconds: number): boolean => seconds > EARLIEST && seconds < LATEST;
 
 /** Minutes east of Greenwich, if the time names its zone. */
-const offsetOf = ({ zoneName, sign, hours, minutes = '0' }: Readonly<Record<string, string | undefined>>): number | undefined => {
+const offsetOf = ({
+  zoneName,
+  sign,
+  hours,
+  minutes = '0',
+}: Readonly<Record<string, string | undefined>>): number | undefined => {
   if (zoneName !== undefined) return 60 * (ZONE_NAMES.get(zoneName.toLowerCase()) ?? 0);
-  return sign === undefined ? undefined : (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
+  return sign === undefined
+    ? undefined
+    : (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 };

@@ -19,7 +19,9 @@ export const timeZone = (name: string): string => {
   try {
     return formatIn(name).resolvedOptions().timeZone;
   } catch {
-    throw new UsageError(`--zone ${name}: there is no such time zone`, { hint: 'Such as Europe/Berlin, UTC or +01:00.' });
+    throw new UsageError(`--zone ${name}: there is no such time zone`, {
+      hint: 'Such as Europe/Berlin, UTC or +01:00.',
+    });
   }
 };
 
@@ -49,16 +51,23 @@ const readOffset = (zone: string, millis: number): number => {
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 };
 
-/** Minutes east of Greenwich when clocks in this zone show the given time, which is written as if it were UTC. */
+/**
+ * Minutes east of Greenwich when clocks in this zone show the given time, which is written as if it
+ * were UTC.
+ */
 export const offsetIn = (zone: string, wall: number): number => {
   const guess = offsetAt(zone, wall);
   return offsetAt(zone, wall - guess * 60_000);
 };
 
 /** What clocks in this zone show at a moment, written as if it were UTC. */
-export const wallClockIn = (zone: string, millis: number): number => millis + offsetAt(zone, millis) * 60_000;
+export const wallClockIn = (zone: string, millis: number): number =>
+  millis + offsetAt(zone, millis) * 60_000;
 
-/** Whether clocks that show this time, written as if it were UTC, may show it again an hour later. Without a zone, it may be one of Europe or America. */
+/**
+ * Whether clocks that show this time, written as if it were UTC, may show it again an hour later.
+ * Without a zone, it may be one of Europe or America.
+ */
 export const mayComeTwice = (wall: number, zone: string | undefined): boolean => {
   if (zone !== undefined) {
     const summer = wall - offsetAt(zone, wall - DAY) * 60_000;
@@ -66,7 +75,12 @@ export const mayComeTwice = (wall: number, zone: string | undefined): boolean =>
   }
   const [month, date] = [isoDate(wall).slice(5, 7), Number(isoDate(wall).slice(8, 10))];
   const hours = (wall % DAY) / HOUR;
-  return isSunday(wall) && hours >= 1 && hours < 3 && ((month === '10' && date > 24) || (month === '11' && date < 8));
+  return (
+    isSunday(wall) &&
+    hours >= 1 &&
+    hours < 3 &&
+    ((month === '10' && date > 24) || (month === '11' && date < 8))
+  );
 };
 
 /** 1970 began on a Thursday. */

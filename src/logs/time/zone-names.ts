@@ -1,6 +1,9 @@
 /** Zone names that a log has beside its times, and that do not settle their offset. */
 
-/** The hours east of Greenwich that each name may mean. Some are shared by several zones, and others may be the name of a worker. */
+/**
+ * The hours east of Greenwich that each name may mean. Some are shared by several zones, and others
+ * may be the name of a worker.
+ */
 const MEANINGS: Readonly<Record<string, readonly number[]>> = {
   ACDT: [10.5],
   ACST: [9.5],

@@ -1,4 +1,7 @@
-/** Writes what happened around the overlaps in people's logs as a history, so that every report can draw it. */
+/**
+ * Writes what happened around the overlaps in people's logs as a history, so that every report can
+ * draw it.
+ */
 
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../../model/event.ts';
 import { isoDate } from '../../model/time.ts';
@@ -14,7 +17,11 @@ export interface DrawnLog {
 }
 
 /** Nothing is known of the lock, and it is expected to hold. */
-const beginOf = ({ calendar, span, logs }: JudgedLogs, contenders: readonly string[], keys: readonly string[]): EventOf<'begin'> => ({
+const beginOf = (
+  { calendar, span, logs }: JudgedLogs,
+  contenders: readonly string[],
+  keys: readonly string[],
+): EventOf<'begin'> => ({
   writer: 'conductor',
   incarnation: 1,
   seq: 1,
@@ -34,7 +41,9 @@ const beginOf = ({ calendar, span, logs }: JudgedLogs, contenders: readonly stri
   coverage: { faultsMeetLiveLock: false },
   origin: '0',
   startedAt:
-    span && logs.some(({ reading: { epoch } }) => epoch === 'utc' || epoch === 'local') ? isoDate(calendar.wallClock(span[0])) : '',
+    span && logs.some(({ reading: { epoch } }) => epoch === 'utc' || epoch === 'local')
+      ? isoDate(calendar.wallClock(span[0]))
+      : '',
 });
 
 export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
@@ -50,7 +59,9 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
     seqs.set(who, seq);
     return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
   });
-  const lineOf = new Map(inOrder.map(({ line }, index) => [`${judged.logs[line.log]?.name}:${line.line}`, index + 2]));
+  const lineOf = new Map(
+    inOrder.map(({ line }, index) => [`${judged.logs[line.log]?.name}:${line.line}`, index + 2]),
+  );
   const begin = beginOf(judged, [...seqs.keys()], [...new Set(excerpt.map(({ key }) => key))]);
   return {
     result: {
@@ -71,4 +82,6 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
 };
 
 const compare = ({ chronology }: JudgedLogs, one: LogLine, other: LogLine): number =>
-  chronology.by === 'line' ? one.line - other.line : one.at - other.at || one.log - other.log || one.line - other.line;
+  chronology.by === 'line'
+    ? one.line - other.line
+    : one.at - other.at || one.log - other.log || one.line - other.line;

@@ -37,10 +37,15 @@ export class LogWords {
 
   repeat({ key, turns: [first, second] }: Repeat): string {
     const { calendar, repeats, logs } = this.#judged;
-    const day = logs.some(({ reading }) => reading.epoch === 'daytime') ? '' : ` (${calendar.day(second.enter)})`;
-    const who = first.who === second.who ? `twice by ${first.who}` : `by ${first.who} and by ${second.who}`;
+    const day = logs.some(({ reading }) => reading.epoch === 'daytime')
+      ? ''
+      : ` (${calendar.day(second.enter)})`;
+    const who =
+      first.who === second.who ? `twice by ${first.who}` : `by ${first.who} and by ${second.who}`;
     const by = first.who === '' ? '' : `: ${who}`;
-    if (repeats?.period === EVER) return `${keyInWords(key)} succeeded twice${by} (${this.#whereAll([first.enter, second.enter])}).`;
+    if (repeats?.period === EVER) {
+      return `${keyInWords(key)} succeeded twice${by} (${this.#whereAll([first.enter, second.enter])}).`;
+    }
     return `${keyInWords(key)} was done twice in one ${repeats?.period.words}${day}${by}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}.`;
   }
 
@@ -87,7 +92,9 @@ export class LogWords {
     if (!closest || !this.#hasTimes) return undefined;
     const [earlier, later] = closest.holds;
     const gap =
-      closest.gap < chronology.precisionOf(later.enter as LogLine) ? 'at the same time as' : `${duration(millis(closest.gap))} after`;
+      closest.gap < chronology.precisionOf(later.enter as LogLine)
+        ? 'at the same time as'
+        : `${duration(millis(closest.gap))} after`;
     return `The closest call: ${later.who} entered${ofKey(later.key, '')} ${gap} ${earlier.who} had left, at ${this.at(later.enter as LogLine)}.`;
   }
 
@@ -104,20 +111,26 @@ export class LogWords {
       const [older, newer] = disorder.lines;
       return `${this.where(older)} is ${duration(millis(disorder.by))} older than ${this.where(newer)}, so this is not one log, and its times do not say what they count from. Write dates.`;
     }
-    if (disorder.why === 'untimed-logs')
+    if (disorder.why === 'untimed-logs') {
       return `${list(disorder.logs)} cannot be put in order: at least one of them has no times. Judge them one by one, or have the workers write to one file.`;
-    if (disorder.why === 'pasted')
+    }
+    if (disorder.why === 'pasted') {
       return `These lines seem to be several logs, one after the other, and have no times that can be read. ${WRITE_DATES}`;
-    if (disorder.why === 'unresolved-zones')
+    }
+    if (disorder.why === 'unresolved-zones') {
       return `Times in ${list(disorder.zones)} cannot be compared with the others: their offset is not certain. If they all come from one time zone, name it, such as --zone America/Chicago. Otherwise write full dates with offsets, such as 2026-12-24 03:14:07 -06:00.`;
-    if (disorder.why === 'unread-dates')
+    }
+    if (disorder.why === 'unread-dates') {
       return `Dates such as ${list(disorder.dates.slice(0, 2))} cannot be read, and the time of day alone does not put the lines in order. ${WRITE_DATES}`;
+    }
     return `The times of ${list(disorder.logs)} cannot be compared: ${whyIncomparable(disorder.epochs)}`;
   }
 
   /** Time of day, with the date if the logs are of several days. */
   at(line: LogLine): string {
-    return isOfOneDay(this.#judged) ? this.#time(line) : `${this.#judged.calendar.day(line)} ${this.#time(line)}`;
+    return isOfOneDay(this.#judged)
+      ? this.#time(line)
+      : `${this.#judged.calendar.day(line)} ${this.#time(line)}`;
   }
 
   /** `billing.log:7`, or `line 7` if there is one log. */
@@ -141,7 +154,10 @@ export class LogWords {
 
   get #hasTimes(): boolean {
     return (
-      this.#judged.span !== undefined && this.#judged.logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown')
+      this.#judged.span !== undefined &&
+      this.#judged.logs.some(
+        ({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown',
+      )
     );
   }
 
@@ -156,7 +172,9 @@ export class LogWords {
   #firstDoubt(kind: Doubt['kind'], first: LoggedHold, second: LoggedHold | undefined): string {
     const { clockError } = this.#judged.chronology;
     const [who, key] = [first.who, ofKey(first.key, '')];
-    const [enter, next, exit] = [first.enter, second?.enter, first.exit].map((line) => (line ? this.where(line) : ''));
+    const [enter, next, exit] = [first.enter, second?.enter, first.exit].map((line) =>
+      line ? this.where(line) : '',
+    );
     const both = `${who} and ${second?.who} were both inside${key} by ${this.#whereAll([first.enter, second?.enter, first.exit].flatMap((line) => line ?? []))}`;
     switch (kind) {
       case 'close':
@@ -184,19 +202,25 @@ export class LogWords {
 export const WRITE_DATES = 'Write times such as 2026-12-24T03:14:07.123Z.';
 
 const whyIncomparable = (epochs: readonly Epoch[]): string => {
-  if (epochs.includes('unknown')) return `some are numbers that do not say what they count from. ${WRITE_DATES}`;
+  if (epochs.includes('unknown')) {
+    return `some are numbers that do not say what they count from. ${WRITE_DATES}`;
+  }
   if (epochs.includes('daytime')) return `some have no date. ${WRITE_DATES}`;
   if (epochs.includes('yearless')) return `some have no year. ${WRITE_DATES}`;
   return 'some have a time zone, and some have none. Say which: --zone Europe/Berlin.';
 };
 
-const asSentence = (text: string): string => (text.startsWith('line ') ? `L${text.slice(1)}` : text);
+const asSentence = (text: string): string =>
+  text.startsWith('line ') ? `L${text.slice(1)}` : text;
 
 /** Some logs are about one lock without a name. */
 const keyInWords = (key: string): string => (key === '' ? 'The work' : key);
 
-const ofKey = (key: string | undefined, before = ' of'): string => (key === undefined || key === '' ? '' : `${before} ${key}`);
+const ofKey = (key: string | undefined, before = ' of'): string =>
+  key === undefined || key === '' ? '' : `${before} ${key}`;
 
 /** Whether times need no date, or have none. */
 export const isOfOneDay = ({ logs, span, calendar }: JudgedLogs): boolean =>
-  span === undefined || logs.every(({ reading }) => reading.epoch === 'daytime') || calendar.day(span[0]) === calendar.day(span[1]);
+  span === undefined ||
+  logs.every(({ reading }) => reading.epoch === 'daytime') ||
+  calendar.day(span[0]) === calendar.day(span[1]);

@@ -20,9 +20,15 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
   const { logs, span, calendar, workers, keys } = judged;
   const matched = logs.reduce((sum, log) => sum + log.matched, 0);
   const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - matched);
-  const isTimed = span !== undefined && logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown');
+  const isTimed =
+    span !== undefined &&
+    logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown');
   const isOneDay = isOfOneDay(judged);
-  const times = isTimed ? span.map((line) => `${isOneDay ? '' : `${calendar.day(line)} `}${calendar.timeOfDay(line, 0)}`) : [];
+  const times = isTimed
+    ? span.map(
+        (line) => `${isOneDay ? '' : `${calendar.day(line)} `}${calendar.timeOfDay(line, 0)}`,
+      )
+    : [];
   return {
     parts: [
       `${plural(logs.length, 'log')}, ${plural(matched, 'line')} read as lock events, ${plural(others, 'other')}${unreadInWords(logs)}`,
@@ -30,9 +36,14 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
       ...(matched > 0 ? [namesInWords('worker', workers), namesInWords('lock', keys)] : []),
     ],
     readings: [
-      ...new Set(logs.flatMap(({ reading, matched: ofThis }) => (ofThis > 0 ? readingsInWords(reading) : []))),
+      ...new Set(
+        logs.flatMap(({ reading, matched: ofThis }) =>
+          ofThis > 0 ? readingsInWords(reading) : [],
+        ),
+      ),
       ...(logs[0]?.reading.wording.passedOver ?? []).map(
-        (name) => `the lines of ${name} are not judged: --source ${name.includes(' ') ? `'${name}'` : name} judges them`,
+        (name) =>
+          `the lines of ${name} are not judged: --source ${name.includes(' ') ? `'${name}'` : name} judges them`,
       ),
     ],
   };
@@ -41,7 +52,9 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
 const unreadInWords = (logs: JudgedLogs['logs']): string => {
   const count = logs.reduce((sum, { unread }) => sum + unread.count, 0);
   const first = logs.find(({ unread }) => unread.count > 0);
-  return first ? ` (${count} of them about a lock, the first is ${first.name}:${first.unread.first})` : '';
+  return first
+    ? ` (${count} of them about a lock, the first is ${first.name}:${first.unread.first})`
+    : '';
 };
 
 const namesInWords = (what: string, { first, count, isCut }: SomeNames): string => {
@@ -51,7 +64,9 @@ const namesInWords = (what: string, { first, count, isCut }: SomeNames): string 
     .slice(0, NAMES_SHOWN)
     .map((name) => name || 'one without a name')
     .join(', ');
-  return count <= NAMES_SHOWN ? `${what}s ${names}` : `${isCut ? 'more than ' : ''}${plural(count, what)} (${names}, …)`;
+  return count <= NAMES_SHOWN
+    ? `${what}s ${names}`
+    : `${isCut ? 'more than ' : ''}${plural(count, what)} (${names}, …)`;
 };
 
 const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
@@ -63,7 +78,11 @@ const readingsInWords = ({ format, formatName, roles, fields, wording }: LogRead
     return `${index === 0 ? `read as ${what}` : 'and other lines'}: ${list([
       `the worker is ${who.length === 0 ? 'not named' : who.join(' plus ')}`,
       `the lock ${key === undefined ? 'has no name' : `is ${key}`}`,
-      ...(isField ? [`${change} says what happened`] : change === ADDED.asked.change ? [`your options say what happened`] : []),
+      ...(isField
+        ? [`${change} says what happened`]
+        : change === ADDED.asked.change
+          ? [`your options say what happened`]
+          : []),
     ])}`;
   });
 };

@@ -26,7 +26,14 @@ export interface LogVerdictOptions {
 }
 
 /** Every line that a verdict quotes. */
-export const quotedLines = ({ finder, repeats, logs, disorder, missed, redelivery = [] }: JudgedLogs): LogLine[] => [
+export const quotedLines = ({
+  finder,
+  repeats,
+  logs,
+  disorder,
+  missed,
+  redelivery = [],
+}: JudgedLogs): LogLine[] => [
   ...redelivery,
   ...missed,
   ...unknownCommands(logs).map(({ line }) => line),
@@ -40,12 +47,21 @@ export const quotedLines = ({ finder, repeats, logs, disorder, missed, redeliver
 ];
 
 /** The first few on keys that were taken as locks. */
-const unknownCommands = (logs: JudgedLogs['logs']): { readonly key: string; readonly line: LogLine }[] =>
-  logs.flatMap(({ unknownCommands: all }, log) => [...all].slice(0, 3).map(([key, line]) => ({ key, line: { log, line, at: 0 } })));
+const unknownCommands = (
+  logs: JudgedLogs['logs'],
+): { readonly key: string; readonly line: LogLine }[] =>
+  logs.flatMap(({ unknownCommands: all }, log) =>
+    [...all].slice(0, 3).map(([key, line]) => ({ key, line: { log, line, at: 0 } })),
+  );
 
-const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({ log, line, at: 0 });
+const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({
+  log,
+  line,
+  at: 0,
+});
 
-const linesOfHold = ({ enter, exit }: LoggedHold): LogLine[] => [enter, exit].flatMap((line) => line ?? []);
+const linesOfHold = ({ enter, exit }: LoggedHold): LogLine[] =>
+  [enter, exit].flatMap((line) => line ?? []);
 
 /** Each `enter`, and what shows that the first holder was still inside then. */
 const linesOfOverlap = ({ holds }: LoggedOverlap): LogLine[] => {
@@ -54,22 +70,34 @@ const linesOfOverlap = ({ holds }: LoggedOverlap): LogLine[] => {
   return [...holds.flatMap(({ enter }) => enter ?? []), ...(first ? [first] : [])];
 };
 
-export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version }: LogVerdictOptions): RunResult => {
+export const logVerdict = ({
+  judged,
+  quoteOf,
+  expectation,
+  openQuestion,
+  version,
+}: LogVerdictOptions): RunResult => {
   const { finder, repeats, logs } = judged;
   const words = new LogWords(judged);
   const find = (text: string, lines: readonly LogLine[], rest: Partial<Finding> = {}): Finding => ({
     check: 'mutual-exclusion',
     text,
     contenders: [],
-    lines: logs.length === 1 ? lines.map(({ line }) => line).toSorted((one, other) => one - other) : [],
+    lines:
+      logs.length === 1 ? lines.map(({ line }) => line).toSorted((one, other) => one - other) : [],
     ...(lines.length > 0 && { quotes: lines.map(quoteOf) }),
     counts: false,
     ...rest,
   });
-  const doubts = [...doubtsOf(judged, words, find), ...(openQuestion === undefined ? [] : [find(openQuestion, [])])];
+  const doubts = [
+    ...doubtsOf(judged, words, find),
+    ...(openQuestion === undefined ? [] : [find(openQuestion, [])]),
+  ];
   const isReadable = !judged.disorder && unnamedLock(judged) === undefined;
   const overlaps = isReadable
-    ? finder.overlaps.filter((overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap))
+    ? finder.overlaps.filter(
+        (overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap),
+      )
     : [];
   const violations = overlaps.map(
     (overlap): Finding =>
@@ -95,26 +123,44 @@ export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version
           : 'info',
     measured: isViolated
       ? { what: plural(finder.overlapCount, 'overlap'), value: lengthOf(finder.longest) }
-      : { what: 'holds compared', value: doubts.length > 0 || hasOnlyStarts(judged) ? 'not certain' : `${finder.holds}, none overlap` },
+      : {
+          what: 'holds compared',
+          value:
+            doubts.length > 0 || hasOnlyStarts(judged)
+              ? 'not certain'
+              : `${finder.holds}, none overlap`,
+        },
     values: {
       holds: finder.holds,
       ...Object.fromEntries(OVERLAP_CLASSES.map((name) => [name, 0])),
       'split-brain': finder.overlapCount - finder.overrunCount,
       overrun: finder.overrunCount,
       indeterminate: finder.doubts.length,
-      longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
+      longestMillis: finder.longest
+        ? Math.round(millis(finder.longest.to - finder.longest.from))
+        : 0,
     },
     findings: isViolated ? violations : [...violations, ...doubts],
   };
-  const checks = [exclusion, ...(repeats ? [isReadable ? oncePer(judged, words, find) : ONCE_PER_UNKNOWN] : [])];
+  const checks = [
+    exclusion,
+    ...(repeats ? [isReadable ? oncePer(judged, words, find) : ONCE_PER_UNKNOWN] : []),
+  ];
   const damage = logs.flatMap(({ broken, name }) =>
-    broken
-      .slice(0, 10)
-      .map((line) => ({ kind: 'unreadable' as const, line, text: logs.length === 1 ? 'not JSON' : `not JSON, in ${name}` })),
+    broken.slice(0, 10).map((line) => ({
+      kind: 'unreadable' as const,
+      line,
+      text: logs.length === 1 ? 'not JSON' : `not JSON, in ${name}`,
+    })),
   );
   const isEmpty = logs.every(({ matched }) => matched === 0);
-  const judgement = judge({ checks, damage, unproved: isEmpty ? [nothingMatched(judged)] : [] }, expectation);
-  const found = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts).map(({ text }) => text));
+  const judgement = judge(
+    { checks, damage, unproved: isEmpty ? [nothingMatched(judged)] : [] },
+    expectation,
+  );
+  const found = checks.flatMap(({ findings }) =>
+    findings.filter(({ counts }) => counts).map(({ text }) => text),
+  );
   const { verdict, expected, asExpected, accepted, exitCode } = judgement;
   return {
     scenario: '',
@@ -128,7 +174,8 @@ export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version
     ...(accepted !== undefined && { accepted }),
     exitCode,
     checks,
-    outcome: found.length > 0 ? found.slice(0, 3) : verdict === 'holds' ? passInWords(judged, words) : [],
+    outcome:
+      found.length > 0 ? found.slice(0, 3) : verdict === 'holds' ? passInWords(judged, words) : [],
     ...(found[0] !== undefined && { inShort: found[0] }),
     doubts: judgement.doubts,
     phases: [],
@@ -141,11 +188,16 @@ export const logVerdict = ({ judged, quoteOf, expectation, openQuestion, version
 
 type Find = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
 
-/** Two locks that are taken for one look like an overlap. If nothing met, their names do not matter. */
+/**
+ * Two locks that are taken for one look like an overlap. If nothing met, their names do not matter.
+ */
 export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] =>
-  finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0 || (repeats?.count === 0 && finder.exits === 0)
+  finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0 ||
+  (repeats?.count === 0 && finder.exits === 0)
     ? undefined
-    : logs.flatMap(({ reading, matched }) => (matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : []))[0];
+    : logs.flatMap(({ reading, matched }) =>
+        matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
+      )[0];
 
 const unnamedLock = (judged: JudgedLogs): string | undefined => {
   const field = possibleKeyOf(judged)?.field;
@@ -166,23 +218,36 @@ const HALF_YEAR = 183 * DAY;
 
 /** Where an hour came twice, two holds with the same times may have been an hour apart. */
 const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): boolean =>
-  logs.some(({ hourTwice }) => hourTwice !== undefined && to - from <= HOUR && Math.abs(from - hourTwice) < 2 * HOUR);
+  logs.some(
+    ({ hourTwice }) =>
+      hourTwice !== undefined && to - from <= HOUR && Math.abs(from - hourTwice) < 2 * HOUR,
+  );
 
-/** A line that was put on the wrong day meets nobody. It shows in how much time the logs seem to cover. */
+/**
+ * A line that was put on the wrong day meets nobody. It shows in how much time the logs seem to
+ * cover.
+ */
 const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
   const length = span ? span[1].at - span[0].at : 0;
-  if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime'))
-    return [`These times have no dates and pass midnight, so it is unknown which lines belong to the same day. ${WRITE_DATES}`];
-  if (length >= HALF_YEAR && logs.some(({ reading }) => reading.epoch === 'yearless'))
+  if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime')) {
+    return [
+      `These times have no dates and pass midnight, so it is unknown which lines belong to the same day. ${WRITE_DATES}`,
+    ];
+  }
+  if (length >= HALF_YEAR && logs.some(({ reading }) => reading.epoch === 'yearless')) {
     return [`These dates have no year, and may pass New Year. ${WRITE_DATES}`];
+  }
   const ambiguous = logs.find(({ hasAmbiguousDates }) => hasAmbiguousDates);
   return ambiguous && length >= SWAP
-    ? [`The dates of ${ambiguous.name} do not say whether the day or the month comes first. ${WRITE_DATES}`]
+    ? [
+        `The dates of ${ambiguous.name} do not say whether the day or the month comes first. ${WRITE_DATES}`,
+      ]
     : [];
 };
 
 /** With `--once-per`, a log without ends still shows how often the work began. */
-const hasOnlyStarts = ({ repeats, finder }: JudgedLogs): boolean => repeats !== undefined && finder.exits === 0;
+const hasOnlyStarts = ({ repeats, finder }: JudgedLogs): boolean =>
+  repeats !== undefined && finder.exits === 0;
 
 const REDELIVERED =
   'A job was handed out again, and no line says that it had failed. It ran twice unless the first worker dropped it. Add the lines up to the end of both runs.';
@@ -195,35 +260,48 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
   if (unnamed !== undefined) return [find(unnamed, [])];
   const lateLines = logs.flatMap(({ late }, log) => {
     if (!late) return [];
-    const [line, before] = [late.line, late.predecessor].map((number) => words.where({ log, line: number, at: 0 }));
+    const [line, before] = [late.line, late.predecessor].map((number) =>
+      words.where({ log, line: number, at: 0 }),
+    );
     const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
     return find(text, [lateLine(log, late)]);
   });
   if (lateLines.length > 0) return lateLines;
-  const twice = logs.flatMap(({ hourTwice }, log) => (hourTwice === undefined ? [] : [{ log, line: 0, at: hourTwice }]))[0];
-  if (twice)
+  const twice = logs.flatMap(({ hourTwice }, log) =>
+    hourTwice === undefined ? [] : [{ log, line: 0, at: hourTwice }],
+  )[0];
+  if (twice) {
     return [
       find(
         `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so they may mean either. Check the lines before and after that hour separately.`,
         [],
       ),
     ];
+  }
   const unread = [
     ...uncertainDays(judged).map((text) => find(text, [])),
-    ...logs.flatMap(({ tooLong }, log) => (tooLong === undefined ? [] : find(words.tooLong({ log, line: tooLong, at: 0 }), []))),
+    ...logs.flatMap(({ tooLong }, log) =>
+      tooLong === undefined ? [] : find(words.tooLong({ log, line: tooLong, at: 0 }), []),
+    ),
     ...unknownCommands(logs).map(({ key, line }) => find(words.unknownCommand(line, key), [line])),
     ...judged.missed.map((line) => find(words.missed(line), [line])),
   ];
   if (judged.redelivery) return [...unread, find(REDELIVERED, judged.redelivery)];
-  if (hasOnlyStarts(judged) || hasOnlyCopies(judged) || (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1))
+  if (
+    hasOnlyStarts(judged) ||
+    hasOnlyCopies(judged) ||
+    (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1)
+  ) {
     return [...unread, ...oneSided(judged).map((text) => find(text, []))];
-  if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '')
+  }
+  if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '') {
     return [
       find(
         "These lines do not say which worker it was. Name the field that does, such as --who hostname; or give each worker's log as a file of its own.",
         [],
       ),
     ];
+  }
   return [
     ...finder.doubts.map((doubt) => find(words.doubt(doubt), doubt.holds.flatMap(linesOfHold))),
     ...unread,
@@ -233,7 +311,9 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
 
 /** A log without a lock event may be of a program that has other words for them. */
 const unreadLogs = ({ logs }: JudgedLogs): string[] => {
-  const understood = new Set(logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])));
+  const understood = new Set(
+    logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])),
+  );
   const names = logs.flatMap(({ name, reading, matched, unread }) =>
     matched > 0 ||
     reading.firstLine === '' ||
@@ -263,7 +343,12 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckRes
     find(
       words.repeat(repeat),
       repeat.turns.map(({ enter }) => enter),
-      { check: 'once-per', key: repeat.key, contenders: repeat.turns.map(({ who }) => who), counts: true },
+      {
+        check: 'once-per',
+        key: repeat.key,
+        contenders: repeat.turns.map(({ who }) => who),
+        counts: true,
+      },
     ),
   );
   const uncertain = zoneDependent ?? close;
@@ -289,11 +374,18 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckRes
 };
 
 const lengthOf = (longest: LoggedOverlap | undefined): string =>
-  longest && longest.to > longest.from ? `the longest for ${duration(millis(longest.to - longest.from))}` : 'two holders at once';
+  longest && longest.to > longest.from
+    ? `the longest for ${duration(millis(longest.to - longest.from))}`
+    : 'two holders at once';
 
 /** Why an overlap may not be one. */
-const objectionTo = (judged: JudgedLogs, overlap: LoggedOverlap): { readonly why: string } | undefined => {
-  if (hasBrokenLine(judged, linesOfOverlap(overlap))) return { why: 'a line between these cannot be read, and may say otherwise' };
+const objectionTo = (
+  judged: JudgedLogs,
+  overlap: LoggedOverlap,
+): { readonly why: string } | undefined => {
+  if (hasBrokenLine(judged, linesOfOverlap(overlap))) {
+    return { why: 'a line between these cannot be read, and may say otherwise' };
+  }
   return overlap.holds.some(({ who }) => who === NO_NAME)
     ? { why: 'one of these lines names no worker, so both may be the same' }
     : undefined;
@@ -303,7 +395,9 @@ const objectionTo = (judged: JudgedLogs, overlap: LoggedOverlap): { readonly why
 const hasBrokenLine = ({ logs }: JudgedLogs, lines: readonly LogLine[]): boolean =>
   logs.some(({ broken, tooLong }, log) => {
     const numbers = lines.flatMap((one) => (one.log === log ? one.line : []));
-    return broken.concat(tooLong ?? []).some((line) => line > Math.min(...numbers) && line < Math.max(...numbers));
+    return broken
+      .concat(tooLong ?? [])
+      .some((line) => line > Math.min(...numbers) && line < Math.max(...numbers));
   });
 
 const nothingMatched = ({ logs }: JudgedLogs): string => {
@@ -311,13 +405,26 @@ const nothingMatched = ({ logs }: JudgedLogs): string => {
   if (!log) return 'There is nothing to read: no line is written yet';
   const advice = log.reading.wording.sources.flatMap((source) => source.advice ?? []);
   const isAsked = log.reading.wording.asked.enter !== undefined;
-  return [isAsked ? 'No line fits --enter.' : 'No line says plainly that a lock was acquired or released.', ...advice].join(' ');
+  return [
+    isAsked
+      ? 'No line fits --enter.'
+      : 'No line says plainly that a lock was acquired or released.',
+    ...advice,
+  ].join(' ');
 };
 
 const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): string[] => {
   if (logs.every(({ reading }) => reading.format !== 'records')) return [];
-  if (by === 'line') return ['The order of the lines decided, which assumes that all workers appended to this one file.'];
-  return clockError > 0 ? [`This assumes that clocks differ by at most ${duration(millis(clockError))} (--clock-error).`] : [];
+  if (by === 'line') {
+    return [
+      'The order of the lines decided, which assumes that all workers appended to this one file.',
+    ];
+  }
+  return clockError > 0
+    ? [
+        `This assumes that clocks differ by at most ${duration(millis(clockError))} (--clock-error).`,
+      ]
+    : [];
 };
 
 const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
@@ -325,15 +432,20 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   const [only] = workers.count === 1 ? workers.first : [];
   const limits = [
     ...(repeats?.closest ? [words.closestStarts(repeats.closest)] : []),
-    ...(only ? [`${only} is the only worker in these logs. If there are others, add their logs.`] : []),
+    ...(only
+      ? [`${only} is the only worker in these logs. If there are others, add their logs.`]
+      : []),
   ];
-  if (repeats?.period === EVER) return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...limits];
-  if (hasOnlyStarts(judged))
+  if (repeats?.period === EVER) {
+    return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...limits];
+  }
+  if (hasOnlyStarts(judged)) {
     return [
       `${plural(finder.holds, 'start')}, and never two in one ${repeats?.period.words}.`,
       ...limits,
       'Overlaps were not looked for: no line says when the work ended (--exit).',
     ];
+  }
   return [
     `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...limits,

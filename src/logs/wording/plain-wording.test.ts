@@ -8,7 +8,10 @@ const read = (message: string): string => {
 
 it.each([
   ['acquired lock orders', 'enter orders'],
-  ['Successfully obtained the distributed lock for "daily report" after waiting 2 s', 'enter daily report'],
+  [
+    'Successfully obtained the distributed lock for "daily report" after waiting 2 s',
+    'enter daily report',
+  ],
   ["Lock 'orders' has been released", 'exit orders'],
   ["Acquired Lock('lock:orders').", 'enter lock:orders'],
   ['Singleton lock acquired (shop/Monthly)', 'enter shop/Monthly'],

@@ -1,4 +1,7 @@
-/** Reads the only sentences that decide by themselves: `acquired lock X` and `lock X acquired`, with nothing that could turn them round. */
+/**
+ * Reads the only sentences that decide by themselves: `acquired lock X` and `lock X acquired`, with
+ * nothing that could turn them round.
+ */
 import type { LoggedChange, Statement } from './statement.ts';
 import { type Token, tokensOf, wordSet } from './tokens.ts';
 import {
@@ -37,24 +40,44 @@ const skip = (tokens: Tokens, from: number, words: ReadonlySet<string>): number 
 };
 
 const isNoun = (tokens: Tokens, at: number): boolean =>
-  NOUNS.has(wordAt(tokens, at)) && (wordAt(tokens, at) !== 'section' || wordAt(tokens, at - 1) === 'critical');
+  NOUNS.has(wordAt(tokens, at)) &&
+  (wordAt(tokens, at) !== 'section' || wordAt(tokens, at - 1) === 'critical');
 
 const DURATION = /^[\d.]+(?:[nµum]?s|sec\w*|min\w*)$/;
-const UNITS = wordSet('ms s sec secs seconds millis milliseconds minutes time times attempt attempts tries retries');
+const UNITS = wordSet(
+  'ms s sec secs seconds millis milliseconds minutes time times attempt attempts tries retries',
+);
 
 const isName = (tokens: Tokens, at: number): boolean => {
   const token = tokens[at];
   if (!token || token.isQuoted) return token !== undefined;
   const { word } = token;
-  if (NO_NAMES.has(word) || VERBS.has(word) || SUCCESS.has(word) || wordAt(tokens, at + 1) === '=') return false;
-  return /^[\p{L}\d/_$#@*.]|^\{\S+\}/u.test(word) && word !== '.' && !DURATION.test(word) && !UNITS.has(wordAt(tokens, at + 1));
+  if (
+    NO_NAMES.has(word) ||
+    VERBS.has(word) ||
+    SUCCESS.has(word) ||
+    wordAt(tokens, at + 1) === '='
+  ) {
+    return false;
+  }
+  return (
+    /^[\p{L}\d/_$#@*.]|^\{\S+\}/u.test(word) &&
+    word !== '.' &&
+    !DURATION.test(word) &&
+    !UNITS.has(wordAt(tokens, at + 1))
+  );
 };
 
-/** The place of the name after a noun or verb: `lock for orders`, `Lock('orders')`, `lock acquired (orders)`. */
+/**
+ * The place of the name after a noun or verb: `lock for orders`, `Lock('orders')`,
+ * `lock acquired (orders)`.
+ */
 const nameAfter = (tokens: Tokens, before: number): number[] => {
   if (tokens[before]?.endsSentence) return [];
   const at = skip(tokens, before + 1, CONNECTORS);
-  if (wordAt(tokens, at) === '(') return isName(tokens, at + 1) && wordAt(tokens, at + 2) === ')' ? [at + 1] : [];
+  if (wordAt(tokens, at) === '(') {
+    return isName(tokens, at + 1) && wordAt(tokens, at + 2) === ')' ? [at + 1] : [];
+  }
   return isName(tokens, at) ? [at] : [];
 };
 
@@ -70,13 +93,24 @@ const verbFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   const verb = wordAt(tokens, first);
   if ((!VERBS.has(verb) && !BASE_VERBS.has(verb)) || tokens[first]?.endsClause) return undefined;
   const next = skip(tokens, first + 1, QUALIFIERS);
-  const hasKind = !isNoun(tokens, next) && !WEAK_VERBS.has(verb) && isName(tokens, next) && !tokens[next]?.endsClause;
+  const hasKind =
+    !isNoun(tokens, next) &&
+    !WEAK_VERBS.has(verb) &&
+    isName(tokens, next) &&
+    !tokens[next]?.endsClause;
   const noun = hasKind ? skip(tokens, next + 1, QUALIFIERS) : next;
   if (!isNoun(tokens, noun)) return undefined;
   const [name] = nameAfter(tokens, noun);
   const last = endOf(tokens, name, noun);
-  const change = changeOf(verb, wordAt(tokens, noun)) ?? (SUCCESS.has(wordAt(tokens, last + 1)) ? BASE_VERBS.get(verb) : undefined);
-  if (!change || (hasKind && [OTHER_LOCKS, DENIALS].some((words) => words.has(wordAt(tokens, next))))) return undefined;
+  const change =
+    changeOf(verb, wordAt(tokens, noun)) ??
+    (SUCCESS.has(wordAt(tokens, last + 1)) ? BASE_VERBS.get(verb) : undefined);
+  if (
+    !change ||
+    (hasKind && [OTHER_LOCKS, DENIALS].some((words) => words.has(wordAt(tokens, next))))
+  ) {
+    return undefined;
+  }
   return name === undefined && hasKind
     ? { change, first, last, names: [next], isKind: true }
     : { change, first, last, names: name === undefined ? [] : [name] };
@@ -89,10 +123,17 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   const verb = skip(tokens, endOf(tokens, names[0], first) + 1, AUXILIARIES);
   const change = changeOf(wordAt(tokens, verb), wordAt(tokens, first));
   // `lock is locked` describes the lock, and `lock took 3 ms` the wait.
-  if (!change || wordAt(tokens, verb) === 'took' || (wordAt(tokens, verb) === 'locked' && wordAt(tokens, verb - 1) === 'is'))
+  if (
+    !change ||
+    wordAt(tokens, verb) === 'took' ||
+    (wordAt(tokens, verb) === 'locked' && wordAt(tokens, verb - 1) === 'is')
+  ) {
     return undefined;
+  }
   // A bare number after the verb is as likely a thread or a token.
-  const after = nameAfter(tokens, verb).filter((at) => at > verb + 1 || !/^\d+$/.test(wordAt(tokens, at)));
+  const after = nameAfter(tokens, verb).filter(
+    (at) => at > verb + 1 || !/^\d+$/.test(wordAt(tokens, at)),
+  );
   return { change, first, last: endOf(tokens, after[0], verb), names: [...names, ...after] };
 };
 
@@ -120,7 +161,9 @@ const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
   if (!FAILURES.has(wordAt(tokens, first))) return undefined;
   const verb = first + (['to', 'while'].includes(wordAt(tokens, first + 1)) ? 2 : 1);
   // `Not releasing` is a decision, and `ERROR Releasing` a level.
-  const isOtherUse = wordAt(tokens, verb).endsWith('ing') && (wordAt(tokens, first) === 'not' || tokens[first]?.text === 'ERROR');
+  const isOtherUse =
+    wordAt(tokens, verb).endsWith('ing') &&
+    (wordAt(tokens, first) === 'not' || tokens[first]?.text === 'ERROR');
   if (!RELEASES.has(wordAt(tokens, verb)) || isOtherUse) return undefined;
   const noun = skip(tokens, verb + 1, QUALIFIERS);
   if (!isNoun(tokens, noun) && !wordAt(tokens, verb).startsWith('unlock')) return undefined;
@@ -130,7 +173,8 @@ const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
 };
 
 const leading = (tokens: Tokens, first: number): Phrase | undefined => {
-  const [words, change] = LEADING.find(([all]) => all.every((word, at) => wordAt(tokens, first + at) === word)) ?? [];
+  const [words, change] =
+    LEADING.find(([all]) => all.every((word, at) => wordAt(tokens, first + at) === word)) ?? [];
   if (!words || !change) return undefined;
   return { change, first, last: first + words.length - 1, names: [], isLeading: true };
 };
@@ -140,17 +184,38 @@ const JOINS = wordSet('and then but so');
 const ANSWERS = wordSet('false failed no 0');
 
 /** The `May` of a date is no verb. */
-const isMonth = (tokens: Tokens, at: number): boolean => wordAt(tokens, at) === 'may' && /^\d/.test(wordAt(tokens, at + 1));
+const isMonth = (tokens: Tokens, at: number): boolean =>
+  wordAt(tokens, at) === 'may' && /^\d/.test(wordAt(tokens, at + 1));
 
-const isTurnedRound = (tokens: Tokens, { change, first, last, names, isIfHeld }: Phrase, message: string): boolean => {
+const isTurnedRound = (
+  tokens: Tokens,
+  { change, first, last, names, isIfHeld }: Phrase,
+  message: string,
+): boolean => {
   if (OTHER_LOCKS.has(wordAt(tokens, first - 1))) return true;
   if (isIfHeld) return false;
-  for (let at = first - 1; at >= 0 && !tokens[at]?.endsClause && !JOINS.has(wordAt(tokens, at)); at -= 1)
+  for (
+    let at = first - 1;
+    at >= 0 && !tokens[at]?.endsClause && !JOINS.has(wordAt(tokens, at));
+    at -= 1
+  ) {
     if (DENIALS.has(wordAt(tokens, at)) && !isMonth(tokens, at)) return true;
-  if (names.some((at) => [REVERSALS, OTHER_THINGS, DENIALS].some((words) => words.has(wordAt(tokens, at))))) return true;
+  }
+  if (
+    names.some((at) =>
+      [REVERSALS, OTHER_THINGS, DENIALS].some((words) => words.has(wordAt(tokens, at))),
+    )
+  ) {
+    return true;
+  }
   const answer = wordAt(tokens, last + (['=', ':'].includes(wordAt(tokens, last + 1)) ? 2 : 1));
-  const isOtherThing = names.length === 0 && OTHER_THINGS.has(wordAt(tokens, last + 1)) && WEAK_VERBS.has(wordAt(tokens, first));
-  if (isOtherThing || ANSWERS.has(answer) || message.charAt((tokens[last]?.to ?? 0) - 1) === '?') return true;
+  const isOtherThing =
+    names.length === 0 &&
+    OTHER_THINGS.has(wordAt(tokens, last + 1)) &&
+    WEAK_VERBS.has(wordAt(tokens, first));
+  if (isOtherThing || ANSWERS.has(answer) || message.charAt((tokens[last]?.to ?? 0) - 1) === '?') {
+    return true;
+  }
   return change !== 'exit' && tokens.some((_, at) => at > last && isReversal(tokens, at));
 };
 
@@ -170,8 +235,13 @@ const MOST_WORDS = 4;
 const wordsAfter = (tokens: Tokens, last: number): string[] => {
   const words: string[] = [];
   if (tokens[last]?.endsSentence) return words;
-  for (let at = last + 1; words.length < MOST_WORDS && (isName(tokens, at) || ['(', ':'].includes(wordAt(tokens, at))); at += 1)
+  for (
+    let at = last + 1;
+    words.length < MOST_WORDS && (isName(tokens, at) || ['(', ':'].includes(wordAt(tokens, at)));
+    at += 1
+  ) {
     if (isName(tokens, at)) words.push(tokens[at]?.text.replace(/^#/, '') ?? '');
+  }
   return words;
 };
 
@@ -189,7 +259,13 @@ const statementOf = (tokens: Tokens, { first, last, names, ...rest }: Phrase): S
   };
 };
 
-const STARTS = new Set([...NOUNS, ...VERBS.keys(), ...BASE_VERBS.keys(), ...FAILURES, ...LEADING.map(([[word]]) => word)]);
+const STARTS = new Set([
+  ...NOUNS,
+  ...VERBS.keys(),
+  ...BASE_VERBS.keys(),
+  ...FAILURES,
+  ...LEADING.map(([[word]]) => word),
+]);
 
 const read = (message: string): Statement | undefined => {
   const tokens = tokensOf(message);
@@ -198,25 +274,36 @@ const read = (message: string): Statement | undefined => {
     if (!STARTS.has(wordAt(tokens, at))) continue;
     for (const form of FORMS) {
       const phrase = form(tokens, at);
-      if (phrase?.isVague) vague ??= phrase;
-      else if (phrase) return isTurnedRound(tokens, phrase, message) ? undefined : statementOf(tokens, phrase);
+      if (phrase?.isVague) {
+        vague ??= phrase;
+      } else if (phrase) {
+        return isTurnedRound(tokens, phrase, message) ? undefined : statementOf(tokens, phrase);
+      }
     }
   }
-  return inQuotes(tokens) ?? (vague && !isTurnedRound(tokens, vague, message) ? statementOf(tokens, vague) : undefined);
+  return (
+    inQuotes(tokens) ??
+    (vague && !isTurnedRound(tokens, vague, message) ? statementOf(tokens, vague) : undefined)
+  );
 };
 
 /** Some loggers put the whole message in quotes or brackets. */
 const inQuotes = (tokens: Tokens): Statement | undefined => {
   for (const { isQuoted, text, from } of tokens) {
     const inner = isQuoted && text.includes(' ') ? read(text) : undefined;
-    if (inner && !inner.isVague) return { ...inner, from: from + 1 + inner.from, to: from + 1 + inner.to };
+    if (inner && !inner.isVague) {
+      return { ...inner, from: from + 1 + inner.from, to: from + 1 + inner.to };
+    }
   }
   return undefined;
 };
 
 let latest: { readonly message: string; readonly statement: Statement | undefined } | undefined;
 
-/** A message is asked for twice in a row, as a sentence and as the value of its field, and read once. */
+/**
+ * A message is asked for twice in a row, as a sentence and as the value of its field, and read
+ * once.
+ */
 export const plainStatementIn = (message: string): Statement | undefined => {
   if (latest?.message !== message) latest = { message, statement: read(message) };
   return latest.statement;

@@ -1,8 +1,9 @@
 /** What a line says about a lock. */
 
 /**
- * `holds`: the worker has the lock now, even if the log lacks its entry. `inside`: a worker that entered earlier is still at work.
- * `outside`: the worker does not have the lock now. An earlier hold ended at an unknown time. `refused`: it asked for the lock in vain.
+ * `holds`: the worker has the lock now, even if the log lacks its entry. `inside`: a worker that
+ * entered earlier is still at work. `outside`: the worker does not have the lock now. An earlier
+ * hold ended at an unknown time. `refused`: it asked for the lock in vain.
  */
 export type LoggedChange = 'enter' | 'exit' | 'holds' | 'inside' | 'outside' | 'refused';
 

@@ -11,11 +11,13 @@ export interface Token extends Span {
   readonly endsSentence: boolean;
 }
 
-const TOKEN = /"[^"]{1,300}"|'[^']{1,300}'|`[^`]{1,300}`|\[[^[\]]{1,300}\]|<[^<>]{1,300}>|[^\s"'`[\]<>(),;=][^\s"`[\]<>(),;=]*|[(),;=]/g;
+const TOKEN =
+  /"[^"]{1,300}"|'[^']{1,300}'|`[^`]{1,300}`|\[[^[\]]{1,300}\]|<[^<>]{1,300}>|[^\s"'`[\]<>(),;=][^\s"`[\]<>(),;=]*|[(),;=]/g;
 const [QUOTES, STOPS] = ['"\'`[<', ':.!?'];
 
 /** `lock.acquired` and `[LOCK] acquired` are `lock acquired`. Every word keeps its place. */
-const JOINED = /(?<=(?:^|\s)lock)[._:-](?=(?:acquired|released)(?:\s|$))|\[(?=lock\] )|(?<=\[lock)\](?= )/gi;
+const JOINED =
+  /(?<=(?:^|\s)lock)[._:-](?=(?:acquired|released)(?:\s|$))|\[(?=lock\] )|(?<=\[lock)\](?= )/gi;
 
 export const tokensOf = (text: string): Token[] => {
   const message = /lock[\]._:-]/i.test(text) ? text.replace(JOINED, ' ') : text;
@@ -31,7 +33,8 @@ export const tokensOf = (text: string): Token[] => {
       text: bare,
       word: isQuoted ? '' : bare.toLowerCase(),
       isQuoted,
-      endsClause: end < raw.length || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
+      endsClause:
+        end < raw.length || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
       endsSentence: end < raw.length && !raw.endsWith(':'),
       from: match.index,
       to: match.index + raw.length,

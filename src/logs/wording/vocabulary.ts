@@ -1,17 +1,26 @@
 /**
- * The words of plain wording. Do not add the phrases of a product here: they belong in `sources/known-sources.ts`. A message that is neither
- * plain nor known is shown to the user.
+ * The words of plain wording. Do not add the phrases of a product here: they belong in
+ * `sources/known-sources.ts`. A message that is neither plain nor known is shown to the user.
  */
 import type { LoggedChange } from './statement.ts';
 import { wordSet } from './tokens.ts';
 
-export const NOUNS = wordSet('lock locks redlock filelock mutex lease semaphore leadership section');
+export const NOUNS = wordSet(
+  'lock locks redlock filelock mutex lease semaphore leadership section',
+);
 
-const verbs = (change: LoggedChange, words: string): [string, LoggedChange][] => [...wordSet(words)].map((word) => [word, change]);
+const verbs = (change: LoggedChange, words: string): [string, LoggedChange][] =>
+  [...wordSet(words)].map((word) => [word, change]);
 
 export const VERBS: ReadonlyMap<string, LoggedChange> = new Map([
-  ...verbs('enter', 'acquired reacquired obtained granted gained regained secured locked entered got took'),
-  ...verbs('exit', 'released releasing unlocked unlocking relinquished freed exited left dropped returned'),
+  ...verbs(
+    'enter',
+    'acquired reacquired obtained granted gained regained secured locked entered got took',
+  ),
+  ...verbs(
+    'exit',
+    'released releasing unlocked unlocking relinquished freed exited left dropped returned',
+  ),
   ...verbs('inside', 'lost renewed extended refreshed'),
 ]);
 
@@ -27,9 +36,13 @@ export const BASE_VERBS: ReadonlyMap<string, LoggedChange> = new Map([
 export const SUCCESS = wordSet('successfully successful success succeeded ok true done again');
 export const AUXILIARIES = wordSet('is was has been successfully now : - ,');
 /** Between a verb and its noun. */
-export const QUALIFIERS = wordSet('the a an its my our write exclusive distributed redis global advisory named critical');
+export const QUALIFIERS = wordSet(
+  'the a an its my our write exclusive distributed redis global advisory named critical',
+);
 /** Between a noun and the name of the lock. */
-export const CONNECTORS = wordSet('the a an for on of named called name key id resource distributed redis = :');
+export const CONNECTORS = wordSet(
+  'the a an for on of named called name key id resource distributed redis = :',
+);
 
 /** They follow a lock that has no name, or end its name. */
 export const NO_NAMES = wordSet(`
@@ -47,7 +60,9 @@ export const REVERSALS = wordSet(`
   waiting giving denied refused rejected busy`);
 
 /** In the place of a name: the line is about something else, as in `got lock request`. */
-export const OTHER_THINGS = wordSet('no timeout request response reply status state info event result conflict contention notification');
+export const OTHER_THINGS = wordSet(
+  'no timeout request response reply status state info event result conflict contention notification',
+);
 
 /** Any number of readers may be inside at once, and a stale lock is another worker's. */
 export const OTHER_LOCKS = wordSet('read shared reader stale expired orphaned');
@@ -68,4 +83,5 @@ export const MAY_BE_PLAIN =
   /acqui|obtain|releas|lock|enter|exit|grant|left|leave|inside|\bgot\b|\btook\b|taken|free|lead|secured|gained|relinq|dropped|returned|lost|lease|mutex/i;
 
 /** A quicker look, which skips most vague lines: a word for a lock, or a verb alone in a field. */
-export const MAY_BE_EXPLICIT = /lock|mutex|(?<!re)lease|semaphore|critical|lead(?:ing|er)|["=](?:acquire|release|enter|exit)e?d?\b/i;
+export const MAY_BE_EXPLICIT =
+  /lock|mutex|(?<!re)lease|semaphore|critical|lead(?:ing|er)|["=](?:acquire|release|enter|exit)e?d?\b/i;

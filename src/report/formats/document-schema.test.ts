@@ -1,4 +1,7 @@
-/** The published schema fits what is written, and what is written has nothing that the schema does not tell. */
+/**
+ * The published schema fits what is written, and what is written has nothing that the schema does
+ * not tell.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -14,15 +17,24 @@ import { documentJsonSchema } from './document-schema.ts';
 import { renderJson } from './json.ts';
 
 /** With every field named: the published one lets later versions add some. */
-const strict = JSON.parse(JSON.stringify(documentJsonSchema()).replaceAll('"additionalProperties":{}', '"additionalProperties":false'));
+const strict = JSON.parse(
+  JSON.stringify(documentJsonSchema()).replaceAll(
+    '"additionalProperties":{}',
+    '"additionalProperties":false',
+  ),
+);
 const faultsOf = (schema: object, document: unknown): string[] => {
   const ajv = new Ajv2020({ allErrors: true, allowUnionTypes: true });
   ajv.validate(schema, document);
-  return (ajv.errors ?? []).map(({ instancePath, message, params }) => `${instancePath} ${message} ${JSON.stringify(params)}`);
+  return (ajv.errors ?? []).map(
+    ({ instancePath, message, params }) => `${instancePath} ${message} ${JSON.stringify(params)}`,
+  );
 };
 
 it('is what is published: else `npx vitest run --project unit src/report/formats/document-schema.test.ts -u`', async () => {
-  await expect(`${JSON.stringify(documentJsonSchema(), null, 2)}\n`).toMatchFileSnapshot('../../../docs/runs.schema.json');
+  await expect(`${JSON.stringify(documentJsonSchema(), null, 2)}\n`).toMatchFileSnapshot(
+    '../../../docs/runs.schema.json',
+  );
 });
 
 it('fits documents of now and of earlier runs, field by field', async () => {
@@ -39,11 +51,26 @@ it('fits documents of now and of earlier runs, field by field', async () => {
     ...reported().runs,
     stored,
     breachedRun('late-release', FOREIGN_DELETE),
-    failedRun({ mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal', advice: 'Renew the lease.' }),
-    result({ trial: 2, checks: judged.checks, tries: [{ seed: '7f3a', verdict: 'inconclusive', folder: 'before' }] }),
+    failedRun({
+      mistakes: ['mutual-exclusion:overrun'],
+      precaution: 'no-renewal',
+      advice: 'Renew the lease.',
+    }),
+    result({
+      trial: 2,
+      checks: judged.checks,
+      tries: [{ seed: '7f3a', verdict: 'inconclusive', folder: 'before' }],
+    }),
   ];
-  const shard = { index: 1, total: 2, options: { seed: '7' }, runs: [{ scenario: 'failover', lock: 'redlock', trial: 1, shard: 2 }] };
-  const document = JSON.parse(renderJson(reported({ runs, failure: 'interrupted by SIGTERM', shard })));
+  const shard = {
+    index: 1,
+    total: 2,
+    options: { seed: '7' },
+    runs: [{ scenario: 'failover', lock: 'redlock', trial: 1, shard: 2 }],
+  };
+  const document = JSON.parse(
+    renderJson(reported({ runs, failure: 'interrupted by SIGTERM', shard })),
+  );
   expect(faultsOf(strict, document)).toEqual([]);
   expect(faultsOf(documentJsonSchema(), { ...document, later: 1 })).toEqual([]);
 });
@@ -51,7 +78,12 @@ it('fits documents of now and of earlier runs, field by field', async () => {
 it('refuses what is none', () => {
   const document = JSON.parse(renderJson(reported()));
   expect(faultsOf(documentJsonSchema(), { ...document, schema: 2 })).not.toEqual([]);
-  expect(faultsOf(documentJsonSchema(), { ...document, runs: [{ ...document.runs[0], verdict: 'fine' }] })).not.toEqual([]);
+  expect(
+    faultsOf(documentJsonSchema(), {
+      ...document,
+      runs: [{ ...document.runs[0], verdict: 'fine' }],
+    }),
+  ).not.toEqual([]);
 });
 
 it('has the totals before everything that is long', () => {

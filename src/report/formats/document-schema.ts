@@ -1,4 +1,6 @@
-/** The schema of the JSON document and of `result.json`. docs/runs.schema.json is generated from it. */
+/**
+ * The schema of the JSON document and of `result.json`. docs/runs.schema.json is generated from it.
+ */
 import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
@@ -9,7 +11,8 @@ import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 
 /** Any string is valid, so that documents of later versions with new names still fit. */
-const nameOf = <T extends string>(description: string): z.ZodType<T> => z.string().describe(description) as unknown as z.ZodType<T>;
+const nameOf = <T extends string>(description: string): z.ZodType<T> =>
+  z.string().describe(description) as unknown as z.ZodType<T>;
 
 const verdict = z.enum(['violated', 'unknown', 'inconclusive', 'unavailable', 'holds']);
 const count = z.int().nonnegative();
@@ -25,23 +28,33 @@ export const testFactsSchema = z.object({
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
   unfinished: names('the scenarios that have no result, since the test ended early'),
   isOutOfTime: z.boolean(),
-  endedBy: z.exactOptional(z.string().describe('the scenario that showed a bug without a fault, which ended the test')),
+  endedBy: z.exactOptional(
+    z.string().describe('the scenario that showed a bug without a fault, which ended the test'),
+  ),
   data: z.exactOptional(
     z
       .object({
-        requests: count.describe('the requests of one call; 0 if the invariants were only asked after each scenario'),
+        requests: count.describe(
+          'the requests of one call; 0 if the invariants were only asked after each scenario',
+        ),
         faults: z.record(
           z.string(),
           z.object({
             trials: count,
             held: count.describe('the trials after which every invariant held'),
-            isBroken: z.exactOptional(z.literal(true).describe('a trial has broken an invariant, also on fresh servers')),
+            isBroken: z.exactOptional(
+              z.literal(true).describe('a trial has broken an invariant, also on fresh servers'),
+            ),
             skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
           }),
         ),
-        doubt: z.exactOptional(z.string().describe('why the last trial without an answer has none')),
+        doubt: z.exactOptional(
+          z.string().describe('why the last trial without an answer has none'),
+        ),
         replayOptions: z.exactOptional(names('the options that `run --replay` needs for a find')),
-        claimKeptFor: z.exactOptional(z.number().describe("ms for which no rival took over a killed copy's claim")),
+        claimKeptFor: z.exactOptional(
+          z.number().describe("ms for which no rival took over a killed copy's claim"),
+        ),
         withoutLock: z.exactOptional(z.string().describe('why no scenario ran')),
         lockError: z.exactOptional(z.string().describe('why the test could not follow the lock')),
       })
@@ -49,10 +62,16 @@ export const testFactsSchema = z.object({
   ),
   sweep: z.object({
     requests: count,
-    leftOut: z.exactOptional(count.describe('further requests, which got no faults since a phase has at most eight')),
+    leftOut: z.exactOptional(
+      count.describe('further requests, which got no faults since a phase has at most eight'),
+    ),
     trials: count,
     tried: count,
-    doubt: z.exactOptional(z.string().describe('why the sweep did not begin, or why its last trial without an answer has none')),
+    doubt: z.exactOptional(
+      z
+        .string()
+        .describe('why the sweep did not begin, or why its last trial without an answer has none'),
+    ),
     skipped: z.exactOptional(z.string().describe('why the sweep does not apply to this lock')),
   }),
 }) satisfies z.ZodType<TestFacts>;
@@ -69,47 +88,83 @@ const proofLine = z.looseObject({
 });
 
 const breach = z.looseObject({
-  title: z.exactOptional(z.string().describe('the mistake, where the proof names it more closely than `name`')),
+  title: z.exactOptional(
+    z.string().describe('the mistake, where the proof names it more closely than `name`'),
+  ),
   name: nameOf<BreachName>('such as release:foreign-delete'),
   advice: z.string().describe('what to change'),
   proof: z.array(proofLine).describe('in the order of time'),
-  zero: z.exactOptional(z.number().describe('the start of the workload in nanoseconds, from which reports count the times')),
+  zero: z.exactOptional(
+    z
+      .number()
+      .describe('the start of the workload in nanoseconds, from which reports count the times'),
+  ),
 });
 
 const finding = z.looseObject({
   check: nameOf<CheckName>('the check that found it'),
-  class: z.exactOptional(nameOf<OverlapClass>('of an overlap: split-brain, chained, overrun, expired-grant or undetermined')),
+  class: z.exactOptional(
+    nameOf<OverlapClass>(
+      'of an overlap: split-brain, chained, overrun, expired-grant or undetermined',
+    ),
+  ),
   text: z.string().describe('in words, complete by itself'),
   key: z.exactOptional(z.string().describe('the key of the lock')),
-  contenders: z.array(z.string()).describe('the contenders concerned, in the order of their grants'),
+  contenders: z
+    .array(z.string())
+    .describe('the contenders concerned, in the order of their grants'),
   from: z.exactOptional(nanos),
   to: z.exactOptional(nanos),
   lines: z.array(count).describe('the lines of history.jsonl that show it, from 1'),
   quotes: z.exactOptional(
     z
       .array(
-        z.looseObject({ file: z.string().describe('the name of the log'), line: count, text: z.string().describe('as it stands there') }),
+        z.looseObject({
+          file: z.string().describe('the name of the log'),
+          line: count,
+          text: z.string().describe('as it stands there'),
+        }),
       )
       .describe('of `check` on logs of other programs: the lines that show it'),
   ),
   counts: z.boolean().describe('whether it counts against the lock'),
   why: z.exactOptional(z.string().describe('why it does not count')),
   ofOverlap: z.exactOptional(z.boolean().describe('it happened between two holds that overlapped')),
-  caveat: z.exactOptional(z.string().describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"')),
+  caveat: z.exactOptional(
+    z
+      .string()
+      .describe('a label, such as `job overdue`, if it fails nothing and yet rules out "survives"'),
+  ),
   withoutFault: z.exactOptional(z.literal(true).describe('no fault brought it about')),
-  breach: z.exactOptional(breach.describe('the duty that the lock broke, and the lines that prove it')),
+  breach: z.exactOptional(
+    breach.describe('the duty that the lock broke, and the lines that prove it'),
+  ),
 });
 
 const check = z.looseObject({
   name: nameOf<CheckName>('such as mutual-exclusion'),
-  verdict: z.enum(['pass', 'fail', 'inconclusive', 'unknown', 'info']).describe('info: it had nothing to judge'),
-  decides: z.exactOptional(z.enum(['safety', 'availability', 'validity', 'nothing']).describe('the consequence if this check fails')),
-  measured: z.looseObject({ what: z.string(), value: z.string() }).describe('two short phrases for people'),
+  verdict: z
+    .enum(['pass', 'fail', 'inconclusive', 'unknown', 'info'])
+    .describe('info: it had nothing to judge'),
+  decides: z.exactOptional(
+    z
+      .enum(['safety', 'availability', 'validity', 'nothing'])
+      .describe('the consequence if this check fails'),
+  ),
+  measured: z
+    .looseObject({ what: z.string(), value: z.string() })
+    .describe('two short phrases for people'),
   values: z
     .record(z.string(), z.union([z.number(), z.string(), z.null()]))
     .describe('what was measured; null: there was nothing to measure'),
-  by: z.exactOptional(z.record(z.string(), z.record(z.string(), z.number().nullable())).describe('the same by contender, or by step')),
-  findings: z.array(finding).describe('the first hundred, and the longest of each class and key; values counts all'),
+  by: z.exactOptional(
+    z
+      .record(z.string(), z.record(z.string(), z.number().nullable()))
+      .describe('the same by contender, or by step'),
+  ),
+  findings: z
+    .array(finding)
+    .describe('the first hundred, and the longest of each class and key; values counts all'),
 });
 
 const phase = z.looseObject({
@@ -124,7 +179,9 @@ const questionId = nameOf<QuestionId>(QUESTION_IDS.join(', '));
 const asked = z
   .looseObject({
     question: questionId,
-    mild: z.exactOptional(z.literal(true).describe('its fault is a mild form, so a pass does not answer the question')),
+    mild: z.exactOptional(
+      z.literal(true).describe('its fault is a mild form, so a pass does not answer the question'),
+    ),
   })
   .describe('the question that the scenario asks');
 
@@ -137,18 +194,34 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   trial: z.exactOptional(count.describe('1, 2, … where a run is repeated')),
   asked: z.exactOptional(asked),
   witness: z.exactOptional(
-    nameOf<Witness>('what showed the holds of a service: log, or requests, which show only the key and not the work'),
+    nameOf<Witness>(
+      'what showed the holds of a service: log, or requests, which show only the key and not the work',
+    ),
   ),
-  on: z.exactOptional(z.literal('mysql').describe('the value of --on, where the topology is other and the server is built in')),
-  lockNotFound: z.exactOptional(z.literal(true).describe('the lock was not found on its servers, so only its behaviour was judged')),
+  on: z.exactOptional(
+    z
+      .literal('mysql')
+      .describe('the value of --on, where the topology is other and the server is built in'),
+  ),
+  lockNotFound: z.exactOptional(
+    z
+      .literal(true)
+      .describe('the lock was not found on its servers, so only its behaviour was judged'),
+  ),
   verdict,
-  expected: z.string().describe('holds, unavailable, any, or violated with the checks that must find it'),
+  expected: z
+    .string()
+    .describe('holds, unavailable, any, or violated with the checks that must find it'),
   asExpected: z.boolean(),
-  accepted: z.exactOptional(z.string().describe('why the failure is accepted, as the user has written it')),
+  accepted: z.exactOptional(
+    z.string().describe('why the failure is accepted, as the user has written it'),
+  ),
   exitCode: count.describe('0: as expected'),
   checks: z.array(check),
   outcome: sentences.describe('why, in plain words'),
-  inShort: z.exactOptional(z.string().describe('the outcome in a few words, if two holders overlapped')),
+  inShort: z.exactOptional(
+    z.string().describe('the outcome in a few words, if two holders overlapped'),
+  ),
   mistakes: z.exactOptional(
     z
       .array(z.string())
@@ -161,8 +234,14 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
       'if the lock failed without a bug, what it lacks: no-renewal, no-validity-check, no-lost-signal or no-server-clock',
     ),
   ),
-  causeUnknown: z.exactOptional(z.literal(true).describe('the lock failed, and the history proves no bug, missing precaution or limit')),
-  advice: z.exactOptional(z.string().describe('what to change, if the cause is known and is no breach')),
+  causeUnknown: z.exactOptional(
+    z
+      .literal(true)
+      .describe('the lock failed, and the history proves no bug, missing precaution or limit'),
+  ),
+  advice: z.exactOptional(
+    z.string().describe('what to change, if the cause is known and is no breach'),
+  ),
   doubts: sentences.describe('the reasons why the run proves nothing'),
   phases: z.array(phase),
   versions: texts,
@@ -171,11 +250,20 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   folder: z.string(),
   tries: z.exactOptional(
     z
-      .array(z.looseObject({ seed: z.string(), verdict, folder: z.string(), overlapped: z.exactOptional(z.literal(true)) }))
+      .array(
+        z.looseObject({
+          seed: z.string(),
+          verdict,
+          folder: z.string(),
+          overlapped: z.exactOptional(z.literal(true)),
+        }),
+      )
       .describe('all runs of it, if it was repeated because one proved nothing'),
   ),
   failure: z.exactOptional(z.string().describe('an error of the run itself')),
-  lastLines: z.exactOptional(z.array(z.string()).readonly().describe('the last output of a program that has crashed')),
+  lastLines: z.exactOptional(
+    z.array(z.string()).readonly().describe('the last output of a program that has crashed'),
+  ),
 });
 
 const totals = z.looseObject({
@@ -196,7 +284,13 @@ const trials = z.looseObject({
   rate: z.looseObject({
     violated: count,
     counted: count.describe('the trials that proved something'),
-    below: z.exactOptional(z.number().describe('where none was violated: the rate of violations is below this, with 95 % confidence')),
+    below: z.exactOptional(
+      z
+        .number()
+        .describe(
+          'where none was violated: the rate of violations is below this, with 95 % confidence',
+        ),
+    ),
   }),
   took: millis.describe('milliseconds, the median'),
 });
@@ -206,7 +300,9 @@ const entries = z.array(
     name: z.exactOptional(z.string().describe('of a breach, a precaution, or else a violation')),
     title: z.exactOptional(z.string()),
     advice: z.exactOptional(sentences.describe('empty if the cause is not known')),
-    causeUnknown: z.exactOptional(z.literal(true).describe('among bugs: these runs failed, and nothing proves a bug')),
+    causeUnknown: z.exactOptional(
+      z.literal(true).describe('among bugs: these runs failed, and nothing proves a bug'),
+    ),
     scenarios: z.array(z.string()),
     runs: z.array(count).describe('indexes into runs, from 0'),
   }),
@@ -254,25 +350,36 @@ const testAnswer = z.looseObject({
   exitCode: count,
   headline: z.string(),
   notes: sentences.describe('unmet requirements, what is left, and what the sweep tried'),
-  pin: z.exactOptional(z.string().describe('the option that requires what the lock survives today')),
+  pin: z.exactOptional(
+    z.string().describe('the option that requires what the lock survives today'),
+  ),
 });
 
 export const documentSchema: z.ZodType<JsonDocument> = z
   .looseObject({
     schema: z
       .literal(DOCUMENT_VERSION)
-      .describe('the number of this schema; it grows when a field goes or changes its meaning, and not when one is added'),
+      .describe(
+        'the number of this schema; it grows when a field goes or changes its meaning, and not when one is added',
+      ),
     version: z.string().describe('of redlock-chaos'),
     totals,
     runs: z.array(runSchema),
     skipped: z.array(skip),
     groups: z.exactOptional(groups.describe('the failures of custom locks, as on the scorecard')),
-    questions: z.exactOptional(z.array(answer).describe('the answers for each custom lock, as on the scorecard')),
+    questions: z.exactOptional(
+      z.array(answer).describe('the answers for each custom lock, as on the scorecard'),
+    ),
     trials: z.array(trials).describe('all runs of one scenario and lock as one'),
     failure: z.exactOptional(z.string().describe('why the command could not make all runs')),
-    shard: z.exactOptional(shard.describe('of `run --shard`: which part this is, and what the whole command runs')),
+    shard: z.exactOptional(
+      shard.describe('of `run --shard`: which part this is, and what the whole command runs'),
+    ),
     test: z.exactOptional(
-      testFactsSchema.extend({ sweep: testFactsSchema.shape.sweep.loose() }).loose().describe('of `test`: what it knows beside its runs'),
+      testFactsSchema
+        .extend({ sweep: testFactsSchema.shape.sweep.loose() })
+        .loose()
+        .describe('of `test`: what it knows beside its runs'),
     ),
     answer: z.exactOptional(testAnswer.describe('of `test`: whether there is something to fix')),
   })

@@ -23,15 +23,21 @@ it('says nothing where all is well', () => {
 });
 
 it('names all of very many, though GitHub shows ten errors', () => {
-  const runs = Array.from({ length: 30 }, (_, index) => result({ lock: `lock-${index}`, asExpected: false, exitCode: 1 }));
+  const runs = Array.from({ length: 30 }, (_, index) =>
+    result({ lock: `lock-${index}`, asExpected: false, exitCode: 1 }),
+  );
   const lines = linesOf(renderGithub(reported({ runs, skipped: [] })));
   expect(lines).toHaveLength(10);
   expect(lines[9]).toMatch(/title=21 more .*lock-9%?.*lock-29/);
 });
 
 it('says how many it leaves out of a message that GitHub would cut off', () => {
-  const runs = Array.from({ length: 300 }, (_, index) => result({ lock: `lock-${index}`, asExpected: false, exitCode: 1 }));
-  const message = decodeURIComponent(linesOf(renderGithub(reported({ runs, skipped: [] })))[9]?.split('::')[2] ?? '');
+  const runs = Array.from({ length: 300 }, (_, index) =>
+    result({ lock: `lock-${index}`, asExpected: false, exitCode: 1 }),
+  );
+  const message = decodeURIComponent(
+    linesOf(renderGithub(reported({ runs, skipped: [] })))[9]?.split('::')[2] ?? '',
+  );
   const names = message.split('\n');
   expect(message.length).toBeLessThanOrEqual(4_096);
   expect(names.at(-1)).toBe(`and ${300 - 9 - (names.length - 1)} more`);

@@ -14,10 +14,16 @@ import { headlineInWords } from '../scorecard/headline.ts';
 import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import { scoredRunsOf } from '../scorecard/scored-run.ts';
 
-/** The version of the schema. It grows when a field is removed or changes its meaning, not when one is added. */
+/**
+ * The version of the schema. It grows when a field is removed or changes its meaning, not when one
+ * is added.
+ */
 export const DOCUMENT_VERSION = 1;
 
-/** A bug, a missing precaution, or the limits. Failures without a named mistake have no name, title or advice. */
+/**
+ * A bug, a missing precaution, or the limits. Failures without a named mistake have no name, title
+ * or advice.
+ */
 export interface GroupEntry {
   readonly name?: string;
   readonly title?: string;
@@ -37,7 +43,12 @@ const groupsOf = ({ groups }: Scorecard): Groups => {
       const runs = mistake?.shownBy ?? own;
       const named = mistake && { name: mistake.name, title: mistake.title, advice: mistake.advice };
       const marked = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
-      return { ...named, ...marked, scenarios: scenariosOf(runs), runs: runs.map(({ index }) => index) };
+      return {
+        ...named,
+        ...marked,
+        scenarios: scenariosOf(runs),
+        runs: runs.map(({ index }) => index),
+      };
     });
   return {
     bugs: [...entriesOf('bugs'), ...entriesOf('cause-unknown')],
@@ -60,25 +71,27 @@ export interface QuestionEntry {
 }
 
 const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] =>
-  [...grouped(scoredRunsOf({ runs, ...(test && { test }) }), ({ result }) => result.lock)].flatMap(([lock, own]) => {
-    if (!isCustomLock({ lock })) return [];
-    const { answers } = answersOf({
-      runs: own,
-      skipped: skipped.filter((run) => run.lock === lock),
-      isIncomplete: failure !== undefined || hasEndedEarly(test),
-      data: test?.data,
-    });
-    return answers.map((answer) => ({
-      lock,
-      id: answer.id,
-      question: answer.question,
-      outcome: answer.outcome,
-      ...(answer.isAccepted && { accepted: true }),
-      text: `${answer.label}: ${partsInWords(answer.parts)}`,
-      runs: answer.runs.map(({ index }) => index),
-      skipped: answer.skipped.map(({ scenario }) => scenario),
-    }));
-  });
+  [...grouped(scoredRunsOf({ runs, ...(test && { test }) }), ({ result }) => result.lock)].flatMap(
+    ([lock, own]) => {
+      if (!isCustomLock({ lock })) return [];
+      const { answers } = answersOf({
+        runs: own,
+        skipped: skipped.filter((run) => run.lock === lock),
+        isIncomplete: failure !== undefined || hasEndedEarly(test),
+        data: test?.data,
+      });
+      return answers.map((answer) => ({
+        lock,
+        id: answer.id,
+        question: answer.question,
+        outcome: answer.outcome,
+        ...(answer.isAccepted && { accepted: true }),
+        text: `${answer.label}: ${partsInWords(answer.parts)}`,
+        runs: answer.runs.map(({ index }) => index),
+        skipped: answer.skipped.map(({ scenario }) => scenario),
+      }));
+    },
+  );
 
 const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
   test
@@ -94,7 +107,12 @@ const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'ans
 
 export interface JsonDocument extends Runs {
   /** Present if the command was `test`. */
-  readonly answer?: { readonly exitCode: number; readonly headline: string; readonly notes: readonly string[]; readonly pin?: string };
+  readonly answer?: {
+    readonly exitCode: number;
+    readonly headline: string;
+    readonly notes: readonly string[];
+    readonly pin?: string;
+  };
   readonly schema: number;
   readonly totals: Totals;
   /** The failures of custom locks, as on the scorecard. Absent in documents of older versions. */
@@ -105,10 +123,14 @@ export interface JsonDocument extends Runs {
   readonly trials: readonly TrialSummary[];
 }
 
-/** JSON.stringify escapes only the controls below 0x20. Terminals also interpret 0x7f to 0x9f, and bidi and invisible characters. */
+/**
+ * JSON.stringify escapes only the controls below 0x20. Terminals also interpret 0x7f to 0x9f, and
+ * bidi and invisible characters.
+ */
 const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 
-const escapeUnits = (text: string): string => text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+const escapeUnits = (text: string): string =>
+  text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 export const renderJson = (made: Runs): string => {
   const { version, runs, skipped, failure, shard, test } = made;

@@ -11,7 +11,10 @@ interface ParsedTest {
   readonly text: string;
 }
 
-/** As a strict parser reads it. @throws where it is no XML */
+/**
+ * As a strict parser reads it.
+ * @throws where it is no XML
+ */
 const read = (xml: string) => {
   const suites: Record<string, string>[] = [];
   const tests: ParsedTest[] = [];
@@ -20,9 +23,21 @@ const read = (xml: string) => {
     throw error;
   });
   parser.on('opentag', ({ name, attributes }) => {
-    if (name.startsWith('testsuite')) suites.push(attributes);
-    else if (name === 'testcase') tests.push({ name: attributes['name'] ?? '', classname: attributes['classname'] ?? '', text: '' });
-    else if (name !== 'system-out') tests.push({ ...(tests.pop() as ParsedTest), outcome: name, message: attributes['message'] ?? '' });
+    if (name.startsWith('testsuite')) {
+      suites.push(attributes);
+    } else if (name === 'testcase') {
+      tests.push({
+        name: attributes['name'] ?? '',
+        classname: attributes['classname'] ?? '',
+        text: '',
+      });
+    } else if (name !== 'system-out') {
+      tests.push({
+        ...(tests.pop() as ParsedTest),
+        outcome: name,
+        message: attributes['message'] ?? '',
+      });
+    }
   });
   parser.on('text', (text) => {
     const test = tests.pop();
@@ -77,7 +92,15 @@ it('says why, where its history is and how to run it again', () => {
 it('is not green where runs are missing, and gives no two tests one name', () => {
   const [run] = reported().runs;
   if (!run) throw new Error('no run');
-  const { tests } = read(renderJunit(reported({ runs: [run, run, { ...run, trial: 2 }], skipped: [], failure: 'interrupted by SIGTERM' })));
+  const { tests } = read(
+    renderJunit(
+      reported({
+        runs: [run, run, { ...run, trial: 2 }],
+        skipped: [],
+        failure: 'interrupted by SIGTERM',
+      }),
+    ),
+  );
   expect(tests.map(({ name, outcome }) => [name, outcome])).toEqual([
     ['failover on sentinel', undefined],
     ['failover on sentinel (2)', undefined],
@@ -89,9 +112,13 @@ it('is not green where runs are missing, and gives no two tests one name', () =>
 it('is XML whatever things are called, and shows what they are called', () => {
   const { tests } = read(renderJunit(hostile()));
   expect(tests.map(({ outcome }) => outcome)).toEqual(['failure', 'skipped', 'error']);
-  for (const part of HOSTILE.split(/[\p{C}]+/u).filter((text) => !text.startsWith('::'))) expect(tests[0]?.name).toContain(part);
+  for (const part of HOSTILE.split(/[\p{C}]+/u).filter((text) => !text.startsWith('::'))) {
+    expect(tests[0]?.name).toContain(part);
+  }
 });
 
 it('names every try of a run that was repeated', () => {
-  expect(renderJunit(repeated())).toContain('Try 1: INCONCLUSIVE, runs/first\nTry 2: SAFE, runs/second');
+  expect(renderJunit(repeated())).toContain(
+    'Try 1: INCONCLUSIVE, runs/first\nTry 2: SAFE, runs/second',
+  );
 });

@@ -1,4 +1,7 @@
-/** JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each run. */
+/**
+ * JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each
+ * run.
+ */
 
 import { EXIT } from '../../model/errors.ts';
 import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
@@ -20,12 +23,22 @@ interface TestCase {
   readonly lines: readonly string[];
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { '&': '&amp;', '<': '&lt;', '>': '&gt;', '"': '&quot;' };
+const ENTITIES: Readonly<Record<string, string>> = {
+  '&': '&amp;',
+  '<': '&lt;',
+  '>': '&gt;',
+  '"': '&quot;',
+};
 
 /** XML cannot contain most control characters, not even escaped. */
-const xml = (text: string): string => escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
+const xml = (text: string): string =>
+  escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-const testOf = ({ result: run, status, word, mistakes }: ScoredRun, cwd: string, test: Reported['test']): TestCase => ({
+const testOf = (
+  { result: run, status, word, mistakes }: ScoredRun,
+  cwd: string,
+  test: Reported['test'],
+): TestCase => ({
   suite: run.scenario,
   name: titleOf(run),
   seconds: durationOf(run) / 1_000,
@@ -59,11 +72,21 @@ const testsOf = ({ skipped, failure, display, ...made }: Reported): TestCase[] =
   // Without this test, a report with missing runs would be green.
   ...(failure === undefined
     ? []
-    : [{ suite: 'redlock-chaos', name: 'all runs are made', seconds: 0, outcome: 'error', message: failure, lines: [failure] } as const]),
+    : [
+        {
+          suite: 'redlock-chaos',
+          name: 'all runs are made',
+          seconds: 0,
+          outcome: 'error',
+          message: failure,
+          lines: [failure],
+        } as const,
+      ]),
 ];
 
 const counts = (tests: readonly TestCase[]): string => {
-  const of = (outcome: TestOutcome): number => tests.filter((test) => test.outcome === outcome).length;
+  const of = (outcome: TestOutcome): number =>
+    tests.filter((test) => test.outcome === outcome).length;
   const seconds = tests.reduce((sum, test) => sum + test.seconds, 0);
   return `tests="${tests.length}" failures="${of('failure')}" errors="${of('error')}" skipped="${of('skipped')}" time="${seconds.toFixed(3)}"`;
 };

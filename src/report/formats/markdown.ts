@@ -1,4 +1,7 @@
-/** The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with the story of each run, the questions, and the other groups folded. */
+/**
+ * The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with
+ * the story of each run, the questions, and the other groups folded.
+ */
 
 import { duration, plural } from '../../model/phrases.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
@@ -16,7 +19,9 @@ import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
 import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
-/** GitHub rejects summaries above 1 MiB. These limits keep below that, however long the names are. */
+/**
+ * GitHub rejects summaries above 1 MiB. These limits keep below that, however long the names are.
+ */
 const ROWS = 300;
 const STORIES = 20;
 const LONGEST_STORY = 6_000;
@@ -30,7 +35,8 @@ const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 const EXPECTED_FAILURE = '🟡';
 
 /** A limit or a missing precaution fails the job too, but must not look like a bug. */
-const isNoBug = ({ failureClass }: ScoredRun): boolean => failureClass === 'limit' || failureClass === 'precaution';
+const isNoBug = ({ failureClass }: ScoredRun): boolean =>
+  failureClass === 'limit' || failureClass === 'precaution';
 
 const signOf = (run: ScoredRun): string => {
   if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
@@ -79,35 +85,61 @@ const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
     const { result } = run;
     const which = result.trial === undefined ? '' : ` (${result.trial})`;
     const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
-    const what = result.scenario === '' ? ['logs', ''] : [code(result.scenario), `${code(result.lock)}${which}`];
-    const cells = isOwn ? [`${nameOf(run)}${which}`, verdict] : [...what, verdict, code(expectedInWords(result))];
+    const what =
+      result.scenario === ''
+        ? ['logs', '']
+        : [code(result.scenario), `${code(result.lock)}${which}`];
+    const cells = isOwn
+      ? [`${nameOf(run)}${which}`, verdict]
+      : [...what, verdict, code(expectedInWords(result))];
     return [signOf(run), ...cells, duration(durationOf(result))];
   };
-  return table(isOwn ? ['scenario', 'verdict', 'time'] : ['scenario', 'lock', 'verdict', 'expected', 'time'], runs.map(rowOf));
+  return table(
+    isOwn ? ['scenario', 'verdict', 'time'] : ['scenario', 'lock', 'verdict', 'expected', 'time'],
+    runs.map(rowOf),
+  );
 };
 
 /** The first column has the signs. */
 const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string[] => {
   const head = [`| | ${headings.join(' | ')} |`, `|${'---|'.repeat(headings.length + 1)}`];
-  return rows.length === 0 ? [] : [[...head, ...rows.map((cells) => `| ${cells.join(' | ')} |`)].join('\n')];
+  return rows.length === 0
+    ? []
+    : [[...head, ...rows.map((cells) => `| ${cells.join(' | ')} |`)].join('\n')];
 };
 
-const ANSWER_SIGNS = { red: SIGNS.failed, yellow: EXPECTED_FAILURE, green: SIGNS.passed, grey: '➖' } as const;
+const ANSWER_SIGNS = {
+  red: SIGNS.failed,
+  yellow: EXPECTED_FAILURE,
+  green: SIGNS.passed,
+  grey: '➖',
+} as const;
 
 const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
   const shown = parts
     .slice(0, MOST_PARTS)
-    .map((part) => (typeof part === 'string' ? prose(cutTo(part, LONGEST_REASON)).replaceAll('|', '&#124;') : code(part.name)));
+    .map((part) =>
+      typeof part === 'string'
+        ? prose(cutTo(part, LONGEST_REASON)).replaceAll('|', '&#124;')
+        : code(part.name),
+    );
   return [ANSWER_SIGNS[colour], question, `**${label}**: ${shown.join('')}`];
 };
 
 /** Advice may name the user's key. Its own code spans stay. */
 const prose = (text: string): string =>
-  escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) => (found.length > 1 ? found : `&#${found.charCodeAt(0)};`));
+  escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) =>
+    found.length > 1 ? found : `&#${found.charCodeAt(0)};`,
+  );
 
 const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
   `#### ${prose(title)}`,
-  ...(breach ? [`In ${[...new Set(shownBy.map(nameOf))].slice(0, STORIES).join(', ')}:`, block(proofInWords(breach))] : []),
+  ...(breach
+    ? [
+        `In ${[...new Set(shownBy.map(nameOf))].slice(0, STORIES).join(', ')}:`,
+        block(proofInWords(breach)),
+      ]
+    : []),
   ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
 ];
 
@@ -126,15 +158,29 @@ export const renderMarkdown = (reported: Reported): string => {
     ...members
       .filter((run) => withStory.has(run))
       .map(({ result, label }) =>
-        block([shortTitleOf(result), ...narrativeOf(result, reported.display.cwd, card.test && { label, test: reported.test })]),
+        block([
+          shortTitleOf(result),
+          ...narrativeOf(result, reported.display.cwd, card.test && { label, test: reported.test }),
+        ]),
       ),
   ];
-  const groupBlocks = ({ title, meaning, advice, entries, needsAction, runs: members }: Group): string[] => {
+  const groupBlocks = ({
+    title,
+    meaning,
+    advice,
+    entries,
+    needsAction,
+    runs: members,
+  }: Group): string[] => {
     const content = [meaning ?? [], advice ?? [], entries.flatMap(entryBlocks)].flat();
     if (needsAction) return [`### ${title}`, ...content];
-    return runs.length === 1 ? content : folded(`${title}: ${plural(members.length, 'run')}`, content);
+    return runs.length === 1
+      ? content
+      : folded(`${title}: ${plural(members.length, 'run')}`, content);
   };
-  const skippedLines = skipped.map(({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`);
+  const skippedLines = skipped.map(
+    ({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`,
+  );
   return `${[
     `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
     ...(failure === undefined ? [] : [block([`Not all runs could be made: ${failure}`])]),
@@ -155,7 +201,13 @@ export const renderMarkdown = (reported: Reported): string => {
     ...(card.test?.pin ? [PIN_IN_WORDS, block([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),
-    ...(failed.length > STORIES ? [`${failed.length - STORIES} more runs were not as expected. Their details are not shown here.`] : []),
-    ...(skipped.length > 0 ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [block(skippedLines)]) : []),
+    ...(failed.length > STORIES
+      ? [
+          `${failed.length - STORIES} more runs were not as expected. Their details are not shown here.`,
+        ]
+      : []),
+    ...(skipped.length > 0
+      ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [block(skippedLines)])
+      : []),
   ].join('\n\n')}\n\n`;
 };

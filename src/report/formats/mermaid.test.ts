@@ -14,7 +14,9 @@ const draw = async (bytes: () => AsyncIterable<Uint8Array>) => {
 };
 
 it('draws how two came to be inside at once, from the grant of the first to the end of one stay', async () => {
-  expect(await draw(() => createReadStream(join(RECORDED, 'history.jsonl')))).toMatchInlineSnapshot(`
+  expect(
+    await draw(() => createReadStream(join(RECORDED, 'history.jsonl'))),
+  ).toMatchInlineSnapshot(`
     "%% failover on sentinel
     %% c1 and c2 were both inside lock:orders for 91 ms: both leases were running.
     sequenceDiagram
@@ -63,12 +65,16 @@ it('begins with faults that were still acting, and leaves out what was over', as
     .exitAndRelease('c2')
     .finish();
   const diagram = await draw(() => bytesOf(lines));
-  expect(diagram).toMatch(/cut it[\s\S]*gets lock:orders[\s\S]*gets lock:orders[\s\S]*BOTH ARE INSIDE/);
+  expect(diagram).toMatch(
+    /cut it[\s\S]*gets lock:orders[\s\S]*gets lock:orders[\s\S]*BOTH ARE INSIDE/,
+  );
   expect(diagram).not.toContain('an old one');
 });
 
 it('says so where there is nothing to draw', async () => {
-  expect(await draw(() => bytesOf(new HistoryBuilder().turn('c1').finish()))).toContain('no violation was seen');
+  expect(await draw(() => bytesOf(new HistoryBuilder().turn('c1').finish()))).toContain(
+    'no violation was seen',
+  );
 });
 
 describe('whatever things are called', () => {
@@ -80,9 +86,10 @@ describe('whatever things are called', () => {
       .exitAndRelease('c1', key)
       .exitAndRelease('c2', key);
     const diagram = await draw(() => bytesOf(story.finish()));
-    for (const line of diagram.trimEnd().split('\n').slice(2))
+    for (const line of diagram.trimEnd().split('\n').slice(2)) {
       expect(line).toMatch(
         /^(sequenceDiagram| {2}(participant p\d+ as|(de)?activate p\d+$|Note over p\d+(,p\d+)?:|p\d+->>p\d+:)( ([\p{L}\p{N} .,'()/+%:-]|#\d+;)+)?)$/u,
       );
+    }
   });
 });

@@ -1,4 +1,7 @@
-/** A sequence diagram of one violation, for a bug report. GitHub and GitLab draw it in a code block of the language `mermaid`. */
+/**
+ * A sequence diagram of one violation, for a bug report. GitHub and GitLab draw it in a code block
+ * of the language `mermaid`.
+ */
 import { HistoryReader } from '../../history/read-history.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -15,38 +18,69 @@ const STEPS = 80;
 
 /** Escapes characters that Mermaid interprets, and `#` itself. */
 const text = (words: string): string =>
-  escapeText(words).replace(/[^\p{L}\p{N} _.,'()/+%:-]/gu, (character) => `#${character.codePointAt(0)};`);
+  escapeText(words).replace(
+    /[^\p{L}\p{N} _.,'()/+%:-]/gu,
+    (character) => `#${character.codePointAt(0)};`,
+  );
 
 const violationOf = ({ checks }: RunResult): Finding | undefined =>
   decisiveOverlap(checks) ??
-  checks.flatMap(({ verdict, findings }) => (verdict === 'fail' ? findings.filter(({ counts }) => counts) : []))[0];
+  checks.flatMap(({ verdict, findings }) =>
+    verdict === 'fail' ? findings.filter(({ counts }) => counts) : [],
+  )[0];
 
-/** The lines of the history that the diagram covers. An update that was lost in the overlap may come after the overlap, and is included. */
-const linesOf = ({ checks }: RunResult, { contenders, lines }: Finding): readonly [first: number, last: number] => {
+/**
+ * The lines of the history that the diagram covers. An update that was lost in the overlap may come
+ * after the overlap, and is included.
+ */
+const linesOf = (
+  { checks }: RunResult,
+  { contenders, lines }: Finding,
+): readonly [first: number, last: number] => {
   const [first, last] = [Math.min(...lines), Math.max(...lines)];
   const isConsequence = (finding: Finding): boolean =>
     finding.ofOverlap === true &&
     finding.contenders.every((name) => contenders.includes(name)) &&
     finding.lines.some((line) => line >= first && line <= last);
-  return [first, Math.max(last, ...checks.flatMap(({ findings }) => findings.filter(isConsequence).flatMap((finding) => finding.lines)))];
+  return [
+    first,
+    Math.max(
+      last,
+      ...checks.flatMap(({ findings }) =>
+        findings.filter(isConsequence).flatMap((finding) => finding.lines),
+      ),
+    ),
+  ];
 };
 
-/** The events of the diagram: faults that still lasted, the last grant of each contender involved, and everything they did in the violation. */
-const eventsOf = async (run: RunResult, violation: Finding, bytes: AsyncIterable<Uint8Array>): Promise<readonly HistoryEvent[]> => {
+/**
+ * The events of the diagram: faults that still lasted, the last grant of each contender involved,
+ * and everything they did in the violation.
+ */
+const eventsOf = async (
+  run: RunResult,
+  violation: Finding,
+  bytes: AsyncIterable<Uint8Array>,
+): Promise<readonly HistoryEvent[]> => {
   const { contenders } = violation;
   const [first, last] = linesOf(run, violation);
   const before = new Map<string, HistoryEvent>();
   const during: HistoryEvent[] = [];
   await new HistoryReader(bytes).read((event, line) => {
-    const isRelevant = event.type === 'fault' || event.type === 'milestone' || contenders.includes(event.writer);
+    const isRelevant =
+      event.type === 'fault' || event.type === 'milestone' || contenders.includes(event.writer);
     if (!isRelevant || line > last) return;
     if (line >= first) {
       if (during.length < STEPS * 20) during.push(event);
-    } else if (event.type === 'fault' && event.phase === 'inject') before.set(event.step, event);
-    else if (event.type === 'fault' && event.phase === 'healed') before.delete(event.step);
-    else if (event.type === 'ok' && event.f === 'acquire') before.set(event.writer, event);
-    else if (event.type === 'enter') before.set(`${event.writer} inside`, event);
-    else if (event.type === 'exit') {
+    } else if (event.type === 'fault' && event.phase === 'inject') {
+      before.set(event.step, event);
+    } else if (event.type === 'fault' && event.phase === 'healed') {
+      before.delete(event.step);
+    } else if (event.type === 'ok' && event.f === 'acquire') {
+      before.set(event.writer, event);
+    } else if (event.type === 'enter') {
+      before.set(`${event.writer} inside`, event);
+    } else if (event.type === 'exit') {
       before.delete(event.writer);
       before.delete(`${event.writer} inside`);
     }
@@ -86,26 +120,40 @@ class Diagram {
   }
 
   see(event: HistoryEvent): void {
-    if (event.type === 'ok') this.#ok(event);
-    else if (event.type === 'enter') this.#enter(event);
-    else if (event.type === 'exit') this.#exit(event);
-    else if (event.type === 'gap')
-      this.#note([event.writer], `${event.writer} goes on, held up for ${span(event.from, event.to)}`, event.to);
-    else if (event.type === 'fault' && (event.phase === 'inject' || event.phase === 'healed'))
+    if (event.type === 'ok') {
+      this.#ok(event);
+    } else if (event.type === 'enter') {
+      this.#enter(event);
+    } else if (event.type === 'exit') {
+      this.#exit(event);
+    } else if (event.type === 'gap') {
+      this.#note(
+        [event.writer],
+        `${event.writer} goes on, held up for ${span(event.from, event.to)}`,
+        event.to,
+      );
+    } else if (event.type === 'fault' && (event.phase === 'inject' || event.phase === 'healed')) {
       this.#note(
         event.nodes.length > 0 ? event.nodes : event.targets,
         `${event.phase === 'healed' ? 'over: ' : ''}${event.detail}`,
         event.at,
       );
-    else if (event.type === 'milestone' && event.node !== undefined) this.#note([event.node], event.what, event.at);
+    } else if (event.type === 'milestone' && event.node !== undefined) {
+      this.#note([event.node], event.what, event.at);
+    }
   }
 
   #ok({ writer, f, key, answers = [] }: EventOf<'ok'>): void {
-    if (f === 'write') this.#step(`${this.#id(writer)}->>${this.#id(LEDGER)}: ${text(`writes for ${key}`)}`);
+    if (f === 'write') {
+      this.#step(`${this.#id(writer)}->>${this.#id(LEDGER)}: ${text(`writes for ${key}`)}`);
+    }
     if (f === 'read') return;
     const words = { acquire: 'gets', extend: 'extends', release: 'releases', write: '' }[f];
-    for (const { node, said } of answers)
-      if (said === 'granted' || said === '1') this.#step(`${this.#id(writer)}->>${this.#id(node)}: ${text(`${words} ${key}`)}`);
+    for (const { node, said } of answers) {
+      if (said === 'granted' || said === '1') {
+        this.#step(`${this.#id(writer)}->>${this.#id(node)}: ${text(`${words} ${key}`)}`);
+      }
+    }
   }
 
   #enter({ writer, key, at }: EventOf<'enter'>): void {
@@ -126,10 +174,18 @@ class Diagram {
 
   /** Participants in order: contenders, nodes, and the ledger last. */
   toString(): string {
-    const [contenders, nodes] = [[...this.#participants].slice(0, this.#contenders), [...this.#participants].slice(this.#contenders)];
+    const [contenders, nodes] = [
+      [...this.#participants].slice(0, this.#contenders),
+      [...this.#participants].slice(this.#contenders),
+    ];
     const isLast = ([name]: readonly [string, string]): number => Number(name === LEDGER);
-    const sorted = nodes.toSorted((one, other) => isLast(one) - isLast(other) || one[0].localeCompare(other[0], 'en', { numeric: true }));
-    const participants = [...contenders, ...sorted].map(([name, id]) => `participant ${id} as ${text(name)}`);
+    const sorted = nodes.toSorted(
+      (one, other) =>
+        isLast(one) - isLast(other) || one[0].localeCompare(other[0], 'en', { numeric: true }),
+    );
+    const participants = [...contenders, ...sorted].map(
+      ([name, id]) => `participant ${id} as ${text(name)}`,
+    );
     return ['sequenceDiagram', ...participants, ...this.#steps].join('\n  ');
   }
 }

@@ -20,21 +20,34 @@ interface ParsedEvent {
 const traceOf = async (bytes: () => AsyncIterable<Uint8Array>, runs = 1) => {
   const { checks } = await checkHistory(bytes());
   const pieces: string[] = [];
-  for await (const piece of renderPerfetto(reported({ runs: Array.from({ length: runs }, () => result({ checks })), historyOf: bytes })))
+  for await (const piece of renderPerfetto(
+    reported({ runs: Array.from({ length: runs }, () => result({ checks })), historyOf: bytes }),
+  )) {
     pieces.push(piece);
+  }
   const { traceEvents } = JSON.parse(pieces.join('')) as { traceEvents: ParsedEvent[] };
-  const tracks = new Map(traceEvents.flatMap(({ name, pid, args }) => (name === 'process_name' ? [[pid, args.name ?? '']] : [])));
+  const tracks = new Map(
+    traceEvents.flatMap(({ name, pid, args }) =>
+      name === 'process_name' ? [[pid, args.name ?? '']] : [],
+    ),
+  );
   /** Each stretch as `track: name from to`, in milliseconds. */
   const stretches = traceEvents.flatMap((begin) => {
     if (begin.ph !== 'b') return [];
-    const end = traceEvents.find(({ ph, id, ts }) => ph === 'e' && id === begin.id && ts >= begin.ts);
-    return [`${tracks.get(begin.pid)}: ${begin.name} ${Math.round(begin.ts / 1_000)} ${end ? Math.round(end.ts / 1_000) : 'open'}`];
+    const end = traceEvents.find(
+      ({ ph, id, ts }) => ph === 'e' && id === begin.id && ts >= begin.ts,
+    );
+    return [
+      `${tracks.get(begin.pid)}: ${begin.name} ${Math.round(begin.ts / 1_000)} ${end ? Math.round(end.ts / 1_000) : 'open'}`,
+    ];
   });
   return { traceEvents, tracks: [...tracks.values()], stretches, pieces };
 };
 
 it('shows who was inside when, what the nemesis did meanwhile, and where two were', async () => {
-  const { tracks, stretches, traceEvents } = await traceOf(() => createReadStream(join(RECORDED, 'history.jsonl')));
+  const { tracks, stretches, traceEvents } = await traceOf(() =>
+    createReadStream(join(RECORDED, 'history.jsonl')),
+  );
   expect(tracks).toEqual(['overlaps', 'nemesis', 'c1', 'c2']);
   expect(stretches).toEqual(
     expect.arrayContaining([
@@ -45,13 +58,24 @@ it('shows who was inside when, what the nemesis did meanwhile, and where two wer
       'c1: acquire lock:orders 613 617',
     ]),
   );
-  expect(traceEvents.filter(({ ph }) => ph === 'b')).toHaveLength(traceEvents.filter(({ ph }) => ph === 'e').length);
+  expect(traceEvents.filter(({ ph }) => ph === 'b')).toHaveLength(
+    traceEvents.filter(({ ph }) => ph === 'e').length,
+  );
 });
 
 it('ends with a process what it had begun, and leaves open what nobody ended', async () => {
-  const story = new HistoryBuilder().acquireAndEnter('c1').wait(10).death('c1').restart('c1').acquireAndEnter('c1').finish();
+  const story = new HistoryBuilder()
+    .acquireAndEnter('c1')
+    .wait(10)
+    .death('c1')
+    .restart('c1')
+    .acquireAndEnter('c1')
+    .finish();
   const { stretches } = await traceOf(() => bytesOf(story));
-  expect(stretches.filter((one) => one.includes('inside'))).toEqual([`c1: inside ${KEY} 4 15`, `c1: inside ${KEY} 18 open`]);
+  expect(stretches.filter((one) => one.includes('inside'))).toEqual([
+    `c1: inside ${KEY} 4 15`,
+    `c1: inside ${KEY} 18 open`,
+  ]);
 });
 
 it('keeps runs apart', async () => {
@@ -70,7 +94,9 @@ it('writes while it reads, so that no history is too long', async () => {
   }
   const ahead: number[] = [];
   let written = 0;
-  for await (const _ of renderPerfetto(reported({ runs: [result({ checks: [] })], historyOf: oneByOne }))) {
+  for await (const _ of renderPerfetto(
+    reported({ runs: [result({ checks: [] })], historyOf: oneByOne }),
+  )) {
     ahead.push(read - written);
     written += 1;
   }
@@ -79,6 +105,8 @@ it('writes while it reads, so that no history is too long', async () => {
 });
 
 it('is JSON whatever things are called', async () => {
-  const { stretches } = await traceOf(() => bytesOf(new HistoryBuilder().turn('c1', HOSTILE).finish()));
+  const { stretches } = await traceOf(() =>
+    bytesOf(new HistoryBuilder().turn('c1', HOSTILE).finish()),
+  );
   expect(stretches.join()).toContain(`inside ${HOSTILE.slice(0, 20)}`);
 });

@@ -1,4 +1,7 @@
-/** A trace for https://ui.perfetto.dev in the Trace Event Format: operations, holds, faults and overlaps. */
+/**
+ * A trace for https://ui.perfetto.dev in the Trace Event Format: operations, holds, faults and
+ * overlaps.
+ */
 import { streamEvents } from '../../history/stream-events.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
@@ -7,7 +10,10 @@ import type { RunResult } from '../../model/verdict.ts';
 import { titleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 
-/** `b` and `e`: a span begins and ends, and spans may overlap. `i`: a moment. `M`: the name of a track. */
+/**
+ * `b` and `e`: a span begins and ends, and spans may overlap. `i`: a moment. `M`: the name of a
+ * track.
+ */
 interface TraceEvent {
   readonly ph: 'b' | 'e' | 'i' | 'M';
   readonly name: string;
@@ -39,7 +45,9 @@ class Trace {
   }
 
   overlaps({ checks }: RunResult): void {
-    const findings = checks.flatMap((check) => (check.name === 'mutual-exclusion' ? check.findings : []));
+    const findings = checks.flatMap((check) =>
+      check.name === 'mutual-exclusion' ? check.findings : [],
+    );
     for (const [index, { class: name = 'overlap', from, to, ...args }] of findings.entries()) {
       if (from === undefined || to === undefined) continue;
       this.#begin(OVERLAPS, `overlap ${index}`, name, from, args);
@@ -51,20 +59,36 @@ class Trace {
     const { writer, incarnation, seq: _, at, type, ...rest } = event;
     const args = { line, ...rest };
     const life = `${writer}#${incarnation}`;
-    if (event.type === 'invoke') this.#begin(writer, `${life} ${event.op}`, `${event.f} ${event.key}`, at, args);
-    else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info')
+    if (event.type === 'invoke') {
+      this.#begin(writer, `${life} ${event.op}`, `${event.f} ${event.key}`, at, args);
+    } else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') {
       this.#end(`${life} ${event.op}`, at, { ...args, came: type });
-    else if (event.type === 'enter') this.#begin(writer, `${life} inside ${event.op} ${event.key}`, `inside ${event.key}`, at, args);
-    else if (event.type === 'exit') this.#end(`${life} inside ${event.op} ${event.key}`, at, args);
-    else if (event.type === 'gap') {
+    } else if (event.type === 'enter') {
+      this.#begin(
+        writer,
+        `${life} inside ${event.op} ${event.key}`,
+        `inside ${event.key}`,
+        at,
+        args,
+      );
+    } else if (event.type === 'exit') {
+      this.#end(`${life} inside ${event.op} ${event.key}`, at, args);
+    } else if (event.type === 'gap') {
       this.#begin(writer, `${life} gap`, 'held up', event.from, args);
       this.#end(`${life} gap`, event.to);
-    } else if (event.type === 'fault') this.#fault(event, args);
-    else if (event.type === 'milestone' || event.type === 'kill') this.#moment(writer, event.type === 'kill' ? args : event, at);
-    else if (event.type === 'death') this.#died(event.contender, event.of, at);
+    } else if (event.type === 'fault') {
+      this.#fault(event, args);
+    } else if (event.type === 'milestone' || event.type === 'kill') {
+      this.#moment(writer, event.type === 'kill' ? args : event, at);
+    } else if (event.type === 'death') {
+      this.#died(event.contender, event.of, at);
+    }
   }
 
-  #fault({ phase, step, detail, writer, at }: Extract<HistoryEvent, { type: 'fault' }>, args: object): void {
+  #fault(
+    { phase, step, detail, writer, at }: Extract<HistoryEvent, { type: 'fault' }>,
+    args: object,
+  ): void {
     if (phase === 'inject') this.#begin(writer, `fault ${step}`, detail, at, args);
     if (phase === 'healed') this.#end(`fault ${step}`, at, args);
   }
@@ -77,7 +101,9 @@ class Trace {
   /** Ends all open spans of a dead process. */
   #died(contender: string, incarnation: number, at: Nanos): void {
     const life = `${contender}#${incarnation} `;
-    for (const id of [...this.#open.keys()]) if (id.startsWith(life)) this.#end(id, at, { died: true });
+    for (const id of [...this.#open.keys()]) {
+      if (id.startsWith(life)) this.#end(id, at, { died: true });
+    }
   }
 
   #begin(track: string, id: string, name: string, at: Nanos, args: object): void {
@@ -106,7 +132,11 @@ class Trace {
   }
 }
 
-export async function* renderPerfetto({ version, runs, historyOf }: Reported): AsyncGenerator<string> {
+export async function* renderPerfetto({
+  version,
+  runs,
+  historyOf,
+}: Reported): AsyncGenerator<string> {
   // The first event is empty, so that every other one can begin with a comma.
   yield `{"displayTimeUnit":"ms","otherData":{"redlock-chaos":${JSON.stringify(version)}},"traceEvents":[\n{"ph":"M","name":"trace","pid":0,"args":{}}`;
   const tracks = new Map<string, number>();

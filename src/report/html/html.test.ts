@@ -18,11 +18,14 @@ const page = async (all: Reported): Promise<string> => {
 const historyOf = () => createReadStream(join(RECORDED, 'history.jsonl'));
 
 /** What stands there without scripts. */
-const textOf = (html: string): string => html.replace(/<(script|style)[\s\S]*?<\/\1>/g, '').replace(/<[^>]+>/g, ' ');
+const textOf = (html: string): string =>
+  html.replace(/<(script|style)[\s\S]*?<\/\1>/g, '').replace(/<[^>]+>/g, ' ');
 
 describe('the page', () => {
   it('names every try of a run that was repeated', async () => {
-    expect(textOf(await page(repeated()))).toMatch(/Try 1: INCONCLUSIVE, runs\/first\s+Try 2: SAFE, runs\/second/);
+    expect(textOf(await page(repeated()))).toMatch(
+      /Try 1: INCONCLUSIVE, runs\/first\s+Try 2: SAFE, runs\/second/,
+    );
   });
 
   it('has the answer on top, then the groups with the worst first, and the story of each run', async () => {
@@ -54,7 +57,9 @@ describe('the page', () => {
       ...['late-release', 'late-extend'].map((scenario) => result({ ...failed, scenario })),
     ];
     const text = textOf(await page(reported({ runs, skipped: [] }))).replace(/\s+/g, ' ');
-    expect(text).toMatch(/Bugs in your lock .*To fix: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/);
+    expect(text).toMatch(
+      /Bugs in your lock .*To fix: Compare first.* late-release .* late-extend .*Limits of every lock on Sentinel/,
+    );
     expect(text.match(/To fix/g)).toHaveLength(1);
   });
 
@@ -66,9 +71,23 @@ describe('the page', () => {
   it('names logs in its title, and shows their direction marks as text', async () => {
     const { checks, events } = await checkHistory(historyOf());
     const renamed = async function* () {
-      yield Buffer.from(readFileSync(join(RECORDED, 'history.jsonl'), 'utf8').replaceAll('lock:orders', 'lock:\u202eorders'));
+      yield Buffer.from(
+        readFileSync(join(RECORDED, 'history.jsonl'), 'utf8').replaceAll(
+          'lock:orders',
+          'lock:\u202eorders',
+        ),
+      );
     };
-    const log = result({ scenario: '', lock: '', topology: '', folder: '', asExpected: false, exitCode: 1, checks, events });
+    const log = result({
+      scenario: '',
+      lock: '',
+      topology: '',
+      folder: '',
+      asExpected: false,
+      exitCode: 1,
+      checks,
+      events,
+    });
     const html = await page(reported({ runs: [log], skipped: [], historyOf: renamed }));
     expect(html).toContain('<title>Your logs: NOT SAFE');
     expect(html).toContain('u{202e}orders');
@@ -77,20 +96,40 @@ describe('the page', () => {
 
   it('draws who was inside, whose key the nodes had, the fault, and where two were inside', async () => {
     const { checks, events } = await checkHistory(historyOf());
-    const html = await page(reported({ runs: [result({ checks, events })], skipped: [], historyOf }));
+    const html = await page(
+      reported({ runs: [result({ checks, events })], skipped: [], historyOf }),
+    );
     expect(html).toMatch(/<h1>.*>failover on sentinel: KNOWN UNSAFE<.*<\/h1>/);
     const [, data = ''] = /<script type="application\/json">(.*)<\/script>/.exec(html) ?? [];
     const { lanes, overlaps, waits } = JSON.parse(data) as Picture;
-    expect(lanes.map(({ name }) => name)).toEqual(['faults', '', 'c1', 'c2', 'redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5']);
+    expect(lanes.map(({ name }) => name)).toEqual([
+      'faults',
+      '',
+      'c1',
+      'c2',
+      'redis-1',
+      'redis-2',
+      'redis-3',
+      'redis-4',
+      'redis-5',
+    ]);
     const faults = lanes.flatMap(({ key, bars }) => (key === undefined ? bars : []));
-    expect(faults).toContainEqual(['span', expect.any(Number), expect.any(Number), 'step the clock of redis-3 by +60 s']);
+    expect(faults).toContainEqual([
+      'span',
+      expect.any(Number),
+      expect.any(Number),
+      'step the clock of redis-3 by +60 s',
+    ]);
     expect(overlaps).toMatchObject([{ key: 'lock:orders', certain: true }]);
     const [{ from = 0, to = 0 } = {}] = overlaps;
     for (const name of ['c1', 'c2']) {
-      const inside = lanes.find((lane) => lane.name === name)?.bars.filter(([kind]) => kind === 'holding') ?? [];
+      const inside =
+        lanes.find((lane) => lane.name === name)?.bars.filter(([kind]) => kind === 'holding') ?? [];
       expect(inside.some(([, since, until]) => since <= from && until >= to)).toBe(true);
     }
-    expect(lanes.find(({ name }) => name === 'redis-3')?.bars.some(([, , , owner]) => owner === 'c2')).toBe(true);
+    expect(
+      lanes.find(({ name }) => name === 'redis-3')?.bars.some(([, , , owner]) => owner === 'c2'),
+    ).toBe(true);
     expect(waits.length).toBeGreaterThan(1);
   });
 

@@ -1,6 +1,6 @@
 /**
- * The scorecard as one page that works offline. Each run is a row that opens to its story, timeline and checks. Only the timelines and the
- * search need scripts, because many CI servers block them.
+ * The scorecard as one page that works offline. Each run is a row that opens to its story, timeline
+ * and checks. Only the timelines and the search need scripts, because many CI servers block them.
  */
 import { readFileSync } from 'node:fs';
 import { hasFailed } from '../../judge/verdict/failure-class.ts';
@@ -25,8 +25,15 @@ const adviceOf = ({ meaning, advice }: Group): string => {
   return text === '' ? '' : `<p class="advice">${html(text)}</p>\n`;
 };
 
-/** The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure is a red cross. A harmless run is green throughout. */
-const summaryOf = (card: Scorecard, group: Group, { result, status, label, colour, why }: ScoredRun): string =>
+/**
+ * The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure
+ * is a red cross. A harmless run is green throughout.
+ */
+const summaryOf = (
+  card: Scorecard,
+  group: Group,
+  { result, status, label, colour, why }: ScoredRun,
+): string =>
   `<summary class="row">${icon((status === 'failed' || hasFailed(result)) && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
 
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
@@ -68,7 +75,10 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
 ${headerOf(card, runs, only)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
-  const [urgent, others] = [card.groups.filter(({ needsAction }) => needsAction), card.groups.filter(({ needsAction }) => !needsAction)];
+  const [urgent, others] = [
+    card.groups.filter(({ needsAction }) => needsAction),
+    card.groups.filter(({ needsAction }) => !needsAction),
+  ];
   for (const part of [...urgent, questionsOf(card), ...others]) {
     if (typeof part === 'string') yield part;
     else if (only) yield await onlyRunOf(part, reported);

@@ -14,13 +14,22 @@ interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
 }
 
 /** `elsewhere`: runs that show it too, and stand under another bug. */
-export const mistakeOf = ({ kind, title, breach, advice }: ShownMistake, elsewhere: readonly ScoredRun[] = []): string => {
-  const links = elsewhere.map(({ index, result }) => `<a href="#run-${index}">${html(runNameOf(result))}</a>`);
+export const mistakeOf = (
+  { kind, title, breach, advice }: ShownMistake,
+  elsewhere: readonly ScoredRun[] = [],
+): string => {
+  const links = elsewhere.map(
+    ({ index, result }) => `<a href="#run-${index}">${html(runNameOf(result))}</a>`,
+  );
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
     breach ? sequenceDiagram(breach) : '',
-    ...advice.map((text) => `<p class="change"><b>${remedyLabelOf({ kind })}:</b> ${prose(text)}</p>`),
-    links.length === 0 ? '' : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,
+    ...advice.map(
+      (text) => `<p class="change"><b>${remedyLabelOf({ kind })}:</b> ${prose(text)}</p>`,
+    ),
+    links.length === 0
+      ? ''
+      : `<p><small>Seen beside another bug in ${links.join(', ')}.</small></p>`,
     '</div>\n',
   ].join('');
 };

@@ -1,4 +1,7 @@
-/** The parts of the page that are about all runs: the headline with the counts, the questions, the rates of trials, and the skipped scenarios. */
+/**
+ * The parts of the page that are about all runs: the headline with the counts, the questions, the
+ * rates of trials, and the skipped scenarios.
+ */
 
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -20,31 +23,45 @@ const ABOUT_RUNS =
   'Processes (c1, c2, …) competed for a lock on real servers while faults were injected. The lock must never admit two of them at once.';
 const ABOUT_TEST =
   'Copies of your program (c1, c2, …) ran on real servers while faults were injected. The holder is the copy with the lock.';
-const ABOUT_LOGS = 'redlock-chaos read the logs and looked for two holders of one lock at once. It injected no faults.';
+const ABOUT_LOGS =
+  'redlock-chaos read the logs and looked for two holders of one lock at once. It injected no faults.';
 
 const FILES_SHOWN = 5;
 
 /** Logs have no lock and no servers. Their findings name the files. */
 const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): string => {
-  if (lock)
+  if (lock) {
     return `${lock.isCustom ? 'Your lock' : 'The built-in lock'} <code title="${html(lock.name)}">${html(lock.shortName)}</code> on ${html(servers)}`;
-  const quotes = runs.flatMap(({ checks }) => checks.flatMap(({ findings }) => findings.flatMap(({ quotes = [] }) => quotes)));
+  }
+  const quotes = runs.flatMap(({ checks }) =>
+    checks.flatMap(({ findings }) => findings.flatMap(({ quotes = [] }) => quotes)),
+  );
   const files = [...new Set(quotes.map(({ file }) => file))];
   const locks = new Set(runs.flatMap((run) => run.lock || []));
   if (locks.size > 0) return `${plural(locks.size, 'lock')} on ${html(servers)}`;
   const more = files.length - FILES_SHOWN;
-  return list([...files.slice(0, FILES_SHOWN).map((file) => `<code>${html(file)}</code>`), ...(more > 0 ? [`${more} more`] : [])]);
+  return list([
+    ...files.slice(0, FILES_SHOWN).map((file) => `<code>${html(file)}</code>`),
+    ...(more > 0 ? [`${more} more`] : []),
+  ]);
 };
 
 /** Whether the verdict of a single run was expected, and why. */
 const remarkOn = (run: RunResult): string => {
-  const remark = run.accepted === undefined ? verdictInWords(run).remark.replace(/^\((.*)\)$/, '$1') : `accepted: ${run.accepted}`;
-  return remark === '' ? '' : `<p class="remark">${html(remark.charAt(0).toUpperCase() + remark.slice(1))}.</p>\n`;
+  const remark =
+    run.accepted === undefined
+      ? verdictInWords(run).remark.replace(/^\((.*)\)$/, '$1')
+      : `accepted: ${run.accepted}`;
+  return remark === ''
+    ? ''
+    : `<p class="remark">${html(remark.charAt(0).toUpperCase() + remark.slice(1))}.</p>\n`;
 };
 
 /** A bar of all runs, and a link to each group. */
 const countsOf = ({ groups, skipped }: Scorecard): string => {
-  const bar = groups.map(({ colour, runs }) => `<i class="${colour}" style="flex:${runs.length}"></i>`);
+  const bar = groups.map(
+    ({ colour, runs }) => `<i class="${colour}" style="flex:${runs.length}"></i>`,
+  );
   const link = (id: string, colour: string, count: number, label: string): string =>
     `<a href="#${id}"><i class="${colour}"></i><b>${count}</b> ${label}</a>`;
   const links = [
@@ -55,7 +72,11 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
 };
 
 /** `only`: the run, if the page has no other. */
-export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunResult | undefined): string => {
+export const headerOf = (
+  card: Scorecard,
+  runs: readonly RunResult[],
+  only: RunResult | undefined,
+): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
   const about = runs.some(({ scenario }) => scenario !== '') ? ABOUT_RUNS : ABOUT_LOGS;
@@ -63,10 +84,16 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
     `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
     only ? remarkOn(only) : '',
-    ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map((text) => `<p class="remark">${prose(text)}</p>\n`),
-    card.test?.pin ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n` : '',
+    ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map(
+      (text) => `<p class="remark">${prose(text)}</p>\n`,
+    ),
+    card.test?.pin
+      ? `<p class="remark">${PIN_IN_WORDS} <code>${html(card.test.pin)}</code></p>\n`
+      : '',
     runs.length === 0 ? '' : `<p class="about">${card.test ? ABOUT_TEST : about}</p>\n`,
-    failure === undefined ? '' : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
+    failure === undefined
+      ? ''
+      : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
     // The headline of `test` counts situations, and counts of runs would seem to contradict it.
     only || card.test ? '' : countsOf(card),
     '</header>\n',
@@ -75,11 +102,15 @@ export const headerOf = (card: Scorecard, runs: readonly RunResult[], only: RunR
 
 const partOf = (part: AnswerPart): string => {
   if (typeof part === 'string') return prose(part);
-  return part.run ? `<a href="#run-${part.run.index}">${html(runNameOf(part.run.result))}</a>` : html(part.name);
+  return part.run
+    ? `<a href="#run-${part.run.index}">${html(runNameOf(part.run.result))}</a>`
+    : html(part.name);
 };
 
 const foldedEvidence = (effect: string, parts: readonly AnswerPart[]): string =>
-  partsInWords(parts) === effect ? prose(effect) : `<details><summary>${prose(effect)}</summary>${parts.map(partOf).join('')}</details>`;
+  partsInWords(parts) === effect
+    ? prose(effect)
+    : `<details><summary>${prose(effect)}</summary>${parts.map(partOf).join('')}</details>`;
 
 /** Empty unless the runs are of one custom lock. */
 export const questionsOf = ({ table, test }: Scorecard): string => {
@@ -87,7 +118,9 @@ export const questionsOf = ({ table, test }: Scorecard): string => {
     ({ colour, question, label, effect, parts }) =>
       `<li class="answer">${icon(ICONS[colour], colour)}<b>${question}</b> <span class="word ${colour}">${label}</span> <div class="why">${test ? foldedEvidence(effect, parts) : parts.map(partOf).join('')}</div></li>`,
   );
-  return rows.length === 0 ? '' : `<section id="questions"><h2>What if …</h2><ul class="card">\n${rows.join('\n')}\n</ul></section>\n`;
+  return rows.length === 0
+    ? ''
+    : `<section id="questions"><h2>What if …</h2><ul class="card">\n${rows.join('\n')}\n</ul></section>\n`;
 };
 
 /** Empty unless a scenario was repeated. */
@@ -98,7 +131,9 @@ export const ratesOf = (card: Scorecard, runs: readonly RunResult[]): string => 
       (trials) =>
         `<dt>${html(nameOn(card, trials))}</dt><dd>${trials.asExpected} of ${trials.count} as expected; ${rateInWords(trials.rate)}</dd>`,
     );
-  return rows.length === 0 ? '' : `<section><h2>Trials</h2><dl class="card">${rows.join('\n')}</dl></section>\n`;
+  return rows.length === 0
+    ? ''
+    : `<section><h2>Trials</h2><dl class="card">${rows.join('\n')}</dl></section>\n`;
 };
 
 /** One line, which opens to the reasons. */
@@ -106,7 +141,9 @@ export const skippedOf = (card: Scorecard): string => {
   const { skipped } = card;
   if (skipped.length === 0) return '';
   const names = [...new Set(skipped.map(({ scenario }) => scenario))].join(', ');
-  const reasons = skipped.map((run) => `<dt>${html(nameOn(card, run))}</dt><dd>${html(run.reason)}</dd>`);
+  const reasons = skipped.map(
+    (run) => `<dt>${html(nameOn(card, run))}</dt><dd>${html(run.reason)}</dd>`,
+  );
   return `<details id="skipped" class="card skipped"><summary class="row">${icon('skipped', 'grey')}<b>${skipped.length} skipped</b> <span class="names">${html(names)}</span></summary>
 <dl>${reasons.join('\n')}</dl></details>\n`;
 };

@@ -1,4 +1,6 @@
-/** All that the page says of one run: what happened, the timeline, the checks, and how to repeat it. */
+/**
+ * All that the page says of one run: what happened, the timeline, the checks, and how to repeat it.
+ */
 
 import { relative } from 'node:path';
 import { mistakesOf } from '../../judge/verdict/mistakes.ts';
@@ -34,38 +36,67 @@ const quoteOf = ({ file, line, text }: Quote): string =>
   `<div><span>${html(`${file}:${line}`)}</span> <code>${html(text.replaceAll('\t', '  '))}</code></div>`;
 
 /** `zero`: the start of the workload. */
-const findingOf = ({ text, from, to, lines, quotes, counts, why }: Finding, zero: number | undefined): string => {
-  const [first, last] = [from, to ?? from].map((at) => (at === undefined || zero === undefined ? undefined : (at - zero) / 1e6));
-  const show = first === undefined ? '' : ` <button hidden data-from="${first}" data-to="${last}">Show in timeline</button>`;
+const findingOf = (
+  { text, from, to, lines, quotes, counts, why }: Finding,
+  zero: number | undefined,
+): string => {
+  const [first, last] = [from, to ?? from].map((at) =>
+    at === undefined || zero === undefined ? undefined : (at - zero) / 1e6,
+  );
+  const show =
+    first === undefined
+      ? ''
+      : ` <button hidden data-from="${first}" data-to="${last}">Show in timeline</button>`;
   const excuse = counts ? '' : ` It does not count${why === undefined ? '' : `: ${html(why)}`}.`;
-  const where = quotes || lines.length === 0 ? '' : ` <small>History, ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}</small>`;
+  const where =
+    quotes || lines.length === 0
+      ? ''
+      : ` <small>History, ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}</small>`;
   return `<li>${html(text)}${excuse}${where}${show}${quotes?.length ? `<div class="quotes">${quotes.map(quoteOf).join('')}</div>` : ''}</li>`;
 };
 
 const findingsOf = (findings: readonly Finding[], zero: number | undefined): string => {
-  const listOf = (some: readonly Finding[]): string => `<ul>${some.map((finding) => findingOf(finding, zero)).join('')}</ul>`;
+  const listOf = (some: readonly Finding[]): string =>
+    `<ul>${some.map((finding) => findingOf(finding, zero)).join('')}</ul>`;
   const more = findings.slice(FINDINGS_SHOWN);
-  const folded = more.length === 0 ? '' : `<details><summary>${plural(more.length, 'more finding')}</summary>${listOf(more)}</details>`;
-  return findings.length === 0 ? '' : `<div class="findings">${listOf(findings.slice(0, FINDINGS_SHOWN))}${folded}</div>`;
+  const folded =
+    more.length === 0
+      ? ''
+      : `<details><summary>${plural(more.length, 'more finding')}</summary>${listOf(more)}</details>`;
+  return findings.length === 0
+    ? ''
+    : `<div class="findings">${listOf(findings.slice(0, FINDINGS_SHOWN))}${folded}</div>`;
 };
 
-const checkOf = ({ name, verdict, measured, findings }: CheckResult, zero: number | undefined): string =>
+const checkOf = (
+  { name, verdict, measured, findings }: CheckResult,
+  zero: number | undefined,
+): string =>
   `<li class="check">${CHECK_ICONS[verdict]}<div><b>${html(name)}</b><span class="unseen"> (${verdict})</span> <small>${html(CHECKS[name]?.requires ?? '')}</small></div><div>${html(`${measured.what}: ${measured.value}`)}</div>${findingsOf(findings, zero)}</li>`;
 
-const part = (title: string, content: string): string => `<section class="part"><h4>${title}</h4>\n${content}</section>\n`;
+const part = (title: string, content: string): string =>
+  `<section class="part"><h4>${title}</h4>\n${content}</section>\n`;
 
 const sentences = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : part(title, lines.map((line) => `<p>${html(line)}</p>`).join('\n'));
 
 const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
-  const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run, test);
+  const command =
+    shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run, test);
   const facts = `Expected: ${expectedInWords(run)}. Seed ${run.seed}, ${run.infra}. The history has ${plural(run.events, 'event')}: ${folder}/history.jsonl`;
-  return part('Run it again', `<pre class="command">${html(command)}</pre><p><small>${html(facts)}</small></p>`);
+  return part(
+    'Run it again',
+    `<pre class="command">${html(command)}</pre><p><small>${html(facts)}</small></p>`,
+  );
 };
 
 /** `hasAdvice`: the scorecard already says what to change. */
-export const runDetails = async (run: RunResult, { historyOf, display, test }: Reported, hasAdvice: boolean): Promise<string> => {
+export const runDetails = async (
+  run: RunResult,
+  { historyOf, display, test }: Reported,
+  hasAdvice: boolean,
+): Promise<string> => {
   const timeline = await timelineOf(run, historyOf(run), MOST_LINES);
   const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
   const picture =
@@ -74,7 +105,10 @@ export const runDetails = async (run: RunResult, { historyOf, display, test }: R
       : '<p><small>There is no timeline: the history was removed, is too long, or has no contender.</small></p>';
   const checks = run.checks.map((check) => checkOf(check, timeline?.zero));
   return [
-    sentences('What happened', [...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]), ...run.outcome]),
+    sentences('What happened', [
+      ...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]),
+      ...run.outcome,
+    ]),
     ...mistakes.map((mistake) => mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() })),
     sentences('Doubts', run.doubts),
     sentences('Tries', triesOf(run, display.cwd)),

@@ -1,4 +1,7 @@
-/** Draws the proof of a breach as a sequence diagram in SVG: a lifeline for each party, and a row for each request or event. */
+/**
+ * Draws the proof of a breach as a sequence diagram in SVG: a lifeline for each party, and a row
+ * for each request or event.
+ */
 import type { Breach, ProofLine } from '../../model/duty.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { proofInWords, proofTime } from '../outcome/proof-in-words.ts';
@@ -17,23 +20,43 @@ const ROW_GAP = 12;
 /** The characters in a line of a label, by the number of lifelines. */
 const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
 
-/** The first contender, the servers, the other contenders, and the test. So most arrows cross no lifeline. */
+/**
+ * The first contender, the servers, the other contenders, and the test. So most arrows cross no
+ * lifeline.
+ */
 const partiesOf = (proof: readonly ProofLine[]): string[] => {
-  const all = [...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node])))];
-  const senders = all.filter((name) => isContenderName(name) || proof.some(({ actor, node }) => actor === name && node !== undefined));
+  const all = [
+    ...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node]))),
+  ];
+  const senders = all.filter(
+    (name) =>
+      isContenderName(name) ||
+      proof.some(({ actor, node }) => actor === name && node !== undefined),
+  );
   const others = all.filter((name) => !senders.includes(name) && name !== 'test');
   return [...new Set([...senders.slice(0, 1), ...others, ...senders.slice(1), ...all])];
 };
 
 const label = (lines: readonly string[], x: number, top: number, kind: string): string =>
-  lines.map((line, index) => `<text class="${kind}" x="${x}" y="${top + (index + 1) * LINE - 4}">${html(line)}</text>`).join('');
+  lines
+    .map(
+      (line, index) =>
+        `<text class="${kind}" x="${x}" y="${top + (index + 1) * LINE - 4}">${html(line)}</text>`,
+    )
+    .join('');
 
 const arrow = (from: number, to: number, y: number, kind: string): string => {
   const back = to - Math.sign(to - from) * 8;
   return `<path class="${kind}" d="M${from} ${y}H${back}"/><path class="tip" d="M${to} ${y}L${back} ${y - 4}V${y + 4}Z"/>`;
 };
 
-const box = (lines: readonly string[], x: number, top: number, height: number, kind: string): string => {
+const box = (
+  lines: readonly string[],
+  x: number,
+  top: number,
+  height: number,
+  kind: string,
+): string => {
   const width = Math.round(Math.max(0, ...lines.map(widthOf)) * CHARACTER) + 16;
   return `<rect class="${kind}" x="${x - width / 2}" y="${top}" width="${width}" height="${height}" rx="4"/>`;
 };
@@ -52,14 +75,26 @@ interface Layout {
   readonly linesOf: (text: string) => string[];
 }
 
-const eventRow = ({ actor, text, outcome }: ProofLine, top: number, { xOf, linesOf }: Layout): Row => {
+const eventRow = (
+  { actor, text, outcome }: ProofLine,
+  top: number,
+  { xOf, linesOf }: Layout,
+): Row => {
   const lines = linesOf(outcome === undefined ? text : `${text}: ${outcome}`);
   const height = lines.length * LINE + 6;
-  return { svg: box(lines, xOf(actor), top, height, 'event') + label(lines, xOf(actor), top + 3, 'said'), height };
+  return {
+    svg: box(lines, xOf(actor), top, height, 'event') + label(lines, xOf(actor), top + 3, 'said'),
+    height,
+  };
 };
 
 /** The request stands above its arrow, and the outcome below the arrow of the reply. */
-const requestRow = ({ actor, text, outcome }: ProofLine, node: string, top: number, { xOf, linesOf }: Layout): Row => {
+const requestRow = (
+  { actor, text, outcome }: ProofLine,
+  node: string,
+  top: number,
+  { xOf, linesOf }: Layout,
+): Row => {
   const [from, to] = [xOf(actor), xOf(node)];
   const middle = (from + to) / 2;
   const [asked, answered] = [linesOf(text), linesOf(outcome ?? '')];
@@ -67,7 +102,8 @@ const requestRow = ({ actor, text, outcome }: ProofLine, node: string, top: numb
   const request = arrowLabel(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
   if (answered.length === 0) return { svg: request, height: sentAt + 4 - top };
   const repliedAt = sentAt + 11;
-  const reply = arrow(to, from, repliedAt, 'reply') + arrowLabel(answered, middle, repliedAt + 3, 'outcome');
+  const reply =
+    arrow(to, from, repliedAt, 'reply') + arrowLabel(answered, middle, repliedAt + 3, 'outcome');
   return { svg: request + reply, height: repliedAt + 3 + answered.length * LINE - top };
 };
 
@@ -82,7 +118,10 @@ export const sequenceDiagram = (breach: Breach): string => {
   };
   let top = HEAD + ROW_GAP;
   const rows = breach.proof.map((line) => {
-    const { svg, height } = line.node === undefined ? eventRow(line, top, layout) : requestRow(line, line.node, top, layout);
+    const { svg, height } =
+      line.node === undefined
+        ? eventRow(line, top, layout)
+        : requestRow(line, line.node, top, layout);
     const time = label([proofTime(line.at, breach)], TIME_COLUMN - 8, top + 3, 'moment');
     top += height + ROW_GAP;
     return `<g>${time}${svg}</g>`;

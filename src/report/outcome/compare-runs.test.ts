@@ -12,12 +12,22 @@ const runs = (all: Readonly<Record<string, Partial<RunResult>>>) => ({
   runs: Object.entries(all).map(([lock, more]) => result({ lock, ...more })),
 });
 const lines = (before: Parameters<typeof runs>[0], after: Parameters<typeof runs>[0]): string[] =>
-  compareRuns(runs(before), runs(after)).map(({ kind, lock, counts }) => `${kind} ${lock}${counts ? ' !' : ''}`);
+  compareRuns(runs(before), runs(after)).map(
+    ({ kind, lock, counts }) => `${kind} ${lock}${counts ? ' !' : ''}`,
+  );
 
 it('tells the worst first, and nothing of what is as it was', () => {
   const before = { a: GOOD, b: GOOD, c: BAD, d: GOOD, e: BAD, f: GOOD, g: OPEN };
   const after = { a: GOOD, b: STILL, c: GOOD, d: BAD, e: BAD, g: STILL, h: GOOD, i: OPEN };
-  expect(lines(before, after)).toEqual(['worse d !', 'new i !', 'worse b !', 'new h', 'gone f', 'better g', 'better c']);
+  expect(lines(before, after)).toEqual([
+    'worse d !',
+    'new i !',
+    'worse b !',
+    'new h',
+    'gone f',
+    'better g',
+    'better c',
+  ]);
 });
 
 it('a violation of another kind is worse, and one less is better', () => {
@@ -32,7 +42,9 @@ it('what is only accepted now is no better', () => {
 });
 
 it('takes trials together, and says how often', () => {
-  const trials = (...each: Partial<RunResult>[]) => ({ runs: each.map((more, at) => result({ trial: at + 1, ...more })) });
+  const trials = (...each: Partial<RunResult>[]) => ({
+    runs: each.map((more, at) => result({ trial: at + 1, ...more })),
+  });
   expect(compareRuns(trials(GOOD, GOOD), trials(GOOD, BAD))).toMatchObject([
     {
       kind: 'worse',

@@ -35,7 +35,13 @@ interface CombinedTrials {
 }
 
 /** The best first. */
-const CODES: readonly number[] = [EXIT.asExpected, EXIT.unavailable, EXIT.inconclusive, EXIT.infrastructure, EXIT.violated];
+const CODES: readonly number[] = [
+  EXIT.asExpected,
+  EXIT.unavailable,
+  EXIT.inconclusive,
+  EXIT.infrastructure,
+  EXIT.violated,
+];
 
 const outcomeInWords = (runs: readonly RunResult[], unexpected: readonly string[]): string => {
   const verdicts = [...new Set(runs.map(verdictWord))].join(' or ');
@@ -48,7 +54,9 @@ const outcomeInWords = (runs: readonly RunResult[], unexpected: readonly string[
 const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrials> => {
   const combine = (trials: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
     const [{ scenario, lock }] = trials;
-    const unexpected = [...new Set(trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptable))];
+    const unexpected = [
+      ...new Set(trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptable)),
+    ];
     return {
       scenario,
       lock,
@@ -62,11 +70,13 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
 };
 
 /**
- * Undefined if nothing changed. A different violation of the same rank is worse, because nobody has accepted it. The same violation is not
- * better only because it is accepted now.
+ * Undefined if nothing changed. A different violation of the same rank is worse, because nobody has
+ * accepted it. The same violation is not better only because it is accepted now.
  */
 const kindOf = (before: CombinedTrials, after: CombinedTrials): RunChangeKind | undefined => {
-  const hasSameViolations = before.violations.length > 0 && before.violations.every((violation) => after.violations.includes(violation));
+  const hasSameViolations =
+    before.violations.length > 0 &&
+    before.violations.every((violation) => after.violations.includes(violation));
   if (after.rank < before.rank && hasSameViolations) return undefined;
   if (after.rank !== before.rank) return after.rank > before.rank ? 'worse' : 'better';
   if (after.unexpected.some((violation) => !before.unexpected.includes(violation))) return 'worse';
@@ -84,13 +94,23 @@ export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'
     const { scenario = '', lock = '', rank = 0 } = now ?? old ?? {};
     if (!kind) return [];
     const counts = kind === 'worse' || (kind === 'new' && rank > 0);
-    const change = { kind, scenario, lock, ...(old && { before: old.words }), ...(now && { after: now.words }), counts };
+    const change = {
+      kind,
+      scenario,
+      lock,
+      ...(old && { before: old.words }),
+      ...(now && { after: now.words }),
+      counts,
+    };
     return [{ change, rank }];
   });
   return changes
     .toSorted(({ change: one, rank: oneRank }, { change: other, rank: otherRank }) => {
       const byKind = ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind);
-      return Number(other.counts) - Number(one.counts) || (one.counts ? otherRank - oneRank : byKind || otherRank - oneRank);
+      return (
+        Number(other.counts) - Number(one.counts) ||
+        (one.counts ? otherRank - oneRank : byKind || otherRank - oneRank)
+      );
     })
     .map(({ change }) => change);
 };

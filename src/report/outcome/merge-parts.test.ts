@@ -11,7 +11,11 @@ const PLAN: Shard['runs'] = [
   { scenario: 'baseline', lock: 'etcd', shard: 2 },
 ];
 
-const part = (index: number, more: Partial<ShardReport> = {}, options: Shard['options'] = { seed: '7' }): ShardReport => ({
+const part = (
+  index: number,
+  more: Partial<ShardReport> = {},
+  options: Shard['options'] = { seed: '7' },
+): ShardReport => ({
   version: '1.0.0',
   file: `part-${index}.json`,
   // In the order in which they were done.
@@ -23,7 +27,8 @@ const part = (index: number, more: Partial<ShardReport> = {}, options: Shard['op
   ...more,
 });
 
-const titles = ({ runs }: ReturnType<typeof mergeParts>): string[] => runs.map(({ scenario, lock }) => `${scenario} ${lock}`);
+const titles = ({ runs }: ReturnType<typeof mergeParts>): string[] =>
+  runs.map(({ scenario, lock }) => `${scenario} ${lock}`);
 
 it('parts in any order are the whole, in the order of the command', () => {
   const merged = mergeParts([part(3), part(1), part(2)]);
@@ -34,18 +39,27 @@ it('parts in any order are the whole, in the order of the command', () => {
 it('the same run asked for twice is there twice', () => {
   const runs = [1, 2].map((shard) => ({ scenario: 'failover', lock: 'redlock', shard }));
   const shard = (index: number): Shard => ({ index, total: 2, options: {}, runs });
-  const each = [1, 2].map((index) => part(index, { runs: [result({ lock: 'redlock', seed: `${index}` })], shard: shard(index) }));
+  const each = [1, 2].map((index) =>
+    part(index, { runs: [result({ lock: 'redlock', seed: `${index}` })], shard: shard(index) }),
+  );
   expect(mergeParts(each)).toMatchObject({ runs: [{ seed: '1' }, { seed: '2' }], troubles: [] });
 });
 
 describe('what is wrong is named', () => {
   const bad = result({ scenario: 'failover', lock: 'redlock', asExpected: false, exitCode: 1 });
   it.each([
-    ['a part that is missing', [part(1), part(3)], ['Part 2 of 3 is missing, and with it failover on redlock; baseline on etcd.'], 3],
+    [
+      'a part that is missing',
+      [part(1), part(3)],
+      ['Part 2 of 3 is missing, and with it failover on redlock; baseline on etcd.'],
+      3,
+    ],
     [
       'one that is there twice',
       [part(1), part(2), part(3), part(2, { file: 'old.json', runs: [bad] })],
-      ['old.json: part 2 is there twice, also as part-2.json. It is skipped, with 1 violation in it.'],
+      [
+        'old.json: part 2 is there twice, also as part-2.json. It is skipped, with 1 violation in it.',
+      ],
       5,
     ],
     [
@@ -72,7 +86,10 @@ describe('what is wrong is named', () => {
     [
       'one of another seed',
       [part(1, {}, { seed: '8' }), part(2), part(3)],
-      [expect.stringContaining('its seed is 8, and that of the others 7'), expect.stringMatching(/^Part 1 of 3 is missing/)],
+      [
+        expect.stringContaining('its seed is 8, and that of the others 7'),
+        expect.stringMatching(/^Part 1 of 3 is missing/),
+      ],
       3,
     ],
     [
@@ -80,7 +97,14 @@ describe('what is wrong is named', () => {
       [
         part(1),
         part(2),
-        part(3, { shard: { index: 3, total: 3, options: { seed: '7' }, runs: [{ scenario: 'x', lock: 'y', shard: 3 }] } }),
+        part(3, {
+          shard: {
+            index: 3,
+            total: 3,
+            options: { seed: '7' },
+            runs: [{ scenario: 'x', lock: 'y', shard: 3 }],
+          },
+        }),
       ],
       [
         expect.stringContaining('its command runs x on y, and that of the others does not'),
@@ -99,10 +123,22 @@ it('nothing is missing where a run was skipped, or not repeated after a violatio
   const skipped = [{ scenario: 'baseline', lock: 'etcd', reason: 'there is no etcd' }];
   const short = part(2, { runs: [result({ scenario: 'failover', lock: 'redlock' })] });
   expect(mergeParts([part(1), { ...short, skipped }, part(3)]).troubles).toEqual([]);
-  const trials = [1, 2].map((trial) => ({ scenario: 'failover', lock: 'redlock', trial, shard: 1 }));
+  const trials = [1, 2].map((trial) => ({
+    scenario: 'failover',
+    lock: 'redlock',
+    trial,
+    shard: 1,
+  }));
   const shard: Shard = { index: 1, total: 1, options: { untilViolation: 'true' }, runs: trials };
   const ended = (verdict: 'violated' | 'holds') =>
-    mergeParts([part(1, { shard, runs: [result({ scenario: 'failover', lock: 'redlock', trial: 1, verdict })] })]).troubles;
+    mergeParts([
+      part(1, {
+        shard,
+        runs: [result({ scenario: 'failover', lock: 'redlock', trial: 1, verdict })],
+      }),
+    ]).troubles;
   expect(ended('violated')).toEqual([]);
-  expect(ended('holds')).toEqual([expect.stringContaining('Not run: failover on redlock, trial 2')]);
+  expect(ended('holds')).toEqual([
+    expect.stringContaining('Not run: failover on redlock, trial 2'),
+  ]);
 });

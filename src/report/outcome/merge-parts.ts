@@ -4,7 +4,12 @@ import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';
-import { DATA_PREFIX, type DataFacts, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
+import {
+  DATA_PREFIX,
+  type DataFacts,
+  SWEEP_PREFIX,
+  type TestFacts,
+} from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
 
@@ -15,7 +20,9 @@ export interface ShardReport extends Runs {
   readonly file: string;
 }
 
-export interface MergedRuns extends Pick<Runs, 'runs' | 'skipped' | 'test'>, Pick<Shard, 'options'> {
+export interface MergedRuns
+  extends Pick<Runs, 'runs' | 'skipped' | 'test'>,
+    Pick<Shard, 'options'> {
   /** Why the merged report is incomplete, one sentence for each problem. */
   readonly troubles: readonly string[];
 }
@@ -36,18 +43,32 @@ const commandKey = ({ version, test, shard: { total, options, runs } }: ShardRep
 
 /** Why a part belongs to another command: the first difference. */
 const difference = (part: ShardReport, other: ShardReport): string => {
-  if (part.version !== other.version) return `it is of version ${part.version}, and the others are of ${other.version}`;
+  if (part.version !== other.version) {
+    return `it is of version ${part.version}, and the others are of ${other.version}`;
+  }
   if (!part.test !== !other.test) return 'parts of `run` and of `test` do not go together';
-  const rulesOf = ({ test }: ShardReport): string => JSON.stringify([test?.required, test?.ignored]);
-  if (rulesOf(part) !== rulesOf(other)) return 'its --require or --ignore differs from that of the others';
+  const rulesOf = ({ test }: ShardReport): string =>
+    JSON.stringify([test?.required, test?.ignored]);
+  if (rulesOf(part) !== rulesOf(other)) {
+    return 'its --require or --ignore differs from that of the others';
+  }
   const [shard, otherShard] = [part.shard, other.shard];
-  if (shard.total !== otherShard.total) return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
-  const option = Object.keys({ ...shard.options, ...otherShard.options }).find((name) => shard.options[name] !== otherShard.options[name]);
-  const valueIn = (options: Shard['options']): string => (option === undefined ? '' : (options[option] ?? 'not given'));
-  if (option !== undefined) return `its ${option} is ${valueIn(shard.options)}, and that of the others ${valueIn(otherShard.options)}`;
+  if (shard.total !== otherShard.total) {
+    return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
+  }
+  const option = Object.keys({ ...shard.options, ...otherShard.options }).find(
+    (name) => shard.options[name] !== otherShard.options[name],
+  );
+  const valueIn = (options: Shard['options']): string =>
+    option === undefined ? '' : (options[option] ?? 'not given');
+  if (option !== undefined) {
+    return `its ${option} is ${valueIn(shard.options)}, and that of the others ${valueIn(otherShard.options)}`;
+  }
   const known = new Set(otherShard.runs.map(keyOf));
   const stray = shard.runs.find((run) => !known.has(keyOf(run)));
-  return stray ? `its command runs ${titleOf(stray)}, and that of the others does not` : 'its command does not run all that the others do';
+  return stray
+    ? `its command runs ${titleOf(stray)}, and that of the others does not`
+    : 'its command does not run all that the others do';
 };
 
 const skippedInWords = ({ runs }: ShardReport): string => {
@@ -59,13 +80,17 @@ const skippedInWords = ({ runs }: ShardReport): string => {
 const partsOfOneCommand = (
   parts: readonly ShardReport[],
 ): { readonly partsOfCommand: readonly ShardReport[]; readonly troubles: readonly string[] } => {
-  const [largest = []]: readonly (readonly ShardReport[])[] = [...grouped(parts, commandKey).values()].toSorted(
-    (one, other) => other.length - one.length,
+  const [largest = []]: readonly (readonly ShardReport[])[] = [
+    ...grouped(parts, commandKey).values(),
+  ].toSorted((one, other) => other.length - one.length);
+  const partsOfCommand = largest.filter(
+    (part, at) => largest.findIndex(({ shard }) => shard.index === part.shard.index) === at,
   );
-  const partsOfCommand = largest.filter((part, at) => largest.findIndex(({ shard }) => shard.index === part.shard.index) === at);
   const troubles = parts.flatMap((part) => {
     if (partsOfCommand.includes(part)) return [];
-    const twin = largest.includes(part) ? partsOfCommand.find(({ shard }) => shard.index === part.shard.index) : undefined;
+    const twin = largest.includes(part)
+      ? partsOfCommand.find(({ shard }) => shard.index === part.shard.index)
+      : undefined;
     const why = twin
       ? `part ${part.shard.index} is there twice, also as ${twin.file}`
       : `of another command: ${largest[0] ? difference(part, largest[0]) : ''}`;
@@ -75,11 +100,18 @@ const partsOfOneCommand = (
 };
 
 /** Names the runs that a part should have made, and did not. */
-const missingRunsInWords = (shard: number, { total }: Shard, part: ShardReport | undefined, absent: readonly SharedRun[]): string[] => {
+const missingRunsInWords = (
+  shard: number,
+  { total }: Shard,
+  part: ShardReport | undefined,
+  absent: readonly SharedRun[],
+): string[] => {
   const which = `part ${shard} of ${total}`;
   if (!part) return [`Part ${shard} of ${total} is missing, and with it ${titlesOf(absent)}.`];
   const without = absent.length > 0 ? ` Not run: ${titlesOf(absent)}.` : '';
-  if (part.failure !== undefined) return [`${part.file}, ${which}: ${part.failure.replace(/\.$/, '')}.${without}`];
+  if (part.failure !== undefined) {
+    return [`${part.file}, ${which}: ${part.failure.replace(/\.$/, '')}.${without}`];
+  }
   return without === '' ? [] : [`${part.file}, ${which}: not all of its runs are there.${without}`];
 };
 
@@ -99,7 +131,10 @@ const joinSweeps = (one: TestFacts['sweep'], other: TestFacts['sweep']): TestFac
 const joinData = (one: DataFacts, other: DataFacts): DataFacts => {
   const faults = Object.entries(one.faults).map(([fault, own]) => {
     const more = other.faults[fault] ?? { trials: 0, held: 0 };
-    return [fault, { ...own, ...more, trials: own.trials + more.trials, held: own.held + more.held }];
+    return [
+      fault,
+      { ...own, ...more, trials: own.trials + more.trials, held: own.held + more.held },
+    ];
   });
   return { ...other, ...one, faults: Object.fromEntries(faults) };
 };
@@ -119,9 +154,12 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   const { partsOfCommand, troubles } = partsOfOneCommand(parts);
   const whole = partsOfCommand[0]?.shard;
   if (!whole) return { runs: [], skipped: [], options: {}, troubles };
-  const runKey = (shard: number, run: Pick<SharedRun, 'scenario' | 'lock' | 'trial'>): string => `${shard} ${keyOf(run)}`;
+  const runKey = (shard: number, run: Pick<SharedRun, 'scenario' | 'lock' | 'trial'>): string =>
+    `${shard} ${keyOf(run)}`;
   const made = grouped(
-    partsOfCommand.flatMap(({ shard, runs }) => runs.map((run) => ({ key: runKey(shard.index, run), run }))),
+    partsOfCommand.flatMap(({ shard, runs }) =>
+      runs.map((run) => ({ key: runKey(shard.index, run), run })),
+    ),
     ({ key }) => key,
   );
   const absent: SharedRun[] = [];
@@ -139,21 +177,29 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   ];
   /** There is a reason why the part did not make this run. */
   const isExplained = (run: SharedRun, { runs: partRuns, skipped, test }: ShardReport): boolean => {
-    const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean => scenario === run.scenario && lock === run.lock;
+    const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean =>
+      scenario === run.scenario && lock === run.lock;
     // `--until-violation` ends the trials.
-    const hasEnded = whole.options['untilViolation'] !== undefined && partRuns.some((made) => isSame(made) && made.verdict === 'violated');
+    const hasEnded =
+      whole.options['untilViolation'] !== undefined &&
+      partRuns.some((made) => isSame(made) && made.verdict === 'violated');
     return hasEnded || skipped.some(isSame) || test?.unfinished.includes(run.scenario) === true;
   };
   const missing = Array.from({ length: whole.total }, (_, at) => at + 1).flatMap((shard) => {
     const part = partsOfCommand.find(({ shard: { index } }) => index === shard);
-    const unexplained = absent.filter((run) => run.shard === shard && !(part && isExplained(run, part)));
+    const unexplained = absent.filter(
+      (run) => run.shard === shard && !(part && isExplained(run, part)),
+    );
     return missingRunsInWords(shard, whole, part, unexplained);
   });
   const [first, ...others] = partsOfCommand.flatMap(({ test }) => test ?? []);
   const finds = first
     ? partsOfCommand.flatMap((part) =>
         part.runs.filter(
-          ({ scenario }) => scenario.startsWith(SWEEP_PREFIX) || scenario.startsWith(DATA_PREFIX) || scenario === CALLS_IN_TURN,
+          ({ scenario }) =>
+            scenario.startsWith(SWEEP_PREFIX) ||
+            scenario.startsWith(DATA_PREFIX) ||
+            scenario === CALLS_IN_TURN,
         ),
       )
     : [];

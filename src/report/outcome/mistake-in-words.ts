@@ -10,7 +10,8 @@ const MISTAKE_LABELS = {
   'cause-unknown': 'Failed, cause unknown',
 } as const;
 
-export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string => (kind === 'precaution' ? 'To be safer' : 'To fix');
+export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string =>
+  kind === 'precaution' ? 'To be safer' : 'To fix';
 
 /** For formats without columns or colours, which escape the lines themselves. */
 export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [

@@ -15,7 +15,8 @@ export interface ProofRow {
 }
 
 /** Counted from the start of the workload, as in the explanation and the timeline. */
-export const proofTime = (at: Nanos, { zero = 0 }: Breach): string => `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
+export const proofTime = (at: Nanos, { zero = 0 }: Breach): string =>
+  `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
 
 /** A longer request does not push the outcomes of the other lines aside. */
 const WIDEST_TEXT = 40;
@@ -31,7 +32,11 @@ export const proofRows = (breach: Breach, escaped: (text: string) => string): Pr
   const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(widthOf));
   const timeWidth = widest(rows.map(({ time }) => time));
   const partiesWidth = widest(rows.map(({ parties }) => parties));
-  const textWidth = widest(rows.flatMap(({ text, outcome }) => (outcome !== '' && widthOf(text) <= WIDEST_TEXT ? text : [])));
+  const textWidth = widest(
+    rows.flatMap(({ text, outcome }) =>
+      outcome !== '' && widthOf(text) <= WIDEST_TEXT ? text : [],
+    ),
+  );
   return rows.map(({ time, parties, text, outcome }) => ({
     time: padLeft(time, timeWidth),
     parties: padTo(parties, partiesWidth),
@@ -42,4 +47,6 @@ export const proofRows = (breach: Breach, escaped: (text: string) => string): Pr
 
 /** One line for each row, for formats without a width. */
 export const proofInWords = (breach: Breach): string[] =>
-  proofRows(breach, escapeControls).map(({ time, parties, text, outcome }) => [time, parties, text, outcome].join('  ').trimEnd());
+  proofRows(breach, escapeControls).map(({ time, parties, text, outcome }) =>
+    [time, parties, text, outcome].join('  ').trimEnd(),
+  );

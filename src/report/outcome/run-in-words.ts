@@ -9,25 +9,38 @@ import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
-export const titleOf = ({ scenario, lock, trial }: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
-  scenario === '' ? 'logs' : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
+export const titleOf = ({
+  scenario,
+  lock,
+  trial,
+}: Pick<RunResult, 'scenario' | 'lock' | 'trial'>): string =>
+  scenario === ''
+    ? 'logs'
+    : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
 
-/** `test` names a find after its step, such as `data/pause-at-3-update-stock`. A reader gets its situation, as in the table of answers. */
+/**
+ * `test` names a find after its step, such as `data/pause-at-3-update-stock`. A reader gets its
+ * situation, as in the table of answers.
+ */
 export const runNameOf = ({ scenario, asked }: Pick<RunResult, 'scenario' | 'asked'>): string => {
   if (!scenario.startsWith(SWEEP_PREFIX) && !scenario.startsWith(DATA_PREFIX)) return scenario;
   if (asked) return `a run where ${QUESTIONS[asked.question]}`;
-  return scenario.startsWith(DATA_PREFIX) ? 'a run with two calls at once' : "a run that probes the lock's requests";
+  return scenario.startsWith(DATA_PREFIX)
+    ? 'a run with two calls at once'
+    : "a run that probes the lock's requests";
 };
 
 /** For display, where `titleOf` names a test. */
-export const shortTitleOf = (run: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>): string =>
-  titleOf({ ...run, scenario: runNameOf(run), lock: shortLockName(run.lock) });
+export const shortTitleOf = (
+  run: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>,
+): string => titleOf({ ...run, scenario: runNameOf(run), lock: shortLockName(run.lock) });
 
 const ONLY_KEY =
   'Only the key was judged, not the work: requests do not show what the service does without its lock. To judge the work, let it call $WORK_URL/KEY, or name its log messages with --enter and --exit.';
 const ONLY_BEHAVIOUR =
   'Only the behaviour was judged, not the statements: no advisory lock and no single row showed the holder. Outside a transaction, FOR UPDATE and pg_advisory_xact_lock hold nothing.';
-const ONLY_WORK = 'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
+const ONLY_WORK =
+  'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
 
 /** Empty unless the test could not see the work of these runs, or their lock. */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
@@ -45,20 +58,36 @@ export const titlesOf = (runs: readonly Parameters<typeof titleOf>[0][]): string
 };
 
 /** Why the run came out as it did, in one sentence. */
-export const reasonOf = ({ verdict, expected, asExpected, checks, outcome, doubts, failure }: RunResult): string => {
+export const reasonOf = ({
+  verdict,
+  expected,
+  asExpected,
+  checks,
+  outcome,
+  doubts,
+  failure,
+}: RunResult): string => {
   if (failure !== undefined && verdict !== 'violated') return failure;
   if (verdict === 'inconclusive' || verdict === 'unknown') return doubts[0] ?? outcome[0] ?? '';
   if (verdict === 'holds' && !asExpected) return `The expected failure did not occur: ${expected}.`;
-  const hasBreach = checks.some(({ findings }) => findings.some(({ counts, breach }) => counts && breach));
+  const hasBreach = checks.some(({ findings }) =>
+    findings.some(({ counts, breach }) => counts && breach),
+  );
   const overlap = verdict === 'violated' && !hasBreach ? decisiveOverlap(checks)?.text : undefined;
-  // Where something was worse than the overlap, the outcome begins with that, and the overlap comes later.
+  // Where something was worse than the overlap, the outcome begins with that, and the overlap comes
+  // later.
   return overlap !== undefined && !outcome.includes(overlap) ? overlap : (outcome[0] ?? '');
 };
 
 const DOUBTS_SHOWN = 10;
 
-/** What `--replay` needs beside the folder: the address of a server that runs already is not stored. */
-export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>, test?: TestFacts): string => {
+/**
+ * What `--replay` needs beside the folder: the address of a server that runs already is not stored.
+ */
+export const addedToReplay = (
+  { topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>,
+  test?: TestFacts,
+): string => {
   const options = test?.data?.replayOptions ?? [];
   if (options.length > 0) return ` ${shellWords(options)}`;
   if (on) return ` --on ${on}`;
@@ -67,7 +96,10 @@ export const addedToReplay = ({ topology, on, infra }: Pick<RunResult, 'topology
 
 /** One line for each try of a run that was repeated. `cwd`: paths are relative to it. */
 export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>
-  tries.map(({ verdict, folder }, index) => `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`);
+  tries.map(
+    ({ verdict, folder }, index) =>
+      `Try ${index + 1}: ${VERDICT_WORDS[verdict]}, ${relative(cwd, folder) || '.'}`,
+  );
 
 interface NarrativeOptions {
   /** The command that repeats a run. */
@@ -77,7 +109,10 @@ interface NarrativeOptions {
   readonly test?: TestFacts | undefined;
 }
 
-/** The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are relative to it. */
+/**
+ * The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are
+ * relative to it.
+ */
 export const narrativeOf = (
   run: RunResult,
   cwd: string,
@@ -87,15 +122,25 @@ export const narrativeOf = (
   const reason = reasonOf(run);
   const folder = relative(cwd, run.folder) || '.';
   return [
-    label === undefined ? `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.` : `Verdict: ${label}.`,
+    label === undefined
+      ? `Verdict: ${verdictWord(run)}. Expected: ${expectedInWords(run)}.`
+      : `Verdict: ${label}.`,
     ...(accepted === undefined ? [] : [`Accepted: ${accepted}`]),
-    ...new Set([reason, ...(failure === undefined ? [] : [failure]), ...outcome, ...doubts.slice(0, DOUBTS_SHOWN)]),
+    ...new Set([
+      reason,
+      ...(failure === undefined ? [] : [failure]),
+      ...outcome,
+      ...doubts.slice(0, DOUBTS_SHOWN),
+    ]),
     ...witnessInWords([run]),
     ...(run.lastLines ?? []).map((line) => `  ${line}`),
     ...triesOf(run, cwd),
     ...(run.scenario === ''
       ? quotesOf(run)
-      : [`Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`, `Again: ${replay} ${folder}${addedToReplay(run, test)}`]),
+      : [
+          `Seed ${seed}, ${infra}. History: ${folder}/history.jsonl`,
+          `Again: ${replay} ${folder}${addedToReplay(run, test)}`,
+        ]),
   ].filter((line) => line !== '');
 };
 

@@ -1,4 +1,7 @@
-/** How a CI system counts a run. A run passes if it came out as expected; a run that proves nothing is an error. */
+/**
+ * How a CI system counts a run. A run passes if it came out as expected; a run that proves nothing
+ * is an error.
+ */
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 

@@ -1,4 +1,7 @@
-/** Sums up all runs of one scenario and lock: how often each verdict came, how many were as expected, and how long they took. */
+/**
+ * Sums up all runs of one scenario and lock: how often each verdict came, how many were as
+ * expected, and how long they took.
+ */
 
 import { grouped } from '../../model/grouped.ts';
 import type { Millis } from '../../model/time.ts';
@@ -21,7 +24,9 @@ export interface TrialSummary {
 }
 
 /** The runs of each scenario and lock, in order of first appearance. */
-export const byScenarioAndLock = (results: readonly RunResult[]): ReadonlyMap<string, readonly [RunResult, ...RunResult[]]> =>
+export const byScenarioAndLock = (
+  results: readonly RunResult[],
+): ReadonlyMap<string, readonly [RunResult, ...RunResult[]]> =>
   grouped(results, ({ scenario, lock }) => JSON.stringify([scenario, lock]));
 
 export const asTrials = (results: readonly RunResult[]): TrialSummary[] => {

@@ -7,7 +7,9 @@ const runs = (...verdicts: Verdict[]) => verdicts.map((verdict) => result({ verd
 const held = (count: number) => runs(...Array.from({ length: count }, () => 'holds' as const));
 
 it('counts violations among the trials that proved something', () => {
-  const rate = violationRateOf(runs('violated', 'holds', 'unavailable', 'inconclusive', 'unknown', 'violated'));
+  const rate = violationRateOf(
+    runs('violated', 'holds', 'unavailable', 'inconclusive', 'unknown', 'violated'),
+  );
   expect(rate).toEqual({ violated: 2, counted: 4 });
   expect(rateInWords(rate)).toBe('violated 2 of 4');
 });
@@ -23,7 +25,9 @@ it.each([
   expect(rate.below).toBeCloseTo(below, 4);
   // At the bound, so many runs without a violation have a chance of one in twenty.
   expect((1 - (rate.below ?? 0)) ** count).toBeCloseTo(0.05);
-  expect(rateInWords(rate)).toBe(`violated 0 of ${count}: a rate below ${words}, with 95 % confidence`);
+  expect(rateInWords(rate)).toBe(
+    `violated 0 of ${count}: a rate below ${words}, with 95 % confidence`,
+  );
 });
 
 it('bounds nothing where no trial counted', () => {

@@ -24,7 +24,10 @@ const settings = (all: Readonly<Record<string, string>>): string =>
 const extension = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
-const roleInWords = (name: string, { hold, think, retry, attempts, extend, connects, askers }: Role): string =>
+const roleInWords = (
+  name: string,
+  { hold, think, retry, attempts, extend, connects, askers }: Role,
+): string =>
   `${name} ${[
     ...(askers ? [`has ${plural(askers, 'asker')}`] : []),
     ...(hold ? [`holds ${rangeInWords(hold)}`] : []),
@@ -35,25 +38,48 @@ const roleInWords = (name: string, { hold, think, retry, attempts, extend, conne
     ...(connects ? ['connects only when it is let in'] : []),
   ].join(', ')}`;
 
-export const workloadInWords = ({ contenders, resource, ttl, hold, think, retry, extend, roles = {}, waiting = [] }: Workload): string =>
+export const workloadInWords = ({
+  contenders,
+  resource,
+  ttl,
+  hold,
+  think,
+  retry,
+  extend,
+  roles = {},
+  waiting = [],
+}: Workload): string =>
   [
     `${plural(contenders, 'contender')}${resource === undefined ? '' : ` for ${resource}`}, ttl ${timeInWords(ttl)}, hold ${rangeInWords(hold)}, think ${rangeInWords(think)}, retry after ${rangeInWords(retry)}`,
     ...(extend ? [`a holder ${extension(extend)}`] : []),
     ...Object.entries(roles).map(([name, role]) => roleInWords(name, role)),
-    ...(waiting.length > 0 ? [`${list(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} to be let in`] : []),
+    ...(waiting.length > 0
+      ? [`${list(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} to be let in`]
+      : []),
   ].join('; ');
 
-export const serverSettingsInWords = ({ independent, redis = {}, nodes = {}, sentinel = {} }: Servers): string =>
+export const serverSettingsInWords = ({
+  independent,
+  redis = {},
+  nodes = {},
+  sentinel = {},
+}: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
     ...(Object.keys(redis).length > 0 ? [`every Redis: ${settings(redis)}`] : []),
     ...Object.entries(nodes).map(([name, own]) => `${name}: ${settings(own)}`),
     ...(Object.keys(sentinel).length > 0
-      ? [`sentinels: ${settings(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`]
+      ? [
+          `sentinels: ${settings(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,
+        ]
       : []),
   ].join('; ');
 
-export const recoveryInWords = ({ recovery: { grants, within, unhealed }, steps, random }: Story): string => {
+export const recoveryInWords = ({
+  recovery: { grants, within, unhealed },
+  steps,
+  random,
+}: Story): string => {
   const faults = random !== undefined || steps.some((step) => 'inject' in step);
   const when = unhealed ? ', while the faults last' : faults ? ', after all is healed' : '';
   return `${plural(grants, 'more grant')} within ${timeInWords(within)}${when}`;
@@ -67,7 +93,9 @@ export const settingInWords = ({
   ['Workload', workloadInWords(workload)],
   ...(servers ? [['Servers', serverSettingsInWords(servers)] as const] : []),
   ...(inTurn ? [['Turns', 'the steps are repeated for each server'] as const] : []),
-  ...(losesAll ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const] : []),
+  ...(losesAll
+    ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const]
+    : []),
   ...(options ? [['Options', `${settings(options)}, of locks that know them`] as const] : []),
 ];
 
@@ -75,7 +103,10 @@ export const settingInWords = ({
 export const defaultLocksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
 
 /** One line for each step. Random faults share a line. */
-export const stepsInWords = ({ steps, random }: Story): string[] => [...steps.map(stepInWords), ...(random ? [randomInWords(random)] : [])];
+export const stepsInWords = ({ steps, random }: Story): string[] => [
+  ...steps.map(stepInWords),
+  ...(random ? [randomInWords(random)] : []),
+];
 
 export interface DistinctStory {
   /** Its topologies in words. */
@@ -98,18 +129,29 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
   return [...storiesByWords.values()].map(({ topologies, story }) => ({
     where: list(topologies.map(topologyInWords)),
     story,
-    losesAll: story.servers?.redis?.['appendonly'] !== 'yes' && topologies.some((topology) => restartsFromDisk(topology, story)),
+    losesAll:
+      story.servers?.redis?.['appendonly'] !== 'yes' &&
+      topologies.some((topology) => restartsFromDisk(topology, story)),
   }));
 };
 
 /** `violated:release`, and the violations that may come with it. */
 export const fullExpectationInWords = (expectation: Expectation): string => {
   const words = expectationInWords(expectation);
-  if (expectation.kind !== 'violations' || expectation.required.length === 0 || expectation.allowed.length === 0) return words;
+  if (
+    expectation.kind !== 'violations' ||
+    expectation.required.length === 0 ||
+    expectation.allowed.length === 0
+  ) {
+    return words;
+  }
   return `${words}, perhaps with ${list(expectation.allowed.map(violationInWords))}`;
 };
 
-/** All expectations of a scenario: for each topology, then for kinds of lock, single locks and known-broken locks. */
+/**
+ * All expectations of a scenario: for each topology, then for kinds of lock, single locks and
+ * known-broken locks.
+ */
 export const expectations = ({
   stories,
   expect = {},
@@ -117,7 +159,9 @@ export const expectations = ({
 }: Scenario): readonly (readonly [whose: string, expectation: Expectation])[] => [
   ...Object.entries(stories).flatMap(([topology, story]) => [
     [`any lock on ${topologyInWords(topology)}`, story.expect] as const,
-    ...Object.entries(story.expectOf ?? {}).map(([kind, own]) => [`a ${kind} lock on ${topologyInWords(topology)}`, own] as const),
+    ...Object.entries(story.expectOf ?? {}).map(
+      ([kind, own]) => [`a ${kind} lock on ${topologyInWords(topology)}`, own] as const,
+    ),
   ]),
   ...Object.entries(expect),
   ...broken.map(({ lock, expect: own }) => [`${lock} (known to be broken)`, own] as const),

@@ -14,13 +14,25 @@ describe('every moment', () => {
     [{ on: 'event', type: 'exit', by: 'c2', count: 2 }, 'the 2nd time that c2 leaves'],
     [{ on: 'event', type: 'exit', count: 11 }, 'the 11th time that a contender leaves'],
     [{ on: 'event', type: 'exit', count: 101 }, 'the 101st time that a contender leaves'],
-    [{ on: 'event', type: 'ok', key: 'lock:orders' }, 'when a contender is granted the lock, at lock:orders'],
+    [
+      { on: 'event', type: 'ok', key: 'lock:orders' },
+      'when a contender is granted the lock, at lock:orders',
+    ],
     [{ on: 'event', type: 'fail', f: 'extend', by: 'c1' }, 'when c1 is refused an extension'],
-    [{ on: 'event', type: 'info', f: 'release' }, 'when a contender gets no clear answer to its release'],
+    [
+      { on: 'event', type: 'info', f: 'release' },
+      'when a contender gets no clear answer to its release',
+    ],
     [{ on: 'event', type: 'death', by: 'c1' }, 'when c1 has died'],
     [{ on: 'gate', gate: 'acquire', after: 0 }, 'with everyone held before an attempt'],
-    [{ on: 'gate', gate: 'acquire', after: 2 }, 'with everyone held before an attempt, after 2 exits'],
-    [{ on: 'key', nodes: ['redis-1', 'redis-2'], state: 'present' }, 'when the key is on redis-1 and redis-2'],
+    [
+      { on: 'gate', gate: 'acquire', after: 2 },
+      'with everyone held before an attempt, after 2 exits',
+    ],
+    [
+      { on: 'key', nodes: ['redis-1', 'redis-2'], state: 'present' },
+      'when the key is on redis-1 and redis-2',
+    ],
     [{ on: 'key', nodes: 'all', state: 'absent' }, 'when the key is gone from all'],
     [{ on: 'time', at: 500 }, '500 ms after the start'],
     [{ on: 'chance', between: [500, 1_500] }, '500 ms to 1.5 s later, drawn from the seed'],
@@ -34,8 +46,14 @@ const step = (action: object): Step => ({ name: 's', when: { on: 'previous' }, .
 describe('every action', () => {
   it.each([
     [{ inject: { kind: 'cut-replication' } }, 'cut-replication'],
-    [{ inject: { kind: 'cut', nodes: ['redis-1', 'redis-2'], from: 'c1' }, for: 'ttl' }, 'cut (redis-1, redis-2; from c1), for one ttl'],
-    [{ inject: { kind: 'stop-contender', contender: 'c1' }, for: 300 }, 'stop-contender (c1), for 300 ms'],
+    [
+      { inject: { kind: 'cut', nodes: ['redis-1', 'redis-2'], from: 'c1' }, for: 'ttl' },
+      'cut (redis-1, redis-2; from c1), for one ttl',
+    ],
+    [
+      { inject: { kind: 'stop-contender', contender: 'c1' }, for: 300 },
+      'stop-contender (c1), for 300 ms',
+    ],
     [{ await: 'demotion' }, 'wait for the demotion'],
     [{ heal: ['a', 'b'] }, 'heal a and b'],
     [{ let: ['c1'] }, 'let c1 in'],
@@ -73,13 +91,24 @@ const story: Story = {
     retry: [20, 2_000],
     extend: { every: 500, onRefusal: 'stay' },
     roles: {
-      c1: { hold: [5, 5], think: [1, 2], retry: [3, 4], attempts: 1, extend: { every: 100, onRefusal: 'leave' } },
+      c1: {
+        hold: [5, 5],
+        think: [1, 2],
+        retry: [3, 4],
+        attempts: 1,
+        extend: { every: 100, onRefusal: 'leave' },
+      },
       c2: { attempts: 2, connects: 'late' },
     },
     waiting: ['c1', 'c2'],
   },
   steps: [step({ inject: { kind: 'kill', nodes: 'a vote' } })],
-  random: { faults: [{ kind: 'pause', nodes: 'a node' }, { kind: 'isolate-primary' }], times: 2, every: [100, 200], for: [1_000, 2_000] },
+  random: {
+    faults: [{ kind: 'pause', nodes: 'a node' }, { kind: 'isolate-primary' }],
+    times: 2,
+    every: [100, 200],
+    for: [1_000, 2_000],
+  },
   recovery: { grants: 1, within: 2_500, unhealed: true },
   coverage: { faultsMeetLiveLock: true },
   expect: holds('of itself'),
@@ -95,7 +124,12 @@ const scenario: Scenario = {
   locks: ['redlock', 'single'],
   stories: { single: story, independent: { ...story, expect: { kind: 'any' } } },
   expect: { redlock: violates('mutual-exclusion:overrun', 'by name') },
-  broken: [{ lock: 'always-granted', expect: violates(['mutual-exclusion:split-brain', 'release'], 'all are told yes', 'ledger') }],
+  broken: [
+    {
+      lock: 'always-granted',
+      expect: violates(['mutual-exclusion:split-brain', 'release'], 'all are told yes', 'ledger'),
+    },
+  ],
 };
 
 it('tells a scenario, all of it, and what is done on several topologies once', () => {
@@ -186,7 +220,10 @@ it.each([
   [{ when: { on: 'previous' }, heal: ['cut'] }, 'healing'],
   [{ when: { on: 'previous', plus: 'ttl' }, let: [] }, 'waiting for the lease to end'],
   [{ when: { on: 'event', type: 'exit', by: 'c2' }, let: [] }, 'waiting until c2 leaves'],
-  [{ when: { on: 'event', type: 'exit', count: 12 }, let: [] }, 'waiting until a contender leaves for the 12th time'],
+  [
+    { when: { on: 'event', type: 'exit', count: 12 }, let: [] },
+    'waiting until a contender leaves for the 12th time',
+  ],
 ] as const)('progress describes the step %j without its name', (step, words) => {
   expect(progressOfStep({ name: 'go', ...step })).toBe(words);
 });

@@ -29,7 +29,10 @@ const storyText = (distinct: DistinctStory): string[] => {
 const expectationText = (scenario: Scenario): string[] => {
   const all = expectations(scenario);
   const width = Math.max(...all.map(([whose]) => whose.length));
-  return all.map(([whose, own]) => `  ${whose.padEnd(width)}  ${fullExpectationInWords(own)}${own.why ? `, since ${own.why}` : ''}`);
+  return all.map(
+    ([whose, own]) =>
+      `  ${whose.padEnd(width)}  ${fullExpectationInWords(own)}${own.why ? `, since ${own.why}` : ''}`,
+  );
 };
 
 export const renderScenario = (scenario: Scenario): string =>
@@ -43,7 +46,9 @@ export const renderScenario = (scenario: Scenario): string =>
     ...expectationText(scenario),
     '',
     ...distinctStories(scenario).flatMap(storyText),
-    ...(scenario.sources.length > 0 ? ['Sources', ...scenario.sources.map((source) => `  ${source}`), ''] : []),
+    ...(scenario.sources.length > 0
+      ? ['Sources', ...scenario.sources.map((source) => `  ${source}`), '']
+      : []),
   ]
     .flatMap((line) => line.split('\n'))
     .map(escapeText)

@@ -1,4 +1,7 @@
-/** docs/scenarios.md is what the scenarios say. Here, since neither src/ nor chaos/ may import the other's insides. */
+/**
+ * docs/scenarios.md is what the scenarios say. Here, since neither src/ nor chaos/ may import the
+ * other's insides.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';

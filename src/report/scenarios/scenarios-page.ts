@@ -25,7 +25,12 @@ const overview = (scenarios: readonly Scenario[]): string[] =>
     ['scenario', 'what happens', 'locks', 'must be caught'],
     scenarios.map((scenario) => {
       const { name, sentence, broken = [] } = scenario;
-      return [`[${name}](#${name})`, sentence, defaultLocksInWords(scenario), broken.map(({ lock }) => lock).join(', ')];
+      return [
+        `[${name}](#${name})`,
+        sentence,
+        defaultLocksInWords(scenario),
+        broken.map(({ lock }) => lock).join(', '),
+      ];
     }),
   );
 
@@ -50,11 +55,17 @@ const section = (scenario: Scenario): string[] => [
   '',
   ...table(
     ['lock', 'expected', 'since'],
-    expectations(scenario).map(([whose, own]) => [whose, `\`${fullExpectationInWords(own)}\``, own.why ?? '']),
+    expectations(scenario).map(([whose, own]) => [
+      whose,
+      `\`${fullExpectationInWords(own)}\``,
+      own.why ?? '',
+    ]),
   ),
   '',
   ...distinctStories(scenario).flatMap(storySection),
-  ...(scenario.sources.length > 0 ? [`Sources: ${scenario.sources.map((source) => `<${source}>`).join(', ')}`, ''] : []),
+  ...(scenario.sources.length > 0
+    ? [`Sources: ${scenario.sources.map((source) => `<${source}>`).join(', ')}`, '']
+    : []),
 ];
 
 export const renderScenariosPage = (scenarios: readonly Scenario[]): string =>

@@ -1,7 +1,16 @@
-/** Describes a step in plain words: when it happens, what it does, and who is held inside meanwhile. */
+/**
+ * Describes a step in plain words: when it happens, what it does, and who is held inside meanwhile.
+ */
 import type { OperationKind } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
-import type { Detain, FaultSpec, RandomFaults, Step, Trigger, TriggerEvent } from '../../model/scenario.ts';
+import type {
+  Detain,
+  FaultSpec,
+  RandomFaults,
+  Step,
+  Trigger,
+  TriggerEvent,
+} from '../../model/scenario.ts';
 import { rangeInWords, timeInWords, ttlOrTime } from './time-in-words.ts';
 import { trialInWords } from './trial-in-words.ts';
 
@@ -66,7 +75,10 @@ const eventInWords = ({
   by = held ? 'another contender' : 'a contender',
   key,
 }: Extract<Trigger, { on: 'event' }>): string => {
-  const what = type in OPERATIONS ? OPERATIONS[type as OfOperation][f] : EVENTS[type as Exclude<TriggerEvent, OfOperation>];
+  const what =
+    type in OPERATIONS
+      ? OPERATIONS[type as OfOperation][f]
+      : EVENTS[type as Exclude<TriggerEvent, OfOperation>];
   return `${by} ${what}${key === undefined ? '' : `, at ${key}`}${held ? ' on the same key' : ''}`;
 };
 
@@ -97,7 +109,9 @@ const activityOf = (step: Step): string => {
   if ('heal' in step) return 'healing';
   if ('trial' in step) return trialInWords(step.trial, faultInWords);
   if ('await' in step) return `waiting for ${step.await}`;
-  return 'let' in step && step.let.length > 0 ? `letting ${list(step.let)} ask for the lock` : 'contenders competing';
+  return 'let' in step && step.let.length > 0
+    ? `letting ${list(step.let)} ask for the lock`
+    : 'contenders competing';
 };
 
 /** For a line of progress: what the step waits for, or what it does if it begins at once. */
@@ -106,7 +120,9 @@ export const progressOfStep = (step: Step): string => {
   switch (when.on) {
     case 'previous':
       if (when.plus === undefined) return activityOf(step);
-      return when.plus === 'ttl' ? 'waiting for the lease to end' : `waiting for ${timeInWords(when.plus)}`;
+      return when.plus === 'ttl'
+        ? 'waiting for the lease to end'
+        : `waiting for ${timeInWords(when.plus)}`;
     case 'event':
       return `waiting until ${eventInWords(when)}${(when.count ?? 1) === 1 ? '' : ` for the ${ordinal(when.count ?? 1)} time`}`;
     case 'gate':
@@ -122,7 +138,10 @@ export const progressOfStep = (step: Step): string => {
   }
 };
 
-/** `cut (redis-1, redis-2; from c1; direction upstream)`: targets first, and then the fault's own parameters. */
+/**
+ * `cut (redis-1, redis-2; from c1; direction upstream)`: targets first, and then the fault's own
+ * parameters.
+ */
 export const faultInWords = ({ kind, nodes, contender, ...parameters }: FaultSpec): string => {
   const values = (value: unknown): string => [value].flat().join(', ');
   const parts = [
@@ -143,7 +162,11 @@ export const actionInWords = (step: Step): string => {
 
 const detainInWords = ({ until, atMost }: Detain): string => {
   const end =
-    until === 'another-exit' ? 'another has left' : until === 'done' ? 'that is done' : `${until.slice('exit of '.length)} has left`;
+    until === 'another-exit'
+      ? 'another has left'
+      : until === 'done'
+        ? 'that is done'
+        : `${until.slice('exit of '.length)} has left`;
   return `; the holder is kept inside until ${end}, at most ${timeInWords(atMost)}`;
 };
 

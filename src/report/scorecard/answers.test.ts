@@ -8,9 +8,23 @@ import { scoredRun } from './scored-run.ts';
 
 const LOCK = 'python worker.py';
 const passed = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
-  result({ lock: LOCK, scenario, topology: 'single', verdict: 'holds', expected: 'holds', checks: [], ...more });
+  result({
+    lock: LOCK,
+    scenario,
+    topology: 'single',
+    verdict: 'holds',
+    expected: 'holds',
+    checks: [],
+    ...more,
+  });
 const failed = (scenario: string, more: Partial<RunResult>): RunResult =>
-  passed(scenario, { verdict: 'violated', asExpected: false, exitCode: 1, checks: [check('mutual-exclusion', 'fail', '', '')], ...more });
+  passed(scenario, {
+    verdict: 'violated',
+    asExpected: false,
+    exitCode: 1,
+    checks: [check('mutual-exclusion', 'fail', '', '')],
+    ...more,
+  });
 const unproved = (scenario: string, more: Partial<RunResult> = {}): RunResult =>
   passed(scenario, { verdict: 'inconclusive', asExpected: false, exitCode: 3, ...more });
 const skip = (scenario: string, more: Partial<SkippedRun> = {}): SkippedRun => ({
@@ -23,8 +37,17 @@ const LOST = { checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUn
 
 it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ['survives: clock-jump, clock-skew', 'clock-jump', [passed('clock-jump'), passed('clock-skew')]],
-  ['not tested: clock-skew was not selected. Passed: clock-jump', 'clock-jump', [passed('clock-jump')]],
-  ['not tested: clock-skew needs renewal. Passed: clock-jump', 'clock-jump', [passed('clock-jump')], [skip('clock-skew')]],
+  [
+    'not tested: clock-skew was not selected. Passed: clock-jump',
+    'clock-jump',
+    [passed('clock-jump')],
+  ],
+  [
+    'not tested: clock-skew needs renewal. Passed: clock-jump',
+    'clock-jump',
+    [passed('clock-jump')],
+    [skip('clock-skew')],
+  ],
   [
     'not tested: clock-jump needs renewal. Passed, but too mild to tell: clock-skew',
     'clock-jump',
@@ -34,12 +57,20 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   [
     'not tested: crash-restart passed, but holders overlapped in an earlier try',
     'server-restart',
-    [passed('crash-restart', { tries: [{ seed: '1', verdict: 'inconclusive', folder: '', overlapped: true }] })],
+    [
+      passed('crash-restart', {
+        tries: [{ seed: '1', verdict: 'inconclusive', folder: '', overlapped: true }],
+      }),
+    ],
   ],
   [
     'not tested: crash-restart passed, but the holder left before a rival asked',
     'server-restart',
-    [passed('crash-restart', { checks: [{ ...check('coverage', 'pass', '', ''), values: { leftFirst: 1 } }] })],
+    [
+      passed('crash-restart', {
+        checks: [{ ...check('coverage', 'pass', '', ''), values: { leftFirst: 1 } }],
+      }),
+    ],
   ],
   [
     'not tested: crash-restart proved nothing. Passed: aof-restart. Skipped: aof-slow-disk',
@@ -47,7 +78,11 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
     [passed('aof-restart'), unproved('crash-restart')],
     [skip('aof-slow-disk')],
   ],
-  ['not tested: crash-restart was not selected. Passed: aof-restart', 'server-restart', [passed('aof-restart')]],
+  [
+    'not tested: crash-restart was not selected. Passed: aof-restart',
+    'server-restart',
+    [passed('aof-restart')],
+  ],
   ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
   [
     'limit: work can run twice at once in crash-restart. Passed: aof-restart. Skipped: aof-slow-disk',
@@ -63,14 +98,27 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
       failed('late-release', { mistakes: ['mutual-exclusion:chained'] }),
     ],
   ],
-  ['cause unknown: work can run twice at once in lost-connection', 'holder-cut-off', [failed('lost-connection', { causeUnknown: true })]],
+  [
+    'cause unknown: work can run twice at once in lost-connection',
+    'holder-cut-off',
+    [failed('lost-connection', { causeUnknown: true })],
+  ],
   [
     'not tested: cut-off-holder needs renewal. Renew it. Passed, but too mild to tell: cut-off-briefly. Skipped: lost-connection, refused-holder',
     'holder-cut-off',
     [passed('cut-off-briefly')],
-    [skip('lost-connection'), skip('cut-off-holder', { hint: 'Renew it.' }), skip('refused-holder')],
+    [
+      skip('lost-connection'),
+      skip('cut-off-holder', { hint: 'Renew it.' }),
+      skip('refused-holder'),
+    ],
   ],
-  ['not tested: mine needs renewal', 'failover', [passed('baseline')], [skip('mine', { asked: { question: 'failover' } })]],
+  [
+    'not tested: mine needs renewal',
+    'failover',
+    [passed('baseline')],
+    [skip('mine', { asked: { question: 'failover' } })],
+  ],
   ['not tested: clock-jump proved nothing', 'clock-jump', [unproved('clock-jump')]],
   [
     'not tested: crash-restart proved nothing. Passed: aof-restart',
@@ -79,19 +127,31 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
   ],
   ['not tested: clock-jump was not selected', 'clock-jump', [passed('baseline')]],
   ['not tested: needs --on sentinel', 'failover', [passed('baseline')]],
-  ['not tested: needs the scenario failover with --on etcd', 'failover', [passed('baseline', { topology: 'etcd-single' })]],
+  [
+    'not tested: needs the scenario failover with --on etcd',
+    'failover',
+    [passed('baseline', { topology: 'etcd-single' })],
+  ],
   [
     'not tested: no built-in scenario asks this on Kubernetes, but a scenario file of yours can',
     'failover',
     [passed('baseline', { topology: 'kubernetes' })],
   ],
 ])('%s', (words, question, runs, skipped = []) => {
-  const answer = answersOf({ runs: runs.map(scoredRun), skipped, isIncomplete: false }).answers.find(({ id }) => id === question);
+  const answer = answersOf({
+    runs: runs.map(scoredRun),
+    skipped,
+    isIncomplete: false,
+  }).answers.find(({ id }) => id === question);
   expect(`${answer?.label}: ${partsInWords(answer?.parts ?? [])}`).toBe(words);
 });
 
 it('takes no dead waiter for a dead holder, and still shows its run', () => {
-  const { answers, others } = answersOf({ runs: [passed('waiter-dies')].map(scoredRun), skipped: [], isIncomplete: false });
+  const { answers, others } = answersOf({
+    runs: [passed('waiter-dies')].map(scoredRun),
+    skipped: [],
+    isIncomplete: false,
+  });
   expect(new Set(answers.map(({ outcome }) => outcome))).toEqual(new Set(['not-tested']));
   expect(partsInWords(others?.parts ?? [])).toBe('waiter-dies');
 });
@@ -106,16 +166,29 @@ it('says that a job is overdue, in place of "survives"', () => {
     contenders: [],
     lines: [],
   } as const;
-  const runs = [passed('kill-holder', { checks: [check('delivery', 'info', '', '', [overdue])] })].map(scoredRun);
-  const answer = answersOf({ runs, skipped: [], isIncomplete: false }).answers.find(({ id }) => id === 'holder-dies');
+  const runs = [
+    passed('kill-holder', { checks: [check('delivery', 'info', '', '', [overdue])] }),
+  ].map(scoredRun);
+  const answer = answersOf({ runs, skipped: [], isIncomplete: false }).answers.find(
+    ({ id }) => id === 'holder-dies',
+  );
   expect(answer).toMatchObject({ outcome: 'limit', label: 'job overdue', hasOnlyCaveats: true });
   expect(partsInWords(answer?.parts ?? [])).toContain(overdue.text);
 });
 
 it("does not blame a question for an application's overlap before the fault", () => {
-  const overlap = { check: 'mutual-exclusion', text: '', counts: true, withoutFault: true, contenders: [], lines: [] } as const;
+  const overlap = {
+    check: 'mutual-exclusion',
+    text: '',
+    counts: true,
+    withoutFault: true,
+    contenders: [],
+    lines: [],
+  } as const;
   const checks = [check('mutual-exclusion', 'fail', '', '', [overlap])];
-  const runs = [failed('work-fails', { witness: 'work', mistakes: ['mutual-exclusion:split-brain'], checks })].map(scoredRun);
+  const runs = [
+    failed('work-fails', { witness: 'work', mistakes: ['mutual-exclusion:split-brain'], checks }),
+  ].map(scoredRun);
   const { answers, others } = answersOf({ runs, skipped: [], isIncomplete: false });
   expect(answers.find(({ id }) => id === 'work-fails')).toMatchObject({
     outcome: 'not-tested',

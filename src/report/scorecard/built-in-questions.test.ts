@@ -11,7 +11,11 @@ it('built-in-questions.json has what the stories of the catalogue ask (renew it 
       return asked ? [{ topology, asked }] : [];
     });
     return [...grouped(all, ({ asked }) => JSON.stringify(asked)).values()].map((same) =>
-      JSON.stringify({ scenario: name, ...same[0].asked, on: same.map(({ topology }) => topology) }),
+      JSON.stringify({
+        scenario: name,
+        ...same[0].asked,
+        on: same.map(({ topology }) => topology),
+      }),
     );
   });
   await expect(`[\n  ${rows.join(',\n  ')}\n]\n`).toMatchFileSnapshot('./built-in-questions.json');

@@ -1,4 +1,7 @@
-/** What the built-in scenarios ask. Results of earlier releases, and scenarios that were not run, are known only by their names. */
+/**
+ * What the built-in scenarios ask. Results of earlier releases, and scenarios that were not run,
+ * are known only by their names.
+ */
 import type { Asked } from '../../model/question.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import rows from './built-in-questions.json' with { type: 'json' };
@@ -12,4 +15,6 @@ interface BuiltInQuestion extends Asked {
 export const BUILT_IN_QUESTIONS = rows as readonly BuiltInQuestion[];
 
 export const builtInQuestionsOn = (topologies: readonly string[]): BuiltInQuestion[] =>
-  topologies.flatMap((topology) => BUILT_IN_QUESTIONS.filter(({ on }) => on.some((kind) => kind === topology)));
+  topologies.flatMap((topology) =>
+    BUILT_IN_QUESTIONS.filter(({ on }) => on.some((kind) => kind === topology)),
+  );

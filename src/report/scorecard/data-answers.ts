@@ -8,19 +8,34 @@ import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 const faultOf = (question: QuestionId | undefined): DataFault | undefined =>
-  question === undefined ? 'race' : DATA_FAULT_NAMES.find((fault) => DATA_FAULTS[fault].some((one) => one === question));
+  question === undefined
+    ? 'race'
+    : DATA_FAULT_NAMES.find((fault) => DATA_FAULTS[fault].some((one) => one === question));
 
-const hasHeld = (facts: DataFaultFacts | undefined): boolean => facts !== undefined && facts.trials > 0 && facts.held === facts.trials;
+const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
+  facts !== undefined && facts.trials > 0 && facts.held === facts.trials;
 
 /** The trials of a question. A run that asks none goes by the races. */
-export const dataTrialsOf = (data: DataFacts | undefined, question: QuestionId | undefined): DataFaultFacts | undefined =>
-  data?.faults[faultOf(question) ?? ''];
+export const dataTrialsOf = (
+  data: DataFacts | undefined,
+  question: QuestionId | undefined,
+): DataFaultFacts | undefined => data?.faults[faultOf(question) ?? ''];
 
-/** The invariant has held in every trial of the question. Only a kill is tried at a request at which a race breaks it. */
-export const dataSurvives = (data: DataFacts | undefined, question: QuestionId | undefined): boolean =>
-  hasHeld(dataTrialsOf(data, question)) && (question === 'holder-dies' || !data?.faults['race']?.isBroken);
+/**
+ * The invariant has held in every trial of the question. Only a kill is tried at a request at which
+ * a race breaks it.
+ */
+export const dataSurvives = (
+  data: DataFacts | undefined,
+  question: QuestionId | undefined,
+): boolean =>
+  hasHeld(dataTrialsOf(data, question)) &&
+  (question === 'holder-dies' || !data?.faults['race']?.isBroken);
 
-/** For trials that have neither broken the data, nor shown that it survives. If all have held, a race has kept them from some requests. */
+/**
+ * For trials that have neither broken the data, nor shown that it survives. If all have held, a
+ * race has kept them from some requests.
+ */
 export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string =>
   trials?.skipped ?? (hasHeld(trials) ? RACE_FIRST : 'a check of the data gave no answer');
 
@@ -29,10 +44,12 @@ export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean 
   verdict === 'violated' &&
   failure === undefined &&
   checks.every(
-    ({ name, verdict: own, findings }) => own !== 'fail' || (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
+    ({ name, verdict: own, findings }) =>
+      own !== 'fail' || (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
   );
 
-export const keptInvariants = ({ checks }: RunResult): boolean => checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass');
+export const keptInvariants = ({ checks }: RunResult): boolean =>
+  checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass');
 
 /** The invariant holds under the fault that caused the overlap. */
 export const isHarmless = (result: RunResult, data: DataFacts | undefined): boolean => {
@@ -43,19 +60,28 @@ export const isHarmless = (result: RunResult, data: DataFacts | undefined): bool
 
 export const isDataBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'data';
 
-export const isJobBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'delivery';
+export const isJobBug = ({ name }: { readonly name: string }): boolean =>
+  checkOf(name) === 'delivery';
 
 /** The lock itself may be right. */
-export const isApplicationBug = (bug: { readonly name: string }): boolean => isDataBug(bug) || isJobBug(bug);
+export const isApplicationBug = (bug: { readonly name: string }): boolean =>
+  isDataBug(bug) || isJobBug(bug);
 
 /** The trials without an answer. A fault that has broken the data needs no more of them. */
 export const dataTrialsLeft = (data: DataFacts | undefined): number =>
-  Object.values(data?.faults ?? {}).reduce((sum, { trials, held, isBroken }) => sum + (isBroken ? 0 : trials - held), 0);
+  Object.values(data?.faults ?? {}).reduce(
+    (sum, { trials, held, isBroken }) => sum + (isBroken ? 0 : trials - held),
+    0,
+  );
 
 /** The runs are of an application, and no invariant was asked. */
 export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>
   !runs.some(({ checks }) => checks.some(({ name }) => name === 'data')) &&
-  runs.some(({ witness, checks }) => witness || checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null));
+  runs.some(
+    ({ witness, checks }) =>
+      witness ||
+      checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null),
+  );
 
 /** How the data was checked. `untestedInWords` has the gaps. */
 export const dataInWords = (data: DataFacts): string[] => {
@@ -64,6 +90,8 @@ export const dataInWords = (data: DataFacts): string[] => {
   const held = Object.values(data.faults).reduce((sum, facts) => sum + facts.held, 0);
   return [
     `The invariant held in ${plural(held, 'trial')} of a call with ${plural(data.requests, 'request')}${Object.values(data.faults).some(({ isBroken }) => isBroken) ? ', and failed in others' : ''}.`,
-    ...(data.withoutLock === undefined ? [] : [`Only the data was judged, since ${data.withoutLock}${detail}.`]),
+    ...(data.withoutLock === undefined
+      ? []
+      : [`Only the data was judged, since ${data.withoutLock}${detail}.`]),
   ];
 };

@@ -3,7 +3,12 @@
 import { type FailureClass, hasFailed } from '../../judge/verdict/failure-class.ts';
 import { duration } from '../../model/phrases.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
-import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS, limitsInWords } from '../outcome/limits.ts';
+import {
+  CAUSE_UNKNOWN_IN_WORDS,
+  isCustomLock,
+  LIMIT_IN_WORDS,
+  limitsInWords,
+} from '../outcome/limits.ts';
 import { type Colour, isToleratedMistake, type VerdictWord } from '../outcome/verdict-in-words.ts';
 import { isApplicationBug } from './data-answers.ts';
 import type { ScoredRun } from './scored-run.ts';
@@ -31,7 +36,10 @@ export interface GroupDefinition {
   /** Follows a count: `2 with a bug`. */
   readonly label: string;
   readonly colour: Colour;
-  /** The reader has to act, so short reports explain each run too. They only name the runs of other groups. */
+  /**
+   * The reader has to act, so short reports explain each run too. They only name the runs of other
+   * groups.
+   */
   readonly needsAction: boolean;
   /** Runs that show the same mistake share an entry, with what to change. */
   readonly listsMistakes?: true;
@@ -45,7 +53,8 @@ export interface GroupDefinition {
 const failedAs =
   (failureClass: FailureClass) =>
   (run: ScoredRun): boolean =>
-    (hasFailed(run.result) || isToleratedMistake(run.result) || run.status === 'failed') && run.failureClass === failureClass;
+    (hasFailed(run.result) || isToleratedMistake(run.result) || run.status === 'failed') &&
+    run.failureClass === failureClass;
 
 const passedAs =
   (word: VerdictWord) =>
@@ -59,18 +68,28 @@ const adviceOnLimits = (runs: readonly ScoredRun[]): string | undefined =>
 /** How near the holds of a service came to the end of their lease, in runs without faults. */
 const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
   const figures = runs.flatMap(({ result: { checks } }) => {
-    const { longestHoldMillis: hold, leaseMillis: lease } = checks.find(({ name }) => name === 'coverage')?.values ?? {};
+    const { longestHoldMillis: hold, leaseMillis: lease } =
+      checks.find(({ name }) => name === 'coverage')?.values ?? {};
     return typeof hold === 'number' && typeof lease === 'number' ? [{ hold, lease }] : [];
   });
-  const [longest] = figures.toSorted((one, other) => other.hold / other.lease - one.hold / one.lease);
-  return longest && `Without faults, the longest hold took ${duration(longest.hold)} of its lease of ${duration(longest.lease)}.`;
+  const [longest] = figures.toSorted(
+    (one, other) => other.hold / other.lease - one.hold / one.lease,
+  );
+  return (
+    longest &&
+    `Without faults, the longest hold took ${duration(longest.hold)} of its lease of ${duration(longest.lease)}.`
+  );
 };
 
-/** In the order of a report. A run belongs to the first group that fits, and the last one takes the rest. */
+/**
+ * In the order of a report. A run belongs to the first group that fits, and the last one takes the
+ * rest.
+ */
 export const GROUPS: readonly GroupDefinition[] = [
   {
     name: 'bugs',
-    title: (runs) => `Bugs in your ${runs.some(({ mistakes }) => mistakes.some(isApplicationBug)) ? 'application' : 'lock'}`,
+    title: (runs) =>
+      `Bugs in your ${runs.some(({ mistakes }) => mistakes.some(isApplicationBug)) ? 'application' : 'lock'}`,
     label: 'with a bug',
     colour: 'red',
     needsAction: true,
@@ -146,7 +165,14 @@ export const GROUPS: readonly GroupDefinition[] = [
     needsAction: false,
     fits: passedAs('KNOWN UNSAFE'),
   },
-  { name: 'accepted', title: () => 'Accepted', label: 'accepted', colour: 'green', needsAction: false, fits: passedAs('ACCEPTED') },
+  {
+    name: 'accepted',
+    title: () => 'Accepted',
+    label: 'accepted',
+    colour: 'green',
+    needsAction: false,
+    fits: passedAs('ACCEPTED'),
+  },
   {
     name: 'unavailable',
     title: () => 'Unavailable, as expected',

@@ -1,4 +1,7 @@
-/** The scorecard: the answer of a command, and its runs in groups. The terminal, the page and Markdown all render this one value. */
+/**
+ * The scorecard: the answer of a command, and its runs in groups. The terminal, the page and
+ * Markdown all render this one value.
+ */
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -33,7 +36,10 @@ export interface Scorecard {
   readonly scope: { readonly witness: readonly string[]; readonly questions: readonly string[] };
   /** The answer to each question. Empty unless all runs test one custom lock. */
   readonly answers: readonly Answer[];
-  /** The answers, and a row for the other scenarios. Empty for a single scenario, where `scope` says enough. */
+  /**
+   * The answers, and a row for the other scenarios. Empty for a single scenario, where `scope` says
+   * enough.
+   */
   readonly table: readonly Answer[];
   /** Absent unless all runs are of one lock. */
   readonly lock?: { readonly name: string; readonly shortName: string; readonly isCustom: boolean };
@@ -50,7 +56,8 @@ export interface Scorecard {
 
 const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
 
-const worstFirst = (one: ScoredRun, other: ScoredRun): number => WORST_FIRST.indexOf(other.word) - WORST_FIRST.indexOf(one.word);
+const worstFirst = (one: ScoredRun, other: ScoredRun): number =>
+  WORST_FIRST.indexOf(other.word) - WORST_FIRST.indexOf(one.word);
 
 const groupOf = (
   { name, label, colour, needsAction, meaning, ...definition }: GroupDefinition,
@@ -95,23 +102,34 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
   const inGroup = (name: GroupName): readonly ScoredRun[] => members.get(name) ?? [];
   const [first] = results;
-  const isOneLock = first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
+  const isOneLock =
+    first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
   const isIncomplete = failure !== undefined;
   const {
     answers = [],
     others,
     race,
   } = isOneLock && isCustomLock(first)
-    ? answersOf({ runs, skipped, isIncomplete: isIncomplete || hasEndedEarly(facts), data: facts?.data })
+    ? answersOf({
+        runs,
+        skipped,
+        isIncomplete: isIncomplete || hasEndedEarly(facts),
+        data: facts?.data,
+      })
     : {};
   const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
-  const needsScope = answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
-  const test = facts && testVerdictOf({ facts, runs, answers, race, isIncomplete, isPart: shard !== undefined });
+  const needsScope =
+    answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
+  const test =
+    facts &&
+    testVerdictOf({ facts, runs, answers, race, isIncomplete, isPart: shard !== undefined });
   const ofTest = test && [
     ...test.objections.map(({ text }) => text),
-    ...(facts.data?.withoutLock === undefined && facts.endedBy !== CALLS_IN_TURN ? [test.sweep] : []),
+    ...(facts.data?.withoutLock === undefined && facts.endedBy !== CALLS_IN_TURN
+      ? [test.sweep]
+      : []),
     ...(facts.data ? dataInWords(facts.data) : []),
     ...test.untested,
   ];
@@ -119,24 +137,43 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   const showsOthers = others && !(test && ['survives', 'not-tested'].includes(others.outcome));
   return {
     ...(test && { test }),
-    headline: test?.headline ?? headlineOf({ runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions }, isAlone),
+    headline:
+      test?.headline ??
+      headlineOf(
+        { runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions },
+        isAlone,
+      ),
     scope: {
       // `test` lists what the witness of an application cannot show with its other gaps.
       witness: witnessInWords(facts ? results.filter(({ witness }) => !witness) : results),
       questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []),
     },
     answers,
-    table: isOneScenario && !facts?.data ? [] : [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])],
-    ...(isOneLock && { lock: { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) } }),
+    table:
+      isOneScenario && !facts?.data
+        ? []
+        : [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])],
+    ...(isOneLock && {
+      lock: {
+        name: first.lock,
+        shortName: shortLockName(first.lock),
+        isCustom: isCustomLock(first),
+      },
+    }),
     servers: serversInWords(results),
-    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) => groupOf(definition, inGroup(definition.name), facts)),
+    groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
+      groupOf(definition, inGroup(definition.name), facts),
+    ),
     skipped,
     ...(failure !== undefined && { failure }),
   };
 };
 
 /** `failover`, or `failover on redlock` where the scorecard has several locks. */
-export const nameOn = (card: Scorecard, { lock, trial, ...run }: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>): string =>
+export const nameOn = (
+  card: Scorecard,
+  { lock, trial, ...run }: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>,
+): string =>
   run.scenario === ''
     ? 'logs'
     : `${runNameOf(run)}${lock === card.lock?.name ? '' : ` on ${lock}`}${trial === undefined ? '' : `, trial ${trial}`}`;

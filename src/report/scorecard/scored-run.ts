@@ -10,7 +10,14 @@ import { mistakeInWords } from '../outcome/mistake-in-words.ts';
 import { openFindingOf } from '../outcome/open-finding.ts';
 import { reasonOf } from '../outcome/run-in-words.ts';
 import { type TestStatus, testStatusOf } from '../outcome/test-status.ts';
-import { type Colour, classOf, colourOf, hitsLimit, type VerdictWord, verdictWord } from '../outcome/verdict-in-words.ts';
+import {
+  type Colour,
+  classOf,
+  colourOf,
+  hitsLimit,
+  type VerdictWord,
+  verdictWord,
+} from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
 import { dataSurvives, isHarmless } from './data-answers.ts';
 
@@ -22,7 +29,10 @@ export const CLASS_LABELS: Readonly<Record<FailureClass, string>> = {
   limit: 'limit',
 };
 
-/** The words of `test`. A mild scenario can pass while its question stays open, so only a question "survives". */
+/**
+ * The words of `test`. A mild scenario can pass while its question stays open, so only a question
+ * "survives".
+ */
 export const PASS_LABELS = { SAFE: 'passed', 'DATA SAFE': 'the data survives' } as const;
 
 export interface ScoredRun {
@@ -61,13 +71,22 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
   if (verdict === 'violated') return inShort ?? reasonOf(result);
   if (failure !== undefined) return failure;
   if (verdict === 'inconclusive') return openFindingOf(result) ?? reasonOf(result);
-  if (verdict === 'unavailable' && result.expected === 'unavailable') return 'The lock stopped granting, as expected, and stayed safe.';
-  return verdict === 'holds' && asExpected ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result)) : reasonOf(result);
+  if (verdict === 'unavailable' && result.expected === 'unavailable') {
+    return 'The lock stopped granting, as expected, and stayed safe.';
+  }
+  return verdict === 'holds' && asExpected
+    ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result))
+    : reasonOf(result);
 };
 
-/** For formats that list runs without groups: the run's bugs, its missing precaution, or the limit that it hit. */
+/**
+ * For formats that list runs without groups: the run's bugs, its missing precaution, or the limit
+ * that it hit.
+ */
 export const classInWords = (result: RunResult, mistakes: readonly Mistake[]): string[] =>
-  hitsLimit(result) ? [`${limitsInWords([result])}: ${result.scenario}. ${LIMIT_IN_WORDS}`] : mistakes.flatMap(mistakeInWords);
+  hitsLimit(result)
+    ? [`${limitsInWords([result])}: ${result.scenario}. ${LIMIT_IN_WORDS}`]
+    : mistakes.flatMap(mistakeInWords);
 
 export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   const word = verdictWord(result);
@@ -87,14 +106,22 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
   };
 };
 
-/** `test` goes by a run's class, and not by what its scenario tolerates. A required question fails by itself, and not through its runs. */
+/**
+ * `test` goes by a run's class, and not by what its scenario tolerates. A required question fails
+ * by itself, and not through its runs.
+ */
 export const statusInTest = (
   { failureClass, mistakes, status, result }: ScoredRun,
   { ignored }: Pick<TestFacts, 'ignored'>,
 ): TestStatus => {
   if (!failureClass || result.accepted !== undefined) return status;
-  const isIgnored = failureClass === 'bug' && mistakes.length > 0 && mistakes.every(({ name }) => ignored.includes(name));
-  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored ? 'passed' : 'failed';
+  const isIgnored =
+    failureClass === 'bug' &&
+    mistakes.length > 0 &&
+    mistakes.every(({ name }) => ignored.includes(name));
+  return failureClass === 'limit' || failureClass === 'precaution' || isIgnored
+    ? 'passed'
+    : 'failed';
 };
 
 export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
@@ -104,7 +131,7 @@ export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
 
 const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
-  if (isHarmless(result, test.data))
+  if (isHarmless(result, test.data)) {
     return {
       result,
       index,
@@ -115,11 +142,22 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
       mistakes: [],
       why: 'Two holders overlapped, and the invariant holds under this fault.',
     };
-  // A steady load may use up the data, and leave the lock nothing to do. The trials of the data have asked the same.
-  const isAnswered = result.verdict === 'inconclusive' && result.failure === undefined && dataSurvives(test.data, result.asked?.question);
+  }
+  // A steady load may use up the data, and leave the lock nothing to do. The trials of the data
+  // have asked the same.
+  const isAnswered =
+    result.verdict === 'inconclusive' &&
+    result.failure === undefined &&
+    dataSurvives(test.data, result.asked?.question);
   const status = isAnswered ? 'passed' : statusInTest(run, test);
-  const isIgnored = run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;
-  return { ...run, status, label: labelInTest(run), ...(isIgnored && { isIgnored, colour: 'yellow' }) };
+  const isIgnored =
+    run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;
+  return {
+    ...run,
+    status,
+    label: labelInTest(run),
+    ...(isIgnored && { isIgnored, colour: 'yellow' }),
+  };
 };
 
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>

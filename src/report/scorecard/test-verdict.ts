@@ -59,12 +59,21 @@ const EXIT_ORDER = [EXIT.infrastructure, EXIT.violated, EXIT.unavailable, EXIT.i
 const MORE_TIME = 'Use a shorter lease, more time (--for), or more machines (--shard).';
 
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
-  runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated') ? EXIT.violated : EXIT.unavailable;
+  runs.some(({ failureClass, result }) => failureClass && result.verdict === 'violated')
+    ? EXIT.violated
+    : EXIT.unavailable;
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
-    if (!facts.required.includes(id) || outcome === 'survives' || hasOnlyCaveats || (isOpen && isPart)) return [];
+    if (
+      !facts.required.includes(id) ||
+      outcome === 'survives' ||
+      hasOnlyCaveats ||
+      (isOpen && isPart)
+    ) {
+      return [];
+    }
     return {
       title: `${id} is required`,
       text: `--require ${id} is not met (${label}: ${effect}).`,
@@ -83,14 +92,29 @@ const workLeft = ({
     requests === 0
       ? "delays and errors in the lock's requests"
       : tried < trials && `${trials - tried} of the delays and errors in the lock's requests`;
-  const ofData = dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
+  const ofData =
+    dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
   const scenarios = unfinished.filter((name) => name !== endedBy).length;
-  const ofScenarios = unfinished.includes(ALL_SCENARIOS) ? [ALL_SCENARIOS] : scenarios > 0 ? [plural(scenarios, 'scenario')] : [];
+  const ofScenarios = unfinished.includes(ALL_SCENARIOS)
+    ? [ALL_SCENARIOS]
+    : scenarios > 0
+      ? [plural(scenarios, 'scenario')]
+      : [];
   const left = [...ofData, ...ofScenarios, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
   if (left.length === 0) return [];
-  const objection = (text: string): TestObjection[] => [{ title: 'the test is complete', text, exitCode: EXIT.inconclusive }];
-  if (endedBy === CALLS_IN_TURN) return objection('Nothing else was tested, since the data goes wrong even with one call at a time.');
-  if (endedBy !== undefined) return objection(`The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`);
+  const objection = (text: string): TestObjection[] => [
+    { title: 'the test is complete', text, exitCode: EXIT.inconclusive },
+  ];
+  if (endedBy === CALLS_IN_TURN) {
+    return objection(
+      'Nothing else was tested, since the data goes wrong even with one call at a time.',
+    );
+  }
+  if (endedBy !== undefined) {
+    return objection(
+      `The lock fails without a fault, so the test ended early. Not tested: ${list(left)}.`,
+    );
+  }
   return objection(
     isOutOfTime
       ? `The time ran out. Still to do: ${list(left)}. ${MORE_TIME}`
@@ -99,32 +123,57 @@ const workLeft = ({
 };
 
 const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']): string => {
-  if (skipped !== undefined) return `The test that delays or fails each request was left out: ${skipped}.`;
+  if (skipped !== undefined) {
+    return `The test that delays or fails each request was left out: ${skipped}.`;
+  }
   if (requests === 0) return 'The test that delays or fails each request did not begin.';
   return `The test tried ${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')} to delay or fail ${plural(requests, 'request')} of the lock.`;
 };
 
 /** A question that the lock has survived by chance would make the pinned test flaky. */
-const pinOf = ({ facts: { required, occasional }, answers, isPart }: TestResults): Pick<TestVerdict, 'pin'> => {
+const pinOf = ({
+  facts: { required, occasional },
+  answers,
+  isPart,
+}: TestResults): Pick<TestVerdict, 'pin'> => {
   const isSteady = ({ outcome, runs }: Row): boolean =>
-    outcome === 'survives' && runs.every(({ status, result }) => status === 'passed' && !occasional.includes(result.scenario));
-  const pinned = answers.filter((row) => isSteady(row) || required.includes(row.id)).map(({ id }) => id);
-  return isPart || pinned.every((id) => required.includes(id)) ? {} : { pin: `--require ${pinned.join(',')}` };
+    outcome === 'survives' &&
+    runs.every(
+      ({ status, result }) => status === 'passed' && !occasional.includes(result.scenario),
+    );
+  const pinned = answers
+    .filter((row) => isSteady(row) || required.includes(row.id))
+    .map(({ id }) => id);
+  return isPart || pinned.every((id) => required.includes(id))
+    ? {}
+    : { pin: `--require ${pinned.join(',')}` };
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
   const find = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result;
   if (!find) return {};
-  const command = shellWords(['npx', 'redlock-chaos', 'run', '--replay', `.redlock-chaos/${basename(find.folder)}`]);
+  const command = shellWords([
+    'npx',
+    'redlock-chaos',
+    'run',
+    '--replay',
+    `.redlock-chaos/${basename(find.folder)}`,
+  ]);
   return { replay: command + addedToReplay(find, facts) };
 };
 
 /** The data survives only in the rows that say so. */
-const survivalInWords = (tested: readonly Answer[], isAll: boolean, { data }: TestFacts): string => {
+const survivalInWords = (
+  tested: readonly Answer[],
+  isAll: boolean,
+  { data }: TestFacts,
+): string => {
   const ofData = tested.filter(({ isOfData }) => isOfData).length;
   const situations = `${isAll ? 'all' : 'the'} ${plural(tested.length, 'tested situation')}`;
   if (ofData === tested.length) return `Your data survives ${situations}`;
-  if (ofData > 0) return `Your data survives ${plural(ofData, 'situation')}, and your lock ${tested.length - ofData} more`;
+  if (ofData > 0) {
+    return `Your data survives ${plural(ofData, 'situation')}, and your lock ${tested.length - ofData} more`;
+  }
   return `Your lock survives ${situations}${data && withoutInvariants(tested).length === 0 ? ', and your invariants held' : ''}`;
 };
 
@@ -138,16 +187,23 @@ const risksInWords = ({ answers, race, runs, facts }: TestResults): string[] => 
   const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
   if (harmed.length > 0) return [`${canHappen} in ${harmed.length} of ${situations}`];
   const survives = survivalInWords(tested, tested.length === rows.length, facts);
-  return [...(tested.length > 0 ? [survives] : []), ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : [])];
+  return [
+    ...(tested.length > 0 ? [survives] : []),
+    ...(risks.length > 0 ? [`${canHappen} in other scenarios`] : []),
+  ];
 };
 
 const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string => {
-  const mistakes = bugs.flatMap((run) => run.mistakes).filter(({ name }) => !ignored.includes(name));
+  const mistakes = bugs
+    .flatMap((run) => run.mistakes)
+    .filter(({ name }) => !ignored.includes(name));
   const unnamed = bugs.filter((run) => run.mistakes.length === 0);
   const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
   if (mistakes.some(isDataBug)) return `Your data can go wrong: the application has ${count}`;
   const ofJobs = bugs.find((run) => run.mistakes.some(isJobBug));
-  if (ofJobs) return `Your jobs can ${harmOf(ofJobs.result).risk}: the application or its queue has ${count}`;
+  if (ofJobs) {
+    return `Your jobs can ${harmOf(ofJobs.result).risk}: the application or its queue has ${count}`;
+  }
   return `Your lock ${exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working'}: it has ${count}`;
 };
 
@@ -155,10 +211,18 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const { runs, answers, facts, isIncomplete, isPart } = results;
   const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
     runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
-  const [bugs, unexplained, slow, unproved] = [failing('bug'), failing('cause-unknown'), failing('too-slow'), failing(undefined)];
+  const [bugs, unexplained, slow, unproved] = [
+    failing('bug'),
+    failing('cause-unknown'),
+    failing('too-slow'),
+    failing(undefined),
+  ];
   const unmet = answers.filter(
     ({ id, outcome, hasOnlyCaveats }) =>
-      facts.required.includes(id) && !hasOnlyCaveats && outcome !== 'survives' && outcome !== 'not-tested',
+      facts.required.includes(id) &&
+      !hasOnlyCaveats &&
+      outcome !== 'survives' &&
+      outcome !== 'not-tested',
   );
   const failures = [
     bugs.length > 0 && bugsInWords(bugs, facts),
@@ -167,12 +231,27 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
     unmet.length > 0 && `Your lock fails --require ${unmet.map(({ id }) => id).join(',')}`,
   ].filter(Boolean);
   if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
-  const ignored = facts.ignored.filter((name) => runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)));
+  const ignored = facts.ignored.filter((name) =>
+    runs.some(({ mistakes }) => mistakes.some((mistake) => mistake.name === name)),
+  );
   const except = ignored.length > 0 ? `, except the ignored ${list(ignored)}` : '';
-  if (exitCode === EXIT.asExpected)
-    return { colour: 'green', parts: [[`No bugs found${isPart ? ' in this part' : ''}${except}`, ...risksInWords(results)].join('. ')] };
-  const gap = isIncomplete ? 'not all runs could be made' : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
-  return { colour: 'yellow', parts: [`No full answer${gap ? `: ${gap}` : ''}. No bugs found so far${except}`] };
+  if (exitCode === EXIT.asExpected) {
+    return {
+      colour: 'green',
+      parts: [
+        [`No bugs found${isPart ? ' in this part' : ''}${except}`, ...risksInWords(results)].join(
+          '. ',
+        ),
+      ],
+    };
+  }
+  const gap = isIncomplete
+    ? 'not all runs could be made'
+    : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
+  return {
+    colour: 'yellow',
+    parts: [`No full answer${gap ? `: ${gap}` : ''}. No bugs found so far${except}`],
+  };
 };
 
 export const testVerdictOf = (results: TestResults): TestVerdict => {
@@ -183,7 +262,11 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     if (run.failureClass) return exitCodeOfFailures([run]);
     return run.result.exitCode === EXIT.infrastructure ? EXIT.infrastructure : EXIT.inconclusive;
   };
-  const codes = [...runs.map(codeOf), ...objections.map(({ exitCode }) => exitCode), ...(isIncomplete ? [EXIT.infrastructure] : [])];
+  const codes = [
+    ...runs.map(codeOf),
+    ...objections.map(({ exitCode }) => exitCode),
+    ...(isIncomplete ? [EXIT.infrastructure] : []),
+  ];
   const exitCode = EXIT_ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
   const pin = exitCode === EXIT.asExpected && pinOf(results);
   return {

@@ -23,14 +23,24 @@ export const drawAnswers = (
   const questionWidth = Math.max(...table.map(({ question }) => question.length));
   const isStacked = style.width < LEAST_WIDTH;
   const indent = ' '.repeat(isStacked ? 5 : 3 + questionWidth + 2);
-  const inWords = (part: AnswerPart): string => (typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`);
+  const inWords = (part: AnswerPart): string =>
+    typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`;
   const rows = table.flatMap((answer) => {
     const { question, label, parts, colour } = answer;
     const paint = colour === 'grey' ? style.bold : style[colour];
-    const [first = '', ...more] = wrap(style.text(`${label}: ${parts.map(inWords).join('')}`), style.width, indent);
+    const [first = '', ...more] = wrap(
+      style.text(`${label}: ${parts.map(inWords).join('')}`),
+      style.width,
+      indent,
+    );
     const start = ` ${paint(signOf(answer, style))} `;
     const text = first.trimStart().replace(label, paint(label));
-    return [...(isStacked ? [start + question, indent + text] : [`${start}${padTo(question, questionWidth)}  ${text}`]), ...more];
+    return [
+      ...(isStacked
+        ? [start + question, indent + text]
+        : [`${start}${padTo(question, questionWidth)}  ${text}`]),
+      ...more,
+    ];
   });
   return [...wrap(style.text(title), style.width, ' ').map(style.bold), ...rows];
 };

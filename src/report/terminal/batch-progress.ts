@@ -1,4 +1,7 @@
-/** The progress of all runs of a command: how many are done, the time left, and what has failed so far. */
+/**
+ * The progress of all runs of a command: how many are done, the time left, and what has failed so
+ * far.
+ */
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { duration, plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
@@ -23,7 +26,10 @@ export interface RunOutcome {
   readonly words: string;
 }
 
-const verdictOf = (result: RunResult): RunOutcome => ({ status: testStatusOf(result), words: verdictWord(result) });
+const verdictOf = (result: RunResult): RunOutcome => ({
+  status: testStatusOf(result),
+  words: verdictWord(result),
+});
 
 type Entry = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
 
@@ -55,7 +61,9 @@ export class BatchProgress implements Disposable {
     return {
       start: (title) => {
         entry.began ??= this.#now();
-        if (this.#entries.size > 1) this.#overall ??= this.#progress.showOverall(() => this.#inWords());
+        if (this.#entries.size > 1) {
+          this.#overall ??= this.#progress.showOverall(() => this.#inWords());
+        }
         return this.#progress.ofRun(title);
       },
       finish: (result) => {
@@ -74,11 +82,18 @@ export class BatchProgress implements Disposable {
     return millis(this.#progress.clock.now());
   }
 
-  /** The run showed that the scenario does not fit the lock. It leaves the count, as it does in the reports. */
+  /**
+   * The run showed that the scenario does not fit the lock. It leaves the count, as it does in the
+   * reports.
+   */
   #skip(entry: Entry, result: RunResult): void {
     this.#entries.delete(entry);
     this.#skipped += 1;
-    if (this.#overall) this.#progress.log(`${shortTitleOf(result)}: skipped, which leaves ${plural(this.#entries.size, 'run')} in all`);
+    if (this.#overall) {
+      this.#progress.log(
+        `${shortTitleOf(result)}: skipped, which leaves ${plural(this.#entries.size, 'run')} in all`,
+      );
+    }
   }
 
   #finish(entry: Entry, result: RunResult): void {
@@ -91,8 +106,13 @@ export class BatchProgress implements Disposable {
     if (status === 'error') this.#unanswered += 1;
     if (!this.#overall) return;
     const outcome = `${words} in ${duration(took)}`;
-    const rest = [...this.#timeLeft(), ...(this.#failed.length > 0 ? [`${this.#failed.length} failed so far`] : [])];
-    this.#progress.log(`[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`);
+    const rest = [
+      ...this.#timeLeft(),
+      ...(this.#failed.length > 0 ? [`${this.#failed.length} failed so far`] : []),
+    ];
+    this.#progress.log(
+      `[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`,
+    );
   }
 
   #count(): string {

@@ -18,7 +18,14 @@ const minute = () => {
   const to = story.now;
   story.exitAndRelease('c1').exitAndRelease('c2');
   for (let second = 0; second < 30; second += 1) story.turn('c3').wait(990);
-  const finding = { check: 'mutual-exclusion', text: '', key: 'lock:orders', contenders: ['c1', 'c2'], lines: [], counts: true } as const;
+  const finding = {
+    check: 'mutual-exclusion',
+    text: '',
+    key: 'lock:orders',
+    contenders: ['c1', 'c2'],
+    lines: [],
+    counts: true,
+  } as const;
   return { timeline: buildTimeline(story.finish()), overlap: { ...finding, from, to } };
 };
 
@@ -32,7 +39,8 @@ it('begins before the first of the two went in, and ends after the overlap', () 
 
 it('draws the overlap wide enough to be read, on the axis of the whole run', () => {
   const { timeline, overlap } = minute();
-  const overlapRow = (lines: readonly string[]) => lines.find((line) => line.startsWith(' overlap')) ?? '';
+  const overlapRow = (lines: readonly string[]) =>
+    lines.find((line) => line.startsWith(' overlap')) ?? '';
   expect(overlapRow(drawTimeline(timeline, STYLE))).toMatch(/ !$/);
   const lines = drawTimeline(closeUp(timeline, overlap), STYLE);
   expect(overlapRow(lines)).toMatch(/ !{4,20}$/);
@@ -43,7 +51,9 @@ it('draws the overlap wide enough to be read, on the axis of the whole run', () 
 it('leaves a timeline as it is where the overlap can be read in it, and one that has no such key', () => {
   const story = new HistoryBuilder({ ttl: 10_000 }).acquireAndEnter('c1').wait(300);
   const from = story.now;
-  const timeline = buildTimeline(story.acquireAndEnter('c2').wait(100).exitAndRelease('c1').exitAndRelease('c2').finish());
+  const timeline = buildTimeline(
+    story.acquireAndEnter('c2').wait(100).exitAndRelease('c1').exitAndRelease('c2').finish(),
+  );
   const { overlap } = minute();
   expect(closeUp(timeline, { ...overlap, from, to: from + nanos(100) })).toBe(timeline);
   expect(closeUp(timeline, { ...overlap, key: 'other' })).toBe(timeline);

@@ -1,4 +1,7 @@
-/** Cuts a long timeline to the part that explains an overlap: from the first holder's entry until shortly after the overlap. */
+/**
+ * Cuts a long timeline to the part that explains an overlap: from the first holder's entry until
+ * shortly after the overlap.
+ */
 
 import { nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
@@ -21,20 +24,30 @@ const LEAST_ZOOM = 2;
 export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Finding): Timeline => {
   const lanes = timeline.keys.find((each) => each.key === key)?.lanes;
   const all = timeline.to - timeline.from;
-  if (!lanes || from === undefined || to === undefined || to - from >= READABLE * all) return timeline;
+  if (!lanes || from === undefined || to === undefined || to - from >= READABLE * all) {
+    return timeline;
+  }
   const start = firstEntry(
     lanes.filter(({ contender }) => contenders.includes(contender)),
     from,
   );
   const margin = Math.max(LEAST_MARGIN, MARGIN * (to - start));
-  const shown = { from: Math.max(timeline.from, start - margin), to: Math.min(timeline.to, to + margin) };
+  const shown = {
+    from: Math.max(timeline.from, start - margin),
+    to: Math.min(timeline.to, to + margin),
+  };
   if (shown.to <= shown.from || (shown.to - shown.from) * LEAST_ZOOM > all) return timeline;
   return partOf(timeline, shown);
 };
 
 /** When the earliest of these holds began. `then`: the start of the overlap. */
 const firstEntry = (lanes: readonly TimelineLane[], then: number): number =>
-  Math.min(then, ...lanes.flatMap(({ segments }) => segments.findLast(({ opens, from }) => opens && from <= then)?.from ?? []));
+  Math.min(
+    then,
+    ...lanes.flatMap(
+      ({ segments }) => segments.findLast(({ opens, from }) => opens && from <= then)?.from ?? [],
+    ),
+  );
 
 const partOf = (timeline: Timeline, shown: DrawnSpan): Timeline => {
   const within = <Part extends DrawnSpan>(parts: readonly Part[]): Part[] =>

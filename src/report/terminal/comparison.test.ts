@@ -4,16 +4,28 @@ import { result } from '../result.fixture.ts';
 import { renderConclusion } from './conclusion.ts';
 
 const compare = (first: string, second: string, width: number): string => {
-  const safe = (scenario: string, lock: string) => result({ scenario, lock, verdict: 'holds', expected: 'holds' });
+  const safe = (scenario: string, lock: string) =>
+    result({ scenario, lock, verdict: 'holds', expected: 'holds' });
   const runs = [
     safe('baseline', first),
     safe('baseline', second),
     safe('late-release', first),
     { ...breachedRun('late-release', FOREIGN_DELETE), lock: second },
-    result({ scenario: 'failover', lock: second, expected: 'holds', asExpected: false, exitCode: 1, mistakes: [] }),
+    result({
+      scenario: 'failover',
+      lock: second,
+      expected: 'holds',
+      asExpected: false,
+      exitCode: 1,
+      mistakes: [],
+    }),
   ];
   const skipped = [{ scenario: 'fenced-holder', lock: first, reason: 'it has no fencing token' }];
-  return renderConclusion({ runs, skipped }, {}, { width, color: false, unicode: true, docs: 'docs' });
+  return renderConclusion(
+    { runs, skipped },
+    {},
+    { width, color: false, unicode: true, docs: 'docs' },
+  );
 };
 
 it('gives each custom lock a column, and names its bugs', () => {
@@ -48,7 +60,11 @@ it('gives each custom lock a column, and names its bugs', () => {
 });
 
 it('numbers the locks if their names do not fit', () => {
-  const text = compare('candidates/with-a-script/lock.mjs', 'candidates/with-plain-del/lock.mjs', 70);
+  const text = compare(
+    'candidates/with-a-script/lock.mjs',
+    'candidates/with-plain-del/lock.mjs',
+    70,
+  );
   expect(text).toMatch(/scenario +\(1\) +\(2\)\n/);
   expect(text).toContain('(2) candidates/with-plain-del/lock.mjs\n   Bug:');
 });

@@ -1,4 +1,7 @@
-/** Several custom locks side by side: a row for each scenario, a column for each lock, and each lock's mistakes below. */
+/**
+ * Several custom locks side by side: a row for each scenario, a column for each lock, and each
+ * lock's mistakes below.
+ */
 import { grouped } from '../../model/grouped.ts';
 import { hitsLimit } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
@@ -10,14 +13,21 @@ import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const GAP = '  ';
-const KINDS = { bug: 'Bug', precaution: 'Missing precaution', 'cause-unknown': 'Failed, cause unknown' } as const;
+const KINDS = {
+  bug: 'Bug',
+  precaution: 'Missing precaution',
+  'cause-unknown': 'Failed, cause unknown',
+} as const;
 
 interface Cell {
   readonly text: string;
   readonly paint: (text: string) => string;
 }
 
-export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' | 'skipped'>, options: TerminalOptions): string => {
+export const renderComparison = (
+  { runs: results, skipped }: Pick<Runs, 'runs' | 'skipped'>,
+  options: TerminalOptions,
+): string => {
   const style = styleOf(options);
   const runs = results.map(scoredRun);
   const pairs = [...results, ...skipped];
@@ -26,7 +36,10 @@ export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' |
   const cellOf = (scenario: string, lock: string): Cell => {
     const run = runsOf(lock).find(({ result }) => result.scenario === scenario);
     if (run) return { text: run.word, paint: style[run.colour] };
-    return { text: skipped.some((one) => one.scenario === scenario && one.lock === lock) ? 'skipped' : '-', paint: style.dim };
+    return {
+      text: skipped.some((one) => one.scenario === scenario && one.lock === lock) ? 'skipped' : '-',
+      paint: style.dim,
+    };
   };
   const rowsUnder = (headings: readonly string[]): Cell[][] => [
     ['scenario', ...headings].map((text) => ({ text: style.text(text), paint: style.dim })),
@@ -36,8 +49,11 @@ export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' |
     ]),
   ];
   // Paths often differ only at one end, so a table that is too wide numbers its locks.
-  const isNumbered = widthsOf(rowsUnder(locks)).reduce((sum, width) => sum + width + GAP.length, 1) > style.width;
-  const table = drawTable(rowsUnder(isNumbered ? locks.map((_, index) => `(${index + 1})`) : locks));
+  const isNumbered =
+    widthsOf(rowsUnder(locks)).reduce((sum, width) => sum + width + GAP.length, 1) > style.width;
+  const table = drawTable(
+    rowsUnder(isNumbered ? locks.map((_, index) => `(${index + 1})`) : locks),
+  );
   const sections = [
     [` ${style.bold('COMPARISON')}`, ...table],
     ...locks.map((lock, index) => [
@@ -51,26 +67,42 @@ export const renderComparison = ({ runs: results, skipped }: Pick<Runs, 'runs' |
 };
 
 const widthsOf = (rows: readonly (readonly Cell[])[]): number[] =>
-  (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => widthOf(row[column]?.text ?? ''))));
+  (rows[0] ?? []).map((_, column) =>
+    Math.max(...rows.map((row) => widthOf(row[column]?.text ?? ''))),
+  );
 
 const drawTable = (rows: readonly (readonly Cell[])[]): string[] => {
   const widths = widthsOf(rows);
-  const padded = (text: string, column: number) => (column === widths.length - 1 ? text : padTo(text, widths[column] ?? 0));
-  return rows.map((row) => `   ${row.map(({ text, paint }, column) => paint(padded(text, column))).join(GAP)}`);
+  const padded = (text: string, column: number) =>
+    column === widths.length - 1 ? text : padTo(text, widths[column] ?? 0);
+  return rows.map(
+    (row) => `   ${row.map(({ text, paint }, column) => paint(padded(text, column))).join(GAP)}`,
+  );
 };
 
 const openLines = (runs: readonly ScoredRun[], style: Style): string[] => {
-  const open = answersOf({ runs, skipped: [], isIncomplete: false }).answers.filter(({ outcome }) => outcome === 'not-tested');
-  return open.length === 0 ? [] : wrap(`Not tested: ${open.map(({ question }) => question).join('; ')}.`, style.width, '   ');
+  const open = answersOf({ runs, skipped: [], isIncomplete: false }).answers.filter(
+    ({ outcome }) => outcome === 'not-tested',
+  );
+  return open.length === 0
+    ? []
+    : wrap(`Not tested: ${open.map(({ question }) => question).join('; ')}.`, style.width, '   ');
 };
 
 const mistakeLines = (runs: readonly ScoredRun[], style: Style): string[] => {
   const mistakes = entriesByMistake(runs).flatMap(({ mistake }) => mistake ?? []);
   const lines = mistakes.map(
-    ({ kind, title, shownBy }) => `${KINDS[kind]}: ${title.replace(/\.$/, '')} (${scenariosOf(shownBy).join(', ')}).`,
+    ({ kind, title, shownBy }) =>
+      `${KINDS[kind]}: ${title.replace(/\.$/, '')} (${scenariosOf(shownBy).join(', ')}).`,
   );
-  const none = runs.length === 0 ? 'No scenario was run.' : 'These runs name no bug and no missing precaution.';
+  const none =
+    runs.length === 0
+      ? 'No scenario was run.'
+      : 'These runs name no bug and no missing precaution.';
   const limits = scenariosOf(runs.filter(({ result }) => hitsLimit(result)));
-  const limitLines = limits.length > 0 ? [`Limits of every lock on its servers: ${limits.join(', ')}.`] : [];
-  return [...(lines.length > 0 ? lines : [none]), ...limitLines].flatMap((line) => wrap(style.text(line), style.width, '   '));
+  const limitLines =
+    limits.length > 0 ? [`Limits of every lock on its servers: ${limits.join(', ')}.`] : [];
+  return [...(lines.length > 0 ? lines : [none]), ...limitLines].flatMap((line) =>
+    wrap(style.text(line), style.width, '   '),
+  );
 };

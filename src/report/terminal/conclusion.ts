@@ -1,4 +1,7 @@
-/** The end of a command with several runs: the scorecard of a custom lock, a comparison of several, or else a table with a headline. */
+/**
+ * The end of a command with several runs: the scorecard of a custom lock, a comparison of several,
+ * or else a table with a headline.
+ */
 
 import { isCustomLock } from '../outcome/limits.ts';
 import { byScenarioAndLock } from '../outcome/trials.ts';
@@ -13,23 +16,49 @@ import { headlineLines, renderScorecard, type ScorecardOptions } from './scoreca
 import { renderSummary } from './summary.ts';
 import { renderTestAnswer } from './test-answer.ts';
 
-const paragraph = (lines: readonly string[]): string => (lines.length === 0 ? '' : `${lines.join('\n')}\n\n`);
+const paragraph = (lines: readonly string[]): string =>
+  lines.length === 0 ? '' : `${lines.join('\n')}\n\n`;
 
 /** The report of a single run says it all, except how little one run shows. */
-export const renderConclusion = (made: Omit<Runs, 'version'>, scorecardOptions: ScorecardOptions, options: TerminalOptions): string => {
+export const renderConclusion = (
+  made: Omit<Runs, 'version'>,
+  scorecardOptions: ScorecardOptions,
+  options: TerminalOptions,
+): string => {
   const { runs, skipped, isRepeat } = made;
   const card = scorecardOf(made);
   const style = styleOf(options);
   const crash = renderFirstCrash(runs, style);
-  if (card.test && !scorecardOptions.verbose) return crash + renderTestAnswer(card, card.test, made.test?.ignored ?? [], style);
-  if (card.test) return crash + renderScorecard(card, { ...scorecardOptions, occasional: new Set(made.test?.occasional) }, options);
+  if (card.test && !scorecardOptions.verbose) {
+    return crash + renderTestAnswer(card, card.test, made.test?.ignored ?? [], style);
+  }
+  if (card.test) {
+    return (
+      crash +
+      renderScorecard(
+        card,
+        { ...scorecardOptions, occasional: new Set(made.test?.occasional) },
+        options,
+      )
+    );
+  }
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
   if (runs.length + skipped.length <= 1) return isRepeat && runs.length > 0 ? headline : scope;
   const hasTrials = byScenarioAndLock(runs).size < runs.length;
   // A scorecard cannot show how often a repeated run failed.
-  if (card.lock?.isCustom && !hasTrials)
-    return crash + renderScorecard(card, { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial }, options);
-  if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) return `${renderComparison(made, options)}${headline}`;
+  if (card.lock?.isCustom && !hasTrials) {
+    return (
+      crash +
+      renderScorecard(
+        card,
+        { ...scorecardOptions, isPartial: isRepeat ?? scorecardOptions.isPartial },
+        options,
+      )
+    );
+  }
+  if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) {
+    return `${renderComparison(made, options)}${headline}`;
+  }
   return `${renderSummary(runs, skipped, options)}${paragraph(drawAnswers(card.table, style))}${headline}`;
 };

@@ -1,4 +1,7 @@
-/** Draws the list of checks, one aligned line each. Below a failed or undecided check stand its first findings. */
+/**
+ * Draws the list of checks, one aligned line each. Below a failed or undecided check stand its
+ * first findings.
+ */
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { padTo, widthOf } from '../text/columns.ts';
@@ -9,9 +12,14 @@ const FINDINGS_SHOWN = 3;
 const INDENT = '     ';
 
 /** The check had nothing to judge. Only `--verbose` shows it. */
-const hasNothingToShow = ({ verdict, findings }: CheckResult): boolean => verdict === 'info' && findings.length === 0;
+const hasNothingToShow = ({ verdict, findings }: CheckResult): boolean =>
+  verdict === 'info' && findings.length === 0;
 
-export const drawChecks = (checks: readonly CheckResult[], style: Style, { verbose = false } = {}): string[] => {
+export const drawChecks = (
+  checks: readonly CheckResult[],
+  style: Style,
+  { verbose = false } = {},
+): string[] => {
   const shown = checks.filter((check) => verbose || !hasNothingToShow(check));
   return shown.length === 0 ? [] : drawRows(shown, style);
 };
@@ -23,8 +31,13 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     what: style.text(check.measured.what),
     value: style.text(check.measured.value),
   }));
-  const widest = (of: (row: (typeof rows)[number]) => string): number => Math.max(...rows.map((row) => widthOf(of(row))));
-  const [nameWidth, whatWidth, valueWidth] = [widest(({ name }) => name), widest(({ what }) => what), widest(({ value }) => value)];
+  const widest = (of: (row: (typeof rows)[number]) => string): number =>
+    Math.max(...rows.map((row) => widthOf(of(row))));
+  const [nameWidth, whatWidth, valueWidth] = [
+    widest(({ name }) => name),
+    widest(({ what }) => what),
+    widest(({ value }) => value),
+  ];
   const margin = 3 + nameWidth + 2;
   const fits = margin + whatWidth + 2 + valueWidth <= style.width;
   return rows.flatMap(({ check, name, what, value }) => {
@@ -57,13 +70,16 @@ const findingLines = ({ verdict, findings: all }: CheckResult, style: Style): st
   if (verdict === 'pass' || verdict === 'info') return [];
   const more = all.length - FINDINGS_SHOWN;
   return [
-    ...all.slice(0, FINDINGS_SHOWN).flatMap((finding) => wrap(style.text(findingInWords(finding)), style.width, INDENT)),
+    ...all
+      .slice(0, FINDINGS_SHOWN)
+      .flatMap((finding) => wrap(style.text(findingInWords(finding)), style.width, INDENT)),
     ...(more > 0 ? [`${INDENT}and ${plural(more, 'more finding')} in result.json`] : []),
   ];
 };
 
 const findingInWords = ({ text, why, lines }: Finding): string => {
   const doubt = why === undefined ? '' : ` It does not count: ${why}.`;
-  const where = lines.length > 0 ? ` (${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')})` : '';
+  const where =
+    lines.length > 0 ? ` (${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')})` : '';
   return `${text}${doubt}${where}`;
 };

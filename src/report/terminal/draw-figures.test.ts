@@ -4,20 +4,32 @@ import { check } from '../result.fixture.ts';
 import { styleOf } from '../text/style.ts';
 import { drawFigures } from './draw-figures.ts';
 
-const waits = (max: number) => ({ waits: 1, p50Millis: 5, p95Millis: 90, p99Millis: max, maxMillis: max });
+const waits = (max: number) => ({
+  waits: 1,
+  p50Millis: 5,
+  p95Millis: 90,
+  p99Millis: max,
+  maxMillis: max,
+});
 const checks = (contenders: number): CheckResult[] => [
   {
     ...check('thresholds', 'info', '', ''),
     values: { successPercent: 24.2, grantsPerSecond: 2.1 },
-    by: Object.fromEntries(Array.from({ length: contenders }, (_, index) => [`c${index + 1}`, waits(1_600)])),
+    by: Object.fromEntries(
+      Array.from({ length: contenders }, (_, index) => [`c${index + 1}`, waits(1_600)]),
+    ),
   },
   {
     ...check('liveness', 'pass', '', ''),
     values: { longestWithoutGrantMillis: 2_700 },
-    by: { cut: { firstGrantAfterHealingMillis: 105 }, kill: { firstGrantAfterHealingMillis: null } },
+    by: {
+      cut: { firstGrantAfterHealingMillis: 105 },
+      kill: { firstGrantAfterHealingMillis: null },
+    },
   },
 ];
-const draw = (all: readonly CheckResult[]) => drawFigures(all, styleOf({ width: 100, color: false, unicode: true }));
+const draw = (all: readonly CheckResult[]) =>
+  drawFigures(all, styleOf({ width: 100, color: false, unicode: true }));
 
 describe('figures', () => {
   it('tell waits by contender, grants, and the time from each healing', () => {

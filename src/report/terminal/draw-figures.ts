@@ -1,4 +1,7 @@
-/** The report's figures: how long each contender waited, how often the lock was granted, and how soon again after each healing. */
+/**
+ * The report's figures: how long each contender waited, how often the lock was granted, and how
+ * soon again after each healing.
+ */
 
 import type { CheckName } from '../../model/failures.ts';
 import { duration, plural } from '../../model/phrases.ts';
@@ -13,27 +16,38 @@ const LONGEST_NAME = 24;
 type Value = number | string | null | undefined;
 
 export const drawFigures = (checks: readonly CheckResult[], style: Style): string[] => {
-  const of = (name: CheckName): Partial<CheckResult> => checks.find((check) => check.name === name) ?? {};
+  const of = (name: CheckName): Partial<CheckResult> =>
+    checks.find((check) => check.name === name) ?? {};
   const { by: waits = {}, values: attempts = {} } = of('thresholds');
   const { by: healings = {}, values: grants = {} } = of('liveness');
-  const waited = Object.entries(waits).toSorted(([one], [other]) => one.localeCompare(other, 'en', { numeric: true }));
+  const waited = Object.entries(waits).toSorted(([one], [other]) =>
+    one.localeCompare(other, 'en', { numeric: true }),
+  );
   if (waited.length === 0) return [];
   const hidden = waited.length - CONTENDERS_SHOWN;
   const healed = Object.entries(healings).map(
-    ([step, { firstGrantAfterHealingMillis: took }]) => `${took == null ? 'never' : time(took)} after ${step} was healed`,
+    ([step, { firstGrantAfterHealingMillis: took }]) =>
+      `${took == null ? 'never' : time(took)} after ${step} was healed`,
   );
   const rows = [
-    ...waited.slice(0, CONTENDERS_SHOWN).map(([contender, { p50Millis, p95Millis, p99Millis, maxMillis }]) => ({
-      name: `${contender} waited`,
-      value: `p50 ${time(p50Millis)}, p95 ${time(p95Millis)}, p99 ${time(p99Millis)}, max ${time(maxMillis)}`,
-    })),
-    ...(hidden > 0 ? [{ name: '', value: `and ${plural(hidden, 'more contender')}: see --json` }] : []),
+    ...waited
+      .slice(0, CONTENDERS_SHOWN)
+      .map(([contender, { p50Millis, p95Millis, p99Millis, maxMillis }]) => ({
+        name: `${contender} waited`,
+        value: `p50 ${time(p50Millis)}, p95 ${time(p95Millis)}, p99 ${time(p99Millis)}, max ${time(maxMillis)}`,
+      })),
+    ...(hidden > 0
+      ? [{ name: '', value: `and ${plural(hidden, 'more contender')}: see --json` }]
+      : []),
     {
       name: 'granted',
       value: `${attempts['successPercent']} % of attempts; after the first, ${attempts['grantsPerSecond'] ?? 0} a second; at most ${time(grants['longestWithoutGrantMillis'])} without a grant`,
     },
     ...(healed.length > 0 ? [{ name: 'next grant', value: healed.join(', ') }] : []),
-  ].map(({ name, value }) => ({ name: cutTo(style.text(name), LONGEST_NAME), value: style.text(value) }));
+  ].map(({ name, value }) => ({
+    name: cutTo(style.text(name), LONGEST_NAME),
+    value: style.text(value),
+  }));
   const margin = 3 + Math.max(...rows.map(({ name }) => widthOf(name))) + 2;
   return rows.flatMap(({ name, value }) =>
     wrap(value, style.width, ' '.repeat(margin)).map((line, index) =>

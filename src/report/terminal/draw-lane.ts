@@ -5,8 +5,18 @@ import type { TimelineLane } from '../timeline/timeline.ts';
 import { TerminalRow } from './row.ts';
 import type { Scale } from './scale.ts';
 
-const SEGMENT_MARKS: Readonly<Record<SegmentKind, string>> = { waiting: '.', holding: '=', 'past-lease': '~', indeterminate: '?' };
-const PAUSE_MARKS: Readonly<Record<ContenderPause, string>> = { gate: ':', kept: ':', stopped: 'z', blocked: '#' };
+const SEGMENT_MARKS: Readonly<Record<SegmentKind, string>> = {
+  waiting: '.',
+  holding: '=',
+  'past-lease': '~',
+  indeterminate: '?',
+};
+const PAUSE_MARKS: Readonly<Record<ContenderPause, string>> = {
+  gate: ':',
+  kept: ':',
+  stopped: 'z',
+  blocked: '#',
+};
 /** The order of drawing: later marks cover earlier ones. */
 const LAYERS: readonly SegmentKind[] = ['waiting', 'indeterminate', 'holding', 'past-lease'];
 
@@ -28,10 +38,14 @@ export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): stri
       if (opens) row.write(start, isBrief(segment, scale) ? '|' : '[');
     }
     if (layer === 'waiting') {
-      for (const { kind, from, to } of pauses) if (kind === 'gate') row.fill(scale.at(from), scale.at(to), PAUSE_MARKS.gate);
+      for (const { kind, from, to } of pauses) {
+        if (kind === 'gate') row.fill(scale.at(from), scale.at(to), PAUSE_MARKS.gate);
+      }
     }
   }
-  for (const { kind, from, to } of pauses) if (kind !== 'gate') below.fill(scale.at(from), scale.at(to), PAUSE_MARKS[kind]);
+  for (const { kind, from, to } of pauses) {
+    if (kind !== 'gate') below.fill(scale.at(from), scale.at(to), PAUSE_MARKS[kind]);
+  }
   return [row.toString(), below.toString()].filter((text, index) => index === 0 || text !== '');
 };
 
@@ -46,6 +60,8 @@ const PAUSE_LEGEND: Readonly<Record<ContenderPause, string>> = {
 /** Explains the usual marks, and the rarer ones that occur. */
 export const legendOf = (lanes: readonly TimelineLane[], scale: Scale): string[] => [
   ...LEGEND,
-  ...(lanes.some(({ segments }) => segments.some((segment) => isBrief(segment, scale))) ? ['| holding briefly'] : []),
+  ...(lanes.some(({ segments }) => segments.some((segment) => isBrief(segment, scale)))
+    ? ['| holding briefly']
+    : []),
   ...new Set(lanes.flatMap(({ pauses }) => pauses.map(({ kind }) => PAUSE_LEGEND[kind]))),
 ];

@@ -1,4 +1,6 @@
-/** Draws the nemesis' lane: each mark with its label, on as few rows as possible without collisions. */
+/**
+ * Draws the nemesis' lane: each mark with its label, on as few rows as possible without collisions.
+ */
 import { cutTo, widthOf } from '../text/columns.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
 import { TerminalRow } from './row.ts';
@@ -9,9 +11,15 @@ interface PlacedText {
   readonly text: string;
 }
 
-export const drawNemesis = (marks: readonly NemesisMark[], scale: Scale, safe: (text: string) => string): string[] => {
+export const drawNemesis = (
+  marks: readonly NemesisMark[],
+  scale: Scale,
+  safe: (text: string) => string,
+): string[] => {
   const rows: TerminalRow[] = [];
-  for (const { start, text } of marks.flatMap((mark) => place(mark, cutTo(safe(mark.label), scale.room - 2), scale))) {
+  for (const { start, text } of marks.flatMap((mark) =>
+    place(mark, cutTo(safe(mark.label), scale.room - 2), scale),
+  )) {
     const end = start + widthOf(text) - 1;
     let row = rows.find((candidate) => candidate.free(start - 1, end + 1));
     if (!row) {

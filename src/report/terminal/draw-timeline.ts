@@ -1,4 +1,6 @@
-/** Draws a timeline in characters: one row for each contender, then the faults, then the overlaps. */
+/**
+ * Draws a timeline in characters: one row for each contender, then the faults, then the overlaps.
+ */
 import { duration, keyInProse, plural } from '../../model/phrases.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
@@ -14,15 +16,23 @@ const KEYS_SHOWN = 4;
 const LONGEST_NAME = 20;
 
 export const drawTimeline = (timeline: Timeline, style: Style): string[] => {
-  const keys = timeline.keys.toSorted((one, other) => Number(other.overlaps.length > 0) - Number(one.overlaps.length > 0));
+  const keys = timeline.keys.toSorted(
+    (one, other) => Number(other.overlaps.length > 0) - Number(one.overlaps.length > 0),
+  );
   const shown = keys.slice(0, KEYS_SHOWN).map((key) => ({ ...key, lanes: inOrder(key) }));
   const drawn = shown.flatMap(({ lanes }) => lanes.slice(0, LANES_SHOWN));
-  const margin = Math.max(...['overlap', ...drawn.map(({ contender }) => nameOf(contender, style))].map(widthOf)) + 2;
+  const margin =
+    Math.max(
+      ...['overlap', ...drawn.map(({ contender }) => nameOf(contender, style))].map(widthOf),
+    ) + 2;
   const scale = scaleOf(timeline.from, timeline.to, style.width - margin - 1, timeline.zero);
   const legend = wrapItems(legendOf(drawn, scale), scale.room);
   const hidden = keys.length - shown.length;
   return [
-    ...shown.flatMap((key, index) => [...(index > 0 ? [''] : []), ...drawKey(key, timeline, { scale, margin, style })]),
+    ...shown.flatMap((key, index) => [
+      ...(index > 0 ? [''] : []),
+      ...drawKey(key, timeline, { scale, margin, style }),
+    ]),
     ...(hidden > 0 ? [label('', `and ${plural(hidden, 'more key')}`, margin)] : []),
     ...legend.map((row) => label('', style.dim(row), margin)),
   ];
@@ -34,7 +44,11 @@ interface Canvas {
   readonly style: Style;
 }
 
-const drawKey = ({ key, lanes, overlaps }: KeyTimeline, { nemesis }: Timeline, { scale, margin, style }: Canvas): string[] => {
+const drawKey = (
+  { key, lanes, overlaps }: KeyTimeline,
+  { nemesis }: Timeline,
+  { scale, margin, style }: Canvas,
+): string[] => {
   const rows = (name: string, cells: readonly string[], paint = (text: string) => text): string[] =>
     cells.map((row, index) => label(index === 0 ? name : '', paint(row), margin));
   return [
@@ -42,10 +56,14 @@ const drawKey = ({ key, lanes, overlaps }: KeyTimeline, { nemesis }: Timeline, {
     ...rows('', axisRows(scale), style.dim),
     ...lanes
       .slice(0, LANES_SHOWN)
-      .flatMap((lane) => rows(nameOf(lane.contender, style), drawLane(lane, scale), (row) => paintLane(row, style))),
+      .flatMap((lane) =>
+        rows(nameOf(lane.contender, style), drawLane(lane, scale), (row) => paintLane(row, style)),
+      ),
     ...wrap(hiddenLanes(lanes, overlaps), style.width, ' '.repeat(margin + 1)),
     ...rows('faults', drawNemesis(nemesis, scale, style.text)),
-    ...(overlaps.length > 0 ? rows('overlap', [drawOverlaps(overlaps, scale)], (row) => row.replace(/!+/g, style.red)) : []),
+    ...(overlaps.length > 0
+      ? rows('overlap', [drawOverlaps(overlaps, scale)], (row) => row.replace(/!+/g, style.red))
+      : []),
   ];
 };
 
@@ -56,35 +74,49 @@ const title = (key: string, { scale, margin, style }: Canvas): string => {
   return ` ${style.bold('TIMELINE')}  ${name}${' '.repeat(gap)}${style.dim(note)}`;
 };
 
-const nameOf = (contender: string, style: Style): string => cutTo(style.text(contender), LONGEST_NAME);
+const nameOf = (contender: string, style: Style): string =>
+  cutTo(style.text(contender), LONGEST_NAME);
 
-const label = (name: string, row: string, margin: number): string => ` ${padTo(name, margin)}${row}`.trimEnd();
+const label = (name: string, row: string, margin: number): string =>
+  ` ${padTo(name, margin)}${row}`.trimEnd();
 
-const paintLane = (row: string, style: Style): string => row.replace(/[.:z#]+/g, style.dim).replace(/[~?]+/g, style.yellow);
+const paintLane = (row: string, style: Style): string =>
+  row.replace(/[.:z#]+/g, style.dim).replace(/[~?]+/g, style.yellow);
 
 /** If there are too many contenders to draw, those in an overlap come first. */
 const inOrder = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLane[] => {
   if (lanes.length <= LANES_SHOWN) return lanes;
   const involved = involvedIn(overlaps);
-  return lanes.toSorted((one, other) => Number(involved.has(other.contender)) - Number(involved.has(one.contender)));
+  return lanes.toSorted(
+    (one, other) => Number(involved.has(other.contender)) - Number(involved.has(one.contender)),
+  );
 };
 
-const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> => new Set(overlaps.flatMap(({ contenders }) => contenders));
+const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> =>
+  new Set(overlaps.flatMap(({ contenders }) => contenders));
 
 const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['overlaps']): string => {
   const hidden = lanes.slice(LANES_SHOWN);
   if (hidden.length === 0) return '';
   const involved = involvedIn(overlaps);
   const missed = hidden.filter(({ contender }) => involved.has(contender)).length;
-  const which = involved.size === 0 ? '' : missed === 0 ? ', none of them in an overlap' : `, ${missed} of them in an overlap`;
+  const which =
+    involved.size === 0
+      ? ''
+      : missed === 0
+        ? ', none of them in an overlap'
+        : `, ${missed} of them in an overlap`;
   return `and ${plural(hidden.length, 'more contender')}${which}`;
 };
 
 /** `!`: two were certainly inside. `?`: one of them may have been dead. */
 const drawOverlaps = (overlaps: KeyTimeline['overlaps'], scale: Scale): string => {
   const row = new TerminalRow(scale.columns);
-  for (const mark of ['?', '!'])
-    for (const { from, to, certain } of overlaps) if (certain === (mark === '!')) row.fill(scale.at(from), scale.at(to), mark);
+  for (const mark of ['?', '!']) {
+    for (const { from, to, certain } of overlaps) {
+      if (certain === (mark === '!')) row.fill(scale.at(from), scale.at(to), mark);
+    }
+  }
   return row.toString();
 };
 
@@ -93,8 +125,11 @@ const wrapItems = (items: readonly string[], width: number): string[] => {
   const lines: string[] = [];
   for (const item of items) {
     const last = lines.at(-1);
-    if (last !== undefined && last.length + 3 + item.length <= width) lines[lines.length - 1] = `${last}   ${item}`;
-    else lines.push(item);
+    if (last !== undefined && last.length + 3 + item.length <= width) {
+      lines[lines.length - 1] = `${last}   ${item}`;
+    } else {
+      lines.push(item);
+    }
   }
   return lines;
 };

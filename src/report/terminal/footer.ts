@@ -1,18 +1,27 @@
 /** The last lines of a report: the verdict, whether it was expected, and where the history is. */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { colonBefore, colourOf, VERDICT_COLOURS, type VerdictWord, verdictInWords } from '../outcome/verdict-in-words.ts';
+import {
+  colonBefore,
+  colourOf,
+  VERDICT_COLOURS,
+  type VerdictWord,
+  verdictInWords,
+} from '../outcome/verdict-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const MARGIN = ' '.repeat(12);
 
-export const paintVerdict = (word: VerdictWord, style: Style, text: string = word): string => style[VERDICT_COLOURS[word]](text);
+export const paintVerdict = (word: VerdictWord, style: Style, text: string = word): string =>
+  style[VERDICT_COLOURS[word]](text);
 
 /** `history`: the file's path, as it can be typed. */
 export const drawFooter = (result: RunResult, style: Style, history: string): string[] => [
-  ...(result.failure === undefined ? [] : wrap(`Failed: ${style.text(result.failure)}`, style.width, '   ')),
+  ...(result.failure === undefined
+    ? []
+    : wrap(`Failed: ${style.text(result.failure)}`, style.width, '   ')),
   ...(result.lastLines ?? []).map((line) => `     ${style.text(line)}`),
   ...drawVerdict(result, style),
   ...historyLines(result, style, history),
@@ -29,9 +38,13 @@ export const drawVerdict = (result: RunResult, style: Style): string[] => {
   return width <= style.width ? [start + gap + rest] : [start, ...wrap(rest, style.width, MARGIN)];
 };
 
-/** The path is never wrapped, so that it can be copied. This line may be wider than the terminal. */
+/**
+ * The path is never wrapped, so that it can be copied. This line may be wider than the terminal.
+ */
 const historyLines = ({ events }: RunResult, style: Style, history: string): string[] => {
   const path = `   History  ${style.text(history)}`;
   const count = plural(events, 'line');
-  return widthOf(path) + 3 + count.length <= style.width ? [`${path}   ${style.dim(count)}`] : [path, MARGIN + style.dim(count)];
+  return widthOf(path) + 3 + count.length <= style.width
+    ? [`${path}   ${style.dim(count)}`]
+    : [path, MARGIN + style.dim(count)];
 };

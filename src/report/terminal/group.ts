@@ -9,14 +9,23 @@ import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 import { drawMistake } from './mistake.ts';
 
-/** A mistake of the lock itself is not down to chance, and a run without an answer shows nothing. */
-export const isByChance = ({ result: { scenario, verdict, mistakes = [] } }: ScoredRun, occasional: ReadonlySet<string>): boolean =>
-  occasional.has(scenario) && mistakes.length === 0 && (verdict === 'holds' || verdict === 'violated');
+/**
+ * A mistake of the lock itself is not down to chance, and a run without an answer shows nothing.
+ */
+export const isByChance = (
+  { result: { scenario, verdict, mistakes = [] } }: ScoredRun,
+  occasional: ReadonlySet<string>,
+): boolean =>
+  occasional.has(scenario) &&
+  mistakes.length === 0 &&
+  (verdict === 'holds' || verdict === 'violated');
 
 const meaningLines = ({ meaning }: Group, style: Style): string[] =>
   meaning === undefined ? [] : wrap(meaning, style.width, '   ').map(style.dim);
 
-const SIGNS = { failed: 'fail', error: 'unsure', passed: 'pass' } as const satisfies Readonly<Record<TestStatus, keyof Style>>;
+const SIGNS = { failed: 'fail', error: 'unsure', passed: 'pass' } as const satisfies Readonly<
+  Record<TestStatus, keyof Style>
+>;
 
 interface GroupOptions {
   /** The scenarios that a correct lock of this kind fails only in some runs. */
@@ -32,23 +41,45 @@ export const drawGroup = (
   style: Style,
 ): string[] => {
   const { title, entries, runs } = group;
-  const widest = (text: (run: ScoredRun) => string): number => runs.reduce((width, run) => Math.max(width, widthOf(text(run))), 0);
-  const [scenarioWidth, wordWidth] = [widest(({ result }) => style.text(result.scenario)), widest(({ label }) => label)];
+  const widest = (text: (run: ScoredRun) => string): number =>
+    runs.reduce((width, run) => Math.max(width, widthOf(text(run))), 0);
+  const [scenarioWidth, wordWidth] = [
+    widest(({ result }) => style.text(result.scenario)),
+    widest(({ label }) => label),
+  ];
   const row = (run: ScoredRun, sign: string): string[] => {
     const { result, label, colour } = run;
-    const why = isByChance(run, occasional) ? `${run.why} A lock of this kind fails here only in some runs.` : run.why;
-    const [first = '', ...more] = wrap(style.text(why), style.width, ' '.repeat(3 + scenarioWidth + 2 + wordWidth + 2));
+    const why = isByChance(run, occasional)
+      ? `${run.why} A lock of this kind fails here only in some runs.`
+      : run.why;
+    const [first = '', ...more] = wrap(
+      style.text(why),
+      style.width,
+      ' '.repeat(3 + scenarioWidth + 2 + wordWidth + 2),
+    );
     const columns = `${padTo(style.text(result.scenario), scenarioWidth)}  ${style[colour](padTo(label, wordWidth))}`;
     return [` ${sign} ${columns}  ${first.trimStart()}`, ...more];
   };
   const entryLines = ({ mistake, runs: members }: ScorecardEntry): string[] => {
-    if (!mistake) return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
+    if (!mistake) {
+      return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
+    }
     // A proof or a precaution says what happened. Otherwise each run does.
     const isNamed = mistake.breach !== undefined || mistake.kind === 'precaution';
-    if (!namesScenarios)
-      return drawMistake({ ...mistake, seen: isNamed ? [] : wrap(style.text(mistake.shownBy[0]?.why ?? ''), style.width, '   ') }, style);
+    if (!namesScenarios) {
+      return drawMistake(
+        {
+          ...mistake,
+          seen: isNamed ? [] : wrap(style.text(mistake.shownBy[0]?.why ?? ''), style.width, '   '),
+        },
+        style,
+      );
+    }
     const seen = verbose || !isNamed ? members.flatMap((run) => row(run, ' ')) : [];
-    return drawMistake({ ...mistake, seen, ...(isNamed && { scenarios: scenariosOf(mistake.shownBy) }) }, style);
+    return drawMistake(
+      { ...mistake, seen, ...(isNamed && { scenarios: scenariosOf(mistake.shownBy) }) },
+      style,
+    );
   };
   return [
     ` ${style.bold(style.text(title))}`,

@@ -1,4 +1,7 @@
-/** The terminal report on the logs of other programs: what was read, who was inside together, and the lines that show it. */
+/**
+ * The terminal report on the logs of other programs: what was read, who was inside together, and
+ * the lines that show it.
+ */
 
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Question } from '../../logs/questions/examine-logs.ts';
@@ -25,7 +28,10 @@ export interface LogReport {
   readonly commandOf: (answer: SuggestedOptions) => string;
 }
 
-export const renderLogReport = (report: LogReport, options: TerminalOptions & { readonly verbose?: boolean }): string => {
+export const renderLogReport = (
+  report: LogReport,
+  options: TerminalOptions & { readonly verbose?: boolean },
+): string => {
   const { result, question } = report;
   const { parts, readings } = report.overview;
   const style = styleOf(options);
@@ -35,15 +41,28 @@ export const renderLogReport = (report: LogReport, options: TerminalOptions & { 
   const sections = [
     [
       ...wrap(style.text(parts.join(' · ')), style.width, ' '),
-      ...readings.flatMap((reading) => wrap(style.text(reading), style.width, INDENT)).map(style.dim),
+      ...readings
+        .flatMap((reading) => wrap(style.text(reading), style.width, INDENT))
+        .map(style.dim),
     ],
     ...findingLines(counted, style.red(style.fail), style, options.verbose, violationCount(result)),
-    ...findingLines(counted.length > 0 && !options.verbose ? [] : uncounted, style.yellow(style.unsure), style, options.verbose),
-    ...(findings.length === 0 && result.doubts.length > 0 ? [signed(result.doubts.join('. '), style.yellow(style.unsure), style)] : []),
+    ...findingLines(
+      counted.length > 0 && !options.verbose ? [] : uncounted,
+      style.yellow(style.unsure),
+      style,
+      options.verbose,
+    ),
+    ...(findings.length === 0 && result.doubts.length > 0
+      ? [signed(result.doubts.join('. '), style.yellow(style.unsure), style)]
+      : []),
     ...(result.verdict === 'holds' ? [passLines(result, style)] : []),
-    ...(question.messages.length > 0 ? [[...messageLines(question, style), ...wrap(HOW_TO_PICK, style.width, INDENT)]] : []),
+    ...(question.messages.length > 0
+      ? [[...messageLines(question, style), ...wrap(HOW_TO_PICK, style.width, INDENT)]]
+      : []),
     ...suggestionLines(report, style),
-    ...(result.verdict === 'inconclusive' ? [[`${INDENT}How logs are read: ${style.page('judge-your-logs.md')}`]] : []),
+    ...(result.verdict === 'inconclusive'
+      ? [[`${INDENT}How logs are read: ${style.page('judge-your-logs.md')}`]]
+      : []),
     drawVerdict(result, style),
   ];
   return `\n${sections.map((section) => section.join('\n')).join('\n\n')}\n`;
@@ -52,7 +71,12 @@ export const renderLogReport = (report: LogReport, options: TerminalOptions & { 
 const HOW_TO_PICK =
   'Give a message, in quotes, to --enter (got the lock), --exit (gave it back) or --holds (still has it). Write {key} for the name of the lock, and {who} for the worker.';
 
-const READ_AS: Readonly<Record<string, string>> = { enter: 'enters', exit: 'leaves', holds: 'still holds', inside: 'still at work' };
+const READ_AS: Readonly<Record<string, string>> = {
+  enter: 'enters',
+  exit: 'leaves',
+  holds: 'still holds',
+  inside: 'still at work',
+};
 
 /** A numbered list. Each message stands as `--enter` takes it, so it is not wrapped. */
 export const messageLines = ({ messages, moreMessages }: Question, style: Style): string[] => {
@@ -63,7 +87,10 @@ export const messageLines = ({ messages, moreMessages }: Question, style: Style)
   return [
     `${INDENT}The messages in these logs ({*} varies):`,
     ...messages.map((shape, index) => {
-      const note = shape.change === undefined ? '' : style.dim(`  (read: ${READ_AS[shape.change] ?? 'does not have it'})`);
+      const note =
+        shape.change === undefined
+          ? ''
+          : style.dim(`  (read: ${READ_AS[shape.change] ?? 'does not have it'})`);
       return `${INDENT}${String(index + 1).padStart(3)}  ${plural(shape.count, 'line').padEnd(width)}  ${style.text(optionOf(shape))}${note}`;
     }),
     ...(moreMessages > 0 ? [`${INDENT}     and ${more}`] : []),
@@ -73,7 +100,11 @@ export const messageLines = ({ messages, moreMessages }: Question, style: Style)
 /** Each command is one line, ready to paste. */
 const suggestionLines = ({ question, commandOf, isPiped }: LogReport, style: Style): string[][] =>
   question.suggestions.map(({ conditions, answer }) => [
-    ...wrap(style.text(`If ${list(conditions)}${isPiped ? ', pipe the logs into this command' : ''}:`), style.width, INDENT),
+    ...wrap(
+      style.text(`If ${list(conditions)}${isPiped ? ', pipe the logs into this command' : ''}:`),
+      style.width,
+      INDENT,
+    ),
     `${INDENT}  ${style.bold(escapeText(commandOf(answer)))}`,
   ]);
 
@@ -95,18 +126,30 @@ const signed = (text: string, sign: string, style: Style): string[] => {
 };
 
 /** A section for each finding, with its lines as they stand in the logs. */
-const findingLines = (findings: readonly Finding[], sign: string, style: Style, verbose = false, total = findings.length): string[][] => {
+const findingLines = (
+  findings: readonly Finding[],
+  sign: string,
+  style: Style,
+  verbose = false,
+  total = findings.length,
+): string[][] => {
   const shown = verbose ? findings : findings.slice(0, FINDINGS_SHOWN);
   const more = total - shown.length;
-  const hint = verbose ? '' : ` (--verbose: ${total > findings.length ? `the first ${findings.length}` : 'all of them'})`;
+  const hint = verbose
+    ? ''
+    : ` (--verbose: ${total > findings.length ? `the first ${findings.length}` : 'all of them'})`;
   return [
     ...shown.map(({ text, why, quotes = [] }) => {
       const places = quotes.map(({ file, line }) => style.text(`${file}:${line}`));
       const width = Math.max(0, ...places.map(widthOf));
       const lines = quotes.map(
-        (quote, index) => `     ${padTo(places[index] ?? '', width)}  ${style.dim(style.text(quote.text.replaceAll('\t', '  ')))}`,
+        (quote, index) =>
+          `     ${padTo(places[index] ?? '', width)}  ${style.dim(style.text(quote.text.replaceAll('\t', '  ')))}`,
       );
-      return [...signed(`${text}${why === undefined ? '' : ` It does not count: ${why}.`}`, sign, style), ...lines];
+      return [
+        ...signed(`${text}${why === undefined ? '' : ` It does not count: ${why}.`}`, sign, style),
+        ...lines,
+      ];
     }),
     ...(more > 0 ? [[`${INDENT}and ${plural(more, 'more', 'more')}${hint}`]] : []),
   ];
@@ -117,7 +160,9 @@ const passLines = ({ outcome, checks }: RunResult, style: Style): string[] => {
   return [
     ...signed(first, style.green(style.pass), style),
     ...rest.flatMap((sentence) => wrap(style.text(sentence), style.width, INDENT)),
-    ...(checks.length === 1 ? [`${INDENT}To find a job that ran twice without an overlap: --once-per 1d`] : []),
+    ...(checks.length === 1
+      ? [`${INDENT}To find a job that ran twice without an overlap: --once-per 1d`]
+      : []),
     `${INDENT}To see what can happen, break things on purpose: ${style.page('test-your-own-lock.md')}`,
   ];
 };

@@ -1,4 +1,7 @@
-/** Draws a bug or a missing precaution in the terminal: its title, the scenarios that show it, its proof, and the advice. */
+/**
+ * Draws a bug or a missing precaution in the terminal: its title, the scenarios that show it, its
+ * proof, and the advice.
+ */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
@@ -24,12 +27,18 @@ const heading = ({ kind, title, scenarios = [] }: DrawnMistake, style: Style): s
   const gap = style.width - 3 - widthOf(first) - widthOf(names);
   const start = ` ${sign} ${style.bold(first)}`;
   if (names !== '' && more.length === 0 && gap >= 3) return [`${start}${' '.repeat(gap)}${names}`];
-  return [start, ...more.map((line) => `   ${style.bold(line)}`), ...(names === '' ? [] : wrap(`in ${names}`, style.width, '   '))];
+  return [
+    start,
+    ...more.map((line) => `   ${style.bold(line)}`),
+    ...(names === '' ? [] : wrap(`in ${names}`, style.width, '   ')),
+  ];
 };
 
 export const drawMistake = (mistake: DrawnMistake, style: Style): string[] => [
   ...heading(mistake, style),
   ...(mistake.breach ? drawProof(mistake.breach, style) : []),
   ...(mistake.seen ?? []),
-  ...mistake.advice.flatMap((sentence) => wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   ')),
+  ...mistake.advice.flatMap((sentence) =>
+    wrap(`${remedyLabelOf(mistake)}: ${style.text(sentence)}`, style.width, '   '),
+  ),
 ];

@@ -36,7 +36,10 @@ const stage = ({
     text: () => written.join(''),
     /** Without colours and cursor movements. */
     // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is taken away
-    frames: () => written.map((text) => text.replace(/\u001b\[[?\d;]*[a-z]/gi, '')).filter((text) => text !== ''),
+    frames: () =>
+      written
+        .map((text) => text.replace(/\u001b\[[?\d;]*[a-z]/gi, ''))
+        .filter((text) => text !== ''),
     goOn: (duration: Millis) => {
       for (const end = now + duration; now < end; ) {
         now += 100;
@@ -159,7 +162,9 @@ describe('on a terminal', () => {
     run.happened('kill redis-6');
     run.doing('waiting for promotion');
     goOn(1_200);
-    expect(frames().at(-1)).toMatch(/^\S failover: waiting for promotion, 14 grants, kill redis-\.\.$/);
+    expect(frames().at(-1)).toMatch(
+      /^\S failover: waiting for promotion, 14 grants, kill redis-\.\.$/,
+    );
     for (const frame of frames()) expect(frame.length).toBeLessThanOrEqual(60);
     progress[Symbol.dispose]();
     const count = frames().length;
@@ -169,10 +174,15 @@ describe('on a terminal', () => {
 
   it('has a line for each run under way', () => {
     const { progress, frames } = stage({ live: true });
-    const [one, other] = [progress.ofRun('failover × sentinel'), progress.ofRun('baseline × single')];
+    const [one, other] = [
+      progress.ofRun('failover × sentinel'),
+      progress.ofRun('baseline × single'),
+    ];
     one.doing('servers starting');
     other.doing('contenders connecting');
-    expect(frames().at(-1)).toMatch(/^\S failover × sentinel: servers starting\n {2}baseline × single: contenders connecting$/);
+    expect(frames().at(-1)).toMatch(
+      /^\S failover × sentinel: servers starting\n {2}baseline × single: contenders connecting$/,
+    );
     one[Symbol.dispose]();
     expect(frames().at(-1)).toMatch(/^\S baseline × single: contenders connecting$/);
     other[Symbol.dispose]();
@@ -181,9 +191,15 @@ describe('on a terminal', () => {
   it('shows the count, the time left and the failures above the runs', () => {
     const { progress, frames, goOn } = stage({ live: true, columns: 80 });
     using batch = new BatchProgress(progress);
-    const short = [batch.add({ usual: 1_000, alone: false }), batch.add({ usual: 1_000, alone: false })];
+    const short = [
+      batch.add({ usual: 1_000, alone: false }),
+      batch.add({ usual: 1_000, alone: false }),
+    ];
     for (const run of short) run.start('failover')[Symbol.dispose]();
-    batch.add({ usual: 30_000, alone: false }).start('long-work').doing('waiting until c1 leaves', 'go');
+    batch
+      .add({ usual: 30_000, alone: false })
+      .start('long-work')
+      .doing('waiting until c1 leaves', 'go');
     goOn(1_000);
     for (const run of short) run.finish(result({ asExpected: false, exitCode: 1 }));
     goOn(6_000);
@@ -202,7 +218,10 @@ describe('on a terminal', () => {
     const { progress, frames } = stage({ live: true });
     progress.ofRun().doing('servers starting');
     progress.say('image \u001b[2J is being built');
-    expect(frames().slice(-2)).toEqual(['image \\x1b[2J is being built\n', expect.stringContaining('servers starting')]);
+    expect(frames().slice(-2)).toEqual([
+      'image \\x1b[2J is being built\n',
+      expect.stringContaining('servers starting'),
+    ]);
     progress[Symbol.dispose]();
   });
 });
@@ -230,9 +249,13 @@ it('keeps no process alive, and leaves signals and standard input alone', async 
     progress.ofRun('failover').doing('servers starting');
     process.stdout.write(listeners() === before ? 'untouched' : before + ' then ' + listeners());
   `;
-  const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '--eval', script], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-  });
+  const child = spawn(
+    process.execPath,
+    ['--import', 'tsx', '--input-type=module', '--eval', script],
+    {
+      stdio: ['pipe', 'pipe', 'ignore'],
+    },
+  );
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;

@@ -1,6 +1,7 @@
 /**
- * Shows progress on standard error. A terminal has a line for each run under way, redrawn in place. A log gets a line for each finished run, and
- * one that names the wait after a silence. Standard output is only for reports.
+ * Shows progress on standard error. A terminal has a line for each run under way, redrawn in place.
+ * A log gets a line for each finished run, and one that names the wait after a silence. Standard
+ * output is only for reports.
  */
 import ora, { type Ora } from 'ora';
 import { duration, plural, span } from '../../model/phrases.ts';
@@ -22,13 +23,21 @@ export interface ProgressOptions {
   readonly stream?: NodeJS.WriteStream;
   /** Whether lines can be redrawn. Default: only on a terminal, and not in CI. */
   readonly live?: boolean;
-  /** Whether a log gets a line for every step. Default: only with `REDLOCK_CHAOS_PROGRESS=steps`. */
+  /**
+   * Whether a log gets a line for every step. Default: only with `REDLOCK_CHAOS_PROGRESS=steps`.
+   */
   readonly logsSteps?: boolean;
-  /** Leaves out details, and gives a log one line of dots in place of its progress. `logsSteps` overrules it. */
+  /**
+   * Leaves out details, and gives a log one line of dots in place of its progress. `logsSteps`
+   * overrules it.
+   */
   readonly isBrief?: boolean;
 }
 
-/** A terminal without a size (`docker -t`, `script`) says 0 columns; ora then counts endless lines to clear, and never comes back. */
+/**
+ * A terminal without a size (`docker -t`, `script`) says 0 columns; ora then counts endless lines
+ * to clear, and never comes back.
+ */
 const hasSize = ({ columns }: NodeJS.WriteStream): boolean => columns > 0;
 
 const canDrawOver = (stream: NodeJS.WriteStream): boolean =>
@@ -61,7 +70,11 @@ export class Progress implements Disposable {
   readonly #printed = new Set<string>();
 
   constructor(clock: Clock, options: ProgressOptions = {}) {
-    const { stream = process.stderr, live = canDrawOver(stream), logsSteps = process.env['REDLOCK_CHAOS_PROGRESS'] === 'steps' } = options;
+    const {
+      stream = process.stderr,
+      live = canDrawOver(stream),
+      logsSteps = process.env['REDLOCK_CHAOS_PROGRESS'] === 'steps',
+    } = options;
     this.clock = clock;
     this.#stream = stream;
     this.#live = live;
@@ -72,7 +85,13 @@ export class Progress implements Disposable {
 
   /** The progress of one run, with the number of its grants. Each run has a line of its own. */
   ofRun(title = ''): RunProgress {
-    const activity: Activity = { title, step: '', since: this.clock.now(), isLogged: false, grants: 0 };
+    const activity: Activity = {
+      title,
+      step: '',
+      since: this.clock.now(),
+      isLogged: false,
+      grants: 0,
+    };
     let isOver = false;
     return {
       happened: (words) => {
@@ -82,7 +101,9 @@ export class Progress implements Disposable {
         if (isOver || (step === activity.step && name === undefined)) return;
         Object.assign(activity, { step, since: this.clock.now(), isLogged: false });
         this.#activities.add(activity);
-        if (this.#logsSteps) this.log(`${this.#inWords(activity)}${name === undefined ? '' : ` (step ${name})`}`);
+        if (this.#logsSteps) {
+          this.log(`${this.#inWords(activity)}${name === undefined ? '' : ` (step ${name})`}`);
+        }
         this.#update();
       },
       granted: () => {
@@ -97,7 +118,10 @@ export class Progress implements Disposable {
     };
   }
 
-  /** Shows the progress of the whole command above the lines of its runs, such as `7 of 21 runs, about 40 s left`. */
+  /**
+   * Shows the progress of the whole command above the lines of its runs, such as
+   * `7 of 21 runs, about 40 s left`.
+   */
   showOverall(inWords: () => string): Disposable {
     this.#overall = inWords;
     this.#update();
@@ -123,7 +147,9 @@ export class Progress implements Disposable {
 
   /** Prints a line of progress where lines cannot be redrawn. */
   log(line: string): void {
-    if (!this.#live && !this.#isBrief) this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
+    if (!this.#live && !this.#isBrief) {
+      this.aside(() => this.#stream.write(`${escapeText(line)}\n`));
+    }
   }
 
   /** Writes something permanent above the spinner. */
@@ -157,8 +183,8 @@ export class Progress implements Disposable {
   }
 
   /**
-   * Runs on a timer of our own: ora's would keep the process alive, and its start() takes over the cursor, signals and writes to both standard
-   * streams.
+   * Runs on a timer of our own: ora's would keep the process alive, and its start() takes over the
+   * cursor, signals and writes to both standard streams.
    */
   #update(): void {
     if (this.#activities.size === 0 && !this.#overall) {
@@ -177,7 +203,9 @@ export class Progress implements Disposable {
 
   /** Some CI servers end a job that prints nothing. */
   #addDot(): void {
-    if (this.#since(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)) return;
+    if (this.#since(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)) {
+      return;
+    }
     this.#stream.write(this.#hasOpenLine ? '.' : 'Still testing (--verbose logs each run) .');
     this.#hasOpenLine = true;
     this.#lastOutput = this.clock.now();
@@ -191,28 +219,46 @@ export class Progress implements Disposable {
   #draw(): void {
     if (!hasSize(this.#stream)) return;
     const { columns, rows } = this.#stream;
-    const lines = [...(this.#overall ? [this.#overall()] : []), ...[...this.#activities].map((activity) => this.#inWords(activity))];
+    const lines = [
+      ...(this.#overall ? [this.#overall()] : []),
+      ...[...this.#activities].map((activity) => this.#inWords(activity)),
+    ];
     // Lines that have scrolled off the screen cannot be cleared.
     const room = rows > 2 ? rows - 2 : lines.length;
-    const shown = lines.length > room + 1 ? [...lines.slice(0, room), `and ${lines.length - room} more`] : lines;
-    this.#spinner ??= ora({ stream: this.#stream, isEnabled: true, discardStdin: false, hideCursor: false });
+    const shown =
+      lines.length > room + 1
+        ? [...lines.slice(0, room), `and ${lines.length - room} more`]
+        : lines;
+    this.#spinner ??= ora({
+      stream: this.#stream,
+      isEnabled: true,
+      discardStdin: false,
+      hideCursor: false,
+    });
     this.#spinner.text = shown.map((line) => cutTo(escapeText(line), columns - 3)).join('\n  ');
     this.#spinner.render();
   }
 
-  /** Names each long wait once. When there is no new one, repeats the oldest step as a sign of life. */
+  /**
+   * Names each long wait once. When there is no new one, repeats the oldest step as a sign of life.
+   */
   #breakSilence(): void {
     const silence = this.#since(this.#lastOutput);
     if (silence < LONG_WAIT) return;
     const oldestFirst = [...this.#activities].toSorted((one, other) => one.since - other.since);
-    const longWaits = oldestFirst.filter(({ since, isLogged }) => !isLogged && this.#since(since) >= LONG_WAIT);
+    const longWaits = oldestFirst.filter(
+      ({ since, isLogged }) => !isLogged && this.#since(since) >= LONG_WAIT,
+    );
     for (const activity of longWaits) {
       activity.isLogged = true;
       this.log(this.#inWords(activity));
     }
     if (longWaits.length > 0 || silence < LONGEST_SILENCE) return;
     this.log(
-      [...oldestFirst.slice(0, 1).map((activity) => this.#inWords(activity)), ...(this.#overall ? [this.#overall()] : [])].join('; '),
+      [
+        ...oldestFirst.slice(0, 1).map((activity) => this.#inWords(activity)),
+        ...(this.#overall ? [this.#overall()] : []),
+      ].join('; '),
     );
   }
 }

@@ -13,11 +13,20 @@ it('aligns requests and outcomes, and counts time from the start of the workload
 });
 
 it('fits a narrow ASCII terminal, and escapes what a lock has sent', () => {
-  const request = { at: 5e9, line: 20, actor: 'c1', node: 'redis-1', text: `SET \u001b[2J ${'é'.repeat(20)}`, outcome: 'OK' };
+  const request = {
+    at: 5e9,
+    line: 20,
+    actor: 'c1',
+    node: 'redis-1',
+    text: `SET \u001b[2J ${'é'.repeat(20)}`,
+    outcome: 'OK',
+  };
   const lines = drawProof(
     { ...FOREIGN_DELETE, proof: [...FOREIGN_DELETE.proof, request] },
     styleOf({ width: 60, color: false, unicode: false }),
   );
   for (const line of lines) expect(line).toMatch(/^[ -~]{1,60}$/);
-  expect(lines.join(' ').replace(/\s+/g, ' ')).toContain("c1 -> redis-1 DEL orders 1, and the key was c2's");
+  expect(lines.join(' ').replace(/\s+/g, ' ')).toContain(
+    "c1 -> redis-1 DEL orders 1, and the key was c2's",
+  );
 });

@@ -8,11 +8,16 @@ import { wrap } from '../text/wrap.ts';
 /** With less room beside its request, an outcome stands below it. */
 const LEAST_ROOM = 24;
 
-const rowLines = ({ time, parties, text, outcome }: ProofRow, style: Style, indent: string): string[] => {
+const rowLines = (
+  { time, parties, text, outcome }: ProofRow,
+  style: Style,
+  indent: string,
+): string[] => {
   const head = `${indent}${style.dim(time)}  ${parties}  `;
   const textAt = widthOf(`${indent}${time}  ${parties}  `);
   const outcomeAt = textAt + widthOf(text) + 2;
-  const wrapAt = (column: number, words: string): string[] => wrap(words, style.width, ' '.repeat(column));
+  const wrapAt = (column: number, words: string): string[] =>
+    wrap(words, style.width, ' '.repeat(column));
   if (outcome !== '' && style.width - outcomeAt >= Math.min(LEAST_ROOM, widthOf(outcome))) {
     const [first = '', ...more] = wrapAt(outcomeAt, outcome);
     return [`${head}${text}  ${first.trimStart()}`, ...more];

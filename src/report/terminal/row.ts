@@ -10,7 +10,13 @@ export class TerminalRow {
 
   /** Both ends included. */
   fill(from: number, to: number, mark: string): void {
-    for (let column = Math.max(0, from); column <= Math.min(to, this.#cells.length - 1); column += 1) this.#cells[column] = mark;
+    for (
+      let column = Math.max(0, from);
+      column <= Math.min(to, this.#cells.length - 1);
+      column += 1
+    ) {
+      this.#cells[column] = mark;
+    }
   }
 
   write(from: number, text: string): void {

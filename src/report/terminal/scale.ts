@@ -3,7 +3,8 @@ import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { TerminalRow } from './row.ts';
 
 const COLUMN_WIDTHS: readonly Millis[] = [
-  10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 120_000, 300_000, 600_000,
+  10, 20, 50, 100, 200, 500, 1_000, 2_000, 5_000, 10_000, 20_000, 30_000, 60_000, 120_000, 300_000,
+  600_000,
 ];
 const TICK = 10;
 
@@ -20,15 +21,28 @@ export interface Scale {
   at(moment: Nanos): number;
 }
 
-/** Picks the smallest time per column with which everything fits. `zero`: where the axis begins to count. */
+/**
+ * Picks the smallest time per column with which everything fits. `zero`: where the axis begins to
+ * count.
+ */
 export const scaleOf = (from: Nanos, to: Nanos, room: number, zero: Nanos = from): Scale => {
-  const sinceWith = (column: Millis): Millis => Math.floor(millis(from - zero) / (TICK * column)) * TICK * column;
+  const sinceWith = (column: Millis): Millis =>
+    Math.floor(millis(from - zero) / (TICK * column)) * TICK * column;
   const lengthWith = (column: Millis): Millis => millis(to - zero) - sinceWith(column);
-  const column = COLUMN_WIDTHS.find((width) => lengthWith(width) / width < room) ?? Math.ceil((millis(to - zero) + 1) / (room - TICK));
+  const column =
+    COLUMN_WIDTHS.find((width) => lengthWith(width) / width < room) ??
+    Math.ceil((millis(to - zero) + 1) / (room - TICK));
   const columns = Math.min(room, Math.floor(lengthWith(column) / column) + 1);
   const since = sinceWith(column);
   const start = zero + nanos(since);
-  return { column, columns, room, since, at: (moment) => Math.min(columns - 1, Math.max(0, Math.floor((moment - start) / nanos(column)))) };
+  return {
+    column,
+    columns,
+    room,
+    since,
+    at: (moment) =>
+      Math.min(columns - 1, Math.max(0, Math.floor((moment - start) / nanos(column)))),
+  };
 };
 
 /** Seconds above, a tick every ten columns below. */

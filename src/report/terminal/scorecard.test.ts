@@ -9,7 +9,13 @@ import { renderScorecard } from './scorecard.ts';
 const PLAIN = { width: 90, color: false, unicode: true, docs: 'node_modules/redlock-chaos/docs' };
 const LOCK = { lock: 'python worker.py' };
 const coverage = { ...check('coverage', 'pass', '', ''), values: { grants: 44, contended: 31 } };
-const SAFE = result({ ...LOCK, scenario: 'baseline', verdict: 'holds', expected: 'holds', checks: [coverage] });
+const SAFE = result({
+  ...LOCK,
+  scenario: 'baseline',
+  verdict: 'holds',
+  expected: 'holds',
+  checks: [coverage],
+});
 const OPEN = result({
   ...LOCK,
   scenario: 'latency',
@@ -30,11 +36,27 @@ const card = (runs: readonly RunResult[], verbose = false): string =>
   renderScorecard(scorecardOf({ runs, skipped: [] }), { verbose }, PLAIN);
 
 it('begins with what is wrong with this lock, and what to change', () => {
-  const skipped = [{ scenario: 'even-quorum', lock: 'python worker.py', reason: 'it is about independent Redis' }];
-  const bugs = ['delayed-release', 'late-release'].map((scenario) => ({ ...breachedRun(scenario, FOREIGN_DELETE), topology: 'sentinel' }));
-  const lapse = { ...BAD, mistakes: ['mutual-exclusion:overrun'], precaution: 'no-renewal', advice: 'Renew the lease.' } as const;
+  const skipped = [
+    { scenario: 'even-quorum', lock: 'python worker.py', reason: 'it is about independent Redis' },
+  ];
+  const bugs = ['delayed-release', 'late-release'].map((scenario) => ({
+    ...breachedRun(scenario, FOREIGN_DELETE),
+    topology: 'sentinel',
+  }));
+  const lapse = {
+    ...BAD,
+    mistakes: ['mutual-exclusion:overrun'],
+    precaution: 'no-renewal',
+    advice: 'Renew the lease.',
+  } as const;
   const lapses = ['long-work', 'latency'].map((scenario) => ({ ...lapse, scenario }));
-  expect(renderScorecard(scorecardOf({ runs: [SAFE, OPEN, OF_ITS_KIND, ...lapses, ...bugs], skipped }), {}, PLAIN)).toMatchInlineSnapshot(`
+  expect(
+    renderScorecard(
+      scorecardOf({ runs: [SAFE, OPEN, OF_ITS_KIND, ...lapses, ...bugs], skipped }),
+      {},
+      PLAIN,
+    ),
+  ).toMatchInlineSnapshot(`
     "
      Your lock: python worker.py   on Sentinel, with workers c1, c2, ...
 
@@ -92,33 +114,46 @@ it('finds no bug in a correct lock, and explains on demand what no such lock sur
     /No bug found in your lock, but 1 of 2 runs hit a limit.*! the servers fail over +limit: work can run twice at once in split-brain\n.*A limit is not your fault/s,
   );
   expect(card([SAFE, OF_ITS_KIND])).not.toContain('NOT SAFE');
-  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(/on Sentinel\n.*not your fault.*\n ✗ split-brain {2}NOT SAFE {2}c3 got the lock/);
+  expect(card([SAFE, OF_ITS_KIND], true)).toMatch(
+    /on Sentinel\n.*not your fault.*\n ✗ split-brain {2}NOT SAFE {2}c3 got the lock/,
+  );
 });
 
 it('prints the options that accept the limits, once no bug is left that they would accept too', () => {
-  expect(card([SAFE, OF_ITS_KIND])).toContain("\n   --baseline accepted.yaml --update-baseline --reason 'YOUR REASON'\n");
+  expect(card([SAFE, OF_ITS_KIND])).toContain(
+    "\n   --baseline accepted.yaml --update-baseline --reason 'YOUR REASON'\n",
+  );
   expect(card([OF_ITS_KIND, { ...BAD, mistakes: ['release'] }])).not.toContain('--update-baseline');
   expect(card([SAFE, SAFE])).not.toContain('--update-baseline');
-  expect(renderConclusion({ runs: [SAFE, OF_ITS_KIND], skipped: [] }, { hasAccepted: true }, PLAIN)).not.toContain('accept');
+  expect(
+    renderConclusion({ runs: [SAFE, OF_ITS_KIND], skipped: [] }, { hasAccepted: true }, PLAIN),
+  ).not.toContain('accept');
 });
 
 it.each([
   ['a repeat', { isRepeat: true }, {}],
   ['chosen scenarios', {}, { isPartial: true }],
 ] as const)('advises a full run after %s, and no baseline', (_, made, options) => {
-  const text = renderConclusion({ runs: [SAFE, OF_ITS_KIND], skipped: [], ...made }, options, PLAIN);
+  const text = renderConclusion(
+    { runs: [SAFE, OF_ITS_KIND], skipped: [], ...made },
+    options,
+    PLAIN,
+  );
   expect(text).toContain('Next, run all scenarios');
   expect(text).not.toContain('--baseline');
 });
 
 it('says after a single run that it is not the full answer', () => {
-  const after = (run: RunResult): string => renderConclusion({ runs: [run], skipped: [] }, {}, { ...PLAIN, width: 110 });
+  const after = (run: RunResult): string =>
+    renderConclusion({ runs: [run], skipped: [] }, {}, { ...PLAIN, width: 110 });
   expect(after(SAFE)).toContain('All 10 questions are open');
   expect(after({ ...SAFE, scenario: 'pause-holder' })).toContain(
     '9 of 10 questions are open: this run asks only what happens if the holder is paused.',
   );
   expect([after(BAD), after({ ...SAFE, lock: 'sentinel' })]).toEqual(['', '']);
-  expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain('Only earlier failures were repeated');
+  expect(renderConclusion({ runs: [SAFE], skipped: [], isRepeat: true }, {}, PLAIN)).toContain(
+    'Only earlier failures were repeated',
+  );
 });
 
 it('says what was seen, and gives no advice, where the cause is not known', () => {
@@ -129,7 +164,10 @@ it('says what was seen, and gives no advice, where the cause is not known', () =
 
 it('lists a run with two bugs under both', () => {
   const renewal = { ...FOREIGN_DELETE, name: 'release:foreign-renewal' } as const;
-  const text = card([breachedRun('late-extend', FOREIGN_DELETE, renewal), breachedRun('late-release', FOREIGN_DELETE)]);
+  const text = card([
+    breachedRun('late-extend', FOREIGN_DELETE, renewal),
+    breachedRun('late-release', FOREIGN_DELETE),
+  ]);
   expect(text).toContain('bugs show in 2 of 2 runs');
   expect(text.match(/✗ It.*/g)?.map((line) => line.replace(/ +/g, ' '))).toEqual([
     "✗ It deletes another holder's key late-extend, late-release",
@@ -143,14 +181,26 @@ it('recommends no consensus system to a lock on etcd', () => {
 
 it('what is accepted is no danger, and says why', () => {
   const accepted = { ...BAD, asExpected: true, exitCode: 0, accepted: 'jobs are idempotent' };
-  expect(card([accepted, SAFE])).toMatch(/bug, accepted: work can run twice at once in failover\s+\(jobs are\s+idempotent\)\n/);
-  expect(card([accepted, SAFE], true)).toMatch(/✓ failover +ACCEPTED +jobs are idempotent\. c3 got the lock/);
+  expect(card([accepted, SAFE])).toMatch(
+    /bug, accepted: work can run twice at once in failover\s+\(jobs are\s+idempotent\)\n/,
+  );
+  expect(card([accepted, SAFE], true)).toMatch(
+    /✓ failover +ACCEPTED +jobs are idempotent\. c3 got the lock/,
+  );
 });
 
 it('a failure that was expected is neither accepted nor fine', () => {
-  const known = { ...BAD, expected: 'violated', asExpected: true, exitCode: 0, mistakes: ['mutual-exclusion:split-brain'] };
+  const known = {
+    ...BAD,
+    expected: 'violated',
+    asExpected: true,
+    exitCode: 0,
+    mistakes: ['mutual-exclusion:split-brain'],
+  };
   const text = card([known, SAFE]);
-  expect(text).toMatch(/ Your lock has known bugs, in failover\n.*! the servers fail over +bug, expected: .*passed: baseline\n/s);
+  expect(text).toMatch(
+    / Your lock has known bugs, in failover\n.*! the servers fail over +bug, expected: .*passed: baseline\n/s,
+  );
   expect(text).not.toMatch(/Nothing is wrong|Accepted/);
 });
 
@@ -165,12 +215,28 @@ it('nothing that a lock or a scenario is called reaches the terminal as a comman
 });
 
 it('tells a lock that is only slow from one that stands still', () => {
-  const slow = { check: 'thresholds', text: 'wait.p99 < 9 s: it was 20 s.', contenders: [], lines: [], counts: true } as const;
+  const slow = {
+    check: 'thresholds',
+    text: 'wait.p99 < 9 s: it was 20 s.',
+    contenders: [],
+    lines: [],
+    counts: true,
+  } as const;
   const missed = (...checks: RunResult['checks']): RunResult =>
-    result({ ...LOCK, verdict: 'unavailable', expected: 'holds', asExpected: false, exitCode: 2, outcome: [slow.text], checks });
+    result({
+      ...LOCK,
+      verdict: 'unavailable',
+      expected: 'holds',
+      asExpected: false,
+      exitCode: 2,
+      outcome: [slow.text],
+      checks,
+    });
   const limit = check('thresholds', 'fail', '', '', [slow]);
   expect(card([missed(limit)])).toMatch(/✗ \S+ {2}TOO SLOW {2}wait\.p99 < 9 s: it was 20 s\./);
-  expect(card([missed(limit, check('liveness', 'fail', '', '', [{ ...slow, check: 'liveness' }]))])).toMatch(/ UNAVAILABLE /);
+  expect(
+    card([missed(limit, check('liveness', 'fail', '', '', [{ ...slow, check: 'liveness' }]))]),
+  ).toMatch(/ UNAVAILABLE /);
 });
 
 it('offers fencing tokens against two holders, and not where nobody gets the lock', () => {
@@ -182,27 +248,50 @@ it('offers fencing tokens against two holders, and not where nobody gets the loc
 it('names no folder that is about to be removed', () => {
   const cardOf = (keepsOnlyFailed: boolean) =>
     renderScorecard(scorecardOf({ runs: [SAFE, SAFE], skipped: [] }), { keepsOnlyFailed }, PLAIN);
-  expect([cardOf(false), cardOf(true)].map((text) => text.includes('redlock-chaos check'))).toEqual([true, false]);
+  expect([cardOf(false), cardOf(true)].map((text) => text.includes('redlock-chaos check'))).toEqual(
+    [true, false],
+  );
 });
 
 it('recommends no consensus system against an overrun', () => {
-  const overrun: Finding = { check: 'mutual-exclusion', class: 'overrun', text: '', contenders: [], lines: [1, 2], counts: true };
+  const overrun: Finding = {
+    check: 'mutual-exclusion',
+    class: 'overrun',
+    text: '',
+    contenders: [],
+    lines: [1, 2],
+    counts: true,
+  };
   const checks = [{ ...check('mutual-exclusion', 'fail', '', ''), findings: [overrun] }];
-  expect(card([{ ...OF_ITS_KIND, checks }])).toContain('use a fencing token that the resource checks.');
+  expect(card([{ ...OF_ITS_KIND, checks }])).toContain(
+    'use a fencing token that the resource checks.',
+  );
 });
 
 it('explains a bug by its own finding, and not by an overlap that every lock has', () => {
   const finding = { contenders: [], lines: [], counts: true } as const;
   const checks = [
-    check('mutual-exclusion', 'fail', '', '', [{ ...finding, check: 'mutual-exclusion', class: 'overrun', text: '' }]),
-    check('release', 'fail', '', '', [{ ...finding, check: 'release', text: "c1 deleted c2's key." }]),
+    check('mutual-exclusion', 'fail', '', '', [
+      { ...finding, check: 'mutual-exclusion', class: 'overrun', text: '' },
+    ]),
+    check('release', 'fail', '', '', [
+      { ...finding, check: 'release', text: "c1 deleted c2's key." },
+    ]),
   ];
-  expect(card([{ ...BAD, mistakes: ['release'], checks }])).toContain("NOT SAFE  c1 deleted c2's key.");
+  expect(card([{ ...BAD, mistakes: ['release'], checks }])).toContain(
+    "NOT SAFE  c1 deleted c2's key.",
+  );
 });
 
 it.each([60, 80, 100])('keeps its head and the questions within %i columns', (width) => {
-  const skipped = [{ ...LOCK, scenario: 'long-work', reason: `long-work needs ${'much '.repeat(40)}` }];
-  const text = renderScorecard(scorecardOf({ runs: [SAFE, OF_ITS_KIND], skipped }), {}, { ...PLAIN, width });
+  const skipped = [
+    { ...LOCK, scenario: 'long-work', reason: `long-work needs ${'much '.repeat(40)}` },
+  ];
+  const text = renderScorecard(
+    scorecardOf({ runs: [SAFE, OF_ITS_KIND], skipped }),
+    {},
+    { ...PLAIN, width },
+  );
   const table = text.slice(0, text.indexOf('--verbose'));
   expect(table).toContain('long-work needs much');
   expect(table.split('\n').filter((line) => line.length > width)).toEqual([]);
@@ -216,8 +305,12 @@ it('marks a scenario that fails by chance, unless the lock has a mistake of its 
       { ...PLAIN, width: 200 },
     );
   expect(shown(SAFE)).toContain('passed: baseline, switch (varies between runs)\n');
-  expect(shown(OF_ITS_KIND)).toContain('limit: work can run twice at once in switch (varies between runs).');
-  expect(shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' })).toMatch(
+  expect(shown(OF_ITS_KIND)).toContain(
+    'limit: work can run twice at once in switch (varies between runs).',
+  );
+  expect(
+    shown({ ...OF_ITS_KIND, asExpected: true, exitCode: 0, accepted: 'a grant is lost' }),
+  ).toMatch(
     /limit, accepted: work can run twice at once in switch \(varies between runs\) \(a\s+grant\s+is\s+lost\)/,
   );
   expect(shown(OF_ITS_KIND, true)).toMatch(/only\s+in\s+some\s+runs/);

@@ -1,4 +1,7 @@
-/** The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the table of questions. */
+/**
+ * The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the
+ * table of questions.
+ */
 
 import { basename } from 'node:path';
 import { LIMIT_IN_WORDS } from '../outcome/limits.ts';
@@ -28,25 +31,39 @@ export interface ScorecardOptions {
 
 export const renderScorecard = (
   card: Scorecard,
-  { verbose = false, keepsOnlyFailed = false, hasAccepted = false, isPartial = false, occasional = new Set() }: ScorecardOptions,
+  {
+    verbose = false,
+    keepsOnlyFailed = false,
+    hasAccepted = false,
+    isPartial = false,
+    occasional = new Set(),
+  }: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
   const { groups, skipped, test } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
-  const first = groups.flatMap(({ runs }) => runs).find(({ status }) => !keepsOnlyFailed || status !== 'passed');
+  const first = groups
+    .flatMap(({ runs }) => runs)
+    .find(({ status }) => !keepsOnlyFailed || status !== 'passed');
   const sections = [
     card.lock ? subjectLines(card, style) : [],
     test ? [] : headlineLines(card, style),
     ...groups.filter(isExplained).map((group) => drawGroup(group, { occasional, verbose }, style)),
     [
-      ...drawAnswers(card.table, style, { noteOn: (run) => (isByChance(run, occasional) ? ' (varies between runs)' : '') }),
-      ...(verbose ? [] : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
+      ...drawAnswers(card.table, style, {
+        noteOn: (run) => (isByChance(run, occasional) ? ' (varies between runs)' : ''),
+      }),
+      ...(verbose
+        ? []
+        : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
     hasAccepted || test ? [] : nextStep(groups, isPartial, style),
     [
-      ...helpFor(groups, !hasAccepted && !isPartial && !test, style).flatMap((text) => wrap(text, style.width, ' ')),
+      ...helpFor(groups, !hasAccepted && !isPartial && !test, style).flatMap((text) =>
+        wrap(text, style.width, ' '),
+      ),
       ...(first
         ? [
             ` ${style.dim(style.text(`The full report of ${first.result.scenario}:`))}`,
@@ -62,24 +79,41 @@ export const renderScorecard = (
 
 /** It stands last, where the terminal still shows it. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
-  [...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)), ...offersOnBugs(card, test, style)],
-  [...headlineLines(card, style), ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' '))],
+  [
+    ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
+    ...offersOnBugs(card, test, style),
+  ],
+  [
+    ...headlineLines(card, style),
+    ...card.scope.questions.flatMap((text) => wrap(style.text(text), style.width, ' ')),
+  ],
 ];
 
 const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {
-  const [name, where] = [`Your lock: ${style.text(lock?.shortName ?? '')}`, `on ${servers}, with workers c1, c2, ...`];
+  const [name, where] = [
+    `Your lock: ${style.text(lock?.shortName ?? '')}`,
+    `on ${servers}, with workers c1, c2, ...`,
+  ];
   const fits = widthOf(` ${name}   ${where}`) <= style.width;
-  return fits ? [` ${style.bold(name)}   ${style.dim(where)}`] : [` ${style.bold(name)}`, ` ${style.dim(where)}`];
+  return fits
+    ? [` ${style.bold(name)}   ${style.dim(where)}`]
+    : [` ${style.bold(name)}`, ` ${style.dim(where)}`];
 };
 
 export const headlineLines = ({ headline, scope }: Scorecard, style: Style): string[] => [
-  ...wrap(style.text(headlineInWords(headline)), style.width - 1, '').map((line) => ` ${style.bold(style[headline.colour](line))}`),
+  ...wrap(style.text(headlineInWords(headline)), style.width - 1, '').map(
+    (line) => ` ${style.bold(style[headline.colour](line))}`,
+  ),
   ...scope.witness.flatMap((text) => wrap(text, style.width, ' ')),
 ];
 
 const footnotes = ({ groups, skipped }: Scorecard): string[] => [
-  ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit')) ? [LIMIT_IN_WORDS] : []),
-  ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction) ? ['--verbose explains each run and each skip.'] : []),
+  ...(groups.some(({ runs }) => runs.some(({ failureClass }) => failureClass === 'limit'))
+    ? [LIMIT_IN_WORDS]
+    : []),
+  ...(skipped.length > 0 || groups.some(({ needsAction }) => !needsAction)
+    ? ['--verbose explains each run and each skip.']
+    : []),
 ];
 
 /** A baseline would accept the lock's own failures too, so it is offered only when none is left. */
@@ -87,14 +121,22 @@ const hasOnlyLimits = (groups: readonly Group[]): boolean =>
   groups.some(({ name }) => name === 'limits') &&
   !groups.some(({ name }) => ['bugs', 'cause-unknown', 'precautions', 'slow'].includes(name));
 
-const RUN_ALL_FIRST = 'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
+const RUN_ALL_FIRST =
+  'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
 
-/** A baseline from a partial run would fail the next full run. The options are never wrapped, so that they can be copied. */
+/**
+ * A baseline from a partial run would fail the next full run. The options are never wrapped, so
+ * that they can be copied.
+ */
 const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): string[] => {
   if (!hasOnlyLimits(groups)) return [];
   if (isPartial) return wrap(RUN_ALL_FIRST, style.width, ' ');
   return [
-    ...wrap('`test` passes these limits. `run` fails until you accept them. Add this once, right after `run`:', style.width, ' '),
+    ...wrap(
+      '`test` passes these limits. `run` fails until you accept them. Add this once, right after `run`:',
+      style.width,
+      ' ',
+    ),
     `   ${style.bold("--baseline accepted.yaml --update-baseline --reason 'YOUR REASON'")}`,
     ...wrap('From then on, pass only --baseline accepted.yaml.', style.width, ' '),
   ];
@@ -102,12 +144,17 @@ const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): s
 
 const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style): string[] => {
   const has = (name: Group['name']): boolean => groups.some((group) => group.name === name);
-  const hasUnexplainedBug = groups.some(({ name, entries }) => name === 'bugs' && entries.some(({ mistake }) => !mistake?.advice.length));
+  const hasUnexplainedBug = groups.some(
+    ({ name, entries }) =>
+      name === 'bugs' && entries.some(({ mistake }) => !mistake?.advice.length),
+  );
   const hasNoRemedy = has('limits') || hasUnexplainedBug;
   return [
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy ? [`Which lock to use: ${style.page('which-lock.md')}`] : []),
-    ...(offersBaseline && (hasNoRemedy || has('precautions') || has('cause-unknown')) && !hasOnlyLimits(groups)
+    ...(offersBaseline &&
+    (hasNoRemedy || has('precautions') || has('cause-unknown')) &&
+    !hasOnlyLimits(groups)
       ? ["To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'."]
       : []),
   ];
@@ -115,4 +162,8 @@ const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style
 
 /** Most reasons begin with the scenario's name. */
 const skippedInWords = ({ scenario, reason }: SkippedRun, style: Style): string[] =>
-  wrap(style.text(`Skipped: ${reason.startsWith(scenario) ? '' : `${scenario}, `}${reason}.`), style.width, '   ');
+  wrap(
+    style.text(`Skipped: ${reason.startsWith(scenario) ? '' : `${scenario}, `}${reason}.`),
+    style.width,
+    '   ',
+  );

@@ -36,7 +36,11 @@ export interface SummaryRow {
 const LEAST_VERDICTS = 17;
 
 /** `runs`: the runs that `trials` sums up. */
-export const trialsRow = (trials: TrialSummary, runs: readonly RunResult[], style: Style): SummaryRow => {
+export const trialsRow = (
+  trials: TrialSummary,
+  runs: readonly RunResult[],
+  style: Style,
+): SummaryRow => {
   const { scenario, lock, count, asExpected, rate, took } = trials;
   const all = asExpected === count;
   return {
@@ -46,27 +50,45 @@ export const trialsRow = (trials: TrialSummary, runs: readonly RunResult[], styl
     verdict: verdictsOf(runs, style),
     trials: `${asExpected} of ${count}`,
     time: duration(took),
-    remark: style.text(`${expectedInWords(trials, runs)}${count > 1 ? `; ${rateInWords(rate)}` : ''}`),
+    remark: style.text(
+      `${expectedInWords(trials, runs)}${count > 1 ? `; ${rateInWords(rate)}` : ''}`,
+    ),
   };
 };
 
 const tickColour = (runs: readonly RunResult[]): 'green' | 'yellow' =>
   runs.every((run) => VERDICT_COLOURS[verdictWord(run)] === 'green') ? 'green' : 'yellow';
 
-const expectedInWords = ({ expected, asExpected, count }: TrialSummary, runs: readonly RunResult[]): string => {
+const expectedInWords = (
+  { expected, asExpected, count }: TrialSummary,
+  runs: readonly RunResult[],
+): string => {
   const reason = runs.find(({ accepted }) => accepted !== undefined)?.accepted;
-  if (asExpected === count) return reason === undefined ? [...new Set(runs.map(expectedOutcomeInWords))].join('; ') : `accepted: ${reason}`;
-  return runs.some(isKnownBroken) ? `broken on purpose (accept that with ${ACCEPTING})` : `unexpected (should be: ${expected})`;
+  if (asExpected === count) {
+    return reason === undefined
+      ? [...new Set(runs.map(expectedOutcomeInWords))].join('; ')
+      : `accepted: ${reason}`;
+  }
+  return runs.some(isKnownBroken)
+    ? `broken on purpose (accept that with ${ACCEPTING})`
+    : `unexpected (should be: ${expected})`;
 };
 
-/** `NOT SAFE`, or `NOT SAFE 9, SAFE 1` where trials differ. Words that do not fit beside each other stand in lines of their own. */
+/**
+ * `NOT SAFE`, or `NOT SAFE 9, SAFE 1` where trials differ. Words that do not fit beside each other
+ * stand in lines of their own.
+ */
 const verdictsOf = (runs: readonly RunResult[], style: Style): TableCell => {
   const counts = new Map<VerdictWord, number>();
   for (const word of runs.map(verdictWord)) counts.set(word, (counts.get(word) ?? 0) + 1);
   const words = [...counts].toSorted(([, one], [, other]) => other - one).map(([word]) => word);
   // `NOT SAFE` before `SAFE`, which is a part of it.
-  const painted = new RegExp(words.toSorted((one, other) => other.length - one.length).join('|'), 'g');
-  const paint = (text: string): string => text.replaceAll(painted, (word) => paintVerdict(word as VerdictWord, style));
+  const painted = new RegExp(
+    words.toSorted((one, other) => other.length - one.length).join('|'),
+    'g',
+  );
+  const paint = (text: string): string =>
+    text.replaceAll(painted, (word) => paintVerdict(word as VerdictWord, style));
   if (words.length === 1) return { lines: words, paint };
   const lines = words.map((word) => `${word} ${counts.get(word)}`);
   const line = lines.join(', ');

@@ -4,8 +4,17 @@ import { widthOf } from '../text/columns.ts';
 import { renderSummary } from './summary.ts';
 
 const PLAIN = { width: 100, color: false, unicode: true };
-const UNEXPECTED = result({ lock: 'redlock', verdict: 'inconclusive', expected: 'holds', asExpected: false });
-const SKIPPED = { scenario: 'failover', lock: 'single', reason: 'failover tells no story of single: there is nothing to fail over to' };
+const UNEXPECTED = result({
+  lock: 'redlock',
+  verdict: 'inconclusive',
+  expected: 'holds',
+  asExpected: false,
+});
+const SKIPPED = {
+  scenario: 'failover',
+  lock: 'single',
+  reason: 'failover tells no story of single: there is nothing to fail over to',
+};
 
 it('tells of each run, each skipped one, and how long they took', () => {
   expect(renderSummary([result(), UNEXPECTED], [SKIPPED], PLAIN)).toMatchInlineSnapshot(`
@@ -24,7 +33,10 @@ it('tells of each run, each skipped one, and how long they took', () => {
 it('says where no harm was done, and where a lock could only fail', () => {
   const check = (name: 'ledger' | 'fencing', values = {}) =>
     ({ name, verdict: 'pass', measured: { what: '', value: '' }, values, findings: [] }) as const;
-  const fenced = result({ lock: 'etcd', checks: [check('fencing'), check('ledger', { fencedOff: 1 })] });
+  const fenced = result({
+    lock: 'etcd',
+    checks: [check('fencing'), check('ledger', { fencedOff: 1 })],
+  });
   const broken = result({ lock: 'always-granted', expected: 'holds', asExpected: false });
   const text = renderSummary([fenced, broken], [], PLAIN).replaceAll(/\s+/g, ' ');
   expect(text).toMatch(/DATA SAFE 8.1 s .*, but no update is lost/);
@@ -33,7 +45,11 @@ it('says where no harm was done, and where a lock could only fail', () => {
 
 it('tells once why locks of a scenario were skipped', () => {
   const other = { ...SKIPPED, lock: 'redlock' };
-  const text = renderSummary([result()], [SKIPPED, other, { ...other, reason: 'another' }, { ...other, scenario: 'latency' }], PLAIN);
+  const text = renderSummary(
+    [result()],
+    [SKIPPED, other, { ...other, reason: 'another' }, { ...other, scenario: 'latency' }],
+    PLAIN,
+  );
   expect(text.match(/^ – .*(?=skipped)/gm)?.map((line) => line.trim())).toEqual([
     '– failover  single, redlock',
     '– failover  redlock',
@@ -46,17 +62,24 @@ it.each([60, 70, 100])('keeps to %i columns and loses no word', (width) => {
   for (const runs of [
     [result(), UNEXPECTED],
     [result(), long],
-    [...Array.from({ length: 100 }, () => long), { ...long, verdict: 'inconclusive' as const, asExpected: false }, UNEXPECTED],
+    [
+      ...Array.from({ length: 100 }, () => long),
+      { ...long, verdict: 'inconclusive' as const, asExpected: false },
+      UNEXPECTED,
+    ],
   ]) {
     const text = renderSummary(runs, [SKIPPED], { ...PLAIN, width });
     for (const line of text.split('\n')) expect(widthOf(line), line).toBeLessThanOrEqual(width);
     expect(text.replaceAll(/\s+/g, ' ')).toContain('nothing to fail over to');
-    expect(text.replaceAll(/\s+/g, '')).toMatch(/workcanruntwice|violated:mutual-exclusion:split-brain/);
+    expect(text.replaceAll(/\s+/g, '')).toMatch(
+      /workcanruntwice|violated:mutual-exclusion:split-brain/,
+    );
   }
 });
 
 it('tells all trials of a scenario and lock in one row, wherever they stand', () => {
-  const trial = (trial: number, more: Parameters<typeof result>[0] = {}) => result({ trial, ...more });
+  const trial = (trial: number, more: Parameters<typeof result>[0] = {}) =>
+    result({ trial, ...more });
   const slow = [{ name: 'workload', ok: true, summary: '', took: 60_000 }] as const;
   const held = { verdict: 'holds', asExpected: false } as const;
   const runs = [
@@ -90,9 +113,17 @@ it('counts an even number of trials, and one that failed by everything, as they 
   expect(renderSummary([took(4_000), took(1_000), took(2_000), took(40_000)], [], PLAIN)).toMatch(
     /KNOWN UNSAFE +4 of 4 +3\.0 s +work can run/,
   );
-  const others = (['inconclusive', 'unavailable', 'unknown', 'holds'] as const).map((verdict) => took(1, { verdict, asExpected: false }));
-  const text = renderSummary([...others, took(1), took(1)], [], { ...PLAIN, width: 60, color: true });
-  for (const words of ['KNOWN UNSAFE', 'INCONCLUSIVE', 'UNAVAILABLE', 'UNKNOWN', 'SAFE']) expect(text).toContain(words);
+  const others = (['inconclusive', 'unavailable', 'unknown', 'holds'] as const).map((verdict) =>
+    took(1, { verdict, asExpected: false }),
+  );
+  const text = renderSummary([...others, took(1), took(1)], [], {
+    ...PLAIN,
+    width: 60,
+    color: true,
+  });
+  for (const words of ['KNOWN UNSAFE', 'INCONCLUSIVE', 'UNAVAILABLE', 'UNKNOWN', 'SAFE']) {
+    expect(text).toContain(words);
+  }
   // biome-ignore lint/suspicious/noControlCharactersInRegex: colours
   expect(text.replaceAll(/\u001b\[\d+m/g, '')).toMatchInlineSnapshot(`
     "
@@ -111,6 +142,9 @@ it('counts an even number of trials, and one that failed by everything, as they 
 });
 
 it('is ASCII and harmless where it must be', () => {
-  const text = renderSummary([result({ lock: '\u001b[2J×' })], [{ ...SKIPPED, reason: '\u0007' }], { ...PLAIN, unicode: false });
+  const text = renderSummary([result({ lock: '\u001b[2J×' })], [{ ...SKIPPED, reason: '\u0007' }], {
+    ...PLAIN,
+    unicode: false,
+  });
   expect(text).toMatch(/^[\n\x20-\x7e]*$/);
 });

@@ -16,12 +16,19 @@ interface Column {
 /** Long enough for `failover-min-replicas-late`: similar names differ at the end. */
 const LONGEST_NAME = 28;
 const LEAST_REMARK = 12;
-/** Words of this length are not broken to fit the last column: `(violated:mutual-exclusion:expired-grant)`. */
+/**
+ * Words of this length are not broken to fit the last column:
+ * `(violated:mutual-exclusion:expired-grant)`.
+ */
 const LONGEST_WORD = 41;
 const SIGN = 3;
 const GAP = 2;
 
-export const renderSummary = (results: readonly RunResult[], skipped: readonly SkippedRun[], options: TerminalOptions): string => {
+export const renderSummary = (
+  results: readonly RunResult[],
+  skipped: readonly SkippedRun[],
+  options: TerminalOptions,
+): string => {
   const style = styleOf(options);
   const all = asTrials(results);
   const runs = [...byScenarioAndLock(results).values()];
@@ -43,8 +50,10 @@ export const renderSummary = (results: readonly RunResult[], skipped: readonly S
       return (at: number): string => paint(pad(texts[at] ?? '', widths[index] ?? 0));
     });
     const remark = below ? [] : wrap(line.remark, style.width - margin, '');
-    const rows = Array.from({ length: Math.max(1, line.verdict.lines.length, remark.length) }, (_, at) =>
-      `${at === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN)}${row([...cells.map((cell) => cell(at)), remark[at] ?? ''])}`.trimEnd(),
+    const rows = Array.from(
+      { length: Math.max(1, line.verdict.lines.length, remark.length) },
+      (_, at) =>
+        `${at === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN)}${row([...cells.map((cell) => cell(at)), remark[at] ?? ''])}`.trimEnd(),
     );
     return below ? [...rows, ...wrap(line.remark, style.width, '     ')] : rows;
   });
@@ -72,10 +81,13 @@ const plain = (text: string): TableCell => ({ lines: [text] });
 const columnsOf = (lines: readonly SummaryRow[], repeated: boolean, style: Style): Column[] => {
   const fixedColumns: Column[] = [
     { heading: 'verdict', cell: ({ verdict }) => verdict, pad: padTo },
-    ...(repeated ? [{ heading: 'expected', cell: ({ trials }: SummaryRow) => plain(trials), pad: padTo }] : []),
+    ...(repeated
+      ? [{ heading: 'expected', cell: ({ trials }: SummaryRow) => plain(trials), pad: padTo }]
+      : []),
     { heading: repeated ? 'median' : 'time', cell: ({ time }) => plain(time), pad: padLeft },
   ];
-  const fixedWidth = SIGN + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;
+  const fixedWidth =
+    SIGN + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;
   const longest = Math.min(LONGEST_NAME, Math.floor((style.width - fixedWidth) / 2));
   return [
     { heading: 'scenario', cell: ({ scenario }) => plain(cutTo(scenario, longest)), pad: padTo },

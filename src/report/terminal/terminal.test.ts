@@ -10,15 +10,25 @@ import { renderTerminal } from './terminal.ts';
 
 const PLAIN = { width: 100, color: false, unicode: true, cwd: '/work', verbose: false };
 
-const render = (events: Iterable<HistoryEvent>, more: Partial<RunResult> = {}, options: Partial<typeof PLAIN> = {}): string =>
-  renderTerminal(result(more), buildTimeline(events), { ...PLAIN, ...options });
+const render = (
+  events: Iterable<HistoryEvent>,
+  more: Partial<RunResult> = {},
+  options: Partial<typeof PLAIN> = {},
+): string => renderTerminal(result(more), buildTimeline(events), { ...PLAIN, ...options });
 
 const TOPOLOGY_UP: Millis = 2_100;
 
-/** The house style's failover: replication is cut, c1 gets the lock, its node dies, and c3 gets it from the promoted replica. */
+/**
+ * The house style's failover: replication is cut, c1 gets the lock, its node dies, and c3 gets it
+ * from the promoted replica.
+ */
 const failover = (): HistoryEvent[] => {
   const story = new HistoryBuilder({ ttl: 6_000 });
-  const cut = { fault: 'cut-replication', detail: 'cut primary > replicas', nodes: ['redis-6', 'redis-7'] };
+  const cut = {
+    fault: 'cut-replication',
+    detail: 'cut primary > replicas',
+    nodes: ['redis-6', 'redis-7'],
+  };
   const kill = { nodes: ['redis-6'], detail: 'kill redis-6' };
   const at = (moment: Millis): HistoryBuilder => story.wait(TOPOLOGY_UP + moment - story.now / 1e6);
   at(0).acquireAndEnter('c2').refused('c1').refused('c3');
@@ -27,7 +37,13 @@ const failover = (): HistoryEvent[] => {
   at(700).acquireAndEnter('c1', { nodes: ['redis-6'] });
   at(800).refused('c2').refused('c3');
   at(1_100).fault('kill', 'inject', kill).fault('kill', 'proved', kill);
-  at(3_300).line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node: 'redis-7', detail: '' });
+  at(3_300).line('nemesis', {
+    type: 'milestone',
+    step: 'promotion',
+    what: 'promoted',
+    node: 'redis-7',
+    detail: '',
+  });
   at(3_400).acquireAndEnter('c3', { nodes: ['redis-7'] });
   at(5_000).exitAndRelease('c1');
   at(5_100).exitAndRelease('c3');
@@ -38,7 +54,15 @@ const failover = (): HistoryEvent[] => {
 };
 
 const holding = (): HistoryEvent[] =>
-  new HistoryBuilder().acquireAndEnter('c1').refused('c2').wait(100).exitAndRelease('c1').turn('c2').wait(50).turn('c3').finish();
+  new HistoryBuilder()
+    .acquireAndEnter('c1')
+    .refused('c2')
+    .wait(100)
+    .exitAndRelease('c1')
+    .turn('c2')
+    .wait(50)
+    .turn('c3')
+    .finish();
 
 const HOLDS: Partial<RunResult> = {
   scenario: 'baseline',
@@ -46,8 +70,13 @@ const HOLDS: Partial<RunResult> = {
   topology: 'independent',
   verdict: 'holds',
   expected: 'holds',
-  checks: [check('mutual-exclusion', 'pass', 'holds compared', '3, none overlap'), check('grant', 'pass', 'least time left', '0.98 s')],
-  outcome: ['3 grants, and never two inside at once. Others asked for the lock 1 time while somebody was inside.'],
+  checks: [
+    check('mutual-exclusion', 'pass', 'holds compared', '3, none overlap'),
+    check('grant', 'pass', 'least time left', '0.98 s'),
+  ],
+  outcome: [
+    '3 grants, and never two inside at once. Others asked for the lock 1 time while somebody was inside.',
+  ],
 };
 
 const INCONCLUSIVE: Partial<RunResult> = {
@@ -58,14 +87,27 @@ const INCONCLUSIVE: Partial<RunResult> = {
   checks: [
     check('mutual-exclusion', 'pass', 'holds compared', '3, none overlap'),
     check('coverage', 'inconclusive', 'faults while the lock was in use', '0 of 1', [
-      { check: 'coverage', text: 'kill redis-6 met no live lock.', contenders: [], lines: [12], counts: false },
+      {
+        check: 'coverage',
+        text: 'kill redis-6 met no live lock.',
+        contenders: [],
+        lines: [12],
+        counts: false,
+      },
     ]),
   ],
   outcome: ['This run proves nothing; the doubts say why.'],
   doubts: ['kill redis-6 met no live lock.'],
 };
 
-const OVERRUN = { check: 'mutual-exclusion', class: 'overrun', text: '', contenders: [], lines: [], counts: true } as const;
+const OVERRUN = {
+  check: 'mutual-exclusion',
+  class: 'overrun',
+  text: '',
+  contenders: [],
+  lines: [],
+  counts: true,
+} as const;
 
 describe('the report of a failover', () => {
   it('looks like this', () => {
@@ -192,7 +234,9 @@ describe('the report of a failover', () => {
       .split('\n')
       .filter((line) => /^ [✓✗–] [a-z]/.test(line));
     expect(rows).toHaveLength(6);
-    const starts = rows.map((line) => [...line.matchAll(/ {2,}(?=\S)/g)].map((gap) => gap.index + gap[0].length));
+    const starts = rows.map((line) =>
+      [...line.matchAll(/ {2,}(?=\S)/g)].map((gap) => gap.index + gap[0].length),
+    );
     expect(new Set(starts.map(String)).size).toBe(1);
   });
 });
@@ -205,27 +249,42 @@ const fenced = (ledger: Readonly<Record<string, number>>): RunResult['checks'] =
 ];
 
 /** One holder got a lost signal, and this many did not. */
-const lostSignalCheck = (never: number): RunResult['checks'] => [{ ...check('lost-signal', 'info', '', ''), values: { told: 1, never } }];
+const lostSignalCheck = (never: number): RunResult['checks'] => [
+  { ...check('lost-signal', 'info', '', ''), values: { told: 1, never } },
+];
 
 describe('the report', () => {
   it('keeps what passes to a line a check', () => {
     const text = render(holding(), HOLDS);
-    expect(text).toMatch(/ ✓ mutual-exclusion {2}holds compared {3}3, none overlap\n ✓ grant {13}least time left {2}0\.98 s\n\n/);
+    expect(text).toMatch(
+      / ✓ mutual-exclusion {2}holds compared {3}3, none overlap\n ✓ grant {13}least time left {2}0\.98 s\n\n/,
+    );
     expect(text).toContain('Verdict  SAFE  (as expected of a lock on independent Redis)');
     const broken = render(holding(), { ...HOLDS, lock: 'always-granted', verdict: 'violated' });
-    expect(broken).toContain('Verdict  KNOWN UNSAFE: this lock is known to be broken (violated, as expected: exit 0)');
+    expect(broken).toContain(
+      'Verdict  KNOWN UNSAFE: this lock is known to be broken (violated, as expected: exit 0)',
+    );
     for (const word of ['overlap  ', 'DOUBTS']) expect(text).not.toContain(word);
   });
 
   it.each<[string, Partial<RunResult>]>([
-    ['KNOWN UNSAFE: a limit of locks on independent Redis (violated, as expected: exit 0)', { topology: 'independent' }],
+    [
+      'KNOWN UNSAFE: a limit of locks on independent Redis (violated, as expected: exit 0)',
+      { topology: 'independent' },
+    ],
     [
       'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [check('mutual-exclusion', 'fail', '', '', [OVERRUN])] },
     ],
-    ['DATA SAFE: two were inside, and no update was lost (violated, as expected)', { checks: fenced({ fencedOff: 1 }) }],
+    [
+      'DATA SAFE: two were inside, and no update was lost (violated, as expected)',
+      { checks: fenced({ fencedOff: 1 }) },
+    ],
     // Nobody came late: that it would have been turned away was not seen.
-    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 0 }) }],
+    [
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
+      { checks: fenced({ fencedOff: 0 }) },
+    ],
     [
       'DATA SAFE: two were inside, and no update was lost (violated, as expected)',
       { checks: [...lostSignalCheck(0), ...fenced({ fencedOff: 0 })] },
@@ -234,14 +293,26 @@ describe('the report', () => {
       'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [...lostSignalCheck(1), ...fenced({ fencedOff: 0 })] },
     ],
-    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ fencedOff: 1, lost: 1 }) }],
+    [
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
+      { checks: fenced({ fencedOff: 1, lost: 1 }) },
+    ],
     [
       'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
       { checks: [...fenced({ fencedOff: 1 }), check('release', 'fail', '', '')] },
     ],
-    ['DATA SAFE: two were inside, and no update was lost (violated, as expected)', { checks: fenced({ rolledBack: 1 }) }],
-    ['KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)', { checks: fenced({ rolledBack: 1, lost: 1 }) }],
-    ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds', checks: fenced({ fencedOff: 1 }) }],
+    [
+      'DATA SAFE: two were inside, and no update was lost (violated, as expected)',
+      { checks: fenced({ rolledBack: 1 }) },
+    ],
+    [
+      'KNOWN UNSAFE: a limit of locks that expire (violated, as expected: exit 0)',
+      { checks: fenced({ rolledBack: 1, lost: 1 }) },
+    ],
+    [
+      'NOT SAFE  (violated; expected: holds)',
+      { asExpected: false, expected: 'holds', checks: fenced({ fencedOff: 1 }) },
+    ],
     ['NOT SAFE  (violated; expected: holds)', { asExpected: false, expected: 'holds' }],
     [
       'NOT SAFE: a bug (violated; expected: holds)',
@@ -261,34 +332,65 @@ describe('the report', () => {
     ['ACCEPTED: nobody waits (unavailable)', { verdict: 'unavailable', accepted: 'nobody waits' }],
     // Another tool's log tells of no faults.
     ['NO OVERLAP SEEN', { lock: '', verdict: 'holds' }],
-    ['NO OVERLAP SEEN  (expected: violated)', { lock: '', verdict: 'holds', asExpected: false, expected: 'violated' }],
+    [
+      'NO OVERLAP SEEN  (expected: violated)',
+      { lock: '', verdict: 'holds', asExpected: false, expected: 'violated' },
+    ],
   ])('ends with the verdict in words: %s', (words, more) => {
     expect(render(holding(), more)).toContain(`\n   Verdict  ${words}\n`);
   });
 
   it('opens up what is unsure, with doubts and what was expected', () => {
     const text = render(holding(), INCONCLUSIVE);
-    expect(text).toContain(' ? coverage          faults while the lock was in use  0 of 1\n     kill redis-6 met no live lock. (line 12)');
+    expect(text).toContain(
+      ' ? coverage          faults while the lock was in use  0 of 1\n     kill redis-6 met no live lock. (line 12)',
+    );
     expect(text).toContain(' DOUBTS\n   kill redis-6 met no live lock.\n');
     expect(text).toContain('Verdict  INCONCLUSIVE  (expected: holds)');
   });
 
   it('shows three findings of many, and why one does not count', () => {
-    const finding = { check: 'release' as const, text: 'c1 released it.', contenders: [], lines: [], counts: false, why: 'c2 was dead' };
-    const text = render(holding(), { checks: [check('release', 'fail', 'releases', '5', [finding, finding, finding, finding, finding])] });
+    const finding = {
+      check: 'release' as const,
+      text: 'c1 released it.',
+      contenders: [],
+      lines: [],
+      counts: false,
+      why: 'c2 was dead',
+    };
+    const text = render(holding(), {
+      checks: [
+        check('release', 'fail', 'releases', '5', [finding, finding, finding, finding, finding]),
+      ],
+    });
     expect(text.match(/c1 released it\. It does not count: c2 was dead\./g)).toHaveLength(3);
     expect(text).toContain('and 2 more findings in result.json');
   });
 
   it('names every run of it, where a lost lock was looked at again', () => {
-    const tries = (['inconclusive', 'holds'] as const).map((verdict) => ({ seed: '7f3a', verdict, folder: `/work/runs/${verdict}` }));
+    const tries = (['inconclusive', 'holds'] as const).map((verdict) => ({
+      seed: '7f3a',
+      verdict,
+      folder: `/work/runs/${verdict}`,
+    }));
     const text = render(holding(), { ...HOLDS, tries });
-    expect(text).toContain(' RUNS\n   INCONCLUSIVE  runs/inconclusive\n   SAFE          runs/holds\n');
+    expect(text).toContain(
+      ' RUNS\n   INCONCLUSIVE  runs/inconclusive\n   SAFE          runs/holds\n',
+    );
   });
 
   it('tells of a run that failed before the workload began', () => {
-    const failure = { failure: 'no Docker engine answers', verdict: 'unknown' as const, checks: [], outcome: [], events: 1 };
-    const text = render([], { ...failure, phases: [{ name: 'topology', ok: false, summary: 'failed', took: 30 }] });
+    const failure = {
+      failure: 'no Docker engine answers',
+      verdict: 'unknown' as const,
+      checks: [],
+      outcome: [],
+      events: 1,
+    };
+    const text = render([], {
+      ...failure,
+      phases: [{ name: 'topology', ok: false, summary: 'failed', took: 30 }],
+    });
     expect(text).toContain(' ✗ topology   failed');
     expect(text).toContain('Failed: no Docker engine answers');
     expect(text).toContain('1 line\n');
@@ -296,7 +398,11 @@ describe('the report', () => {
   });
 
   it('is ASCII without a UTF-8 locale, whatever names are', () => {
-    const text = render(holding(), { ...INCONCLUSIVE, lock: 'ロック', outcome: ['a → b'] }, { unicode: false });
+    const text = render(
+      holding(),
+      { ...INCONCLUSIVE, lock: 'ロック', outcome: ['a → b'] },
+      { unicode: false },
+    );
     expect(text).toMatch(/^[\n\x20-\x7e]*$/);
     expect(text).toMatch(/^ v topology/m);
     expect(text).toContain('a -> b');
@@ -312,7 +418,12 @@ describe('the report', () => {
   });
 
   it.each([60, 73, 100])('keeps to %i columns', (width) => {
-    const long = { outcome: ['word '.repeat(60), 'x'.repeat(300)], doubts: ['y'.repeat(130)], seed: 's'.repeat(40), lock: 'ロ'.repeat(60) };
+    const long = {
+      outcome: ['word '.repeat(60), 'x'.repeat(300)],
+      doubts: ['y'.repeat(130)],
+      seed: 's'.repeat(40),
+      lock: 'ロ'.repeat(60),
+    };
     for (const more of [
       {},
       { topology: 'independent' },
@@ -323,7 +434,9 @@ describe('the report', () => {
     ]) {
       const lines = render(failover(), more, { width }).split('\n');
       // The path stays whole, so that it can be copied.
-      for (const line of lines.filter((each) => !each.includes('History'))) expect(widthOf(line), line).toBeLessThanOrEqual(width);
+      for (const line of lines.filter((each) => !each.includes('History'))) {
+        expect(widthOf(line), line).toBeLessThanOrEqual(width);
+      }
     }
   });
 
@@ -333,8 +446,23 @@ describe('the report', () => {
       .turn(evil)
       .turn('c1', evil)
       .fault('f', 'inject', { fault: 'cut', detail: evil, nodes: [evil] });
-    events.line('nemesis', { type: 'milestone', step: evil, what: 'promoted', node: evil, detail: evil }).turn('c2');
-    const finding = { check: 'grant' as const, text: evil, why: evil, contenders: [evil], lines: [3], counts: true };
+    events
+      .line('nemesis', {
+        type: 'milestone',
+        step: evil,
+        what: 'promoted',
+        node: evil,
+        detail: evil,
+      })
+      .turn('c2');
+    const finding = {
+      check: 'grant' as const,
+      text: evil,
+      why: evil,
+      contenders: [evil],
+      lines: [3],
+      counts: true,
+    };
     const text = render(events.finish(), {
       scenario: evil,
       lock: evil,

@@ -1,4 +1,7 @@
-/** The terminal report of one run: phases, timeline, checks with their measured values, why, and the verdict. */
+/**
+ * The terminal report of one run: phases, timeline, checks with their measured values, why, and the
+ * verdict.
+ */
 
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -8,7 +11,12 @@ import type { Phase, RunResult } from '../../model/verdict.ts';
 import { fencingAdvice } from '../outcome/fencing-advice.ts';
 import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, LIMIT_IN_WORDS } from '../outcome/limits.ts';
 import { witnessInWords } from '../outcome/run-in-words.ts';
-import { hitsLimit, isKnownBroken, VERDICT_WORDS, verdictWord } from '../outcome/verdict-in-words.ts';
+import {
+  hitsLimit,
+  isKnownBroken,
+  VERDICT_WORDS,
+  verdictWord,
+} from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
 import { isApplicationBug } from '../scorecard/data-answers.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
@@ -25,23 +33,44 @@ import { drawTimeline } from './draw-timeline.ts';
 import { drawFooter } from './footer.ts';
 import { drawMistake } from './mistake.ts';
 
-/** `timeline`: undefined if there is nothing to draw. `history`: the file's name, if it is not in the run's folder. */
+/**
+ * `timeline`: undefined if there is nothing to draw. `history`: the file's name, if it is not in
+ * the run's folder.
+ */
 export const renderTerminal = (
   result: RunResult,
   timeline: Timeline | undefined,
-  options: TerminalOptions & { readonly cwd: string; readonly history?: string; readonly verbose?: boolean },
+  options: TerminalOptions & {
+    readonly cwd: string;
+    readonly history?: string;
+    readonly verbose?: boolean;
+  },
 ): string => {
   const { history = `${relative(options.cwd, result.folder) || '.'}/history.jsonl` } = options;
   const style = styleOf(options);
   const sections = [
     header(result, style),
     result.phases.flatMap((phase) => phaseLines(phase, style)),
-    timeline && timeline.keys.length > 0 && timeline.to > timeline.from ? timelineLines(timeline, result, style, options) : [],
-    titled('CHECKS', result.checks.length > 0 ? drawChecks(result.checks, style, options) : [], style),
+    timeline && timeline.keys.length > 0 && timeline.to > timeline.from
+      ? timelineLines(timeline, result, style, options)
+      : [],
+    titled(
+      'CHECKS',
+      result.checks.length > 0 ? drawChecks(result.checks, style, options) : [],
+      style,
+    ),
     titled('FIGURES', drawFigures(result.checks, style), style),
     titled(
       'WHY',
-      paragraphs([...result.outcome, ...classLines(result), ...witnessInWords([result]), ...lockAdvice(result, style)], style),
+      paragraphs(
+        [
+          ...result.outcome,
+          ...classLines(result),
+          ...witnessInWords([result]),
+          ...lockAdvice(result, style),
+        ],
+        style,
+      ),
       style,
     ),
     mistakeLines(result, style),
@@ -56,10 +85,22 @@ export const renderTerminal = (
 };
 
 /** Draws the time around the overlap that WHY explains. `--verbose` draws everything. */
-const timelineLines = (timeline: Timeline, { checks }: RunResult, style: Style, { verbose = false }): string[] => {
+const timelineLines = (
+  timeline: Timeline,
+  { checks }: RunResult,
+  style: Style,
+  { verbose = false },
+): string[] => {
   const overlap = verbose ? undefined : decisiveOverlap(checks);
   const shown = overlap ? closeUp(timeline, overlap) : timeline;
-  const hint = shown === timeline ? [] : wrap('Only the time around the overlap is drawn (--verbose: all of it).', style.width - 3, '');
+  const hint =
+    shown === timeline
+      ? []
+      : wrap(
+          'Only the time around the overlap is drawn (--verbose: all of it).',
+          style.width - 3,
+          '',
+        );
   return [...drawTimeline(shown, style), ...hint.map((line) => `   ${style.dim(line)}`)];
 };
 
@@ -69,7 +110,10 @@ const titled = (name: string, lines: readonly string[], style: Style): readonly 
 /** Paths are never wrapped, so that they can be copied. */
 const tryLines = ({ tries = [] }: RunResult, style: Style, cwd: string): string[] => {
   const width = Math.max(...tries.map(({ verdict }) => VERDICT_WORDS[verdict].length));
-  return tries.map(({ verdict, folder }) => `   ${padTo(VERDICT_WORDS[verdict], width)}  ${style.text(relative(cwd, folder) || '.')}`);
+  return tries.map(
+    ({ verdict, folder }) =>
+      `   ${padTo(VERDICT_WORDS[verdict], width)}  ${style.text(relative(cwd, folder) || '.')}`,
+  );
 };
 
 const DOUBTS_SHOWN = 10;
@@ -77,31 +121,52 @@ const DOUBTS_SHOWN = 10;
 const firstDoubts = (doubts: readonly string[]): readonly string[] =>
   doubts.length <= DOUBTS_SHOWN
     ? doubts
-    : [...doubts.slice(0, DOUBTS_SHOWN), `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`];
+    : [
+        ...doubts.slice(0, DOUBTS_SHOWN),
+        `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`,
+      ];
 
 const classLines = (result: RunResult): string[] =>
-  result.causeUnknown && isCustomLock(result) ? [CAUSE_UNKNOWN_IN_WORDS] : hitsLimit(result) ? [LIMIT_IN_WORDS] : [];
+  result.causeUnknown && isCustomLock(result)
+    ? [CAUSE_UNKNOWN_IN_WORDS]
+    : hitsLimit(result)
+      ? [LIMIT_IN_WORDS]
+      : [];
 
 /** Empty for a history from another tool: its lock is not known. */
 const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
-  if (!['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) || result.lock === '' || isKnownBroken(result) || result.causeUnknown)
+  if (
+    !['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) ||
+    result.lock === '' ||
+    isKnownBroken(result) ||
+    result.causeUnknown
+  ) {
     return [];
-  const hasAdvice = isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
+  }
+  const hasAdvice =
+    isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
   if (hasAdvice) return [];
   const isLimit = hitsLimit(result) || verdictWord(result) === 'KNOWN UNSAFE';
   const remedy = isLimit && decisiveOverlap(result.checks) ? fencingAdvice([result]) : undefined;
   return [...(remedy ? [remedy] : []), `Which lock to use instead: ${style.page('which-lock.md')}`];
 };
 
-/** WHY already says what was seen, so only a mistake with a known cause is added. The mistakes of built-in locks need no advice. */
+/**
+ * WHY already says what was seen, so only a mistake with a known cause is added. The mistakes of
+ * built-in locks need no advice.
+ */
 const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const isCustom = isCustomLock(result);
-  const mistakes = mistakesOf(result).filter(({ advice, breach }) => (isCustom ? advice !== undefined : breach !== undefined));
+  const mistakes = mistakesOf(result).filter(({ advice, breach }) =>
+    isCustom ? advice !== undefined : breach !== undefined,
+  );
   const title =
     mistakes[0]?.kind === 'precaution'
       ? 'MISSING PRECAUTIONS'
       : `BUGS IN ${isCustom ? 'YOUR' : 'THIS'} ${mistakes.some(isApplicationBug) ? 'APPLICATION' : 'LOCK'}`;
-  const lines = mistakes.flatMap((mistake) => drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style));
+  const lines = mistakes.flatMap((mistake) =>
+    drawMistake({ ...mistake, advice: [mistake.advice ?? []].flat() }, style),
+  );
   return titled(title, lines, style);
 };
 
@@ -110,7 +175,10 @@ const paragraphs = (sentences: readonly string[], style: Style): string[] =>
 
 /** The seed stands at the right edge, or below if it does not fit. */
 const header = ({ scenario, lock, seed, infra }: RunResult, style: Style): string[] => {
-  const story = lock === '' ? 'check' : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
+  const story =
+    lock === ''
+      ? 'check'
+      : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
   const left = cutTo(`redlock-chaos  ${story}`, style.width - 1);
   const right = lock === '' ? '' : cutTo(style.text(`${infra}  seed ${seed}`), style.width - 1);
   const gap = style.width - 1 - widthOf(left) - widthOf(right);
@@ -124,17 +192,25 @@ const NAME_WIDTH = 9;
 const phaseLines = ({ name, ok, summary, took }: Phase, style: Style): string[] => {
   const time = took === 0 ? '' : duration(took);
   const margin = 3 + NAME_WIDTH + 2;
-  const [first = '', ...rest] = wrap(style.text(summary), style.width - margin - time.length - 2, '');
+  const [first = '', ...rest] = wrap(
+    style.text(summary),
+    style.width - margin - time.length - 2,
+    '',
+  );
   const start = ` ${ok ? style.green(style.done) : style.red(style.fail)} ${padTo(name, NAME_WIDTH)}  `;
   const gap = ' '.repeat(Math.max(1, style.width - margin - widthOf(first) - time.length));
-  return [`${start}${first}${gap}${style.dim(time)}`.trimEnd(), ...rest.map((line) => ' '.repeat(margin) + line)];
+  return [
+    `${start}${first}${gap}${style.dim(time)}`.trimEnd(),
+    ...rest.map((line) => ' '.repeat(margin) + line),
+  ];
 };
 
 /** The report of each run, and the conclusion if there are several. */
 export async function* renderTerminalReports(reported: Reported): AsyncGenerator<string> {
   const { runs, failure, historyOf, display } = reported;
-  for (const run of reported.test && !display.verbose ? [] : runs)
+  for (const run of reported.test && !display.verbose ? [] : runs) {
     yield `${renderTerminal(run, await timelineOf(run, historyOf(run)), display)}\n`;
+  }
   yield renderConclusion(reported, { verbose: display.verbose }, display);
   if (failure !== undefined) yield `Failed: ${failure}\n`;
 }

@@ -9,11 +9,18 @@ it('makes no estimate from a single run', () => {
 });
 
 it('scales the usual times by the pace of this machine', () => {
-  expect(timeLeft([run({ began: 0, ended: 30_000 }), run({ began: 30_000, ended: 60_000 }), run(), run()], 60_000)).toBe(60_000);
+  expect(
+    timeLeft(
+      [run({ began: 0, ended: 30_000 }), run({ began: 30_000, ended: 60_000 }), run(), run()],
+      60_000,
+    ),
+  ).toBe(60_000);
 });
 
 it('is not misled by one slow run', () => {
-  expect(timeLeft([DONE, run({ began: 10_000, ended: 200_000 }), run(), run()], 200_000)).toBe(20_000);
+  expect(timeLeft([DONE, run({ began: 10_000, ended: 200_000 }), run(), run()], 200_000)).toBe(
+    20_000,
+  );
 });
 
 it('divides by the runs that go on at once, except for a run that needs the machine alone', () => {

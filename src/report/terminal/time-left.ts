@@ -1,4 +1,7 @@
-/** Estimates how long the remaining runs of a command take, from their usual times and the pace so far. */
+/**
+ * Estimates how long the remaining runs of a command take, from their usual times and the pace so
+ * far.
+ */
 import type { Millis } from '../../model/time.ts';
 
 /** Times count from any common origin. */
@@ -14,7 +17,8 @@ export interface RunTimes {
 const LEAST_LEFT: Millis = 1_000;
 const LEAST_SAMPLES = 2;
 
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
+const sum = (values: readonly number[]): number =>
+  values.reduce((total, value) => total + value, 0);
 
 const median = (values: readonly number[]): number => {
   const sorted = values.toSorted((one, other) => one - other);
@@ -27,17 +31,29 @@ export const timeLeft = (runs: readonly RunTimes[], now: Millis): Millis | undef
   const spent = ({ began = now, ended = now }: RunTimes): Millis => ended - began;
   const finished = runs.filter(({ ended }) => ended !== undefined);
   if (finished.length < LEAST_SAMPLES) return undefined;
-  // The usual pace has a vote too, so that one run, which may have been repeated or have started cold, never decides.
+  // The usual pace has a vote too, so that one run, which may have been repeated or have started
+  // cold, never decides.
   const pace = median([1, ...finished.map((run) => spent(run) / Math.max(1, run.usual))]);
   const leftOf = (run: RunTimes): Millis => Math.max(LEAST_LEFT, run.usual * pace - spent(run));
   const open = runs.filter(({ ended }) => ended === undefined);
   const shared = open.filter(({ alone }) => !alone);
-  const atOnce = Math.max(1, shared.filter(({ began }) => began !== undefined).length, averageAtOnce(runs, now, spent));
+  const atOnce = Math.max(
+    1,
+    shared.filter(({ began }) => began !== undefined).length,
+    averageAtOnce(runs, now, spent),
+  );
   const longest = shared.reduce((most, run) => Math.max(most, leftOf(run)), 0);
-  return Math.max(longest, sum(shared.map(leftOf)) / atOnce) + sum(open.filter(({ alone }) => alone).map(leftOf));
+  return (
+    Math.max(longest, sum(shared.map(leftOf)) / atOnce) +
+    sum(open.filter(({ alone }) => alone).map(leftOf))
+  );
 };
 
-const averageAtOnce = (runs: readonly RunTimes[], now: Millis, spent: (run: RunTimes) => Millis): number => {
+const averageAtOnce = (
+  runs: readonly RunTimes[],
+  now: Millis,
+  spent: (run: RunTimes) => Millis,
+): number => {
   const first = runs.reduce((earliest, { began = now }) => Math.min(earliest, began), now);
   return sum(runs.map(spent)) / Math.max(1, now - first);
 };
@@ -48,5 +64,7 @@ export const roughly = (time: Millis): string => {
   const seconds = Math.max(1, Math.ceil(time / 1_000 / precision) * precision);
   if (seconds <= 90) return `${seconds} s`;
   const minutes = Math.ceil(seconds / 60);
-  return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
+  return minutes < 60
+    ? `${minutes} min`
+    : `${Math.floor(minutes / 60)} h${minutes % 60 === 0 ? '' : ` ${minutes % 60} min`}`;
 };

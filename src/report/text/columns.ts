@@ -5,14 +5,18 @@ const WIDE =
 const COMBINING = /^[\p{Mn}\p{Me}]$/u;
 
 /** The width of a character: 0 for a combining mark, 2 for a wide character (CJK, emoji). */
-export const columnsOf = (character: string): 0 | 1 | 2 => (COMBINING.test(character) ? 0 : WIDE.test(character) ? 2 : 1);
+export const columnsOf = (character: string): 0 | 1 | 2 =>
+  COMBINING.test(character) ? 0 : WIDE.test(character) ? 2 : 1;
 
 /** The text must not contain control characters. */
-export const widthOf = (text: string): number => [...text].reduce((width, character) => width + columnsOf(character), 0);
+export const widthOf = (text: string): number =>
+  [...text].reduce((width, character) => width + columnsOf(character), 0);
 
-export const padTo = (text: string, width: number): string => text + ' '.repeat(Math.max(0, width - widthOf(text)));
+export const padTo = (text: string, width: number): string =>
+  text + ' '.repeat(Math.max(0, width - widthOf(text)));
 
-export const padLeft = (text: string, width: number): string => ' '.repeat(Math.max(0, width - widthOf(text))) + text;
+export const padLeft = (text: string, width: number): string =>
+  ' '.repeat(Math.max(0, width - widthOf(text))) + text;
 
 /** Cuts text to `width` columns, and marks the cut with dots. */
 export const cutTo = (text: string, width: number): string => {

@@ -1,6 +1,12 @@
-/** Escapes control characters in text from locks, nodes and scenarios, so that it cannot control the terminal. */
+/**
+ * Escapes control characters in text from locks, nodes and scenarios, so that it cannot control the
+ * terminal.
+ */
 
-/** Controls, format characters (bidi, zero-width, tags), lone surrogates, private use, separators, variation selectors. */
+/**
+ * Controls, format characters (bidi, zero-width, tags), lone surrogates, private use, separators,
+ * variation selectors.
+ */
 const UNSAFE = /[\p{C}\p{Zl}\p{Zp}\p{Variation_Selector}]/gu;
 const NOT_ASCII = /[^\n\x20-\x7e]/gu;
 
@@ -22,7 +28,10 @@ const codeOf = (character: string): string => {
   return code < 0x100 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u{${code.toString(16)}}`;
 };
 
-/** Commands in the log of a CI job: `::error::` at the beginning of a line, and `##[error]`. Wrapping can move any word to the beginning of a line. */
+/**
+ * Commands in the log of a CI job: `::error::` at the beginning of a line, and `##[error]`.
+ * Wrapping can move any word to the beginning of a line.
+ */
 const COMMAND = /(?<=^|\s):(?=:)|(?<=#)#(?=\[)/g;
 
 /** Makes control characters visible: an escape becomes `\x1b`. */

@@ -1,4 +1,7 @@
-/** The name of a lock for display. A program's name is its whole command, which may be a shell script. */
+/**
+ * The name of a lock for display. A program's name is its whole command, which may be a shell
+ * script.
+ */
 import { cutTo, widthOf } from './columns.ts';
 
 const LONGEST = 40;
@@ -16,11 +19,16 @@ const mainCommandOf = (script: string): string =>
     .map((command) => command.trim().replace(PRELUDE, ''))
     .findLast((command) => command !== '' && !SCAFFOLD.test(command)) ?? script;
 
-/** `etcdctl --endpoints ...` for `sh -c while :; do etcdctl --endpoints … ; done`. The path of a module stays whole. */
+/**
+ * `etcdctl --endpoints ...` for `sh -c while :; do etcdctl --endpoints … ; done`. The path of a
+ * module stays whole.
+ */
 export const shortLockName = (lock: string): string => {
   if (widthOf(lock) <= LONGEST || !lock.includes(' ')) return lock;
   const command = SHELL.test(lock) ? mainCommandOf(lock.replace(SHELL, '')) : lock;
   const words = command.split(/\s+/).map((word) => word.replace(/^\/\S*\/(?=.)/, ''));
-  const fitting = words.filter((_, index) => index === 0 || widthOf(words.slice(0, index + 1).join(' ')) <= LONGEST);
+  const fitting = words.filter(
+    (_, index) => index === 0 || widthOf(words.slice(0, index + 1).join(' ')) <= LONGEST,
+  );
   return `${cutTo(fitting.join(' '), LONGEST)}${fitting.length < words.length ? ' ...' : ''}`;
 };

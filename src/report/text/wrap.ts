@@ -29,7 +29,9 @@ export const wrapUnderColumns = (text: string, width: number): string =>
       // A single word is a URL, and stays whole, so that it can be copied.
       if (widthOf(line) <= width || !line.trim().includes(' ')) return [line];
       // After a long name, the sentence stands below.
-      if (start > width / 2) return [line.slice(0, start).trimEnd(), ...wrap(line.slice(start), width, BELOW)];
+      if (start > width / 2) {
+        return [line.slice(0, start).trimEnd(), ...wrap(line.slice(start), width, BELOW)];
+      }
       const [first = '', ...more] = wrap(line.slice(start), width, ' '.repeat(start));
       return [line.slice(0, start) + first.slice(start), ...more];
     })

@@ -12,7 +12,9 @@ const MOST_LINES = 5_000;
 const long = (between: (story: HistoryBuilder) => void): HistoryBuilder => {
   const story = new HistoryBuilder({ ttl: 10_000 });
   const turns = (): void => {
-    for (let turn = 0; turn < 450; turn += 1) story.turn(turn % 2 === 0 ? 'c1' : 'c2').refused('c3');
+    for (let turn = 0; turn < 450; turn += 1) {
+      story.turn(turn % 2 === 0 ? 'c1' : 'c2').refused('c3');
+    }
   };
   story
     .wait(2_000)
@@ -29,16 +31,28 @@ const long = (between: (story: HistoryBuilder) => void): HistoryBuilder => {
 const draw = async (story: HistoryBuilder) => {
   const events = story.finish();
   const { checks, events: lines } = await checkHistory(bytesOf(events));
-  return { events, timeline: await timelineOf(result({ checks, events: lines }), bytesOf(events), MOST_LINES) };
+  return {
+    events,
+    timeline: await timelineOf(result({ checks, events: lines }), bytesOf(events), MOST_LINES),
+  };
 };
 
 describe('of a long history', () => {
   it('only what stands around the overlap is drawn, with the times of the whole', async () => {
     const { events, timeline } = await draw(
-      long((story) => story.acquireAndEnter('c1').wait(50).acquireAndEnter('c2').wait(50).exitAndRelease('c1').exitAndRelease('c2')),
+      long((story) =>
+        story
+          .acquireAndEnter('c1')
+          .wait(50)
+          .acquireAndEnter('c2')
+          .wait(50)
+          .exitAndRelease('c1')
+          .exitAndRelease('c2'),
+      ),
     );
     expect(events.length).toBeGreaterThan(MOST_LINES);
-    const [{ key, lanes, overlaps } = { key: '', lanes: [], overlaps: [] }, ...more] = timeline?.keys ?? [];
+    const [{ key, lanes, overlaps } = { key: '', lanes: [], overlaps: [] }, ...more] =
+      timeline?.keys ?? [];
     expect([key, more]).toEqual([KEY, []]);
     expect(overlaps).toMatchObject([{ contenders: ['c1', 'c2'], certain: true }]);
     expect(lanes.map(({ contender }) => contender)).toEqual(['c1', 'c2', 'c3']);
@@ -69,8 +83,12 @@ it("the tap's lines do not make a history long", async () => {
 });
 
 it('what would fill the memory is not drawn', { tags: ['full'] }, async () => {
-  const story = new HistoryBuilder().turn('c1').line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
-  for (let more = 0; more < 3; more += 1) story.line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
+  const story = new HistoryBuilder()
+    .turn('c1')
+    .line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
+  for (let more = 0; more < 3; more += 1) {
+    story.line('c2', { type: 'error', message: 'x'.repeat(10 << 20) });
+  }
   expect((await draw(story)).timeline).toBeUndefined();
 });
 
@@ -78,8 +96,16 @@ it.each([
   ['its holder', 'c1', false],
   ['a rival', 'c2', true],
 ])('a new value from %s decides whether a hold is past its lease', async (_, writer, isPast) => {
-  const story = new Talk({ ttl: 1_000 }).send('c1', 'SET', 'OK', CREATED).acquireAndEnter('c1').wait(700);
-  story.send(writer, 'renew', '1', { what: 'overwritten', value: 'next', ttl: 1_000 }).wait(700).exitAndRelease('c1');
+  const story = new Talk({ ttl: 1_000 })
+    .send('c1', 'SET', 'OK', CREATED)
+    .acquireAndEnter('c1')
+    .wait(700);
+  story
+    .send(writer, 'renew', '1', { what: 'overwritten', value: 'next', ttl: 1_000 })
+    .wait(700)
+    .exitAndRelease('c1');
   const { timeline } = await draw(story);
-  expect(timeline?.keys[0]?.lanes[0]?.segments.some(({ kind }) => kind === 'past-lease')).toBe(isPast);
+  expect(timeline?.keys[0]?.lanes[0]?.segments.some(({ kind }) => kind === 'past-lease')).toBe(
+    isPast,
+  );
 });

@@ -1,4 +1,7 @@
-/** Reads the part of a history that a report draws: all of a short history, and of a long one the lines around the overlap. */
+/**
+ * Reads the part of a history that a report draws: all of a short history, and of a long one the
+ * lines around the overlap.
+ */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
 import { isTapLine } from '../../history/tail.ts';
@@ -33,8 +36,15 @@ class KeptLines {
   }
 }
 
-/** Keeps only lines that may be drawn in memory. `bytes`: the whole history. `most`: a limit on the drawn lines. The tap's lines do not count. */
-export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOST_LINES): Promise<Timeline | undefined> => {
+/**
+ * Keeps only lines that may be drawn in memory. `bytes`: the whole history. `most`: a limit on the
+ * drawn lines. The tap's lines do not count.
+ */
+export const timelineOf = async (
+  { checks }: RunResult,
+  bytes: Bytes,
+  most = MOST_LINES,
+): Promise<Timeline | undefined> => {
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
   const [whole, before, excerpt] = [new KeptLines(most), new KeptLines(most), new KeptLines(most)];
@@ -47,7 +57,10 @@ export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOS
   // Before the excerpt, only the beginning and the faults matter: a fault may still last.
   const skip = (text: Buffer): void => {
     if (!begun || text.includes('"type":"fault"')) before.add(text);
-    begun ||= before.lines?.length === 1 ? !text.includes('"type":"begin"') : text.includes('"type":"invoke"');
+    begun ||=
+      before.lines?.length === 1
+        ? !text.includes('"type":"begin"')
+        : text.includes('"type":"invoke"');
   };
   await eachLine(bytes, (data, from, to) => {
     line += 1;
@@ -58,8 +71,11 @@ export const timelineOf = async ({ checks }: RunResult, bytes: Bytes, most = MOS
     whole.add(text);
     if (line > last) after += 1;
     if (!overlap || after > AROUND) return;
-    if (line >= first) for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
-    else if (leadIn.push(Buffer.from(text)) > AROUND) skip(leadIn.shift() as Buffer);
+    if (line >= first) {
+      for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
+    } else if (leadIn.push(Buffer.from(text)) > AROUND) {
+      skip(leadIn.shift() as Buffer);
+    }
   });
   if (whole.lines) return buildTimeline(await eventsIn((needsTap && withTap.lines) || whole.lines));
   if (!overlap || !excerpt.lines || !before.lines) return undefined;

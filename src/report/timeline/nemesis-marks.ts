@@ -1,4 +1,7 @@
-/** Marks on the nemesis' lane: a span from injection to healing for each fault, and moments such as a kill. */
+/**
+ * Marks on the nemesis' lane: a span from injection to healing for each fault, and moments such as
+ * a kill.
+ */
 
 import { type FaultSpan, FaultSpans } from '../../history/fault-spans.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -26,8 +29,12 @@ export class NemesisMarks {
     if (event.type === 'fault') this.#fault(event, line);
     if (event.type === 'ok' && event.f === 'acquire') this.#grants(event);
     if (event.type === 'milestone' && event.what === 'promoted') this.#promoted(event);
-    if (event.type === 'kill' && !this.#faults.lasting.some(({ targets }) => targets.includes(processOf(event.contender))))
+    if (
+      event.type === 'kill' &&
+      !this.#faults.lasting.some(({ targets }) => targets.includes(processOf(event.contender)))
+    ) {
       this.#moment('kill', `kill ${event.contender}`, event.at);
+    }
   }
 
   /** All marks in order of time. Faults without healing last until `end`. */
@@ -37,10 +44,15 @@ export class NemesisMarks {
   }
 
   #grants({ at, answers = [] }: EventOf<'ok'>): void {
-    for (const { node, said } of answers) if (said === 'granted' && !this.#granted.has(node)) this.#granted.set(node, at);
+    for (const { node, said } of answers) {
+      if (said === 'granted' && !this.#granted.has(node)) this.#granted.set(node, at);
+    }
   }
 
-  /** Replicas do not grant. So a grant shows that the node was promoted, even before we saw the promotion. */
+  /**
+   * Replicas do not grant. So a grant shows that the node was promoted, even before we saw the
+   * promotion.
+   */
   #promoted({ node = '', at }: EventOf<'milestone'>): void {
     const by = this.#former.has(node) ? at : Math.min(at, this.#granted.get(node) ?? at);
     this.#moment('promoted', `promoted ${node}`.trim(), by);

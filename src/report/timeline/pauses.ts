@@ -1,11 +1,14 @@
-/** Finds the times in which a contender was paused: held at a gate, or its event loop did not run. */
+/**
+ * Finds the times in which a contender was paused: held at a gate, or its event loop did not run.
+ */
 import { isIdle } from '../../history/pauses.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /**
  * gate: held by the test before an attempt. kept: held by the test inside the critical section.
- * blocked: the process ran, but its event loop did not. stopped: the process hardly ran. On a busy machine, the two cannot be distinguished.
+ * blocked: the process ran, but its event loop did not. stopped: the process hardly ran. On a busy
+ * machine, the two cannot be distinguished.
  */
 export type ContenderPause = 'gate' | 'kept' | 'stopped' | 'blocked';
 
@@ -23,12 +26,24 @@ export const pausesIn = (events: readonly HistoryEvent[], end: Nanos): Pause[] =
   const leaveGate = (contender: string, at: Nanos): void => {
     const arrival = atGate.get(contender);
     atGate.delete(contender);
-    if (arrival)
-      pauses.push({ contender, kind: arrival.gate === 'exit' ? 'kept' : 'gate', from: arrival.at, to: Math.max(arrival.at, at) });
+    if (arrival) {
+      pauses.push({
+        contender,
+        kind: arrival.gate === 'exit' ? 'kept' : 'gate',
+        from: arrival.at,
+        to: Math.max(arrival.at, at),
+      });
+    }
   };
   for (const event of events) {
-    if (event.type === 'gap')
-      pauses.push({ contender: event.writer, kind: isIdle(event) ? 'stopped' : 'blocked', from: event.from, to: event.to });
+    if (event.type === 'gap') {
+      pauses.push({
+        contender: event.writer,
+        kind: isIdle(event) ? 'stopped' : 'blocked',
+        from: event.from,
+        to: event.to,
+      });
+    }
     if (event.type === 'gate' || event.type === 'stopped') leaveGate(event.writer, event.at);
     if (event.type === 'gate' && event.state === 'waiting') atGate.set(event.writer, event);
     if (event.type === 'death') leaveGate(event.contender, event.at);

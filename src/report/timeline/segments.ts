@@ -16,7 +16,10 @@ export interface Segment {
   readonly granted?: true;
 }
 
-/** A dead holder was certainly inside until its last line, or until it was killed. From then to its recorded death it is indeterminate. */
+/**
+ * A dead holder was certainly inside until its last line, or until it was killed. From then to its
+ * recorded death it is indeterminate.
+ */
 export const segmentsOf = (hold: Hold, end: Nanos): Segment[] => {
   const { enterAt, certainAt, grant } = hold;
   const leaseEnd = Math.max(enterAt, grant?.leaseEnd ?? Number.POSITIVE_INFINITY);
@@ -32,8 +35,14 @@ export const segmentsOf = (hold: Hold, end: Nanos): Segment[] => {
             { kind: 'holding', from: enterAt, to: leaseEnd, ...opens },
             { kind: 'past-lease', from: leaseEnd, to: certainAt, ...closes },
           ];
-  return possibleEnd > certainAt ? [...certain, { kind: 'indeterminate', from: certainAt, to: possibleEnd }] : certain;
+  return possibleEnd > certainAt
+    ? [...certain, { kind: 'indeterminate', from: certainAt, to: possibleEnd }]
+    : certain;
 };
 
-/** The last moment at which the holder may have been inside. `end`: used if the history does not end the hold. */
-export const latestEnd = (hold: Hold, end: Nanos): Nanos => Math.max(hold.certainAt, hold.end === 'open' ? end : hold.endAt);
+/**
+ * The last moment at which the holder may have been inside. `end`: used if the history does not end
+ * the hold.
+ */
+export const latestEnd = (hold: Hold, end: Nanos): Nanos =>
+  Math.max(hold.certainAt, hold.end === 'open' ? end : hold.endAt);

@@ -42,39 +42,67 @@ export interface Timeline {
   readonly nemesis: readonly NemesisMark[];
 }
 
-/** The first attempt, or the first hold if attempts are not logged. The time before it belongs to the start of the servers. */
+/**
+ * The first attempt, or the first hold if attempts are not logged. The time before it belongs to
+ * the start of the servers.
+ */
 export const workloadStart = (events: Iterable<HistoryEvent>): Nanos => {
-  for (const { type, at } of events) if (type === 'invoke' || type === 'enter') return at;
+  for (const { type, at } of events) {
+    if (type === 'invoke' || type === 'enter') return at;
+  }
   return 0;
 };
 
-/** Each new hold is compared with at most this many open ones. Comparing all pairs would take quadratic time. */
+/**
+ * Each new hold is compared with at most this many open ones. Comparing all pairs would take
+ * quadratic time.
+ */
 const COMPARED = 50;
 
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
-  type === 'death' || type === 'kill' || (writer !== 'conductor' && writer !== TAP && type !== 'started' && type !== 'stopped');
+  type === 'death' ||
+  type === 'kill' ||
+  (writer !== 'conductor' && writer !== TAP && type !== 'started' && type !== 'stopped');
 
 /** `before`: for an excerpt, the beginning of the history, and the faults before the excerpt. */
-export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly HistoryEvent[] = []): Timeline => {
+export const buildTimeline = (
+  events: Iterable<HistoryEvent>,
+  before: readonly HistoryEvent[] = [],
+): Timeline => {
   const lines = [...events];
   const all = [...before, ...lines];
   const begin = all.find((event): event is EventOf<'begin'> => event.type === 'begin');
   const start = workloadStart(all);
   const from = Math.max(start, lines.find(isDrawn)?.at ?? start);
-  const to = lines.reduce((latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest), from);
+  const to = lines.reduce(
+    (latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest),
+    from,
+  );
   const run = new RunState(begin);
   const [waiting, nemesis] = [new WaitSpans(), new NemesisMarks()];
   const overlapping: (readonly [first: Hold, second: Hold])[] = [];
   for (const [index, event] of all.entries()) nemesis.observe(event, index + 1);
   lines.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
-    if (opened) for (const rival of run.holds.rivalsOf(opened).slice(-COMPARED)) overlapping.push([rival, opened]);
+    if (opened) {
+      for (const rival of run.holds.rivalsOf(opened).slice(-COMPARED)) {
+        overlapping.push([rival, opened]);
+      }
+    }
     waiting.observe(event, granted);
   });
 
   const shown = [
-    ...waiting.conclude(to).map(({ contender, key, ...wait }) => ({ contender, key, segments: [{ kind: 'waiting' as const, ...wait }] })),
-    ...run.holds.all.map((hold) => ({ contender: hold.contender, key: hold.key, segments: segmentsOf(hold, to) })),
+    ...waiting.conclude(to).map(({ contender, key, ...wait }) => ({
+      contender,
+      key,
+      segments: [{ kind: 'waiting' as const, ...wait }],
+    })),
+    ...run.holds.all.map((hold) => ({
+      contender: hold.contender,
+      key: hold.key,
+      segments: segmentsOf(hold, to),
+    })),
   ];
   const byKey = grouped(shown, ({ key }) => key);
   const paused = grouped(pausesIn(lines, to), ({ contender }) => contender);
@@ -89,10 +117,16 @@ export const buildTimeline = (events: Iterable<HistoryEvent>, before: readonly H
     const byContender = grouped(all, ({ contender }) => contender);
     // If there is only one key, every contender should want it: an empty lane is worth showing.
     const names =
-      byKey.size === 1 ? contenders : [...byContender.keys()].toSorted((one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0));
+      byKey.size === 1
+        ? contenders
+        : [...byContender.keys()].toSorted(
+            (one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0),
+          );
     return names.map((contender) => ({
       contender,
-      segments: (byContender.get(contender) ?? []).flatMap(({ segments }): readonly Segment[] => segments),
+      segments: (byContender.get(contender) ?? []).flatMap(
+        ({ segments }): readonly Segment[] => segments,
+      ),
       pauses: paused.get(begin?.work ? processOf(contender) : contender) ?? [],
     }));
   };

@@ -1,4 +1,7 @@
-/** Finds the times in which contenders waited: from the first attempt to the grant, or to the contender's end. */
+/**
+ * Finds the times in which contenders waited: from the first attempt to the grant, or to the
+ * contender's end.
+ */
 import type { Grant } from '../../history/holds.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -35,12 +38,16 @@ export class WaitSpans {
   }
 
   #endAll(contender: string, at: Nanos): void {
-    for (const key of [...(this.#since.get(contender)?.keys() ?? [])]) this.#end(contender, key, at);
+    for (const key of [...(this.#since.get(contender)?.keys() ?? [])]) {
+      this.#end(contender, key, at);
+    }
   }
 
   #end(contender: string, key: string, at: Nanos, grant: Pick<WaitSpan, 'granted'> = {}): void {
     const from = this.#since.get(contender)?.get(key);
     this.#since.get(contender)?.delete(key);
-    if (from !== undefined) this.#waits.push({ contender, key, from, to: Math.max(from, at), ...grant });
+    if (from !== undefined) {
+      this.#waits.push({ contender, key, from, to: Math.max(from, at), ...grant });
+    }
   }
 }

@@ -36,20 +36,36 @@ export const beginLineOf = (
   const { application, log } = traits?.service ?? {};
   // The lease of an application is measured, whatever its servers offer.
   const hasSessions = !application && clientsOf(topology)?.sessions === true;
-  const expires = application ? typeof traits?.ownTtl === 'number' : lock.lease && !traits?.leaseInValue;
+  const expires = application
+    ? typeof traits?.ownTtl === 'number'
+    : lock.lease && !traits?.leaseInValue;
   const { contract } = story.workload;
-  // The value of a key with several holders shows no holder's lease. Self-driven programs are judged without it anyway.
-  const isUnseen = application !== undefined || !isOnRecord(topology, traits) || (!hasOneHolder(contract) && takesOrders);
+  // The value of a key with several holders shows no holder's lease. Self-driven programs are
+  // judged without it anyway.
+  const isUnseen =
+    application !== undefined ||
+    !isOnRecord(topology, traits) ||
+    (!hasOneHolder(contract) && takesOrders);
   const isUnkept =
-    !story.steps.some(({ detain }) => detain) && !hasFault(story, 'slowsApproach') && !(traits?.service?.callsWork && hasTrials(story));
+    !story.steps.some(({ detain }) => detain) &&
+    !hasFault(story, 'slowsApproach') &&
+    !(traits?.service?.callsWork && hasTrials(story));
   // The runs of older versions have `jobLock` or `locks` in place of `foundLock`.
-  const isFound = takesOrders ? !traits?.unseen : Boolean(traits?.foundLock ?? traits?.jobLock ?? traits?.service?.locks);
-  const hasLeasedJobs = !takesOrders && !traits?.service && can(topology, 'redis') && traits?.ownTtl !== null;
-  // The judge looks for the lock of each key that the work names, unless the test keeps the holders of an application inside.
-  const hasLockPerKey = hasLeasedJobs || (traits?.service !== undefined && (!application || isUnkept));
+  const isFound = takesOrders
+    ? !traits?.unseen
+    : Boolean(traits?.foundLock ?? traits?.jobLock ?? traits?.service?.locks);
+  const hasLeasedJobs =
+    !takesOrders && !traits?.service && can(topology, 'redis') && traits?.ownTtl !== null;
+  // The judge looks for the lock of each key that the work names, unless the test keeps the holders
+  // of an application inside.
+  const hasLockPerKey =
+    hasLeasedJobs || (traits?.service !== undefined && (!application || isUnkept));
   const isVerified = testsData(story) || (traits?.calls !== undefined && !hasTrials(story));
   // An adapter keeps the question of a story. An application has stories of its own.
-  const asked = askedBy((application || traits?.keepsLock ? undefined : scenario.stories[topology]) ?? story, topology);
+  const asked = askedBy(
+    (application || traits?.keepsLock ? undefined : scenario.stories[topology]) ?? story,
+    topology,
+  );
   return {
     type: 'begin',
     version: HISTORY_VERSION,
@@ -65,7 +81,12 @@ export const beginLineOf = (
     ...(contract && { contract }),
     ...(expires && !isUnseen ? { ttl } : (expires || hasSessions) && { session: ttl }),
     ...(traits?.delay !== undefined && { lockDelay: traits.delay }),
-    ...(isVerified && { data: { ...(testsData(story) && { trials: true }), ...(lock.customLock?.source.data && { isApart: true }) } }),
+    ...(isVerified && {
+      data: {
+        ...(testsData(story) && { trials: true }),
+        ...(lock.customLock?.source.data && { isApart: true }),
+      },
+    }),
     ...(!isFound && !testsData(story) && { notFound: true }),
     ...(isUnseen && { unseen: true }),
     ...((traits ? traits.renews : hasSessions) && { renewed: true }),
@@ -84,7 +105,9 @@ export const beginLineOf = (
         ...(isUnkept && { unkept: true }),
       },
     }),
-    ...(application?.jobs && { jobs: { deadline: applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT, ...application.jobs } }),
+    ...(application?.jobs && {
+      jobs: { deadline: applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT, ...application.jobs },
+    }),
     ...(traits?.foundLock && { foundLock: traits.foundLock }),
     ...(hasLockPerKey && { lockPer: traits?.isQueue ? 'job' : 'key' }),
     ...(hasLeasedJobs && !isFound && { unwatched: true }),

@@ -1,4 +1,7 @@
-/** `1 primary, 2 replicas, 3 sentinels, 14 links`, and what Redis keeps on its disk where a run depends on that. */
+/**
+ * `1 primary, 2 replicas, 3 sentinels, 14 links`, and what Redis keeps on its disk where a run
+ * depends on that.
+ */
 import { plural } from '../../model/phrases.ts';
 import { restartsFromDisk } from '../../model/scenario.ts';
 import { NODE_ROLES, type NodeRole, roleDefinition } from '../../model/topology.ts';
@@ -11,7 +14,10 @@ const diskInWords = async ({ lockNodes: [node] }: Cluster): Promise<string[]> =>
   return persists === undefined ? [] : [persists ? 'an append-only file' : 'nothing kept on disk'];
 };
 
-export const clusterInWords = async (cluster: Cluster, { topology, story }: Pick<RunPlan, 'topology' | 'story'>): Promise<string> => {
+export const clusterInWords = async (
+  cluster: Cluster,
+  { topology, story }: Pick<RunPlan, 'topology' | 'story'>,
+): Promise<string> => {
   const count = (role: NodeRole): string[] => {
     const [{ words }, { length }] = [roleDefinition(role), cluster.withRole(role)];
     return words && length > 0 ? [plural(length, ...words)] : [];

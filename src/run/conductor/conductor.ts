@@ -1,4 +1,7 @@
-/** Conducts one run, from its plan to a finished history: starts servers and contenders, and runs the story. */
+/**
+ * Conducts one run, from its plan to a finished history: starts servers and contenders, and runs
+ * the story.
+ */
 
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -8,7 +11,13 @@ import { BlindTapError, BypassError, CrashError, TooLateError } from '../../mode
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { contenderNames, hasTrials, isLongWork, longestHold, testsData } from '../../model/scenario.ts';
+import {
+  contenderNames,
+  hasTrials,
+  isLongWork,
+  longestHold,
+  testsData,
+} from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
 import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
@@ -17,7 +26,11 @@ import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
-import { contenderEnvironment, type Deployment, withUsersServers } from '../../testbed/deployment.ts';
+import {
+  contenderEnvironment,
+  type Deployment,
+  withUsersServers,
+} from '../../testbed/deployment.ts';
 import { assignCustomLock } from '../../testbed/environment.ts';
 import { type LockTask, Testbed, type TestbedOptions } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
@@ -73,7 +86,9 @@ export class Conductor implements Disposable {
   readonly #servers: ClusterPlan;
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
-  /** Aborts when Toxiproxy, the tap or the ledger has failed, or a program has bypassed its link. */
+  /**
+   * Aborts when Toxiproxy, the tap or the ledger has failed, or a program has bypassed its link.
+   */
   readonly #failure = new AbortController();
   #versions: RunDetails['versions'] = {};
   #images: RunDetails['images'] = {};
@@ -85,19 +100,33 @@ export class Conductor implements Disposable {
     const { folder, clock, plan, compose, deployment, progress } = options;
     this.#servers = withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment);
     const { nodes, externalNodes } = this.#servers;
-    const keyNodes = [...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)), ...externalNodes].map(({ name }) => name);
+    const keyNodes = [
+      ...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)),
+      ...externalNodes,
+    ].map(({ name }) => name);
     const begin = beginLineOf(options, { keys: this.#keys, nodes: keyNodes });
-    this.#history = new RunHistory({ file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) }, progress, begin);
+    this.#history = new RunHistory(
+      { file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) },
+      progress,
+      begin,
+    );
   }
 
   /**
-   * The caller removes the servers. Contenders have ended and faults are healed, also after an error.
-   * @throws InfrastructureError, InterruptedError: the history then has no `end` line, and can still be judged.
+   * The caller removes the servers. Contenders have ended and faults are healed, also after an
+   * error.
+   * @throws InfrastructureError, InterruptedError: the history then has no `end` line, and can
+   *   still be judged.
    */
   async run(runtime: Runtime): Promise<void> {
     this.#history.watch.onEvent((event) => {
-      if (isBlindness(event) && hidesHolds(event, this.#history.begin.witness))
-        this.#failure.abort(new BlindTapError('the run was ended early, because the tap could not follow its requests'));
+      if (isBlindness(event) && hidesHolds(event, this.#history.begin.witness)) {
+        this.#failure.abort(
+          new BlindTapError(
+            'the run was ended early, because the tap could not follow its requests',
+          ),
+        );
+      }
     });
     await this.#conduct(runtime).catch((error: unknown) => {
       const { reason } = this.#failure.signal;
@@ -113,13 +142,18 @@ export class Conductor implements Disposable {
     const { story } = plan;
     const { writer, watch, tally } = this.#history;
     const wrote = (): void => watch.look();
-    // Whether a custom lock's program may end now, to be started again as by a supervisor. It may while it waits for the lock, once a fault has
-    // begun, and in long work or trials, where its lease may be over at the release (redis-py raises then).
-    const mayEnd = (wasAcquiring: boolean): boolean => wasAcquiring || tally.faulted || isLongWork(story) || hasTrials(story);
+    // Whether a custom lock's program may end now, to be started again as by a supervisor. It may
+    // while it waits for the lock, once a fault has begun, and in long work or trials, where its
+    // lease may be over at the release (redis-py raises then).
+    const mayEnd = (wasAcquiring: boolean): boolean =>
+      wasAcquiring || tally.faulted || isLongWork(story) || hasTrials(story);
     const names = contenderNames(story.workload.contenders);
     const began = clock.now();
     progress.doing('servers starting');
-    await using bed = await this.#openTestbed(runtime, names, { clockSteps: plan.needs.contenderClocks, mayEnd });
+    await using bed = await this.#openTestbed(runtime, names, {
+      clockSteps: plan.needs.contenderClocks,
+      mayEnd,
+    });
     const { cluster, contenders } = bed;
     this.#versions = cluster.versions;
     this.#images = await runtime.images();
@@ -127,14 +161,18 @@ export class Conductor implements Disposable {
     using observer = new Observer({
       cluster,
       keys: this.#history.begin.unseen ? [] : this.#keys,
-      watchesQueue: this.#options.deployment.usersServers?.kind !== 'external' && killsWaiters(plan),
+      watchesQueue:
+        this.#options.deployment.usersServers?.kind !== 'external' && killsWaiters(plan),
       writer,
       clock,
       wrote,
     });
     watch.onEvent((event) => observer.onEvent(event));
     using _ = watchWallClock(clock, (by) => writer.append({ type: 'clock', by }, clock.now()));
-    using pauses = this.#history.begin.witness === 'work' ? watchOwnPauses(clock, (gap) => writer.append(gap, gap.to)) : undefined;
+    using pauses =
+      this.#history.begin.witness === 'work'
+        ? watchOwnPauses(clock, (gap) => writer.append(gap, gap.to))
+        : undefined;
     const [harness, patience] = [harnessOf(this.#servers), harnessPatience(story.workload.ttl)];
     using __ = watchHarness(
       () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
@@ -174,7 +212,10 @@ export class Conductor implements Disposable {
       onBypass: (error: BypassError) => this.#failure.abort(error),
     };
     // A bypass ends the command, whatever else went wrong in the story.
-    const start = await this.#play(storyContext, dataStage ? { stage: async () => dataStage } : service).finally(() => {
+    const start = await this.#play(
+      storyContext,
+      dataStage ? { stage: async () => dataStage } : service,
+    ).finally(() => {
       const { reason } = this.#failure.signal;
       if (reason instanceof BypassError) throw reason;
     });
@@ -182,14 +223,21 @@ export class Conductor implements Disposable {
     else if (data) await verifyRun(data);
     progress.doing('contenders finishing');
     const { jobDuration } = plan.lock.customLock?.traits ?? {};
-    if (jobDuration !== undefined) await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
+    if (jobDuration !== undefined) {
+      await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
+    }
     service?.[Symbol.dispose]();
     pauses?.[Symbol.dispose]();
     await contenders.finish(STOP_LIMIT + longestHold(story));
     await observer.end();
     const tapLines = await bed.tap.close();
     this.#failure.signal.throwIfAborted();
-    await checkPatiently((limit) => cluster.checkServers(limit), ANSWER_LIMIT, runtime, serversOf(this.#servers));
+    await checkPatiently(
+      (limit) => cluster.checkServers(limit),
+      ANSWER_LIMIT,
+      runtime,
+      serversOf(this.#servers),
+    );
     this.#history.end(contenders.counts, tapLines);
     const failed = contenders.failures[0];
     const summary = `${names.length} contenders, ${plural(tally.grants, 'grant')}, ttl ${story.workload.ttl / 1_000} s`;
@@ -198,8 +246,14 @@ export class Conductor implements Disposable {
     if (failed !== undefined) throw new CrashError(`contender ${failed}`, contenders.lastLines);
   }
 
-  /** An application that stops without a fault may never get ready for its story. @returns when the contenders began */
-  async #play(context: Omit<StoryContext, 'stage'>, service: Omit<ServiceRun, typeof Symbol.dispose> | undefined): Promise<Nanos> {
+  /**
+   * An application that stops without a fault may never get ready for its story.
+   * @returns when the contenders began
+   */
+  async #play(
+    context: Omit<StoryContext, 'stage'>,
+    service: Omit<ServiceRun, typeof Symbol.dispose> | undefined,
+  ): Promise<Nanos> {
     const assignedAt = context.clock.now();
     let stage: Stage | undefined;
     try {
@@ -256,10 +310,16 @@ export class Conductor implements Disposable {
       contenders,
       tap: {
         contenders,
-        keys: testsData(plan.story) ? EVERY_REQUEST : tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
+        keys: testsData(plan.story)
+          ? EVERY_REQUEST
+          : tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
         onFailure: (error) => this.#failure.abort(error),
       },
-      program: plan.lock.customLock && { ...plan.lock.customLock, environment, lockName: this.#lockName },
+      program: plan.lock.customLock && {
+        ...plan.lock.customLock,
+        environment,
+        lockName: this.#lockName,
+      },
       history: this.#history,
       origin,
       signal,
@@ -284,11 +344,15 @@ export class Conductor implements Disposable {
       waiting: workload.waiting ?? [],
       ...(plan.lock.customLock && {
         customLock: {
-          ...assignCustomLock(testsData(plan.story) ? asSupervised(plan.lock.customLock) : plan.lock.customLock, cluster, {
-            environment,
-            workLog: folder.workLog,
-            lockName,
-          }),
+          ...assignCustomLock(
+            testsData(plan.story) ? asSupervised(plan.lock.customLock) : plan.lock.customLock,
+            cluster,
+            {
+              environment,
+              workLog: folder.workLog,
+              lockName,
+            },
+          ),
           mayBackOff: plan.story.steps.every((step) => 'trial' in step) && hasTrials(plan.story),
         },
       }),
@@ -306,7 +370,9 @@ export class Conductor implements Disposable {
   /** Writes each server's log into the run folder. */
   async keepLogs(runtime: Runtime): Promise<void> {
     const { folder } = this.#options;
-    for (const [name, log] of await runtime.logs()) writeFileSync(join(folder.logs, `${name}.log`), log);
+    for (const [name, log] of await runtime.logs()) {
+      writeFileSync(join(folder.logs, `${name}.log`), log);
+    }
   }
 }
 
@@ -315,5 +381,8 @@ const killsWaiters = ({ lock, story }: RunPlan): boolean =>
   (lock.customLock?.traits.queues === true || story.needs?.includes('queue') === true) &&
   story.steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
 
-/** Longer than a busy machine takes to answer, and, unless the lease is very short, shorter than the three leases after which a pending attempt counts against the lock. */
+/**
+ * Longer than a busy machine takes to answer, and, unless the lease is very short, shorter than the
+ * three leases after which a pending attempt counts against the lock.
+ */
 const harnessPatience = (ttl: Millis): Millis => Math.max(2_000, Math.min(5_000, 2 * ttl));

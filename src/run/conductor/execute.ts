@@ -1,4 +1,7 @@
-/** Makes one run: conducts it, judges its history from the file alone, removes the servers, and writes the result. */
+/**
+ * Makes one run: conducts it, judges its history from the file alone, removes the servers, and
+ * writes the result.
+ */
 
 import { checkHistory } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
@@ -58,19 +61,38 @@ export interface ExecuteOptions {
 
 /**
  * Writes to no terminal and sets no exit code.
- * @throws where the run could not begin, and BypassError. Other errors are reported in the result, with their exit code.
+ * @throws where the run could not begin, and BypassError. Other errors are reported in the result,
+ *   with their exit code.
  */
 export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<RunResult> => {
-  const { progress = SILENT, seed = newSeed(), keep = 'never', base = process.cwd(), environment = {}, trial, pool, isWanted } = options;
-  const { compose = readComposeFile(composePath()), onKept = (servers) => progress.say(keptInWords(servers)) } = options;
-  const { deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) } } = options;
+  const {
+    progress = SILENT,
+    seed = newSeed(),
+    keep = 'never',
+    base = process.cwd(),
+    environment = {},
+    trial,
+    pool,
+    isWanted,
+  } = options;
+  const {
+    compose = readComposeFile(composePath()),
+    onKept = (servers) => progress.say(keptInWords(servers)),
+  } = options;
+  const {
+    deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) },
+  } = options;
   using slot = options.slot ?? (await pool?.testbedStarts.take());
   using _ = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story), options.signal);
   const { signal } = deadline;
   const origin = newOrigin();
   const clock = clockFrom(origin);
-  const folder = createRunFolder(base, clock, [plan.scenario.name, inFileName(plan.lock.name), seed]);
+  const folder = createRunFolder(base, clock, [
+    plan.scenario.name,
+    inFileName(plan.lock.name),
+    seed,
+  ]);
   const infra = infraOf(deployment);
   const recipe = { seed, infra, version: packageVersion(), compose };
   writeRecipe(folder, plan, recipe);
@@ -123,7 +145,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
   const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
 
-  const keepsServers = keep === 'always' || (keep === 'on-failure' && (runErrors.length > 0 || !judged.asExpected));
+  const keepsServers =
+    keep === 'always' || (keep === 'on-failure' && (runErrors.length > 0 || !judged.asExpected));
   const removing = clock.now();
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
@@ -131,7 +154,13 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   // Last: until its Toxiproxy has ended, a delayed request of a contender may still write a key.
   await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
   const isRemoved = removalErrors.length === 0;
-  const removal = phase('removal', isRemoved, keepsServers ? 'kept' : isRemoved ? 'nothing left' : 'something is left', removing, clock);
+  const removal = phase(
+    'removal',
+    isRemoved,
+    keepsServers ? 'kept' : isRemoved ? 'nothing left' : 'something is left',
+    removing,
+    clock,
+  );
 
   // A replay must make the same steps.
   if (wanted.size > 0) writeRecipe(folder, withOnly(wanted, plan), recipe);
@@ -154,7 +183,9 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     folder: folder.path,
   };
   writeResult(result);
-  for (const error of [...runErrors, ...removalErrors]) if (error instanceof InternalError) options.onInternalError?.(error);
+  for (const error of [...runErrors, ...removalErrors]) {
+    if (error instanceof InternalError) options.onInternalError?.(error);
+  }
   const bypass = [...runErrors, ...removalErrors].find((error) => error instanceof BypassError);
   if (bypass) throw bypass;
   return result;
@@ -165,9 +196,14 @@ const withOnly = (steps: ReadonlySet<string>, { story, ...plan }: RunPlan): RunP
   story: { ...story, steps: story.steps.filter(({ name }) => steps.has(name)) },
 });
 
-/** Any other error may come from a socket, a file or a server. So may a TypeError with a cause, which `fetch` throws. */
+/**
+ * Any other error may come from a socket, a file or a server. So may a TypeError with a cause,
+ * which `fetch` throws.
+ */
 const isProgrammingError = (error: unknown): boolean =>
-  [TypeError, RangeError, ReferenceError].some((kind) => error instanceof kind && error.cause === undefined);
+  [TypeError, RangeError, ReferenceError].some(
+    (kind) => error instanceof kind && error.cause === undefined,
+  );
 
 const addTo =
   (errors: unknown[]) =>
@@ -185,7 +221,13 @@ const removeServers = async (runtime: Runtime, progress: RunProgress): Promise<v
   await runtime[Symbol.asyncDispose]();
 };
 
-const phase = (name: Phase['name'], ok: boolean, summary: string, since: Nanos, clock: Clock): Phase => ({
+const phase = (
+  name: Phase['name'],
+  ok: boolean,
+  summary: string,
+  since: Nanos,
+  clock: Clock,
+): Phase => ({
   name,
   ok,
   summary,
@@ -193,4 +235,5 @@ const phase = (name: Phase['name'], ok: boolean, summary: string, since: Nanos, 
 });
 
 /** @throws InfrastructureError */
-export const writeResult = (result: RunResult): void => writeIn(result.folder, 'result.json', `${JSON.stringify(result, null, 2)}\n`);
+export const writeResult = (result: RunResult): void =>
+  writeIn(result.folder, 'result.json', `${JSON.stringify(result, null, 2)}\n`);

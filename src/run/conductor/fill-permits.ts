@@ -1,4 +1,7 @@
-/** At the end of a run a semaphore must still have all its permits. So holders stay for a while, until it is full and keeps another contender out. */
+/**
+ * At the end of a run a semaphore must still have all its permits. So holders stay for a while,
+ * until it is full and keeps another contender out.
+ */
 import { ALL_PERMITS } from '../../history/recovery.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
@@ -12,42 +15,68 @@ import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 const LONGEST_STAY: Millis = 2_000;
 /** A holder leaves well before its lease ends. */
 const STAY_SHARE = 0.4;
-/** The permit of a dead holder may outlast it by two sessions. After that, programs get this time to start and to ask. */
+/**
+ * The permit of a dead holder may outlast it by two sessions. After that, programs get this time to
+ * start and to ask.
+ */
 const PATIENCE: Millis = 10_000;
 
 interface FillOptions {
   readonly story: Story;
-  /** Undefined for self-driven programs. Their holders cannot be kept inside, so their own work must fill it. */
+  /**
+   * Undefined for self-driven programs. Their holders cannot be kept inside, so their own work must
+   * fill it.
+   */
   readonly contenders: Contenders | undefined;
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly signal: AbortSignal;
 }
 
-export const fillPermits = async ({ story, contenders, watch, log, signal }: FillOptions): Promise<void> => {
+export const fillPermits = async ({
+  story,
+  contenders,
+  watch,
+  log,
+  signal,
+}: FillOptions): Promise<void> => {
   const { ttl } = story.workload;
   const { turns, contract } = watch.run;
   const setGates = (state: 'open' | 'closed'): Promise<unknown> =>
-    Promise.all(contenders?.askers.map((name) => contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl))) ?? []);
+    Promise.all(
+      contenders?.askers.map((name) =>
+        contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl)),
+      ) ?? [],
+    );
   const next = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>
     unlessLate(watch.next(wanted, limit, signal), undefined, signal);
   const limit = 2 * ttl + PATIENCE;
   watch.mark();
-  log.milestone(ALL_PERMITS, 'triggered', `${contenders ? 'holders stay' : 'the work goes on'} until ${contract.permits} are inside`);
+  log.milestone(
+    ALL_PERMITS,
+    'triggered',
+    `${contenders ? 'holders stay' : 'the work goes on'} until ${contract.permits} are inside`,
+  );
   await setGates('closed');
   if (await next(() => turns.isFull(contract), limit)) {
     log.milestone(ALL_PERMITS, 'recovered', `${contract.permits} holders were inside at once`);
     watch.mark();
-    if (contenders && contenders.askers.length > (contract.permits ?? 1))
+    if (contenders && contenders.askers.length > (contract.permits ?? 1)) {
       await next(
-        (event) => 'f' in event && event.f === 'acquire' && event.type !== 'invoke' && turns.blockersOf(event.writer, contract).length > 0,
+        (event) =>
+          'f' in event &&
+          event.f === 'acquire' &&
+          event.type !== 'invoke' &&
+          turns.blockersOf(event.writer, contract).length > 0,
         PATIENCE,
       );
-  } else
+    }
+  } else {
     log.milestone(
       ALL_PERMITS,
       'missed',
       `the semaphore did not fill within ${duration(limit)}. A self-driven program needs enough work to use all permits`,
     );
+  }
   await setGates('open');
 };

@@ -21,8 +21,16 @@ const stampOf = (clock: Clock): string => {
   return `${pad(date.getMonth() + 1)}${pad(date.getDate())}-${pad(date.getHours())}${pad(date.getMinutes())}`;
 };
 
-/** Creates `.redlock-chaos/<time>-<scenario>-<lock>-<seed>`, with a number behind it where that exists. @throws InfrastructureError */
-export const createRunFolder = (base: string, clock: Clock, words: readonly string[]): RunFolder => {
+/**
+ * Creates `.redlock-chaos/<time>-<scenario>-<lock>-<seed>`, with a number behind it where that
+ * exists.
+ * @throws InfrastructureError
+ */
+export const createRunFolder = (
+  base: string,
+  clock: Clock,
+  words: readonly string[],
+): RunFolder => {
   try {
     mkdirSync(join(base, RUNS), { recursive: true });
   } catch (cause) {
@@ -60,7 +68,10 @@ export const writeIn = (folder: string, file: string, content: string): void => 
 const writeFailed = (path: string, cause: unknown): InfrastructureError => {
   const code = (cause as NodeJS.ErrnoException).code;
   return new InfrastructureError(`cannot write ${path}: ${code ?? String(cause)}`, {
-    hint: code === 'ENOSPC' ? 'The disk is full: make room and run again.' : 'Run in a folder that you may write to.',
+    hint:
+      code === 'ENOSPC'
+        ? 'The disk is full: make room and run again.'
+        : 'Run in a folder that you may write to.',
     cause,
   });
 };

@@ -14,19 +14,31 @@ const isMissingAfter = (story: HistoryBuilder): boolean => {
 };
 
 it('is missing while one contender alone takes the lock', () => {
-  expect(isMissingAfter(new HistoryBuilder().acquireAndEnter('c1').exitAndRelease('c1').acquireAndEnter('c1'))).toBe(true);
-  expect(isMissingAfter(new HistoryBuilder().acquireAndEnter('c1').exitAndRelease('c1').acquireAndEnter('c2'))).toBe(true);
+  expect(
+    isMissingAfter(
+      new HistoryBuilder().acquireAndEnter('c1').exitAndRelease('c1').acquireAndEnter('c1'),
+    ),
+  ).toBe(true);
+  expect(
+    isMissingAfter(
+      new HistoryBuilder().acquireAndEnter('c1').exitAndRelease('c1').acquireAndEnter('c2'),
+    ),
+  ).toBe(true);
 });
 
 it('is there once another asks meanwhile, or was asking before', () => {
   const asksMeanwhile = new HistoryBuilder().acquireAndEnter('c1').refused('c2');
   const askedBefore = new HistoryBuilder();
   askedBefore.invoke('c2', 'acquire');
-  for (const story of [asksMeanwhile, askedBefore.acquireAndEnter('c1')]) expect(isMissingAfter(story)).toBe(false);
+  for (const story of [asksMeanwhile, askedBefore.acquireAndEnter('c1')]) {
+    expect(isMissingAfter(story)).toBe(false);
+  }
 });
 
 it('does not count a holder that has died', () => {
-  expect(isMissingAfter(new HistoryBuilder().acquireAndEnter('c1').death('c1').refused('c2'))).toBe(true);
+  expect(isMissingAfter(new HistoryBuilder().acquireAndEnter('c1').death('c1').refused('c2'))).toBe(
+    true,
+  );
 });
 
 it('cannot be missing where nobody tells when the lock is asked for, or nobody enters', () => {

@@ -1,4 +1,7 @@
-/** Whether a contender has asked for the lock while another was inside. Without that, a run proves nothing. */
+/**
+ * Whether a contender has asked for the lock while another was inside. Without that, a run proves
+ * nothing.
+ */
 
 import { RunPeriods } from '../../history/run-periods.ts';
 import type { Turns } from '../../history/turns.ts';
@@ -20,7 +23,9 @@ export class LiveContention {
   readonly #unusedModes: Set<'shared' | 'exclusive'>;
 
   constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
-    this.#lateCopies = contract?.oncePer && new LateCopies(new RunPeriods(contract.oncePer, { startedAt }), work === true);
+    this.#lateCopies =
+      contract?.oncePer &&
+      new LateCopies(new RunPeriods(contract.oncePer, { startedAt }), work === true);
     this.#unusedModes = new Set(contract?.readWrite ? ['shared', 'exclusive'] : []);
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
@@ -33,9 +38,14 @@ export class LiveContention {
       this.#handovers?.entered(event);
       this.#hasEntered = true;
       this.#unusedModes.delete(event.shared ? 'shared' : 'exclusive');
-    } else if (event.type === 'invoke' && event.f === 'acquire') this.#hasAsked = true;
-    else return;
-    this.#seen ||= turns.inside.some(({ key }) => turns.open.some((turn) => turn.key === key && !turn.entered));
+    } else if (event.type === 'invoke' && event.f === 'acquire') {
+      this.#hasAsked = true;
+    } else {
+      return;
+    }
+    this.#seen ||= turns.inside.some(({ key }) =>
+      turns.open.some((turn) => turn.key === key && !turn.entered),
+    );
   }
 
   /** Never true for a job queue, nor for an optimistic lock, which has no holder. */

@@ -1,4 +1,7 @@
-/** Locks on real servers: what each sound one must be able to do, and the one thing that each broken one does wrong. */
+/**
+ * Locks on real servers: what each sound one must be able to do, and the one thing that each broken
+ * one does wrong.
+ */
 import { describe, expect, it } from 'vitest';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { hasServersFor } from '../../locks/built-in/has-servers.fixture.ts';
@@ -31,9 +34,13 @@ const connect = (
   ttl = TTL,
   clock = clockFrom(newOrigin()),
   options: Readonly<Record<string, string>> = PATIENT,
-): Promise<Lock> => definition.connect({ servers: cluster.serversFor(contender), ttl, clock, options });
+): Promise<Lock> =>
+  definition.connect({ servers: cluster.serversFor(contender), ttl, clock, options });
 
-/** Each time it is read, the wall clock has been stepped ten seconds back; the monotonic clock is the real one. */
+/**
+ * Each time it is read, the wall clock has been stepped ten seconds back; the monotonic clock is
+ * the real one.
+ */
 const steppingBack = (): Clock => {
   const real = clockFrom(newOrigin());
   let readings = 0;
@@ -47,14 +54,21 @@ const named = (name: string): LockDefinition => {
 };
 
 /** Two contenders' locks of one kind. */
-const withTwo = (name: string, use: (one: Lock, other: Lock, cluster: Cluster) => Promise<void>): Promise<void> =>
-  withCluster('local', { topologies: [named(name).topologies[0] ?? 'single'], apart: [] }, async (cluster) => {
-    // As in a run, all count from the same moment.
-    const clock = clockFrom(newOrigin());
-    await using one = await connect(named(name), cluster, 'c1', TTL, clock);
-    await using other = await connect(named(name), cluster, 'c2', TTL, clock);
-    await use(one, other, cluster);
-  });
+const withTwo = (
+  name: string,
+  use: (one: Lock, other: Lock, cluster: Cluster) => Promise<void>,
+): Promise<void> =>
+  withCluster(
+    'local',
+    { topologies: [named(name).topologies[0] ?? 'single'], apart: [] },
+    async (cluster) => {
+      // As in a run, all count from the same moment.
+      const clock = clockFrom(newOrigin());
+      await using one = await connect(named(name), cluster, 'c1', TTL, clock);
+      await using other = await connect(named(name), cluster, 'c2', TTL, clock);
+      await use(one, other, cluster);
+    },
+  );
 
 const tokenOf = async (lock: Lock): Promise<string> => {
   const grant = await lock.acquire(KEY, never);
@@ -74,35 +88,51 @@ const isMutex = ({ contract }: LockDefinition): boolean => contract === undefine
 /** Where a version is compared, nobody is kept out. */
 const EXCLUDING = SOUND_LOCKS.filter(isMutex).filter(({ stores }) => stores !== 'compare');
 
-it.for(EXCLUDING.map(({ name }) => name))('%s: one holder, extended and released by its owner only', async (name, { skip }) => {
-  skip(!hasServersFor(name), LACKING);
-  await withTwo(name, async (one, other, cluster) => {
-    const old = await tokenOf(other);
-    expect((await other.release(KEY, old)).outcome).toBe('done');
-    const token = await tokenOf(one);
-    expect((await other.acquire(KEY, never)).outcome).toBe('refused');
-    expect((await other.extend?.(KEY, old))?.outcome).toBe('refused');
-    expect((await other.release(KEY, old)).outcome).toBe('refused');
-    await until(TTL, 'some of the lease gone', async () => Math.max(...(await ttls(cluster))) < TTL - 50 || undefined);
-    const clock = clockFrom(newOrigin());
-    expect((await one.extend?.(KEY, token))?.outcome).toBe('done');
-    // All of it again, from then on; some servers tell it in whole seconds. The lock of a session has no end that can be told.
-    const rounded = named(name).wholeSeconds ? 1_000 : 0;
-    await until(TTL, 'all of the lease on every node', async () => {
-      const left = Math.min(...(await ttls(cluster)));
-      return (named(name).lease ? left + millis(clock.now()) > TTL - 10 - rounded : left === FOR_EVER) || undefined;
+it.for(EXCLUDING.map(({ name }) => name))(
+  '%s: one holder, extended and released by its owner only',
+  async (name, { skip }) => {
+    skip(!hasServersFor(name), LACKING);
+    await withTwo(name, async (one, other, cluster) => {
+      const old = await tokenOf(other);
+      expect((await other.release(KEY, old)).outcome).toBe('done');
+      const token = await tokenOf(one);
+      expect((await other.acquire(KEY, never)).outcome).toBe('refused');
+      expect((await other.extend?.(KEY, old))?.outcome).toBe('refused');
+      expect((await other.release(KEY, old)).outcome).toBe('refused');
+      await until(
+        TTL,
+        'some of the lease gone',
+        async () => Math.max(...(await ttls(cluster))) < TTL - 50 || undefined,
+      );
+      const clock = clockFrom(newOrigin());
+      expect((await one.extend?.(KEY, token))?.outcome).toBe('done');
+      // All of it again, from then on; some servers tell it in whole seconds. The lock of a session
+      // has no end that can be told.
+      const rounded = named(name).wholeSeconds ? 1_000 : 0;
+      await until(TTL, 'all of the lease on every node', async () => {
+        const left = Math.min(...(await ttls(cluster)));
+        return (
+          (named(name).lease
+            ? left + millis(clock.now()) > TTL - 10 - rounded
+            : left === FOR_EVER) || undefined
+        );
+      });
+      expect((await one.release(KEY, token)).outcome).toBe('done');
+      expect((await one.extend?.(KEY, token))?.outcome === 'done').toBe(
+        name === 'redlock-reacquire',
+      );
+      await one.release(KEY, token);
+      await other.release(KEY, await tokenOf(other));
     });
-    expect((await one.release(KEY, token)).outcome).toBe('done');
-    expect((await one.extend?.(KEY, token))?.outcome === 'done').toBe(name === 'redlock-reacquire');
-    await one.release(KEY, token);
-    await other.release(KEY, await tokenOf(other));
-  });
-});
+  },
+);
 
 it('redlock-reacquire: an extension sets the key again where it is gone', async () => {
   await withTwo('redlock-reacquire', async (one, _, cluster) => {
     const token = await tokenOf(one);
-    for (const node of ['redis-1', 'redis-2', 'redis-3']) await redisOf(cluster.node(node)).call('DEL', KEY);
+    for (const node of ['redis-1', 'redis-2', 'redis-3']) {
+      await redisOf(cluster.node(node)).call('DEL', KEY);
+    }
     expect((await one.extend?.(KEY, token))?.outcome).toBe('done');
     expect(await ttls(cluster)).toHaveLength(5);
   });
@@ -111,10 +141,19 @@ it('redlock-reacquire: an extension sets the key again where it is gone', async 
 it('sentinel: WAIT is looked at, and a lock that too few replicas have is taken back', async () => {
   await withCluster('local', { topologies: ['sentinel'], apart: [] }, async (cluster) => {
     const context = { servers: cluster.serversFor('c1'), ttl: TTL, clock: clockFrom(newOrigin()) };
-    await using two = await named('sentinel').connect({ ...context, options: { wait: '2', waitTimeout: '3000' } });
+    await using two = await named('sentinel').connect({
+      ...context,
+      options: { wait: '2', waitTimeout: '3000' },
+    });
     await two.release(KEY, await tokenOf(two));
-    await using three = await named('sentinel').connect({ ...context, options: { wait: '3', waitTimeout: '2000' } });
-    expect(await three.acquire(KEY, never)).toMatchObject({ outcome: 'refused', reason: 'WAIT said 2 of 3' });
+    await using three = await named('sentinel').connect({
+      ...context,
+      options: { wait: '3', waitTimeout: '2000' },
+    });
+    expect(await three.acquire(KEY, never)).toMatchObject({
+      outcome: 'refused',
+      reason: 'WAIT said 2 of 3',
+    });
     expect((await cluster.observe(KEY))['redis-6']).toBeNull();
   });
 });
@@ -122,8 +161,14 @@ it('sentinel: WAIT is looked at, and a lock that too few replicas have is taken 
 it('sentinel: a waitTimeout of 0 waits for nobody, and does not wait for ever', async () => {
   await withCluster('local', { topologies: ['sentinel'], apart: [] }, async (cluster) => {
     const context = { servers: cluster.serversFor('c1'), ttl: TTL, clock: clockFrom(newOrigin()) };
-    await using lock = await named('sentinel').connect({ ...context, options: { wait: '3', waitTimeout: '0' } });
-    expect(await lock.acquire(KEY, never)).toMatchObject({ outcome: 'refused', reason: expect.stringMatching(/^WAIT said [012] of 3$/) });
+    await using lock = await named('sentinel').connect({
+      ...context,
+      options: { wait: '3', waitTimeout: '0' },
+    });
+    expect(await lock.acquire(KEY, never)).toMatchObject({
+      outcome: 'refused',
+      reason: expect.stringMatching(/^WAIT said [012] of 3$/),
+    });
     expect((await cluster.observe(KEY))['redis-6']).toBeNull();
   });
 });
@@ -133,7 +178,9 @@ describe('sentinel: who is silent is not waited for without end', () => {
     withCluster('local', { topologies: ['sentinel'], apart: [] }, async (cluster) => {
       await silence(cluster);
       // Sentinels whose votes are split try again only 20 s later.
-      await using lock = await until(90_000, 'a primary', () => connect(named('sentinel'), cluster).catch(() => undefined));
+      await using lock = await until(90_000, 'a primary', () =>
+        connect(named('sentinel'), cluster).catch(() => undefined),
+      );
       await lock.release(KEY, await tokenOf(lock));
     });
 
@@ -145,17 +192,29 @@ describe('sentinel: who is silent is not waited for without end', () => {
 it('postgres-row: a holder without an answer to COMMIT does not know whether its write is stored', async () => {
   await withCluster('local', { topologies: ['postgresql-single'], apart: [] }, async (cluster) => {
     const [link] = cluster.links;
-    /** COMMIT, or the answer to it, does not arrive. @returns what is stored then */
+    /**
+     * COMMIT, or the answer to it, does not arrive.
+     * @returns what is stored then
+     */
     const commitInto = async (direction: Direction): Promise<unknown> => {
-      await using one = await connect(named('postgres-row'), cluster, 'c1', TTL, undefined, { timeout: '500' });
+      await using one = await connect(named('postgres-row'), cluster, 'c1', TTL, undefined, {
+        timeout: '500',
+      });
       const token = await tokenOf(one);
       expect(await one.resource?.write(KEY, token, 'new')).toEqual({ outcome: 'done', value: '' });
-      const cut = await link?.add({ name: 'cut', type: 'timeout', direction, attributes: { timeout: 0 } });
+      const cut = await link?.add({
+        name: 'cut',
+        type: 'timeout',
+        direction,
+        attributes: { timeout: 0 },
+      });
       expect((await one.release(KEY, token)).outcome).toBe('unknown');
       await link?.remove(cut ?? '');
       await using other = await connect(named('postgres-row'), cluster);
       // The server frees the row as soon as it hears that the connection has ended.
-      const free = await until(TTL, 'the row free again', () => tokenOf(other).catch(() => undefined));
+      const free = await until(TTL, 'the row free again', () =>
+        tokenOf(other).catch(() => undefined),
+      );
       return other.resource?.read(KEY, free);
     };
     expect(await commitInto('upstream')).toEqual({ outcome: 'done', value: '' });
@@ -170,16 +229,22 @@ const deletesAnybodysKey = async (one: Lock, other: Lock): Promise<void> => {
   expect((await other.acquire(KEY, never)).outcome).toBe('granted');
 };
 
-const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluster) => Promise<void>>> = {
+const MISTAKES: Readonly<
+  Record<string, (one: Lock, other: Lock, cluster: Cluster) => Promise<void>>
+> = {
   'always-granted': async (one, other) => {
     await Promise.all([tokenOf(one), tokenOf(other)]);
   },
   'redlock-one-vote': async (one, _, cluster) => {
-    for (const node of ['redis-1', 'redis-2', 'redis-3', 'redis-4']) await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    for (const node of ['redis-1', 'redis-2', 'redis-3', 'redis-4']) {
+      await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    }
     await tokenOf(one);
   },
   'redlock-two-votes': async (one, _, cluster) => {
-    for (const node of ['redis-1', 'redis-2', 'redis-3']) await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    for (const node of ['redis-1', 'redis-2', 'redis-3']) {
+      await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    }
     await tokenOf(one);
   },
   'redlock-on-cluster': async (one, other, cluster) => {
@@ -208,9 +273,12 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
     expect(await outcomeOf('redlock', steppingBack())).toBe('refused');
     expect(await outcomeOf('redlock-wall-clock', steppingBack())).toBe('granted');
   },
-  'redlock-release-granted': (one, _, cluster) => leavesKeysOfLostAnswers(one, cluster, ['redis-4', 'redis-5']),
+  'redlock-release-granted': (one, _, cluster) =>
+    leavesKeysOfLostAnswers(one, cluster, ['redis-4', 'redis-5']),
   'redlock-no-release': async (one, _, cluster) => {
-    for (const node of ['redis-1', 'redis-2', 'redis-3']) await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    for (const node of ['redis-1', 'redis-2', 'redis-3']) {
+      await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+    }
     expect((await one.acquire(KEY, never)).outcome).toBe('refused');
     expect(await ttls(cluster)).toHaveLength(5);
   },
@@ -241,7 +309,9 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   'consul-plain-delete': deletesAnybodysKey,
   'redlock-extends-anywhere': async (one, _, cluster) => {
     const token = await tokenOf(one);
-    for (const node of ['redis-1', 'redis-2', 'redis-3', 'redis-4']) await redisOf(cluster.node(node)).call('DEL', KEY);
+    for (const node of ['redis-1', 'redis-2', 'redis-3', 'redis-4']) {
+      await redisOf(cluster.node(node)).call('DEL', KEY);
+    }
     expect((await one.extend?.(KEY, token))?.outcome).toBe('done');
   },
   'single-unrenewed': async (one) => {
@@ -266,15 +336,20 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   },
   'etcd-blind-turn': async (one, _, cluster) => {
     const token = await tokenOf(one);
-    await using blind = await connect(named('etcd-blind-turn'), cluster, 'c2', 1_000, undefined, { wait: '20000' });
+    await using blind = await connect(named('etcd-blind-turn'), cluster, 'c2', 1_000, undefined, {
+      wait: '20000',
+    });
     const waiting = blind.acquire(KEY, never);
-    const inLine = (count: string) => until(TTL, `${count} in line`, async () => (await lineOf(cluster)) === count || undefined);
+    const inLine = (count: string) =>
+      until(TTL, `${count} in line`, async () => (await lineOf(cluster)) === count || undefined);
     await inLine('2');
     await inLine('1');
     await one.release(KEY, token);
     const late = await waiting;
     expect(late.outcome).toBe('granted');
-    expect(late.outcome === 'granted' && (await blind.release(KEY, late.token)).outcome).toBe('refused');
+    expect(late.outcome === 'granted' && (await blind.release(KEY, late.token)).outcome).toBe(
+      'refused',
+    );
   },
   'etcd-stays-in-line': async (one, other, cluster) => {
     const token = await tokenOf(one);
@@ -288,7 +363,8 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   },
   'etcd-trusts-the-one-before': async (one, _, cluster) => {
     const token = await tokenOf(one);
-    const inLine = (count: string) => until(TTL, `${count} in line`, async () => (await lineOf(cluster)) === count || undefined);
+    const inLine = (count: string) =>
+      until(TTL, `${count} in line`, async () => (await lineOf(cluster)) === count || undefined);
     const waiter = (contender: string, wait: string) =>
       connect(named('etcd-trusts-the-one-before'), cluster, contender, TTL, undefined, { wait });
     // The first waiter gives up long before the second would.
@@ -305,7 +381,9 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
     await cluster.links[0]?.enable();
     const taken = await until(TTL, 'the lock free', () => tokenOf(other).catch(() => undefined));
     expect(taken).not.toBe(token);
-    await until(TTL, 'connected again', async () => ((await one.extend?.(KEY, token))?.outcome === 'done' ? true : undefined));
+    await until(TTL, 'connected again', async () =>
+      (await one.extend?.(KEY, token))?.outcome === 'done' ? true : undefined,
+    );
   },
   'postgres-owner': async (one, _, cluster) => {
     await tokenOf(one);
@@ -315,13 +393,22 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
     const tokens = [await tokenOf(one), await tokenOf(other)] as const;
     // Each statement is stored at once, whatever the other contenders have read.
     expect(await one.resource?.write(KEY, tokens[0], 'a')).toEqual({ outcome: 'done', value: '' });
-    expect(await other.resource?.write(KEY, tokens[1], 'b')).toEqual({ outcome: 'done', value: 'a' });
+    expect(await other.resource?.write(KEY, tokens[1], 'b')).toEqual({
+      outcome: 'done',
+      value: 'a',
+    });
   },
   'postgres-version-unchecked': async (one, other) => {
     const versions = [await tokenOf(one), await tokenOf(other)] as const;
     expect(versions[0]).toBe(versions[1]);
-    expect(await one.resource?.write(KEY, versions[0], 'a')).toEqual({ outcome: 'done', value: '' });
-    expect(await other.resource?.write(KEY, versions[1], 'b')).toEqual({ outcome: 'done', value: 'a' });
+    expect(await one.resource?.write(KEY, versions[0], 'a')).toEqual({
+      outcome: 'done',
+      value: '',
+    });
+    expect(await other.resource?.write(KEY, versions[1], 'b')).toEqual({
+      outcome: 'done',
+      value: 'a',
+    });
   },
   'zookeeper-by-name': async (one, other) => {
     await tokenOf(one);
@@ -330,14 +417,27 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   'zookeeper-stays-in-line': async (one, _, cluster) => {
     const [link] = cluster.links;
     const patient = { ...PATIENT, wait: '20000' };
-    await using other = await connect(named('zookeeper-stays-in-line'), cluster, 'c2', TTL, clockFrom(newOrigin()), patient);
+    await using other = await connect(
+      named('zookeeper-stays-in-line'),
+      cluster,
+      'c2',
+      TTL,
+      clockFrom(newOrigin()),
+      patient,
+    );
     const token = await tokenOf(one);
     const waiting = other.acquire(KEY, never);
-    await until(TTL, 'two in line', async () => (await cluster.node('zookeeper-0').server.process()).keys === 2 || undefined);
+    await until(
+      TTL,
+      'two in line',
+      async () => (await cluster.node('zookeeper-0').server.process()).keys === 2 || undefined,
+    );
     await link?.disable();
     expect((await waiting).outcome).toBe('unknown');
     await link?.enable();
-    await until(TTL, 'released', async () => ((await one.release(KEY, token)).outcome === 'refused' ? true : undefined));
+    await until(TTL, 'released', async () =>
+      (await one.release(KEY, token)).outcome === 'refused' ? true : undefined,
+    );
     expect((await one.acquire(KEY, never)).outcome).toBe('refused');
   },
   'zookeeper-untold': async (one) => {
@@ -352,7 +452,10 @@ const MISTAKES: Readonly<Record<string, (one: Lock, other: Lock, cluster: Cluste
   },
   'consul-node-checks': async (one, _, cluster) => {
     await tokenOf(one);
-    const { body } = await (cluster.node('consul-1').server as ConsulServer).ask({ method: 'GET', path: '/v1/session/list' });
+    const { body } = await (cluster.node('consul-1').server as ConsulServer).ask({
+      method: 'GET',
+      path: '/v1/session/list',
+    });
     expect(body).toContain('"NodeChecks":["serfHealth"]');
   },
   'single-setnx-pexpire': async (one, _, cluster) => {
@@ -382,25 +485,55 @@ const fencingOf = async (lock: Lock): Promise<string | undefined> => {
   return outcome.fencing;
 };
 
-/** Answers of two nodes are lost; what they have granted is taken back only by who asks everybody. */
-const leavesKeysOfLostAnswers = async (lock: Lock, cluster: Cluster, deaf: readonly string[]): Promise<void> => {
-  for (const node of ['redis-1', 'redis-2', 'redis-3']) await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+/**
+ * Answers of two nodes are lost; what they have granted is taken back only by who asks everybody.
+ */
+const leavesKeysOfLostAnswers = async (
+  lock: Lock,
+  cluster: Cluster,
+  deaf: readonly string[],
+): Promise<void> => {
+  for (const node of ['redis-1', 'redis-2', 'redis-3']) {
+    await redisOf(cluster.node(node)).call('SET', KEY, 'another');
+  }
   const links = cluster.links.filter(({ to }) => deaf.includes(to));
-  await Promise.all(links.map((link) => link.add({ name: 'deaf', type: 'timeout', direction: 'downstream', attributes: { timeout: 0 } })));
+  await Promise.all(
+    links.map((link) =>
+      link.add({
+        name: 'deaf',
+        type: 'timeout',
+        direction: 'downstream',
+        attributes: { timeout: 0 },
+      }),
+    ),
+  );
   expect((await lock.acquire(KEY, never)).outcome).toBe('refused');
   const seen = await cluster.observe(KEY);
   expect(deaf.map((node) => seen[node] !== null)).toEqual(deaf.map(() => true));
 };
 
-it.for(BROKEN_LOCKS.filter(isMutex).map(({ name }) => name))('%s does the one thing wrong that it is here for', async (name, { skip }) => {
-  skip(!hasServersFor(name), LACKING);
-  const mistake = MISTAKES[name];
-  expect(mistake).toBeDefined();
-  await withTwo(name, (one, other, cluster) => mistake?.(one, other, cluster) ?? Promise.resolve());
-});
+it.for(BROKEN_LOCKS.filter(isMutex).map(({ name }) => name))(
+  '%s does the one thing wrong that it is here for',
+  async (name, { skip }) => {
+    skip(!hasServersFor(name), LACKING);
+    const mistake = MISTAKES[name];
+    expect(mistake).toBeDefined();
+    await withTwo(
+      name,
+      (one, other, cluster) => mistake?.(one, other, cluster) ?? Promise.resolve(),
+    );
+  },
+);
 
-it.each(['single-fenced', 'cluster-fenced'])('%s gives each grant the next fencing token', async (name) => {
-  await withTwo(name, async (one, other) => {
-    expect([await fencingOf(one), await fencingOf(other), await fencingOf(one)]).toEqual(['1', '2', '3']);
-  });
-});
+it.each(['single-fenced', 'cluster-fenced'])(
+  '%s gives each grant the next fencing token',
+  async (name) => {
+    await withTwo(name, async (one, other) => {
+      expect([await fencingOf(one), await fencingOf(other), await fencingOf(one)]).toEqual([
+        '1',
+        '2',
+        '3',
+      ]);
+    });
+  },
+);

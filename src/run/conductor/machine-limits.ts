@@ -1,4 +1,7 @@
-/** Finds the log line that says that a failed run hit a limit of the machine, such as memory or open files. */
+/**
+ * Finds the log line that says that a failed run hit a limit of the machine, such as memory or open
+ * files.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 

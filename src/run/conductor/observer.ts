@@ -1,4 +1,7 @@
-/** Reads the lock's keys on every server after each event that matters, and writes them into the history. */
+/**
+ * Reads the lock's keys on every server after each event that matters, and writes them into the
+ * history.
+ */
 import type { HistoryWriter } from '../../history/writer.ts';
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -37,7 +40,9 @@ export class Observer implements Disposable {
 
   constructor(options: ObserverOptions) {
     this.#cluster = options.cluster;
-    this.#queue = options.watchesQueue ? new QueueEntries(options.cluster, options.keys[0] ?? '') : undefined;
+    this.#queue = options.watchesQueue
+      ? new QueueEntries(options.cluster, options.keys[0] ?? '')
+      : undefined;
     this.#keys = options.keys;
     this.#writer = options.writer;
     this.#clock = options.clock;
@@ -54,9 +59,13 @@ export class Observer implements Disposable {
       this.#residueTimer = setTimeout(() => this.look('release'), RESIDUE_GRACE);
     }
     if (event.type === 'enter') this.look(`enter ${event.writer} ${event.op}`);
-    if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) this.look(`${event.step} ${event.phase}`);
+    if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) {
+      this.look(`${event.step} ${event.phase}`);
+    }
     // A key that blocks everybody can be seen only while contenders run.
-    if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) this.look(event.what);
+    if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) {
+      this.look(event.what);
+    }
   }
 
   /** Resolves when every pending observation stands in the history. */
@@ -80,12 +89,19 @@ export class Observer implements Disposable {
       const at = this.#clock.now();
       const deadInQueue = (await this.#queue?.entriesLeftBehind()) ?? [];
       if (Object.values(nodes).some((look) => look !== null)) this.#foundKey = true;
-      this.#writer.append({ type: 'observed', on, key, from, nodes, ...(deadInQueue.length > 0 && { deadInQueue }) }, at);
+      this.#writer.append(
+        { type: 'observed', on, key, from, nodes, ...(deadInQueue.length > 0 && { deadInQueue }) },
+        at,
+      );
       this.#wrote();
     }
   }
 
-  /** The last observation of the run, repeated once if a key is still there that its owner may yet delete. @throws the error of an observation */
+  /**
+   * The last observation of the run, repeated once if a key is still there that its owner may yet
+   * delete.
+   * @throws the error of an observation
+   */
   async end(): Promise<void> {
     clearTimeout(this.#residueTimer);
     this.look('end');

@@ -1,4 +1,7 @@
-/** What an error during a run, or during the removal of its servers, does to a recorded run that was known to be unsafe. */
+/**
+ * What an error during a run, or during the removal of its servers, does to a recorded run that was
+ * known to be unsafe.
+ */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,14 +17,19 @@ import { outcomeOf } from './outcome.ts';
 const logs = mkdtempSync(join(tmpdir(), 'outcome-'));
 afterAll(() => rmSync(logs, { recursive: true }));
 
-const knownUnsafe = await checkHistory(new URL('../../report/recorded/clock-jump/history.jsonl', import.meta.url).pathname);
+const knownUnsafe = await checkHistory(
+  new URL('../../report/recorded/clock-jump/history.jsonl', import.meta.url).pathname,
+);
 const error = new InfrastructureError('the engine hangs');
 
 describe('an error in the removal', () => {
   it('leaves the verdict KNOWN UNSAFE, with exit code 4', () => {
     const run = result(outcomeOf(knownUnsafe, [], [error], logs));
     expect(run).toMatchObject({ asExpected: true, exitCode: 4, failure: error.sentence });
-    expect(verdictInWords(run)).toEqual({ word: 'KNOWN UNSAFE', remark: expect.stringContaining('exit 4') });
+    expect(verdictInWords(run)).toEqual({
+      word: 'KNOWN UNSAFE',
+      remark: expect.stringContaining('exit 4'),
+    });
   });
 
   it('is no pass in a summary or a scorecard', () => {
@@ -31,11 +39,16 @@ describe('an error in the removal', () => {
   });
 
   it('keeps an acceptance', () => {
-    expect(outcomeOf({ ...knownUnsafe, accepted: 'rare' }, [], [error], logs)).toMatchObject({ accepted: 'rare', exitCode: 4 });
+    expect(outcomeOf({ ...knownUnsafe, accepted: 'rare' }, [], [error], logs)).toMatchObject({
+      accepted: 'rare',
+      exitCode: 4,
+    });
   });
 
   it('does not hide the exit code of an unexpected violation', () => {
-    expect(outcomeOf({ ...knownUnsafe, asExpected: false, exitCode: 1 }, [], [error], logs).exitCode).toBe(1);
+    expect(
+      outcomeOf({ ...knownUnsafe, asExpected: false, exitCode: 1 }, [], [error], logs).exitCode,
+    ).toBe(1);
   });
 });
 
@@ -46,8 +59,16 @@ describe('an error in the run', () => {
   });
 
   it('decides the exit code before an error in the removal, and voids an acceptance', () => {
-    const outcome = outcomeOf({ ...knownUnsafe, accepted: 'rare' }, [new UsageError('no target')], [error], logs);
-    expect(outcome).toMatchObject({ exitCode: 64, failure: expect.stringMatching(/no target.*the engine hangs/) });
+    const outcome = outcomeOf(
+      { ...knownUnsafe, accepted: 'rare' },
+      [new UsageError('no target')],
+      [error],
+      logs,
+    );
+    expect(outcome).toMatchObject({
+      exitCode: 64,
+      failure: expect.stringMatching(/no target.*the engine hangs/),
+    });
     expect(outcome).not.toHaveProperty('accepted');
   });
 });

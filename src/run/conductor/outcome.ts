@@ -5,8 +5,16 @@ import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/erro
 import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn } from './machine-limits.ts';
 
-/** An error in the run cuts it short. An error in the removal changes only the exit code, since the history was complete by then. */
-export const outcomeOf = (judged: Judged, runErrors: readonly unknown[], removalErrors: readonly unknown[], logs: string) => {
+/**
+ * An error in the run cuts it short. An error in the removal changes only the exit code, since the
+ * history was complete by then.
+ */
+export const outcomeOf = (
+  judged: Judged,
+  runErrors: readonly unknown[],
+  removalErrors: readonly unknown[],
+  logs: string,
+) => {
   const outcome = runErrors.length > 0 ? cutShort(judgedOutcome(judged)) : judgedOutcome(judged);
   const errors = [...runErrors, ...removalErrors];
   if (errors.length === 0) return outcome;
@@ -45,13 +53,18 @@ export const judgedOutcome = (judged: Judged) =>
 
 type Outcome = ReturnType<typeof judgedOutcome>;
 
-/** Violations in a partial history are real, but it cannot show that the lock holds, or fails only as expected. */
+/**
+ * Violations in a partial history are real, but it cannot show that the lock holds, or fails only
+ * as expected.
+ */
 const cutShort = ({ accepted: _, ...outcome }: Outcome): Outcome => ({
   ...outcome,
   verdict: outcome.verdict === 'holds' ? 'inconclusive' : outcome.verdict,
   asExpected: false,
 });
 
-const exitCodeOf = (error: unknown): number => (error instanceof RedlockChaosError ? error.exitCode : EXIT.infrastructure);
+const exitCodeOf = (error: unknown): number =>
+  error instanceof RedlockChaosError ? error.exitCode : EXIT.infrastructure;
 
-const inWords = (error: unknown): string => (error instanceof RedlockChaosError ? error.sentence : messageOf(error));
+const inWords = (error: unknown): string =>
+  error instanceof RedlockChaosError ? error.sentence : messageOf(error);

@@ -1,4 +1,7 @@
-/** Notices when this process stands still. Calls to the work address wait meanwhile, and their holds are recorded late. */
+/**
+ * Notices when this process stands still. Calls to the work address wait meanwhile, and their holds
+ * are recorded late.
+ */
 
 import type { Gap } from '../../model/event.ts';
 import { every } from '../../model/ticks.ts';
@@ -13,7 +16,9 @@ export const watchOwnPauses = (clock: Clock, record: (gap: Gap) => void): Dispos
   let last = { at: clock.now(), cpu: ownCpuTime() };
   return every(LOOK_EVERY, () => {
     const [at, cpu] = [clock.now(), ownCpuTime()];
-    if (at - last.at > SHORTEST) record({ type: 'gap', from: last.at, to: at, cpu: cpu - last.cpu });
+    if (at - last.at > SHORTEST) {
+      record({ type: 'gap', from: last.at, to: at, cpu: cpu - last.cpu });
+    }
     last = { at, cpu };
   });
 };

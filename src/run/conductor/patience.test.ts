@@ -1,10 +1,15 @@
-/** A server that does not answer in time: hung or ended it is named at once, only slow it has longer. */
+/**
+ * A server that does not answer in time: hung or ended it is named at once, only slow it has
+ * longer.
+ */
 import { expect, it } from 'vitest';
 import type { ProcessState } from '../../servers/runtime/runtime.ts';
 import { checkPatiently } from './patience.ts';
 
 /** Answers the second question only. */
-const check = (states: Readonly<Record<string, ProcessState>>): { limits: number[]; checked: Promise<void> } => {
+const check = (
+  states: Readonly<Record<string, ProcessState>>,
+): { limits: number[]; checked: Promise<void> } => {
   const limits: number[] = [];
   const ask = async (limit: number): Promise<void> => {
     limits.push(limit);

@@ -6,7 +6,11 @@ import type { Runtime } from '../../servers/runtime/runtime.ts';
 
 const BUSY_MACHINE_LIMIT: Millis = 30_000;
 
-/** Checks within `limit`. If that fails although all of these servers run, it checks again with a longer limit. @throws the error of the last check */
+/**
+ * Checks within `limit`. If that fails although all of these servers run, it checks again with a
+ * longer limit.
+ * @throws the error of the last check
+ */
 export const checkPatiently = async (
   check: (limit: Millis) => Promise<void>,
   limit: Millis,
@@ -16,13 +20,20 @@ export const checkPatiently = async (
   try {
     await check(limit);
   } catch (cause) {
-    const states = await Promise.all(servers.map((name) => runtime.state(name).catch(() => 'unknown')));
+    const states = await Promise.all(
+      servers.map((name) => runtime.state(name).catch(() => 'unknown')),
+    );
     if (states.some((state) => state !== 'running')) throw cause;
     await check(BUSY_MACHINE_LIMIT);
   }
 };
 
 /** Toxiproxy and the ledger, which no fault may touch. */
-export const harnessOf = ({ namespaces }: ClusterPlan): string[] => ['ledger', ...namespaces.map(({ toxiproxy }) => toxiproxy.name)];
+export const harnessOf = ({ namespaces }: ClusterPlan): string[] => [
+  'ledger',
+  ...namespaces.map(({ toxiproxy }) => toxiproxy.name),
+];
 
-export const serversOf = (plan: ClusterPlan): string[] => [...new Set([...harnessOf(plan), ...plan.nodes.map(({ name }) => name)])];
+export const serversOf = (plan: ClusterPlan): string[] => [
+  ...new Set([...harnessOf(plan), ...plan.nodes.map(({ name }) => name)]),
+];

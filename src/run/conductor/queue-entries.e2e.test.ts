@@ -1,4 +1,7 @@
-/** The entries of a lock's queue are told apart by who began to ask, so that those of dead contenders can be named. */
+/**
+ * The entries of a lock's queue are told apart by who began to ask, so that those of dead
+ * contenders can be named.
+ */
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../model/event.ts';
 import { withCluster } from '../../servers/cluster.fixture.ts';
@@ -6,7 +9,8 @@ import { redisOf } from '../../servers/kinds/redis/server.ts';
 import { QueueEntries } from './queue-entries.ts';
 
 const KEY = 'lock:orders';
-const asks = (writer: string) => ({ type: 'invoke', f: 'acquire', writer, incarnation: 1 }) as HistoryEvent;
+const asks = (writer: string) =>
+  ({ type: 'invoke', f: 'acquire', writer, incarnation: 1 }) as HistoryEvent;
 const dies = (contender: string) => ({ type: 'death', contender, of: 1 }) as HistoryEvent;
 
 it('an entry belongs to the contender that had begun to ask, and is left until somebody removes it', () =>

@@ -1,4 +1,7 @@
-/** Finds the entry of each contender in a lock's queue, so that the one that a dead contender has left behind can be named. */
+/**
+ * Finds the entry of each contender in a lock's queue, so that the one that a dead contender has
+ * left behind can be named.
+ */
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent, QueueEntry } from '../../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../../model/life.ts';
@@ -34,8 +37,16 @@ export class QueueEntries {
 
   /** Call with every line of the history. */
   onEvent(event: HistoryEvent): void {
-    if (event.type === 'invoke' && event.f === 'acquire' && !this.#waiters.has(incarnationOf(event))) {
-      this.#waiters.set(incarnationOf(event), { contender: event.writer, looksLeft: MOST_SEARCHES, entries: [] });
+    if (
+      event.type === 'invoke' &&
+      event.f === 'acquire' &&
+      !this.#waiters.has(incarnationOf(event))
+    ) {
+      this.#waiters.set(incarnationOf(event), {
+        contender: event.writer,
+        looksLeft: MOST_SEARCHES,
+        entries: [],
+      });
       this.#search ??= this.#findEntries().finally(() => {
         this.#search = undefined;
       });
@@ -59,16 +70,21 @@ export class QueueEntries {
     return this.#deadEntries.filter((entry) => now.has(idOf(entry)));
   }
 
-  /** An entry that appears while a single contender joins belongs to that contender. If several join at once, their entries cannot be told apart. */
+  /**
+   * An entry that appears while a single contender joins belongs to that contender. If several join
+   * at once, their entries cannot be told apart.
+   */
   async #findEntries(): Promise<void> {
-    const arriving = (): Waiter[] => [...this.#waiters.values()].filter(({ looksLeft }) => looksLeft > 0);
+    const arriving = (): Waiter[] =>
+      [...this.#waiters.values()].filter(({ looksLeft }) => looksLeft > 0);
     while (arriving().length > 0) {
       const before = arriving();
       const found = (await this.#read()).filter((entry) => !this.#known.has(idOf(entry)));
       for (const entry of found) this.#known.add(idOf(entry));
       const [waiter] = before;
-      if (waiter && before.length === 1 && arriving().length <= 1)
+      if (waiter && before.length === 1 && arriving().length <= 1) {
         waiter.entries = found.map((entry) => ({ ...entry, contender: waiter.contender }));
+      }
       for (const one of before) one.looksLeft = found.length > 0 ? 0 : one.looksLeft - 1;
       await pause(INTERVAL);
     }
@@ -78,7 +94,9 @@ export class QueueEntries {
   async #read(): Promise<readonly Omit<QueueEntry, 'contender'>[]> {
     const reads = this.#cluster.lockNodes.map(async ({ name, server }) => {
       const lockEntries = await server.lockEntries?.().catch(() => undefined);
-      return [...(lockEntries?.keys() ?? [])].filter((entry) => entry !== this.#key).map((entry) => ({ node: name, entry }));
+      return [...(lockEntries?.keys() ?? [])]
+        .filter((entry) => entry !== this.#key)
+        .map((entry) => ({ node: name, entry }));
     });
     return (await Promise.all(reads)).flat();
   }

@@ -46,7 +46,14 @@ const flag = z.literal(true).optional();
 const service = z.object({
   hasOwnWork: z.boolean(),
   busiestKey: z.string().optional(),
-  locks: z.object({ pattern: z.string(), parts: z.array(z.number()).optional(), acquires: texts.optional(), releases: texts }).optional(),
+  locks: z
+    .object({
+      pattern: z.string(),
+      parts: z.array(z.number()).optional(),
+      acquires: texts.optional(),
+      releases: texts,
+    })
+    .optional(),
   log: z
     .object({
       sample: texts,
@@ -83,9 +90,17 @@ const source = z.union([
     setup: z.string().optional(),
     data: z.string().optional(),
   }),
-  z.object({ kind: z.literal('module'), file: z.string(), setup: z.string().optional(), data: z.string().optional() }),
+  z.object({
+    kind: z.literal('module'),
+    file: z.string(),
+    setup: z.string().optional(),
+    data: z.string().optional(),
+  }),
 ]);
-/** Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their `work`. */
+/**
+ * Traits of a custom lock. Files of version 1 call them `manners`, and `jobDuration` is their
+ * `work`.
+ */
 const manners = z.object({
   word: z.string(),
   extends: z.boolean(),
@@ -154,17 +169,36 @@ export interface Recipe {
 }
 
 /** Without the lock delay of its session, which the stored story already includes. */
-const toStored = ({ source, on, traits: { delay: _, jobDuration, ...manners } }: CustomLock): z.input<typeof customLockSchema> =>
+const toStored = ({
+  source,
+  on,
+  traits: { delay: _, jobDuration, ...manners },
+}: CustomLock): z.input<typeof customLockSchema> =>
   ({ source, on, manners: { ...manners, work: jobDuration } }) as z.input<typeof customLockSchema>;
 
-const fromStored = ({ source, on, manners: { work, ...traits } }: z.output<typeof customLockSchema>): CustomLock =>
-  ({ source, on, traits: { ...traits, ...(work !== undefined && { jobDuration: work }) } }) as CustomLock;
+const fromStored = ({
+  source,
+  on,
+  manners: { work, ...traits },
+}: z.output<typeof customLockSchema>): CustomLock =>
+  ({
+    source,
+    on,
+    traits: { ...traits, ...(work !== undefined && { jobDuration: work }) },
+  }) as CustomLock;
 
 /** A scenario with the one story that was run, and its expectation. */
 const asRun = ({ scenario, lock, topology, story, expectation }: RunPlan): Scenario => {
   const { name, sentence, story: description, sources } = scenario;
   const { expectOf: _, ...rest } = story;
-  return { name, sentence, story: description, sources, locks: [lock.name], stories: { [topology]: { ...rest, expect: expectation } } };
+  return {
+    name,
+    sentence,
+    story: description,
+    sources,
+    locks: [lock.name],
+    stories: { [topology]: { ...rest, expect: expectation } },
+  };
 };
 
 interface RecipeContext {
@@ -175,7 +209,11 @@ interface RecipeContext {
 }
 
 /** Writes `run.json`, and a copy of the user's compose file, which may change later. */
-export const writeRecipe = (folder: RunFolder, plan: RunPlan, { seed, infra, version, compose }: RecipeContext): void => {
+export const writeRecipe = (
+  folder: RunFolder,
+  plan: RunPlan,
+  { seed, infra, version, compose }: RecipeContext,
+): void => {
   const hasOwnComposeFile = compose.path !== composePath();
   if (hasOwnComposeFile) folder.write(COMPOSE_FILE, compose.text);
   const recipe = {
@@ -204,7 +242,9 @@ export const readRecipe = (folder: string): Recipe => {
   }
   const parsed = schema.safeParse(content);
   if (!parsed.success) {
-    throw new UsageError(`${file}: ${firstIssue(parsed.error, 'the file')}`, { hint: 'Give the folder of a run of this version.' });
+    throw new UsageError(`${file}: ${firstIssue(parsed.error, 'the file')}`, {
+      hint: 'Give the folder of a run of this version.',
+    });
   }
   const { scenario, composeFile, brought, reference, ...rest } = parsed.data;
   return {

@@ -17,10 +17,15 @@ const CONTENTION_LIMIT: Millis = 10_000;
 /** For an election, and for a waiter that backs off. */
 const HANDOVER_LIMIT: Millis = 8_000;
 
-/** A fault may have orphaned a session. Only a run that outlasts that session can tell it from a lock that is stuck. */
+/**
+ * A fault may have orphaned a session. Only a run that outlasts that session can tell it from a
+ * lock that is stuck.
+ */
 const sessionPatience = (begin: Begin): Millis => {
   const { session, evidence, outlivesOwner } = lockModelOf(begin);
-  return session !== undefined && evidence === 'grants' ? millis(outlivesOwner) + HANDOVER_LIMIT : 0;
+  return session !== undefined && evidence === 'grants'
+    ? millis(outlivesOwner) + HANDOVER_LIMIT
+    : 0;
 };
 
 export interface RecoveryOptions {
@@ -33,7 +38,10 @@ export interface RecoveryOptions {
   readonly signal: AbortSignal;
 }
 
-/** Waits for the wanted number of grants, and records whether they came in time. @returns whether they did */
+/**
+ * Waits for the wanted number of grants, and records whether they came in time.
+ * @returns whether they did
+ */
 export const awaitRecovery = async ({
   recovery: wanted,
   begin,
@@ -51,20 +59,31 @@ export const awaitRecovery = async ({
   const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
     // Each wait sees all events since the mark.
     let grantCount = 0;
-    const granted = (event: HistoryEvent): boolean => isGrant(event, begin) && ++grantCount === grants;
+    const granted = (event: HistoryEvent): boolean =>
+      isGrant(event, begin) && ++grantCount === grants;
     const last = await unlessLate(watch.next(granted, until - from, signal), undefined, signal);
-    if (last) log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
-    else log.milestone(RECOVERY, 'missed', `${missedInWords({ seen: grantCount, wanted: grants, within: until })} ${when}`);
+    if (last) {
+      log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
+    } else {
+      log.milestone(
+        RECOVERY,
+        'missed',
+        `${missedInWords({ seen: grantCount, wanted: grants, within: until })} ${when}`,
+      );
+    }
     return last !== undefined;
   };
   const patience = unhealed ? 0 : sessionPatience(begin);
-  const recovered = (await awaitGrants(0, within)) || (patience > within && (await awaitGrants(within, patience)));
-  // Programs that a fault has ended come back one by one. The first may take all these grants alone, which would prove nothing.
-  if (recovered && contention.isMissing)
+  const recovered =
+    (await awaitGrants(0, within)) || (patience > within && (await awaitGrants(within, patience)));
+  // Programs that a fault has ended come back one by one. The first may take all these grants
+  // alone, which would prove nothing.
+  if (recovered && contention.isMissing) {
     await unlessLate(
       watch.next(() => !contention.isMissing, CONTENTION_LIMIT, signal),
       undefined,
       signal,
     );
+  }
   return recovered;
 };

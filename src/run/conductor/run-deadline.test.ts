@@ -11,7 +11,13 @@ it('grows with all that a story may wait for', () => {
   } as const;
   const none = deadlineOf({ ...story, steps: [] });
   expect(none).toBe(131_000);
-  const step = { name: 'x', when: { on: 'previous', plus: 'ttl' }, limit: 1_000, inject: { kind: 'kill' }, for: 400 } as const;
+  const step = {
+    name: 'x',
+    when: { on: 'previous', plus: 'ttl' },
+    limit: 1_000,
+    inject: { kind: 'kill' },
+    for: 400,
+  } as const;
   expect(deadlineOf({ ...story, steps: [step] }) - none).toBe(2_000 + 3_000 + 400);
 });
 

@@ -23,7 +23,10 @@ export class RunHistory extends LiveHistory {
     this.writer.append(begin, 0);
   }
 
-  /** Writes the last line. `counted`: the number of lines that each contender reports. For one that has died, the lines in the file count. */
+  /**
+   * Writes the last line. `counted`: the number of lines that each contender reports. For one that
+   * has died, the lines in the file count.
+   */
   end(counted: ReadonlyMap<string, number>, tapLines: number): void {
     this.finish();
     const counts: { [writer: string]: number } = {

@@ -1,4 +1,7 @@
-/** Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed, and the lock must work again. */
+/**
+ * Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed,
+ * and the lock must work again.
+ */
 
 import { MUTEX } from '../../model/contract.ts';
 import type { BypassError } from '../../model/errors.ts';
@@ -47,8 +50,17 @@ export interface StoryContext {
   readonly onBypass: (error: BypassError) => void;
 }
 
-/** Resolves to the time at which the contenders began. @throws the error of a fault that could not be healed */
-export const runStory = async ({ history, stage, seed, onBypass, ...context }: StoryContext): Promise<Nanos> => {
+/**
+ * Resolves to the time at which the contenders began.
+ * @throws the error of a fault that could not be healed
+ */
+export const runStory = async ({
+  history,
+  stage,
+  seed,
+  onBypass,
+  ...context
+}: StoryContext): Promise<Nanos> => {
   const { story, contenders, clock, signal, progress } = context;
   const { watch } = history;
   const log = new NemesisLog(history.nemesisWriter, clock, () => watch.look());
@@ -89,9 +101,21 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     await stage?.settle?.(hasTrials(story));
     if (!hasRecovered || !permits) return;
     progress(`waiting for ${permits} holders at once`);
-    await fillPermits({ story, contenders: begin.work ? undefined : contenders, watch, log, signal });
+    await fillPermits({
+      story,
+      contenders: begin.work ? undefined : contenders,
+      watch,
+      log,
+      signal,
+    });
   };
-  using _ = new BypassDetector({ cluster: context.cluster, connections: () => contenders.connections(), injectedFaults, log, onBypass });
+  using _ = new BypassDetector({
+    cluster: context.cluster,
+    connections: () => contenders.connections(),
+    injectedFaults,
+    log,
+    onBypass,
+  });
   await nemesis.prepare();
   const start = clock.now();
   contenders.go();
@@ -106,7 +130,8 @@ export const runStory = async ({ history, stage, seed, onBypass, ...context }: S
     }
   } finally {
     progress('healing');
-    // False if a healing failed (`failure` then has the error) or could not be proved. The run then proves nothing, and needs no recovery.
+    // False if a healing failed (`failure` then has the error) or could not be proved. The run then
+    // proves nothing, and needs no recovery.
     healed = await injectedFaults.heal();
   }
   if (injectedFaults.failure !== undefined) throw injectedFaults.failure;

@@ -1,4 +1,7 @@
-/** `schedule.json`: when each step was triggered, injected, proved and healed. run.json has the plan; this is how it went. */
+/**
+ * `schedule.json`: when each step was triggered, injected, proved and healed. run.json has the
+ * plan; this is how it went.
+ */
 import type { HistoryEvent } from '../../model/event.ts';
 import { type Millis, millis } from '../../model/time.ts';
 

@@ -1,4 +1,7 @@
-/** Counts lines, grants and faults while a history is written: for the progress, the report's phases and the `end` line. */
+/**
+ * Counts lines, grants and faults while a history is written: for the progress, the report's phases
+ * and the `end` line.
+ */
 import { isGrant } from '../../history/is-grant.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/life.ts';

@@ -1,10 +1,16 @@
-/** Notices when the host's wall clock moves against its monotonic one: a suspended laptop, a stepped clock. */
+/**
+ * Notices when the host's wall clock moves against its monotonic one: a suspended laptop, a stepped
+ * clock.
+ */
 import { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 200;
 const TOLERANCE: Millis = 50;
-/** The two clocks are read one after the other. If more time than this lies between, the process was paused there. */
+/**
+ * The two clocks are read one after the other. If more time than this lies between, the process was
+ * paused there.
+ */
 const LONGEST_READING: Nanos = nanos(5);
 
 /** Calls `moved` with the difference whenever it is more than 50 ms. Ends when disposed of. */

@@ -1,10 +1,16 @@
-/** Notices when Toxiproxy or the ledger fails during a run: from then on, the run says nothing about the lock. */
+/**
+ * Notices when Toxiproxy or the ledger fails during a run: from then on, the run says nothing about
+ * the lock.
+ */
 import type { Millis } from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 1_000;
 
 /** Calls `lost` once, with the error of `check`. Ends when disposed of. */
-export const watchHarness = (check: () => Promise<void>, lost: (cause: unknown) => void): Disposable => {
+export const watchHarness = (
+  check: () => Promise<void>,
+  lost: (cause: unknown) => void,
+): Disposable => {
   let isDisposed = false;
   let timer: NodeJS.Timeout;
   const lookSoon = (): void => {

@@ -1,4 +1,7 @@
-/** The contenders' acquire gates: which contenders wait there, and which gates the scenario keeps closed (steps `let` and `keep`). */
+/**
+ * The contenders' acquire gates: which contenders wait there, and which gates the scenario keeps
+ * closed (steps `let` and `keep`).
+ */
 
 import type { HistoryEvent } from '../../model/event.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';

@@ -4,10 +4,20 @@ import type { Cluster } from '../../servers/cluster.ts';
 import { BypassDetector } from './bypass-detector.ts';
 import { Play } from './play.fixture.ts';
 
-const link = (from: string, to: string) => ({ name: `${from}>${to}`, from, to, ofContenders: from !== 'replicas' });
+const link = (from: string, to: string) => ({
+  name: `${from}>${to}`,
+  from,
+  to,
+  ofContenders: from !== 'replicas',
+});
 
 const CLUSTER = {
-  links: [link('contenders', 'redis-1'), link('c1', 'redis-1'), link('c1', 'redis-2'), link('replicas', 'redis-1')],
+  links: [
+    link('contenders', 'redis-1'),
+    link('c1', 'redis-1'),
+    link('c1', 'redis-2'),
+    link('replicas', 'redis-1'),
+  ],
   directAddresses: (node: string) => [node.replace('redis-', '127.0.0.1:')],
 } as unknown as Cluster;
 
@@ -28,7 +38,9 @@ beforeEach(() => {
   bypasses = [];
   const connections = async () => {
     looks += 1;
-    return new Map(Object.entries(connected).map(([name, addresses]) => [name, new Set(addresses)]));
+    return new Map(
+      Object.entries(connected).map(([name, addresses]) => [name, new Set(addresses)]),
+    );
   };
   const { injectedFaults, log } = play;
   pastLinks = new BypassDetector({ cluster: CLUSTER, connections, injectedFaults, log, onBypass });
@@ -40,12 +52,22 @@ afterEach(async () => {
 
 const cut = (...targets: readonly string[]): void => {
   const proof = async () => ({ proved: true, detail: 'seen' });
-  const fault = { targets, nodes: [], words: 'cut', inject: async () => {}, prove: proof, heal: async () => {}, proveHealed: proof };
+  const fault = {
+    targets,
+    nodes: [],
+    words: 'cut',
+    inject: async () => {},
+    prove: proof,
+    heal: async () => {},
+    proveHealed: proof,
+  };
   play.injectedFaults.push({ step: 'cut', kind: 'cut', fault });
 };
 
 const unproved = (): string[] =>
-  play.stage.history.flatMap((event) => (event.type === 'fault' && event.phase === 'unproved' ? [event.detail] : []));
+  play.stage.history.flatMap((event) =>
+    event.type === 'fault' && event.phase === 'unproved' ? [event.detail] : [],
+  );
 
 it('names a contender that reaches a server past its cut link, once', async () => {
   cut('c1>redis-1', 'c1>redis-2');
@@ -54,7 +76,9 @@ it('names a contender that reaches a server past its cut link, once', async () =
   connected = { c1: ['127.0.0.1:2', '127.0.0.1:99'] };
   await play.stage.wait(2 * LOOKS);
   expect(unproved()).toEqual([expect.stringMatching(/^c1 is connected to redis-2 past its link,/)]);
-  expect(bypasses.map(({ message, exitCode }) => [message, exitCode])).toEqual([[unproved()[0], 64]]);
+  expect(bypasses.map(({ message, exitCode }) => [message, exitCode])).toEqual([
+    [unproved()[0], 64],
+  ]);
 });
 
 it.each([
@@ -71,7 +95,13 @@ it.each([
 
 it('goes on looking when the detector of another run has ended', async () => {
   const { injectedFaults, log } = play;
-  new BypassDetector({ cluster: CLUSTER, connections: async () => undefined, injectedFaults, log, onBypass })[Symbol.dispose]();
+  new BypassDetector({
+    cluster: CLUSTER,
+    connections: async () => undefined,
+    injectedFaults,
+    log,
+    onBypass,
+  })[Symbol.dispose]();
   cut('c1>redis-1');
   connected = { c1: ['127.0.0.1:1'] };
   await play.stage.wait(LOOKS);

@@ -1,4 +1,7 @@
-/** Finds contenders whose client bypasses a link with a fault on it. The fault does not hit them, so no verdict can be trusted. */
+/**
+ * Finds contenders whose client bypasses a link with a fault on it. The fault does not hit them, so
+ * no verdict can be trusted.
+ */
 
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
@@ -12,7 +15,10 @@ const LOOK_EVERY: Millis = 250;
 
 export interface BypassDetectorOptions {
   readonly cluster: Pick<Cluster, 'links' | 'directAddresses'>;
-  /** For each contender, the servers its programs are connected to, as `host:port`. Undefined if this machine does not tell. */
+  /**
+   * For each contender, the servers its programs are connected to, as `host:port`. Undefined if
+   * this machine does not tell.
+   */
   readonly connections: () => Promise<ReadonlyMap<string, ReadonlySet<string>> | undefined>;
   readonly injectedFaults: InjectedFaults;
   readonly log: NemesisLog;
@@ -20,7 +26,10 @@ export interface BypassDetectorOptions {
 }
 
 export class BypassDetector implements Disposable {
-  /** The detectors of all runs look at the same moment, so that the machine's connections are listed once. */
+  /**
+   * The detectors of all runs look at the same moment, so that the machine's connections are listed
+   * once.
+   */
   readonly #timer = every(LOOK_EVERY, () => this.#lookUnlessBusy());
   readonly #options: BypassDetectorOptions;
   /** Each fault is reported once. */
@@ -43,14 +52,18 @@ export class BypassDetector implements Disposable {
 
   async #look(): Promise<void> {
     const { injectedFaults, connections, log, onBypass } = this.#options;
-    const faults = injectedFaults.active.filter((named) => !this.#reported.has(named) && this.#linksOf(named).length > 0);
+    const faults = injectedFaults.active.filter(
+      (named) => !this.#reported.has(named) && this.#linksOf(named).length > 0,
+    );
     if (faults.length === 0) return;
     const connected = [...((await connections()) ?? [])];
     if (this.#isDisposed) return;
     for (const named of faults) {
       const [first] = connected.flatMap(([contender, addresses]) => {
         const reached = this.#bypassed(named, contender, addresses);
-        return reached.length === 0 ? [] : [`${contender} is connected to ${list(reached)} past its link`];
+        return reached.length === 0
+          ? []
+          : [`${contender} is connected to ${list(reached)} past its link`];
       });
       if (first === undefined) continue;
       this.#reported.add(named);
@@ -63,12 +76,20 @@ export class BypassDetector implements Disposable {
   }
 
   #linksOf({ fault }: InjectedFault): Cluster['links'] {
-    return this.#options.cluster.links.filter(({ name, ofContenders }) => ofContenders && fault.targets.includes(name));
+    return this.#options.cluster.links.filter(
+      ({ name, ofContenders }) => ofContenders && fault.targets.includes(name),
+    );
   }
 
   /** Servers behind the fault's links to which this contender has a direct connection. */
-  #bypassed(named: InjectedFault, contender: string, connected: ReadonlySet<string>): readonly string[] {
-    const own = this.#linksOf(named).filter(({ from }) => from === contender || from === 'contenders');
+  #bypassed(
+    named: InjectedFault,
+    contender: string,
+    connected: ReadonlySet<string>,
+  ): readonly string[] {
+    const own = this.#linksOf(named).filter(
+      ({ from }) => from === contender || from === 'contenders',
+    );
     return [...new Set(own.map(({ to }) => to))].filter((node) =>
       this.#options.cluster.directAddresses(node).some((address) => connected.has(address)),
     );

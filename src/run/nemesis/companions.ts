@@ -1,6 +1,6 @@
 /**
- * Fills a semaphore around one holder. The companions take the other permits, and keep them until that holder has left. So the story's own contenders
- * compete for one permit, as for a mutex.
+ * Fills a semaphore around one holder. The companions take the other permits, and keep them until
+ * that holder has left. So the story's own contenders compete for one permit, as for a mutex.
  */
 import type { HistoryEvent } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
@@ -38,8 +38,10 @@ export class Companions {
   /** Call with every event. */
   see(event: HistoryEvent): void {
     const hasLeft = event.type === 'exit' && event.writer === this.#holder;
-    // A dead holder keeps its permit until its lease ends, so they stay until that has gone to another contender.
-    const isSucceeded = event.type === 'enter' && this.#isHolderDead && !this.#names.includes(event.writer);
+    // A dead holder keeps its permit until its lease ends, so they stay until that has gone to
+    // another contender.
+    const isSucceeded =
+      event.type === 'enter' && this.#isHolderDead && !this.#names.includes(event.writer);
     // They may have died since, and then need no gates.
     if (hasLeft || isSucceeded) this.#dismiss().catch(() => {});
   }
@@ -55,7 +57,8 @@ export class Companions {
   /** Call after the last step. Lets another contender meet the permit of a dead holder first. */
   async finish(): Promise<void> {
     const { watch, signal } = this.#options;
-    const isAnswer = (event: HistoryEvent): boolean => event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
+    const isAnswer = (event: HistoryEvent): boolean =>
+      event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
     if (this.#isHolderDead) {
       watch.mark();
       await unlessLate(watch.next(isAnswer, ANSWER_LIMIT, signal), undefined, signal);
@@ -63,7 +66,10 @@ export class Companions {
     await this.#dismiss();
   }
 
-  /** Resolves when all are inside, or the holder has left. If neither happens in time, the step is recorded as missed. */
+  /**
+   * Resolves when all are inside, or the holder has left. If neither happens in time, the step is
+   * recorded as missed.
+   */
   async join(step: string, holder: string): Promise<void> {
     const { watch, log, signal } = this.#options;
     if (this.#names.length === 0 || this.#holder !== undefined || !this.#isInside(holder)) return;
@@ -71,11 +77,18 @@ export class Companions {
     await this.#setExitGates('closed');
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
     const outside = (): string[] =>
-      this.#holder === holder && !this.#isHolderDead ? this.#names.filter((name) => !this.#isInside(name)) : [];
+      this.#holder === holder && !this.#isHolderDead
+        ? this.#names.filter((name) => !this.#isInside(name))
+        : [];
     const isFilled = (): boolean => outside().length === 0;
     if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
-    if (!isFilled())
-      log.milestone(step, 'missed', `${list(outside())} got no permit beside ${holder}, so the semaphore was not full. Check --permits`);
+    if (!isFilled()) {
+      log.milestone(
+        step,
+        'missed',
+        `${list(outside())} got no permit beside ${holder}, so the semaphore was not full. Check --permits`,
+      );
+    }
   }
 
   /** Lets them leave, and keeps them out until the next holder. */
@@ -86,6 +99,8 @@ export class Companions {
   }
 
   async #setExitGates(state: 'open' | 'closed'): Promise<void> {
-    await Promise.all(this.#names.map((name) => this.#options.contenders.gate(name, 'exit', state)));
+    await Promise.all(
+      this.#names.map((name) => this.#options.contenders.gate(name, 'exit', state)),
+    );
   }
 }

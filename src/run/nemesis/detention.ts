@@ -1,8 +1,10 @@
 /**
- * Keeps one holder in the critical section, so that a fault meets a lock in use. The exit gates of all candidates close before the step's event,
- * so that the contender that causes it cannot leave. Then the gates of all others open again.
+ * Keeps one holder in the critical section, so that a fault meets a lock in use. The exit gates of
+ * all candidates close before the step's event, so that the contender that causes it cannot leave.
+ * Then the gates of all others open again.
  *
- * The calls for one step: `prepare`, then `stopClosingGates` once the trigger is decided, then `detain` if its event came.
+ * The calls for one step: `prepare`, then `stopClosingGates` once the trigger is decided, then
+ * `detain` if its event came.
  */
 
 import { within } from '../../model/deadline.ts';
@@ -40,7 +42,10 @@ export class Detention {
   readonly #holdObserver: HoldObserver;
   /** Their exit gates belong to `Companions`. */
   readonly #companions: readonly string[];
-  /** Contenders that held the lock already when a step for an `enter` was armed. Their exit gates close when they have left. */
+  /**
+   * Contenders that held the lock already when a step for an `enter` was armed. Their exit gates
+   * close when they have left.
+   */
   #previousHolders: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
   /** Resolves when the detained holder has been released. */
   #released: Promise<void> = Promise.resolve();
@@ -68,7 +73,10 @@ export class Detention {
     const { when, detain } = step;
     if (!detain || when.on !== 'event') return; // only an event names the contender to detain
     const candidates = this.#candidatesOf(step);
-    const holders = when.type === 'enter' ? candidates.filter((name) => this.#options.watch.run.turns.isInside(name)) : [];
+    const holders =
+      when.type === 'enter'
+        ? candidates.filter((name) => this.#options.watch.run.turns.isInside(name))
+        : [];
     this.#previousHolders = { names: new Set(holders), atMost: detain.atMost };
     await this.#close(
       candidates.filter((name) => !holders.includes(name)),
@@ -95,8 +103,10 @@ export class Detention {
     this.#previousHolders = undefined;
   }
 
-  /** Opens the exit gates of all others. The holder is released when `until` has come; with `done`, when `release` is called. Its
-   * gate opens by itself after `atMost`. */
+  /**
+   * Opens the exit gates of all others. The holder is released when `until` has come; with `done`,
+   * when `release` is called. Its gate opens by itself after `atMost`.
+   */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { watch, signal, observationsWritten } = this.#options;
     this.#holdObserver.detain(holder);
@@ -106,8 +116,11 @@ export class Detention {
     const release = async (): Promise<void> => {
       if (!isOver()) await unlessLate(watch.next(isOver, atMost, signal), undefined, signal);
       this.#report(step, this.#holdObserver.whyUntested(holder, until));
-      // After its exit no observation could show whether its key was still there when another contender entered.
-      await within(OBSERVATION_LIMIT, 'observing the servers', observationsWritten()).catch(() => {});
+      // After its exit no observation could show whether its key was still there when another
+      // contender entered.
+      await within(OBSERVATION_LIMIT, 'observing the servers', observationsWritten()).catch(
+        () => {},
+      );
       await this.release(holder);
     };
     // `ended` awaits it, and reports its failure.
@@ -115,7 +128,10 @@ export class Detention {
     this.#released.catch(() => {});
   }
 
-  /** To be called before a fault is injected. The returned function reports the holder if it had left by then. */
+  /**
+   * To be called before a fault is injected. The returned function reports the holder if it had
+   * left by then.
+   */
   watchHolder(step: string, holder: string): () => void {
     const endedBeforeFault = this.#holdObserver.endedBeforeFault(holder);
     return () => {
@@ -142,7 +158,9 @@ export class Detention {
   }
 
   async #close(names: readonly string[], atMost: Millis): Promise<void> {
-    await Promise.all(names.map((name) => this.#options.contenders.gate(name, 'exit', 'closed', atMost)));
+    await Promise.all(
+      names.map((name) => this.#options.contenders.gate(name, 'exit', 'closed', atMost)),
+    );
   }
 
   async #open(names: readonly string[]): Promise<void> {

@@ -6,7 +6,13 @@ import type { HistoryEvent } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
 import { HoldObserver } from './hold-observer.ts';
 
-const WORKLOAD: Workload = { contenders: 3, ttl: 1_000, hold: [1, 1], think: [1, 1], retry: [1, 1] };
+const WORKLOAD: Workload = {
+  contenders: 3,
+  ttl: 1_000,
+  hold: [1, 1],
+  think: [1, 1],
+  retry: [1, 1],
+};
 const ANOTHER = 'another-exit';
 const C3 = 'exit of c3';
 
@@ -29,11 +35,19 @@ const after = (tell: (story: HistoryBuilder) => unknown, workload = WORKLOAD): H
   return observer;
 };
 
-const goesOn = (story: HistoryBuilder): HistoryBuilder => story.line('c1', { type: 'gate', gate: 'exit', state: 'passed' });
+const goesOn = (story: HistoryBuilder): HistoryBuilder =>
+  story.line('c1', { type: 'gate', gate: 'exit', state: 'passed' });
 const noConnection = (story: HistoryBuilder, writer: string): HistoryBuilder => {
   const op = story.invoke(writer, 'acquire');
   const answers = [{ node: 'redis-1', said: 'unsent', at: story.now }] as const;
-  return story.line(writer, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no connection', answers });
+  return story.line(writer, {
+    type: 'fail',
+    op,
+    f: 'acquire',
+    key: KEY,
+    reason: 'no connection',
+    answers,
+  });
 };
 
 it('stays until another has left, or the one that is waited for', () => {
@@ -43,14 +57,27 @@ it('stays until another has left, or the one that is waited for', () => {
 });
 
 it('says that nothing was tested if the holder was released before any server had answered another contender', () => {
-  const killed = (story: HistoryBuilder): HistoryBuilder => story.refused('c2').fault('kill', 'inject').fault('kill', 'proved');
-  const vain = 'c1 had to leave before any server had answered another contender. Try a longer --ttl, or raise `atMost` in a scenario file';
-  expect(after((story) => goesOn(noConnection(killed(story), 'c2'))).whyUntested('c1', ANOTHER)).toBe(vain);
+  const killed = (story: HistoryBuilder): HistoryBuilder =>
+    story.refused('c2').fault('kill', 'inject').fault('kill', 'proved');
+  const vain =
+    'c1 had to leave before any server had answered another contender. Try a longer --ttl, or raise `atMost` in a scenario file';
+  expect(
+    after((story) => goesOn(noConnection(killed(story), 'c2'))).whyUntested('c1', ANOTHER),
+  ).toBe(vain);
   expect(after((story) => goesOn(killed(story)).turn('c2')).whyUntested('c1', ANOTHER)).toBe(vain);
   // Also where it is looked at so late that it wants the lock again.
-  expect(after((story) => noConnection(goesOn(killed(story)).exitAndRelease('c1'), 'c1')).whyUntested('c1', ANOTHER)).toBe(vain);
-  expect(after((story) => goesOn(killed(story).refused('c2'))).whyUntested('c1', ANOTHER)).toBeUndefined();
-  expect(after((story) => goesOn(killed(story).refused('c2'))).whyUntested('c1', C3)).toBe(vain.replace('another contender', 'c3'));
+  expect(
+    after((story) => noConnection(goesOn(killed(story)).exitAndRelease('c1'), 'c1')).whyUntested(
+      'c1',
+      ANOTHER,
+    ),
+  ).toBe(vain);
+  expect(
+    after((story) => goesOn(killed(story).refused('c2'))).whyUntested('c1', ANOTHER),
+  ).toBeUndefined();
+  expect(after((story) => goesOn(killed(story).refused('c2'))).whyUntested('c1', C3)).toBe(
+    vain.replace('another contender', 'c3'),
+  );
 });
 
 it('an answer to who had asked before a fault landed may come from a server that is gone', () => {
@@ -58,7 +85,9 @@ it('an answer to who had asked before a fault landed may come from a server that
     const op = story.invoke('c2', 'acquire');
     if (phase === 'proved') story.fault('kill', 'proved');
     else story.fault('kill', 'heal');
-    return goesOn(story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another' }));
+    return goesOn(
+      story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held by another' }),
+    );
   };
   expect(after(late('proved')).whyUntested('c1', ANOTHER)).toBeDefined();
   expect(after(late('heal')).whyUntested('c1', ANOTHER)).toBeUndefined();
@@ -68,32 +97,49 @@ it('what befalls a contender takes no server away', () => {
   const stopped = (story: HistoryBuilder) => {
     const op = story.invoke('c2', 'acquire');
     story.fault('stop', 'proved', { targets: ['c3'], nodes: [] });
-    return goesOn(story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'its time was over' }));
+    return goesOn(
+      story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'its time was over' }),
+    );
   };
-  expect(after((story) => stopped(story.fault('hold', 'proved'))).whyUntested('c1', ANOTHER)).toBeUndefined();
+  expect(
+    after((story) => stopped(story.fault('hold', 'proved'))).whyUntested('c1', ANOTHER),
+  ).toBeUndefined();
 });
 
 it('has tested enough where another has been inside with it', () => {
-  expect(after((story) => goesOn(story.fault('kill', 'proved').acquireAndEnter('c2'))).whyUntested('c1', ANOTHER)).toBeUndefined();
+  expect(
+    after((story) => goesOn(story.fault('kill', 'proved').acquireAndEnter('c2'))).whyUntested(
+      'c1',
+      ANOTHER,
+    ),
+  ).toBeUndefined();
   const second = after((story) =>
-    story.fault('kill', 'proved').acquireAndEnter('c2').line('c2', { type: 'gate', gate: 'exit', state: 'passed' }),
+    story
+      .fault('kill', 'proved')
+      .acquireAndEnter('c2')
+      .line('c2', { type: 'gate', gate: 'exit', state: 'passed' }),
   );
   expect(second.whyUntested('c2', ANOTHER)).toBeUndefined();
 });
 
 it('who leaves by itself or dies had no time that was up', () => {
   expect(after((story) => story.exitAndRelease('c1')).whyUntested('c1', ANOTHER)).toBeUndefined();
-  const early = (story: HistoryBuilder) => story.line('c1', { type: 'gate', gate: 'exit', state: 'passed', early: true });
-  expect(after((story) => early(story.fault('kill', 'proved'))).whyUntested('c1', ANOTHER)).toBeUndefined();
+  const early = (story: HistoryBuilder) =>
+    story.line('c1', { type: 'gate', gate: 'exit', state: 'passed', early: true });
+  expect(
+    after((story) => early(story.fault('kill', 'proved'))).whyUntested('c1', ANOTHER),
+  ).toBeUndefined();
   const dead = after((story) => story.kill('c1').death('c1'));
   expect([dead.isOver('c1', ANOTHER), dead.whyUntested('c1', ANOTHER)]).toEqual([true, undefined]);
 });
 
 it('stays no longer than anybody else can come', () => {
   const workload: Workload = { ...WORKLOAD, contenders: 2, roles: { c2: { attempts: 2 } } };
-  const waits = (story: HistoryBuilder): HistoryBuilder => story.line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
+  const waits = (story: HistoryBuilder): HistoryBuilder =>
+    story.line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
   // A contender that still waits at its gate has not asked, and may do so later.
-  const c3 = (story: HistoryBuilder): HistoryBuilder => story.line('c3', { type: 'gate', gate: 'acquire', state: 'waiting' });
+  const c3 = (story: HistoryBuilder): HistoryBuilder =>
+    story.line('c3', { type: 'gate', gate: 'acquire', state: 'waiting' });
   expect(after((story) => c3(waits(story.refused('c2')))).isOver('c1', ANOTHER)).toBe(false);
   // Its first attempt was before c1 entered.
   expect(after((story) => waits(story), workload).isOver('c1', ANOTHER)).toBe(false);
@@ -112,7 +158,10 @@ it('until a step is done: in vain where it had gone on before, also if it is ins
   expect(hadToGo()).toBeUndefined();
   goesOn(story).exitAndRelease('c1').acquireAndEnter('c1');
   see();
-  expect([hadToGo(), observer.endedBeforeFault('c1')()]).toEqual(['c1 had left before the fault landed', undefined]);
+  expect([hadToGo(), observer.endedBeforeFault('c1')()]).toEqual([
+    'c1 had left before the fault landed',
+    undefined,
+  ]);
 });
 
 it('judges the hold that was detained, even if the holder has entered again since', () => {
@@ -121,6 +170,14 @@ it('judges the hold that was detained, even if the holder has entered again sinc
   const { length } = story.events;
   for (const event of story.events) observer.see(event);
   observer.detain('c1');
-  for (const event of goesOn(story.refused('c2')).exitAndRelease('c1').acquireAndEnter('c1').events.slice(length)) observer.see(event);
-  expect([observer.isOver('c1', ANOTHER), observer.whyUntested('c1', ANOTHER)]).toEqual([true, undefined]);
+  for (const event of goesOn(story.refused('c2'))
+    .exitAndRelease('c1')
+    .acquireAndEnter('c1')
+    .events.slice(length)) {
+    observer.see(event);
+  }
+  expect([observer.isOver('c1', ANOTHER), observer.whyUntested('c1', ANOTHER)]).toEqual([
+    true,
+    undefined,
+  ]);
 });

@@ -1,7 +1,8 @@
 /**
- * Decides how long a detained holder stays, and whether that tested the lock. It did if, since the holder entered and the fault landed,
- * another contender entered too, or a server answered one. If its exit gate opens before that, the hold has tested nothing.
- * A holder that leaves by itself or dies is not reported here: the checks judge it.
+ * Decides how long a detained holder stays, and whether that tested the lock. It did if, since the
+ * holder entered and the fault landed, another contender entered too, or a server answered one. If
+ * its exit gate opens before that, the hold has tested nothing. A holder that leaves by itself or
+ * dies is not reported here: the checks judge it.
  */
 import type { Turns } from '../../history/turns.ts';
 import { type Contract, MUTEX } from '../../model/contract.ts';
@@ -26,8 +27,8 @@ export class HoldObserver {
   readonly #holds = new Map<string, ObservedHold>();
   readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
-   * Contenders that have sent an acquire since the last fault on servers: an earlier request may be answered by a server that is now gone.
-   * Undefined before the first fault.
+   * Contenders that have sent an acquire since the last fault on servers: an earlier request may be
+   * answered by a server that is now gone. Undefined before the first fault.
    */
   #askedSinceFault: Set<string> | undefined;
   /** The number of acquires each contender has sent. */
@@ -36,7 +37,10 @@ export class HoldObserver {
   readonly #outOfAttempts = new Set<string>();
 
   readonly #contract: Contract;
-  /** The contract allows others beside a holder. Their grants and exits test nothing, unless they entered without room. */
+  /**
+   * The contract allows others beside a holder. Their grants and exits test nothing, unless they
+   * entered without room.
+   */
   readonly #allowsCompany: boolean;
 
   constructor(workload: Workload) {
@@ -45,7 +49,9 @@ export class HoldObserver {
     this.#allowsCompany = Boolean(workload.contract?.permits ?? workload.contract?.readWrite);
   }
 
-  /** Must be called with every event of the history, in order. `turns` must have that event already. */
+  /**
+   * Must be called with every event of the history, in order. `turns` must have that event already.
+   */
   see(event: HistoryEvent, turns: Turns): void {
     switch (event.type) {
       case 'enter':
@@ -53,8 +59,11 @@ export class HoldObserver {
         break;
       case 'exit':
         this.#end(event.writer, 'left');
-        for (const hold of this.#openHolds(event.writer))
-          if (!this.#allowsCompany || hold.overlapped.has(event.writer)) hold.exits.add(event.writer);
+        for (const hold of this.#openHolds(event.writer)) {
+          if (!this.#allowsCompany || hold.overlapped.has(event.writer)) {
+            hold.exits.add(event.writer);
+          }
+        }
         break;
       case 'death':
         this.#end(event.contender, 'left');
@@ -77,11 +86,20 @@ export class HoldObserver {
   }
 
   #entered({ writer: contender, shared }: EventOf<'enter'>, turns: Turns): void {
-    const blockers = turns.blockersOf(contender, this.#contract, { shared }).map(({ asker }) => asker);
-    const otherHolds = [...this.#holds].filter(([name, { end }]) => blockers.includes(name) && end === undefined);
+    const blockers = turns
+      .blockersOf(contender, this.#contract, { shared })
+      .map(({ asker }) => asker);
+    const otherHolds = [...this.#holds].filter(
+      ([name, { end }]) => blockers.includes(name) && end === undefined,
+    );
     for (const [, hold] of otherHolds) hold.overlapped.add(contender);
     const overlapped = new Set(otherHolds.map(([name]) => name));
-    this.#holds.set(contender, { end: undefined, overlapped, exits: new Set(), answered: new Set() });
+    this.#holds.set(contender, {
+      end: undefined,
+      overlapped,
+      exits: new Set(),
+      answered: new Set(),
+    });
   }
 
   #acquireSent(contender: string): void {
@@ -92,13 +110,17 @@ export class HoldObserver {
 
   #gate({ writer, gate, state, early }: EventOf<'gate'>): void {
     if (gate === 'exit') {
-      // A holder that leaves early was not released. The checks decide whether it has tested the lock.
+      // A holder that leaves early was not released. The checks decide whether it has tested the
+      // lock.
       if (state === 'passed') this.#end(writer, early ? 'left' : 'released');
       return;
     }
     const most = this.#workload.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
-    if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= most) this.#outOfAttempts.add(writer);
-    else this.#outOfAttempts.delete(writer);
+    if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= most) {
+      this.#outOfAttempts.add(writer);
+    } else {
+      this.#outOfAttempts.delete(writer);
+    }
   }
 
   #end(contender: string, end: ObservedHold['end']): void {
@@ -107,25 +129,37 @@ export class HoldObserver {
   }
 
   #openHolds(except?: string): ObservedHold[] {
-    return [...this.#holds].flatMap(([name, hold]) => (name === except || hold.end !== undefined ? [] : [hold]));
+    return [...this.#holds].flatMap(([name, hold]) =>
+      name === except || hold.end !== undefined ? [] : [hold],
+    );
   }
 
   #fault({ phase, nodes, targets }: EventOf<'fault'>): void {
     // A fault on contenders alone changes no server.
     if (nodes.length === 0 && targets.every(isContenderName)) return;
     if (phase === 'proved') this.#askedSinceFault = new Set();
-    if (phase === 'proved' || phase === 'heal') for (const hold of this.#openHolds()) hold.answered.clear();
+    if (phase === 'proved' || phase === 'heal') {
+      for (const hold of this.#openHolds()) hold.answered.clear();
+    }
   }
 
   #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
     if (f !== 'acquire' || this.#askedSinceFault?.has(writer) === false) return;
     if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
     // No list of answers: the lock does not report them, but some server must have answered.
-    if (answers.length > 0 && !answers.some(({ said }) => said === 'granted' || said === 'refused')) return;
+    if (
+      answers.length > 0 &&
+      !answers.some(({ said }) => said === 'granted' || said === 'refused')
+    ) {
+      return;
+    }
     for (const hold of this.#openHolds(writer)) hold.answered.add(writer);
   }
 
-  /** From now on `isOver` and `whyUntested` are about the holder's present hold, even if it has entered again by the time they are asked. */
+  /**
+   * From now on `isOver` and `whyUntested` are about the holder's present hold, even if it has
+   * entered again by the time they are asked.
+   */
   detain(holder: string): void {
     this.#detained.set(holder, this.#holds.get(holder));
   }
@@ -134,7 +168,10 @@ export class HoldObserver {
     return this.#detained.get(holder) ?? this.#holds.get(holder);
   }
 
-  /** Whether the holder may be released: the awaited exit has come, or can no longer come, or the hold has ended. */
+  /**
+   * Whether the holder may be released: the awaited exit has come, or can no longer come, or the
+   * hold has ended.
+   */
   isOver(holder: string, until: DetainedUntil): boolean {
     const hold = this.#holdOf(holder);
     if (hold === undefined) return false;
@@ -142,13 +179,20 @@ export class HoldObserver {
   }
 
   get #allOthersFinished(): boolean {
-    return this.#outOfAttempts.size === askerNames(this.#workload).length - (this.#workload.companions?.length ?? 0) - 1;
+    return (
+      this.#outOfAttempts.size ===
+      askerNames(this.#workload).length - (this.#workload.companions?.length ?? 0) - 1
+    );
   }
 
-  /** Remembers the holder's present hold. The returned function says, in words, if its time ran out before the fault landed. */
+  /**
+   * Remembers the holder's present hold. The returned function says, in words, if its time ran out
+   * before the fault landed.
+   */
   endedBeforeFault(holder: string): () => string | undefined {
     const hold = this.#holds.get(holder);
-    return () => (hold?.end === 'released' ? `${holder} had left before the fault landed` : undefined);
+    return () =>
+      hold?.end === 'released' ? `${holder} had left before the fault landed` : undefined;
   }
 
   /** Why the detention tested nothing, in words; undefined if it did. */
@@ -156,13 +200,18 @@ export class HoldObserver {
     const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.
     if (hold === undefined || hold.end === 'left' || this.#allOthersFinished) return undefined;
-    if ([hold.overlapped, hold.exits, hold.answered].some((names) => includesAwaited(names, until))) return undefined;
+    if (
+      [hold.overlapped, hold.exits, hold.answered].some((names) => includesAwaited(names, until))
+    ) {
+      return undefined;
+    }
     return `${holder} had to leave before any server had answered ${awaitedContender(until) ?? 'another contender'}. Try a longer --ttl, or raise \`atMost\` in a scenario file`;
   }
 }
 
 /** The contender in `exit of c2`; undefined where any contender will do. */
-const awaitedContender = (until: DetainedUntil): string | undefined => /^exit of (.+)$/.exec(until)?.[1];
+const awaitedContender = (until: DetainedUntil): string | undefined =>
+  /^exit of (.+)$/.exec(until)?.[1];
 
 const includesAwaited = (names: ReadonlySet<string>, until: DetainedUntil): boolean => {
   const awaited = awaitedContender(until);

@@ -22,10 +22,14 @@ const fault = (words: string, more: Partial<AimedFault> = {}): AimedFault => ({
   ...more,
 });
 
-const push = (step: string, more?: Partial<AimedFault>): void => play.injectedFaults.push({ step, kind: 'told', fault: fault(step, more) });
+const push = (step: string, more?: Partial<AimedFault>): void =>
+  play.injectedFaults.push({ step, kind: 'told', fault: fault(step, more) });
 
 /** `a heal`, in the order of the file. */
-const phases = (): string[] => play.stage.history.flatMap((event) => (event.type === 'fault' ? [`${event.step} ${event.phase}`] : []));
+const phases = (): string[] =>
+  play.stage.history.flatMap((event) =>
+    event.type === 'fault' ? [`${event.step} ${event.phase}`] : [],
+  );
 
 /** Something that goes on until it is let go. */
 const held = (): { readonly work: () => Promise<void>; readonly end: () => void } => {
@@ -83,7 +87,14 @@ it('tries a healing again that another fault had prevented', async () => {
   expect(play.injectedFaults.failure).toMatchObject({ message: 'it does not run' });
   expect(await play.injectedFaults.heal()).toBe(true);
   expect(play.injectedFaults.failure).toBeUndefined();
-  expect(phases()).toEqual(['clock heal', 'clock unhealed', 'kill heal', 'kill healed', 'clock heal', 'clock healed']);
+  expect(phases()).toEqual([
+    'clock heal',
+    'clock unhealed',
+    'kill heal',
+    'kill healed',
+    'clock heal',
+    'clock healed',
+  ]);
 });
 
 it('reports a healing that fails or never ends as a failure, but not one that is only unproved', async () => {
@@ -97,6 +108,12 @@ it('reports a healing that fails or never ends as a failure, but not one that is
   const healing = play.injectedFaults.heal();
   await play.stage.wait(60_000);
   expect(await healing).toBe(false);
-  expect(play.injectedFaults.failure).toMatchObject({ message: 'healing hangs: no answer within 15000 ms' });
-  expect(phases().filter((line) => line.endsWith('healed'))).toEqual(['still there unhealed', 'unproved unhealed', 'hangs unhealed']);
+  expect(play.injectedFaults.failure).toMatchObject({
+    message: 'healing hangs: no answer within 15000 ms',
+  });
+  expect(phases().filter((line) => line.endsWith('healed'))).toEqual([
+    'still there unhealed',
+    'unproved unhealed',
+    'hangs unhealed',
+  ]);
 });

@@ -11,7 +11,10 @@ export class InjectedFaults {
   readonly #log: NemesisLog;
   /** Faults that are not healed yet, in the order of their injection. */
   readonly #faults: InjectedFault[] = [];
-  /** A step and a fault's own duration may both ask for its healing: it is healed once, and both wait for that. */
+  /**
+   * A step and a fault's own duration may both ask for its healing: it is healed once, and both
+   * wait for that.
+   */
   readonly #underWay = new Map<InjectedFault, Promise<boolean>>();
   readonly #failures = new Map<InjectedFault, unknown>();
 
@@ -35,13 +38,18 @@ export class InjectedFaults {
   }
 
   /**
-   * Heals the faults of these steps, or all faults; last first. Never throws: the history has a failed healing as `unhealed`.
-   * A healing that failed because another fault was in its way is tried again when all are healed.
+   * Heals the faults of these steps, or all faults; last first. Never throws: the history has a
+   * failed healing as `unhealed`. A healing that failed because another fault was in its way is
+   * tried again when all are healed.
    */
   async heal(steps?: readonly string[]): Promise<boolean> {
-    const selected = this.#faults.filter(({ step }) => steps === undefined || steps.includes(step)).reverse();
+    const selected = this.#faults
+      .filter(({ step }) => steps === undefined || steps.includes(step))
+      .reverse();
     let allHealed = true;
-    for (const named of selected) if (this.#faults.includes(named)) allHealed = (await this.#once(named)) && allHealed;
+    for (const named of selected) {
+      if (this.#faults.includes(named)) allHealed = (await this.#once(named)) && allHealed;
+    }
     return allHealed;
   }
 
@@ -65,7 +73,11 @@ export class InjectedFaults {
     }
     this.#faults.splice(this.#faults.indexOf(named), 1);
     this.#failures.delete(named);
-    const proof = await within(LIMIT, `proving that ${fault.words} is healed`, fault.proveHealed()).catch((error: unknown) => ({
+    const proof = await within(
+      LIMIT,
+      `proving that ${fault.words} is healed`,
+      fault.proveHealed(),
+    ).catch((error: unknown) => ({
       proved: false,
       detail: messageOf(error),
     }));

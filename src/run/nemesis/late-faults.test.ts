@@ -6,13 +6,21 @@ import { nanos } from '../../model/time.ts';
 import { whyLate } from './late-faults.ts';
 
 const STEP = { landsWithin: 1_000 } as Step;
-const line = (at: number, type: string, more = {}) => ({ writer: 'c1', at: nanos(at), type, f: 'acquire', ...more }) as HistoryEvent;
+const line = (at: number, type: string, more = {}) =>
+  ({ writer: 'c1', at: nanos(at), type, f: 'acquire', ...more }) as HistoryEvent;
 
 /** c1 asks at 0 s and at 2 s, and enters at once. The fault lands 100 ms later. */
 const latenessAfter = (firstAnswer: object): string | undefined => {
   const turns = new Turns();
   const enter = line(2_000, 'enter');
-  for (const event of [line(0, 'invoke'), line(2_000, 'fail', firstAnswer), line(2_000, 'invoke'), enter]) turns.see(event, 0);
+  for (const event of [
+    line(0, 'invoke'),
+    line(2_000, 'fail', firstAnswer),
+    line(2_000, 'invoke'),
+    enter,
+  ]) {
+    turns.see(event, 0);
+  }
   return whyLate(STEP, enter, nanos(2_100), turns);
 };
 
@@ -27,5 +35,7 @@ it('does not count an attempt that was refused', () => {
 });
 
 it('counts from any other event itself', () => {
-  expect(whyLate(STEP, line(500, 'exit'), nanos(2_000), new Turns())).toMatch(/landed 1.5 s after its event/);
+  expect(whyLate(STEP, line(500, 'exit'), nanos(2_000), new Turns())).toMatch(
+    /landed 1.5 s after its event/,
+  );
 });

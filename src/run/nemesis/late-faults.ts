@@ -5,10 +5,21 @@ import { duration } from '../../model/phrases.ts';
 import type { Step } from '../../model/scenario.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 
-/** Undefined if the fault was in time. A server may grant the lock long before the `enter`, so the time counts from the request. */
-export const whyLate = ({ landsWithin }: Step, { type, writer, at }: HistoryEvent, landedAt: Nanos, turns: Turns): string | undefined => {
+/**
+ * Undefined if the fault was in time. A server may grant the lock long before the `enter`, so the
+ * time counts from the request.
+ */
+export const whyLate = (
+  { landsWithin }: Step,
+  { type, writer, at }: HistoryEvent,
+  landedAt: Nanos,
+  turns: Turns,
+): string | undefined => {
   if (landsWithin === undefined) return undefined;
-  const asked = type === 'enter' ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked : undefined;
+  const asked =
+    type === 'enter'
+      ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked
+      : undefined;
   const delay = millis(landedAt - (asked?.at ?? at));
   const moment = asked ? `${writer} had asked for the lock` : 'its event';
   return delay > landsWithin

@@ -13,7 +13,11 @@ export interface InjectedFault {
   readonly fault: AimedFault;
 }
 
-const faultLine = ({ step, kind, fault }: InjectedFault, phase: FaultPhase, detail: string = fault.words): FaultLine => ({
+const faultLine = (
+  { step, kind, fault }: InjectedFault,
+  phase: FaultPhase,
+  detail: string = fault.words,
+): FaultLine => ({
   type: 'fault',
   step,
   phase,
@@ -38,7 +42,9 @@ export class NemesisLog {
     this.#write(faultLine(named, phase, detail));
   }
 
-  /** To be written before the fault acts. `meantFor`: how long it is to last, if the story says so. */
+  /**
+   * To be written before the fault acts. `meantFor`: how long it is to last, if the story says so.
+   */
   injection(named: InjectedFault, meantFor: Millis | undefined): void {
     const { direction } = named.fault;
     this.#write({
@@ -57,7 +63,13 @@ export class NemesisLog {
   }
 
   round(step: string, round: RoundKind): void {
-    this.#write({ type: 'milestone', step, what: 'probing', round, detail: round.replaceAll('-', ' ') });
+    this.#write({
+      type: 'milestone',
+      step,
+      what: 'probing',
+      round,
+      detail: round.replaceAll('-', ' '),
+    });
   }
 
   #write(body: Body): void {

@@ -43,7 +43,10 @@ describe('a trigger', () => {
       { name: 'next', when: { on: 'event', type: 'exit', by: 'c2' }, let: [] },
     );
     expect(whole).toBe(true);
-    expect(story().filter((line) => /late|next/.test(line))).toEqual(['late triggered', 'next triggered']);
+    expect(story().filter((line) => /late|next/.test(line))).toEqual([
+      'late triggered',
+      'next triggered',
+    ]);
   });
 
   it('that never fires ends the story, and releases the contenders behind closed gates', async () => {
@@ -75,10 +78,15 @@ describe('a detained holder', () => {
     const detain = { gate: 'exit', until: 'another-exit', atMost: 700 } as const;
     expect(await play.tell(5_000, { name: 'keep', when: moment, detain, let: [] })).toBe(true);
     const [since, until] = ['enter', 'exit'].map(
-      (type) => (play.stage.history.find((event) => event.writer === 'c1' && event.type === type)?.at ?? 0) / 1e6,
+      (type) =>
+        (play.stage.history.find((event) => event.writer === 'c1' && event.type === type)?.at ??
+          0) / 1e6,
     );
     expect((until ?? 0) - (since ?? 0)).toBe(700);
-    expect(turns().slice(turns().indexOf('c1 enter'), turns().indexOf('c1 enter') + 2)).toEqual(['c1 enter', 'c1 exit']);
+    expect(turns().slice(turns().indexOf('c1 enter'), turns().indexOf('c1 enter') + 2)).toEqual([
+      'c1 enter',
+      'c1 exit',
+    ]);
   });
 
   it('is released when the step is done', async () => {
@@ -93,20 +101,23 @@ describe('a detained holder', () => {
     );
     expect(whole).toBe(true);
     const events = story();
-    expect(events.slice(events.indexOf('keep triggered'), events.indexOf('keep triggered') + 4)).toEqual([
-      'keep triggered',
-      'keep inject',
-      'keep proved',
-      'c1 exit',
-    ]);
+    expect(
+      events.slice(events.indexOf('keep triggered'), events.indexOf('keep triggered') + 4),
+    ).toEqual(['keep triggered', 'keep inject', 'keep proved', 'c1 exit']);
   });
 
   it('has tested nothing if it was released before the fault landed, and the history says so', async () => {
     play = new Play();
     const { stop } = play.contenders;
-    play.contenders.stop = (name) => new Promise((stopped) => setTimeout(() => stopped(stop.call(play.contenders, name)), 900));
+    play.contenders.stop = (name) =>
+      new Promise((stopped) => setTimeout(() => stopped(stop.call(play.contenders, name)), 900));
     const inject = { kind: 'stop-contender', contender: 'c1' } as const;
-    await play.tell(5_000, { name: 'stop', when: moment, detain: { gate: 'exit', until: 'done', atMost: 700 }, inject });
+    await play.tell(5_000, {
+      name: 'stop',
+      when: moment,
+      detain: { gate: 'exit', until: 'done', atMost: 700 },
+      inject,
+    });
     expect(story()).toContain('stop missed');
   });
 
@@ -115,7 +126,12 @@ describe('a detained holder', () => {
     const whole = await play.tell(
       5_000,
       { name: 'first', when: entered, let: [] },
-      { name: 'second', when: entered, detain: { gate: 'exit', until: 'another-exit', atMost: 600 }, let: [] },
+      {
+        name: 'second',
+        when: entered,
+        detain: { gate: 'exit', until: 'another-exit', atMost: 600 },
+        let: [],
+      },
     );
     expect(whole).toBe(true);
     const [first, second] = play.stage.history.filter(({ type }) => type === 'exit');
@@ -127,7 +143,9 @@ describe('a detained holder', () => {
   it('does not exist if the trigger is no event', async () => {
     play = new Play();
     const detain = { gate: 'exit', until: 'another-exit', atMost: 900 } as const;
-    expect(await play.tell(2_000, { name: 'later', when: { on: 'time', at: 500 }, detain, let: [] })).toBe(true);
+    expect(
+      await play.tell(2_000, { name: 'later', when: { on: 'time', at: 500 }, detain, let: [] }),
+    ).toBe(true);
     expect(play.stage.eventsOf('gate')).toEqual([]);
   });
 });
@@ -137,12 +155,18 @@ describe('a fault', () => {
     play = new Play();
     const whole = await play.tell(
       5_000,
-      { name: 'stop', when: { on: 'time', at: 100 }, inject: { kind: 'stop-contender', contender: 'c1' }, for: 300 },
+      {
+        name: 'stop',
+        when: { on: 'time', at: 100 },
+        inject: { kind: 'stop-contender', contender: 'c1' },
+        for: 300,
+      },
       { name: 'on', when: { on: 'previous', plus: 50 }, let: [] },
     );
     expect(whole).toBe(true);
     const at = (what: string): number =>
-      (play.stage.history.find((event) => event.type === 'fault' && event.phase === what)?.at ?? 0) / 1e6;
+      (play.stage.history.find((event) => event.type === 'fault' && event.phase === what)?.at ??
+        0) / 1e6;
     expect(story().filter((line) => /stop|on /.test(line))).toEqual([
       'stop triggered',
       'stop inject',
@@ -160,28 +184,48 @@ describe('a fault', () => {
     play.contenders.stop = (name) => void setTimeout(() => stop(name), 100);
     await play.tell(
       5_000,
-      { name: 'stop', when: { on: 'time', at: 100 }, inject: { kind: 'stop-contender', contender: 'c1' }, for: 300 },
+      {
+        name: 'stop',
+        when: { on: 'time', at: 100 },
+        inject: { kind: 'stop-contender', contender: 'c1' },
+        for: 300,
+      },
       { name: 'on', when: { on: 'previous', plus: 50 }, let: [] },
     );
     const at = (phase: string): number =>
-      (play.stage.history.find((event) => event.type === 'fault' && event.phase === phase)?.at ?? 0) / 1e6;
+      (play.stage.history.find((event) => event.type === 'fault' && event.phase === phase)?.at ??
+        0) / 1e6;
     expect(at('proved') - at('inject')).toBeGreaterThanOrEqual(100);
     expect(at('heal') - at('inject')).toBe(300);
   });
 
   it.each([
     [50, []],
-    [110, [expect.stringMatching(/^its fault landed 11\d ms after c\d had asked for the lock, and had to land within 100 ms\. Run/)]],
+    [
+      110,
+      [
+        expect.stringMatching(
+          /^its fault landed 11\d ms after c\d had asked for the lock, and had to land within 100 ms\. Run/,
+        ),
+      ],
+    ],
   ])('that lands %i ms after its event is compared with `landsWithin`', async (delay, missed) => {
     play = new Play();
     const { contenders } = play;
     const kill = contenders.kill.bind(contenders);
     contenders.kill = (...words) => pause(delay).then(() => kill(...words));
-    await play.tell(5_000, { name: 'kill', when: entered, landsWithin: 100, inject: { kind: 'kill-contender', contender: 'c1' } });
+    await play.tell(5_000, {
+      name: 'kill',
+      when: entered,
+      landsWithin: 100,
+      inject: { kind: 'kill-contender', contender: 'c1' },
+    });
     expect(story()).toContain('kill proved');
-    expect(play.stage.history.flatMap((event) => (event.type === 'milestone' && event.what === 'missed' ? event.detail : []))).toEqual(
-      missed,
-    );
+    expect(
+      play.stage.history.flatMap((event) =>
+        event.type === 'milestone' && event.what === 'missed' ? event.detail : [],
+      ),
+    ).toEqual(missed);
   });
 
   it('that is not proved ends the story: the run does not count', async () => {
@@ -189,25 +233,53 @@ describe('a fault', () => {
     play.contenders.stop = () => {}; // it goes on all the same
     const whole = await play.tell(
       5_000,
-      { name: 'stop', when: { on: 'previous' }, inject: { kind: 'stop-contender', contender: 'c1' } },
+      {
+        name: 'stop',
+        when: { on: 'previous' },
+        inject: { kind: 'stop-contender', contender: 'c1' },
+      },
       { name: 'next', when: { on: 'previous' }, let: [] },
     );
     expect(whole).toBe(false);
-    expect(story().filter((line) => /stop|next/.test(line))).toEqual(['stop triggered', 'stop inject', 'stop unproved']);
+    expect(story().filter((line) => /stop|next/.test(line))).toEqual([
+      'stop triggered',
+      'stop inject',
+      'stop unproved',
+    ]);
   });
 
   it.each([
     ['has died', { kind: 'kill-contender', contender: 'c1' }, /which is not there now/],
-    ['stands still', { kind: 'stop-contender', contender: 'c1' }, /c1 stands still: another fault has stopped it/],
-  ] as const)('of a contender that %s could not be injected, and says why', async (_, first, why) => {
-    play = new Play();
-    const second: Step = { name: 'second', when: { on: 'previous' }, inject: { kind: 'stop-contender', contender: 'the holder' } };
-    const whole = await play.tell(5_000, { name: 'first', when: { on: 'event', type: 'enter', by: 'c1' }, inject: first }, second);
-    expect(whole).toBe(false);
-    const missed = play.stage.history.find((event) => event.type === 'milestone' && event.what === 'missed');
-    expect(missed).toMatchObject({ step: 'second', detail: expect.stringMatching(why) });
-    expect(story().filter((line) => line.startsWith('second'))).toEqual(['second triggered', 'second missed']);
-  });
+    [
+      'stands still',
+      { kind: 'stop-contender', contender: 'c1' },
+      /c1 stands still: another fault has stopped it/,
+    ],
+  ] as const)(
+    'of a contender that %s could not be injected, and says why',
+    async (_, first, why) => {
+      play = new Play();
+      const second: Step = {
+        name: 'second',
+        when: { on: 'previous' },
+        inject: { kind: 'stop-contender', contender: 'the holder' },
+      };
+      const whole = await play.tell(
+        5_000,
+        { name: 'first', when: { on: 'event', type: 'enter', by: 'c1' }, inject: first },
+        second,
+      );
+      expect(whole).toBe(false);
+      const missed = play.stage.history.find(
+        (event) => event.type === 'milestone' && event.what === 'missed',
+      );
+      expect(missed).toMatchObject({ step: 'second', detail: expect.stringMatching(why) });
+      expect(story().filter((line) => line.startsWith('second'))).toEqual([
+        'second triggered',
+        'second missed',
+      ]);
+    },
+  );
 });
 
 it('a story that the lock turns out not to support is left out, with the reason', async () => {
@@ -223,7 +295,13 @@ it('a story that the lock turns out not to support is left out, with the reason'
 });
 
 it('a key that was not seen leaves a story out only if nobody got the lock', async () => {
-  const step: Step = { name: 'set', when: { on: 'key', nodes: 'all', state: 'present' }, limit: 500, leftOut: 'no key', let: [] };
+  const step: Step = {
+    name: 'set',
+    when: { on: 'key', nodes: 'all', state: 'present' },
+    limit: 500,
+    leftOut: 'no key',
+    let: [],
+  };
   play = new Play({ contenders: 1 });
   expect(await play.tell(1_000, step)).toBe(false);
   await play[Symbol.asyncDispose]();
@@ -242,7 +320,13 @@ it('a story continues without a holder if the lock refuses all contenders', asyn
         detain: { gate: 'exit', until: 'another-exit', atMost: 4_000 },
         let: [],
       },
-      { name: 'next', when: { on: 'event', type: 'enter' }, limit: 1_000, ...(refusable && { refusable }), let: [] },
+      {
+        name: 'next',
+        when: { on: 'event', type: 'enter' },
+        limit: 1_000,
+        ...(refusable && { refusable }),
+        let: [],
+      },
     );
   };
   expect(await waits()).toBe(false);
@@ -262,7 +346,10 @@ it('an acquire gate that the scenario closed stays closed when the others open',
   );
   expect(whole).toBe(true);
   const events = story();
-  const only = events.slice(events.indexOf('still triggered') + 1, events.indexOf('c1 only triggered'));
+  const only = events.slice(
+    events.indexOf('still triggered') + 1,
+    events.indexOf('c1 only triggered'),
+  );
   expect(new Set(only)).toEqual(new Set(['c1 enter', 'c1 exit']));
   expect(turns()).not.toContain('c3 enter');
 });

@@ -1,13 +1,21 @@
 /**
- * Runs the steps of a story, one after the other. Each step waits for its trigger, then acts: it injects a fault, heals some, waits for a
- * promotion, or opens and closes the contenders' gates. A fault must be proved before the next step begins.
+ * Runs the steps of a story, one after the other. Each step waits for its trigger, then acts: it
+ * injects a fault, heals some, waits for a promotion, or opens and closes the contenders' gates. A
+ * fault must be proved before the next step begins.
  *
- * A step may detain a holder: that contender stays in the critical section, so that the fault hits a lock in use.
+ * A step may detain a holder: that contender stays in the critical section, so that the fault hits
+ * a lock in use.
  */
 
 import { ActiveEffects } from '../../faults/active-effects.ts';
 import { checkFault } from '../../faults/catalogue.ts';
-import type { AimableFault, AimedFault, FailWork, FaultContext, Proof } from '../../faults/fault.ts';
+import type {
+  AimableFault,
+  AimedFault,
+  FailWork,
+  FaultContext,
+  Proof,
+} from '../../faults/fault.ts';
 import { grantingNodes } from '../../history/grant.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
@@ -15,14 +23,25 @@ import type { Begin, HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
 import { duration, list } from '../../model/phrases.ts';
-import { askerNames, DEFAULT_LIMIT, hasTrials, inMillis, type Step, type Story } from '../../model/scenario.ts';
+import {
+  askerNames,
+  DEFAULT_LIMIT,
+  hasTrials,
+  inMillis,
+  type Step,
+  type Story,
+} from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
-import { type TrialRunner, Trials, type TrialsOptions } from '../../workloads/lock/trials/trials.ts';
+import {
+  type TrialRunner,
+  Trials,
+  type TrialsOptions,
+} from '../../workloads/lock/trials/trials.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
@@ -33,8 +52,13 @@ import { Promotions } from './promotions.ts';
 import { waitFor } from './triggers.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
-/** `event`: what triggered the step. Absent if it begins at a time, or without its trigger. `missed`: the story ends here. */
-type StepStart = { readonly kind: 'begins'; readonly event?: HistoryEvent | undefined } | { readonly kind: 'missed' };
+/**
+ * `event`: what triggered the step. Absent if it begins at a time, or without its trigger.
+ * `missed`: the story ends here.
+ */
+type StepStart =
+  | { readonly kind: 'begins'; readonly event?: HistoryEvent | undefined }
+  | { readonly kind: 'missed' };
 
 type HealStep = Extract<Step, { readonly heal: unknown }>;
 
@@ -102,8 +126,10 @@ export class Nemesis {
     this.#acquireGates = new AcquireGates(options.contenders, options.story.workload.waiting ?? []);
     this.#companions = new Companions(options, this.#acquireGates);
     this.#promotions = new Promotions(options);
-    const reportUntested = (step: string, why: string): void => options.log.milestone(step, 'missed', why);
-    this.#detention = options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
+    const reportUntested = (step: string, why: string): void =>
+      options.log.milestone(step, 'missed', why);
+    this.#detention =
+      options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
     const { trialsOf = (ofTrials) => new Trials(ofTrials) } = options;
     this.#trials = hasTrials(options.story)
       ? trialsOf({
@@ -161,11 +187,23 @@ export class Nemesis {
     this.#companions.see(event);
     this.#trials?.see?.(event);
     // A service does not enter before its reply has come, so its key counts too.
-    if (event.type === 'enter' || (this.#options.begin.witness && event.type === 'change' && event.what === 'created')) this.#enters += 1;
+    if (
+      event.type === 'enter' ||
+      (this.#options.begin.witness && event.type === 'change' && event.what === 'created')
+    ) {
+      this.#enters += 1;
+    }
     const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
-    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) this.#earlyExits.push(event);
+    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) {
+      this.#earlyExits.push(event);
+    }
     // A program may end when its lock refuses it.
-    if (event.type === 'death' || (event.type === 'fail' && event.f === 'acquire' && !event.waits)) this.#refusals += 1;
+    if (
+      event.type === 'death' ||
+      (event.type === 'fail' && event.f === 'acquire' && !event.waits)
+    ) {
+      this.#refusals += 1;
+    }
     if (event.type === 'fail' && event.waits) this.#hasWaited = true;
     if (event.type !== 'ok' || event.f !== 'acquire') return;
     this.#refusals = 0;
@@ -183,7 +221,12 @@ export class Nemesis {
       signal,
       failWork: this.#options.failWork,
       holder: this.#triggeredBy,
-      votesOf: (contender) => grantingNodes(watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? { answers: [] }),
+      votesOf: (contender) =>
+        grantingNodes(
+          watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {
+            answers: [],
+          },
+        ),
       activeEffects: this.#activeEffects,
       next: (wanted, limit) => watch.next(wanted, limit, signal),
     };
@@ -200,12 +243,14 @@ export class Nemesis {
       if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
       if (trigger.type === 'enter') await this.#companions.join(step.name, trigger.writer);
     }
-    // The next step's event may follow a `let` or a `heal` at once, so that step is armed before the action.
+    // The next step's event may follow a `let` or a `heal` at once, so that step is armed before
+    // the action.
     const armsNextFirst = 'let' in step || 'heal' in step;
     if (next && armsNextFirst) await this.#arm(next);
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
     // A holder that left before the fault landed has tested nothing.
-    const checkHolderIsInside = (detained !== undefined && this.#detention.watchHolder?.(step.name, detained)) || (() => {});
+    const checkHolderIsInside =
+      (detained !== undefined && this.#detention.watchHolder?.(step.name, detained)) || (() => {});
     const done = await this.#act(step, step.limit ?? DEFAULT_LIMIT, checkHolderIsInside, trigger);
     if (next && !armsNextFirst) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
@@ -230,10 +275,18 @@ export class Nemesis {
     const entersBefore = this.#enters;
     const trigger =
       this.#detention.presentHolder?.(step) ??
-      (await unlessLate(waitFor(step.when, step.atLatest ?? step.limit ?? DEFAULT_LIMIT, context), 'late', signal));
+      (await unlessLate(
+        waitFor(step.when, step.atLatest ?? step.limit ?? DEFAULT_LIMIT, context),
+        'late',
+        signal,
+      ));
     this.#detention.stopClosingGates?.();
     if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
-    log.milestone(step.name, 'triggered', trigger ? `${trigger.writer} ${trigger.type}` : 'its moment had come');
+    log.milestone(
+      step.name,
+      'triggered',
+      trigger ? `${trigger.writer} ${trigger.type}` : 'its moment had come',
+    );
     return { kind: 'begins', event: trigger };
   }
 
@@ -257,7 +310,10 @@ export class Nemesis {
       await this.#detention.cancel?.(step);
       return { kind: 'begins' };
     }
-    const key = step.when.on === 'key' ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}` : '';
+    const key =
+      step.when.on === 'key'
+        ? `, because the lock's key ${step.when.state === 'absent' ? 'stayed' : 'was not seen'}`
+        : '';
     log.milestone(
       step.name,
       'missed',
@@ -274,16 +330,36 @@ export class Nemesis {
     if (!refusable) return undefined;
     if (this.#refusals >= REFUSALS) return `the lock refused everybody ${this.#refusals} times`;
     const wasAsked = this.#hasWaited || this.#refusals > 0;
-    return atLatest !== undefined && wasAsked ? `the lock let nobody in for ${duration(atLatest)}` : undefined;
+    return atLatest !== undefined && wasAsked
+      ? `the lock let nobody in for ${duration(atLatest)}`
+      : undefined;
   }
 
-  /** Calls `checkHolderIsInside` at the moment when the step begins to test the lock. From then on the holder may leave. */
-  async #act(step: Step, limit: Millis, checkHolderIsInside: () => void, trigger: HistoryEvent | undefined): Promise<boolean> {
+  /**
+   * Calls `checkHolderIsInside` at the moment when the step begins to test the lock. From then on
+   * the holder may leave.
+   */
+  async #act(
+    step: Step,
+    limit: Millis,
+    checkHolderIsInside: () => void,
+    trigger: HistoryEvent | undefined,
+  ): Promise<boolean> {
     if ('inject' in step) {
-      const injectedAt = await this.#inject(step, checkFault(step.inject), limit, checkHolderIsInside);
-      const lateness = injectedAt !== undefined && trigger && whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
+      const injectedAt = await this.#inject(
+        step,
+        checkFault(step.inject),
+        limit,
+        checkHolderIsInside,
+      );
+      const lateness =
+        injectedAt !== undefined &&
+        trigger &&
+        whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
       if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
-      if (injectedAt !== undefined && step.for !== undefined) this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
+      if (injectedAt !== undefined && step.for !== undefined) {
+        this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
+      }
       return injectedAt !== undefined;
     }
     checkHolderIsInside();
@@ -299,23 +375,27 @@ export class Nemesis {
   async #injectInTrial(name: string, fault: AimableFault): Promise<boolean> {
     if ((await this.#inject({ name }, fault, DEFAULT_LIMIT, () => {})) === undefined) return false;
     const { deposesPrimary, handsOver } = effectsOf(fault.kind);
-    const isReplaced = (deposesPrimary || handsOver) && this.#options.cluster.succession !== undefined;
+    const isReplaced =
+      (deposesPrimary || handsOver) && this.#options.cluster.succession !== undefined;
     return !isReplaced || this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT);
   }
 
   async #heal({ name, heal, losesKey }: HealStep): Promise<boolean> {
     const { injectedFaults, cluster, key, log } = this.#options;
-    const nodes = injectedFaults.active.flatMap(({ step, fault }) => (heal.includes(step) ? fault.nodes : []));
+    const nodes = injectedFaults.active.flatMap(({ step, fault }) =>
+      heal.includes(step) ? fault.nodes : [],
+    );
     const isHealed = await injectedFaults.heal(heal);
     if (!isHealed || !losesKey) return isHealed;
     const observed = await cluster.observe(key);
     const nodesWithKey = [...new Set(nodes)].filter((node) => observed[node] !== null);
-    if (nodesWithKey.length > 0)
+    if (nodesWithKey.length > 0) {
       log.milestone(
         name,
         'missed',
         `the key was not seen to be gone on ${list(nodesWithKey)}, so its loss was not tested. Run it again with --jobs 1, and without other writes of your program`,
       );
+    }
     return true;
   }
 
@@ -331,28 +411,40 @@ export class Nemesis {
     if (!fault) return undefined;
     const named = { step, kind: checked.kind, fault };
     injectedFaults.push(named);
-    log.injection(named, meantFor === undefined ? undefined : inMillis(meantFor, story.workload.ttl));
+    log.injection(
+      named,
+      meantFor === undefined ? undefined : inMillis(meantFor, story.workload.ttl),
+    );
     progress(fault.words);
-    // A fault on servers tests the lock from its first moment, one on the holder only once it has taken effect.
+    // A fault on servers tests the lock from its first moment, one on the holder only once it has
+    // taken effect.
     const hitsHolder = this.#triggeredBy !== undefined && fault.targets.includes(this.#triggeredBy);
     if (!hitsHolder) checkHolderIsInside();
     const injecting = fault.inject();
-    await within(limit, `injecting ${fault.words}`, injecting, signal).catch(async (error: unknown) => {
-      // A healing that overtook its injection would leave the fault in place, and wait for its proof in vain.
-      if (signal.aborted) await within(SETTLE_LIMIT, fault.words, injecting).catch(() => {});
-      throw error;
-    });
+    await within(limit, `injecting ${fault.words}`, injecting, signal).catch(
+      async (error: unknown) => {
+        // A healing that overtook its injection would leave the fault in place, and wait for its
+        // proof in vain.
+        if (signal.aborted) await within(SETTLE_LIMIT, fault.words, injecting).catch(() => {});
+        throw error;
+      },
+    );
     const injectedAt = clock.now();
     if (hitsHolder) checkHolderIsInside();
-    const proof = await within(limit, `proving ${fault.words}`, fault.prove(), signal).catch((error: unknown): Proof => {
-      signal.throwIfAborted();
-      return { proved: false, detail: messageOf(error) };
-    });
+    const proof = await within(limit, `proving ${fault.words}`, fault.prove(), signal).catch(
+      (error: unknown): Proof => {
+        signal.throwIfAborted();
+        return { proved: false, detail: messageOf(error) };
+      },
+    );
     log.proof(named, proof);
     return proof.proved ? injectedAt : undefined;
   }
 
-  /** Undefined if the fault has no target now, or another fault is in its way. The history then has the step as missed. */
+  /**
+   * Undefined if the fault has no target now, or another fault is in its way. The history then has
+   * the step as missed.
+   */
   async #aim(step: string, checked: AimableFault): Promise<AimedFault | undefined> {
     const { log, signal } = this.#options;
     try {
@@ -369,7 +461,10 @@ export class Nemesis {
     }
   }
 
-  /** The time of the proof is part of the fault's. An abort only ends the waiting: the end of the run heals every fault. */
+  /**
+   * The time of the proof is part of the fault's. An abort only ends the waiting: the end of the
+   * run heals every fault.
+   */
   #healLater(step: string, after: Millis | 'ttl', injectedAt: Nanos): Promise<boolean> {
     const { injectedFaults, signal, story, clock } = this.#options;
     const left = inMillis(after, story.workload.ttl) - millis(clock.now() - injectedAt);

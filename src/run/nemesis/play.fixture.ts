@@ -1,4 +1,7 @@
-/** Plays a story to real contenders inside this process, with a fake clock. Only the channel by which the nemesis controls them is faked. */
+/**
+ * Plays a story to real contenders inside this process, with a fake clock. Only the channel by
+ * which the nemesis controls them is faked.
+ */
 
 import { ActiveEffects } from '../../faults/active-effects.ts';
 import { Tail } from '../../history/tail.ts';
@@ -71,7 +74,10 @@ class Channel implements ContenderControl {
   async kill(name: string): Promise<void> {
     this.#states.set(name, 'dead');
     this.#actors.get(name)?.stop.abort();
-    this.#conductor.append({ type: 'death', contender: name, of: 1, code: null, signal: 'SIGKILL' }, this.#stage.clock.now());
+    this.#conductor.append(
+      { type: 'death', contender: name, of: 1, code: null, signal: 'SIGKILL' },
+      this.#stage.clock.now(),
+    );
   }
 
   cancel = notHere;
@@ -142,7 +148,10 @@ export class Play implements AsyncDisposable {
     for (const actor of this.#actors.values()) void actor.live();
   }
 
-  /** Runs the steps for at most so long. @returns whether all were triggered and proved; undefined if they have not ended by then */
+  /**
+   * Runs the steps for at most so long.
+   * @returns whether all were triggered and proved; undefined if they have not ended by then
+   */
   async tell(atMost: Millis, ...steps: readonly Step[]): Promise<boolean | undefined> {
     const { log, injectedFaults } = this;
     const story = { workload: this.#workload, steps } as unknown as Story;

@@ -11,7 +11,11 @@ let primary: string | undefined;
 let following: string | undefined;
 
 const milestones = (): string[] =>
-  play.stage.history.flatMap((event) => (event.type === 'milestone' ? [`${event.step}: ${event.what} ${event.node ?? event.detail}`] : []));
+  play.stage.history.flatMap((event) =>
+    event.type === 'milestone'
+      ? [`${event.step}: ${event.what} ${event.node ?? event.detail}`]
+      : [],
+  );
 
 beforeEach(async () => {
   play = new Play();
@@ -76,5 +80,7 @@ it('reports a promotion that never comes as missed, and why', async () => {
   const seen = promotions.waitFor('step', 'promotion', LIMIT);
   await play.stage.wait(2 * LIMIT);
   expect(await seen).toBe(false);
-  expect(milestones()).toEqual([`step: missed no replica was promoted within ${LIMIT} ms, as no sentinel answers`]);
+  expect(milestones()).toEqual([
+    `step: missed no replica was promoted within ${LIMIT} ms, as no sentinel answers`,
+  ]);
 });

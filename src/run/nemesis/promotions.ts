@@ -28,12 +28,18 @@ export class Promotions {
     this.#primary = await this.#succession?.primary();
   }
 
-  /** @returns false if it did not come in time; the history then says why, if the servers show it */
+  /**
+   * @returns false if it did not come in time; the history then says why, if the servers show it
+   */
   async waitFor(step: string, what: 'promotion' | 'demotion', limit: Millis): Promise<boolean> {
     const { log, signal, progress } = this.#options;
     progress(`waiting for ${what}`);
     const looking = what === 'promotion' ? this.#promoted() : this.#demoted();
-    const node = await unlessLate(until(limit, what, looking, signal, SUCCESSION_INTERVAL), undefined, signal);
+    const node = await unlessLate(
+      until(limit, what, looking, signal, SUCCESSION_INTERVAL),
+      undefined,
+      signal,
+    );
     if (node === undefined) {
       log.milestone(
         step,
@@ -70,6 +76,12 @@ export class Promotions {
 }
 
 const MISSED_TEXT = {
-  primary: { promotion: 'no replica was promoted', demotion: 'the old primary was not made a replica' },
-  leader: { promotion: 'no other leader was chosen', demotion: 'the old leader does not follow the new one' },
+  primary: {
+    promotion: 'no replica was promoted',
+    demotion: 'the old primary was not made a replica',
+  },
+  leader: {
+    promotion: 'no other leader was chosen',
+    demotion: 'the old leader does not follow the new one',
+  },
 } as const;

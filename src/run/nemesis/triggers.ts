@@ -27,7 +27,10 @@ export interface TriggerContext extends FaultContext {
   readonly periods?: RunPeriods | undefined;
   /** Contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
-  /** The `exit` of each contender that has one attempt, and has ended that hold by itself. No later one will come. */
+  /**
+   * The `exit` of each contender that has one attempt, and has ended that hold by itself. No later
+   * one will come.
+   */
   readonly earlyExits?: readonly HistoryEvent[];
 }
 
@@ -35,7 +38,10 @@ const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<v
   pause(Math.max(0, millis(moment - clock.now())), signal);
 
 /** A predicate that is true for the `count`-th matching event only. */
-const nth = (count: number, matches: (event: HistoryEvent) => boolean): ((event: HistoryEvent) => boolean) => {
+const nth = (
+  count: number,
+  matches: (event: HistoryEvent) => boolean,
+): ((event: HistoryEvent) => boolean) => {
   let seen = 0;
   return (event) => {
     if (!matches(event)) return false;
@@ -47,7 +53,10 @@ const nth = (count: number, matches: (event: HistoryEvent) => boolean): ((event:
 const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 
 const matching =
-  ({ type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>, { holder, heldKey, askers }: TriggerContext) =>
+  (
+    { type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>,
+    { holder, heldKey, askers }: TriggerContext,
+  ) =>
   (event: HistoryEvent): boolean => {
     const wanted = type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
     if (!wanted || event.writer === TAP || (event.type === 'gap' && event.program)) return false;
@@ -60,8 +69,14 @@ const matching =
     return !('f' in event) || event.f === f;
   };
 
-/** Closes all acquire gates, and resolves when every contender waits there: then nobody holds the lock, and no request is under way. */
-const gatherAtAcquireGate = async ({ contenders, watch, signal, atGate }: TriggerContext, limit: Millis): Promise<void> => {
+/**
+ * Closes all acquire gates, and resolves when every contender waits there: then nobody holds the
+ * lock, and no request is under way.
+ */
+const gatherAtAcquireGate = async (
+  { contenders, watch, signal, atGate }: TriggerContext,
+  limit: Millis,
+): Promise<void> => {
   await Promise.all(contenders.askers.map((name) => contenders.gate(name, 'acquire', 'closed')));
   watch.look();
   const all = (): boolean => contenders.askers.every((name) => atGate.has(name));
@@ -73,7 +88,9 @@ const gatherAtAcquireGate = async ({ contenders, watch, signal, atGate }: Trigge
 /** A key may come and go within milliseconds. Waiting for its end takes up to a lease. */
 const KEY_INTERVAL = { present: 2, absent: 25 } as const satisfies Record<string, Millis>;
 
-/** Resolves when the key is present, or absent, on all these nodes, as seen over their admin links. */
+/**
+ * Resolves when the key is present, or absent, on all these nodes, as seen over their admin links.
+ */
 const waitForKey = async (
   { nodes: selector, state }: Extract<Trigger, { on: 'key' }>,
   limit: Millis,
@@ -85,7 +102,9 @@ const waitForKey = async (
     const observed = await cluster.observe(key);
     const is = ({ name }: { readonly name: string }): boolean => {
       const there = observed[name];
-      return state === 'absent' ? there === null : there !== null && there !== undefined && 'value' in there;
+      return state === 'absent'
+        ? there === null
+        : there !== null && there !== undefined && 'value' in there;
     };
     return nodes.every(is) || undefined;
   };
@@ -96,11 +115,17 @@ const waitForKey = async (
  * Resolves when the trigger fires: with its event if it is one, else with undefined.
  * @throws TooLateError if it does not fire within `limit`
  */
-export const waitFor = async (trigger: Trigger, limit: Millis, context: TriggerContext): Promise<HistoryEvent | undefined> => {
+export const waitFor = async (
+  trigger: Trigger,
+  limit: Millis,
+  context: TriggerContext,
+): Promise<HistoryEvent | undefined> => {
   const { watch, signal, clock, ttl, random } = context;
   switch (trigger.on) {
     case 'previous':
-      if (trigger.plus !== undefined) await pauseUntil(clock.now() + nanos(inMillis(trigger.plus, ttl)), context);
+      if (trigger.plus !== undefined) {
+        await pauseUntil(clock.now() + nanos(inMillis(trigger.plus, ttl)), context);
+      }
       return undefined;
     case 'time':
       await pauseUntil(context.start + nanos(trigger.at), context);
@@ -108,7 +133,9 @@ export const waitFor = async (trigger: Trigger, limit: Millis, context: TriggerC
     case 'period': {
       const { periods } = context;
       const lead = nanos(trigger.before);
-      if (periods) await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
+      if (periods) {
+        await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
+      }
       return undefined;
     }
     case 'chance':
@@ -117,19 +144,21 @@ export const waitFor = async (trigger: Trigger, limit: Millis, context: TriggerC
     case 'event': {
       const { by, count = 1 } = trigger;
       const matches = matching(trigger, context);
-      const earlyExit = by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
+      const earlyExit =
+        by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
       return earlyExit ?? watch.next(nth(count, matches), limit, signal);
     }
     case 'key':
       await waitForKey(trigger, limit, context);
       return undefined;
     case 'gate':
-      if (trigger.after > 0)
+      if (trigger.after > 0) {
         await watch.next(
           nth(trigger.after, (event) => event.type === 'exit'),
           limit,
           signal,
         );
+      }
       await gatherAtAcquireGate(context, limit);
       return undefined;
   }

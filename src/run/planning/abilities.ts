@@ -1,4 +1,7 @@
-/** Whether the servers can do what the faults of a scenario need. If not, the first missing ability is named. */
+/**
+ * Whether the servers can do what the faults of a scenario need. If not, the first missing ability
+ * is named.
+ */
 
 import { checkFault } from '../../faults/catalogue.ts';
 import type { Objection } from '../../model/objection.ts';
@@ -16,43 +19,75 @@ const KILL_OR_PAUSE = 'Its servers can be killed or paused.';
 
 /** In the order in which they are named, if several are missing. */
 const MISSING: Readonly<Record<Ability, MissingAbility>> = {
-  protocol: { objection: (servers) => `needs to see what arrives on the servers, and the protocol of ${servers} is not known` },
+  protocol: {
+    objection: (servers) =>
+      `needs to see what arrives on the servers, and the protocol of ${servers} is not known`,
+  },
   sentinels: {
     objection: (servers) => `has a fault that needs Sentinel, and this story runs on ${servers}`,
     hint: 'Move the story to `sentinel:`.',
   },
-  replication: { objection: (servers) => `has a replication fault, and ${servers} does not replicate` },
-  redis: { objection: (servers) => `has a fault that needs Redis, and this story runs on ${servers}` },
-  erasure: { objection: (servers) => `empties the disk of a server, which is not supported on ${servers}` },
-  succession: { objection: (servers) => `takes away the primary, and ${servers} has no replacement for it` },
-  handover: { objection: (servers) => `asks for another leader, which ${servers} does not support`, hint: KILL_OR_PAUSE },
-  'server-links': {
-    objection: (servers) => `cuts a server off from the others, and on ${servers} the traffic between servers bypasses the test's links`,
+  replication: {
+    objection: (servers) => `has a replication fault, and ${servers} does not replicate`,
+  },
+  redis: {
+    objection: (servers) => `has a fault that needs Redis, and this story runs on ${servers}`,
+  },
+  erasure: {
+    objection: (servers) => `empties the disk of a server, which is not supported on ${servers}`,
+  },
+  succession: {
+    objection: (servers) => `takes away the primary, and ${servers} has no replacement for it`,
+  },
+  handover: {
+    objection: (servers) => `asks for another leader, which ${servers} does not support`,
     hint: KILL_OR_PAUSE,
   },
-  'sole-server': { objection: (servers) => `needs one server that decides alone, which ${servers} is not` },
-  consensus: { objection: (servers) => `needs servers that elect a leader, which ${servers} does not` },
-  'connection-locks': { objection: (servers) => `needs a lock that belongs to a connection, and ${servers} has none` },
+  'server-links': {
+    objection: (servers) =>
+      `cuts a server off from the others, and on ${servers} the traffic between servers bypasses the test's links`,
+    hint: KILL_OR_PAUSE,
+  },
+  'sole-server': {
+    objection: (servers) => `needs one server that decides alone, which ${servers} is not`,
+  },
+  consensus: {
+    objection: (servers) => `needs servers that elect a leader, which ${servers} does not`,
+  },
+  'connection-locks': {
+    objection: (servers) => `needs a lock that belongs to a connection, and ${servers} has none`,
+  },
   queues: { objection: (servers) => `needs a queue of waiters, and ${servers} keeps none` },
 };
 
-export const missingAmong = (needed: readonly Ability[], topology: TopologyKind): Objection | undefined => {
-  const missing = (Object.keys(MISSING) as Ability[]).find((ability) => needed.includes(ability) && !can(topology, ability));
+export const missingAmong = (
+  needed: readonly Ability[],
+  topology: TopologyKind,
+): Objection | undefined => {
+  const missing = (Object.keys(MISSING) as Ability[]).find(
+    (ability) => needed.includes(ability) && !can(topology, ability),
+  );
   if (missing === undefined) return undefined;
   const { objection, hint } = MISSING[missing];
-  return { why: objection(topology === 'other' ? 'this server' : topologyInWords(topology)), ...(hint !== undefined && { hint }) };
+  return {
+    why: objection(topology === 'other' ? 'this server' : topologyInWords(topology)),
+    ...(hint !== undefined && { hint }),
+  };
 };
 
 export const supportedByServers: Rule = ({ story, topology }) =>
   missingAmong(
     [
       ...abilitiesOfFaults(story),
-      ...(story.steps.some(({ when, losesKey }) => when.on === 'key' || losesKey) ? (['protocol'] as const) : []),
+      ...(story.steps.some(({ when, losesKey }) => when.on === 'key' || losesKey)
+        ? (['protocol'] as const)
+        : []),
     ],
     topology,
   );
 
-const abilitiesOfFaults = (story: Story): Ability[] => faultsOf(story).flatMap((fault) => checkFault(fault).needs.abilities);
+const abilitiesOfFaults = (story: Story): Ability[] =>
+  faultsOf(story).flatMap((fault) => checkFault(fault).needs.abilities);
 
 /** Whether the story has a fault that its own servers do not support. No lock can run it then. */
 export const hasUnsupportedFault = (story: Story, topology: TopologyKind): boolean =>

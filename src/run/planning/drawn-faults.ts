@@ -1,4 +1,6 @@
-/** Turns random faults into ordinary steps, so that the plan can be printed, stored and replayed. */
+/**
+ * Turns random faults into ordinary steps, so that the plan can be printed, stored and replayed.
+ */
 import { draw, drawOne, randomFrom } from '../../model/random.ts';
 import type { Step, Story } from '../../model/scenario.ts';
 
@@ -9,12 +11,20 @@ export const withDrawnFaults = (story: Story, seed: string): Story => {
   const random = randomFrom(seed, 'random faults');
   const drawn = Array.from({ length: randomFaults.times }, (_, index): Step[] => {
     const inject = drawOne(random, randomFaults.faults);
-    const [wait, healAfter] = [Math.round(draw(random, randomFaults.every)), Math.round(draw(random, randomFaults.for))];
+    const [wait, healAfter] = [
+      Math.round(draw(random, randomFaults.every)),
+      Math.round(draw(random, randomFaults.for)),
+    ];
     const name = `random-${index + 1}`;
     return [
       { name: `${name}-wait`, when: { on: 'previous', plus: wait }, let: [] },
       // The holder is detained until the fault is proved: a fault without a holder tests nothing.
-      { name, when: { on: 'event', type: 'enter' }, detain: { gate: 'exit', until: 'done', atMost: Math.round(ttl * 0.8) }, inject },
+      {
+        name,
+        when: { on: 'event', type: 'enter' },
+        detain: { gate: 'exit', until: 'done', atMost: Math.round(ttl * 0.8) },
+        inject,
+      },
       { name: `${name}-heal`, when: { on: 'previous', plus: healAfter }, heal: [name] },
     ];
   });

@@ -10,7 +10,11 @@ export const similarName = (name: string, all: readonly string[]): string | unde
 };
 
 /** @throws UsageError that suggests a similar name */
-export const findByName = <T extends { readonly name: string }>(kind: string, name: string, all: readonly T[]): T => {
+export const findByName = <T extends { readonly name: string }>(
+  kind: string,
+  name: string,
+  all: readonly T[],
+): T => {
   const found = all.find((candidate) => candidate.name === name);
   if (found) return found;
   const similar = similarName(
@@ -18,6 +22,11 @@ export const findByName = <T extends { readonly name: string }>(kind: string, na
     all.map((candidate) => candidate.name),
   );
   const near = similar === undefined ? '' : `Did you mean ${similar}? `;
-  const aLock = kind === 'scenario' && LOCKS.some((lock) => lock.name === name) ? `It is a lock: --lock ${name}. ` : '';
-  throw new UsageError(`no ${kind} is called "${name}"`, { hint: `${aLock || near}\`redlock-chaos list\` lists them all.` });
+  const aLock =
+    kind === 'scenario' && LOCKS.some((lock) => lock.name === name)
+      ? `It is a lock: --lock ${name}. `
+      : '';
+  throw new UsageError(`no ${kind} is called "${name}"`, {
+    hint: `${aLock || near}\`redlock-chaos list\` lists them all.`,
+  });
 };

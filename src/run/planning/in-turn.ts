@@ -1,4 +1,7 @@
-/** Turns a story with `inTurn` into ordinary steps, so that the plan can be printed, stored and replayed. The step `crash` becomes `crash-a`, `crash-b`, … */
+/**
+ * Turns a story with `inTurn` into ordinary steps, so that the plan can be printed, stored and
+ * replayed. The step `crash` becomes `crash-a`, `crash-b`, …
+ */
 import type { NodeSelector, Step, Story } from '../../model/scenario.ts';
 
 const THIS_SERVER = 'this server';
@@ -9,13 +12,17 @@ const nameIn = (step: string, server: string): string => `${step}-${server}`;
 
 const stepIn = (step: Step, server: string, servers: readonly string[]): Step => {
   const name = nameIn(step.name, server);
-  if ('heal' in step) return { ...step, name, heal: step.heal.map((healed) => nameIn(healed, server)) };
+  if ('heal' in step) {
+    return { ...step, name, heal: step.heal.map((healed) => nameIn(healed, server)) };
+  }
   if (!('inject' in step) || step.inject['nodes'] === undefined) return { ...step, name };
   const words = new Map([
     [THIS_SERVER, [server]],
     [THE_OTHERS, servers.filter((other) => other !== server)],
   ]);
-  const nodes = [step.inject['nodes'] as NodeSelector].flat().flatMap((word) => words.get(word) ?? word);
+  const nodes = [step.inject['nodes'] as NodeSelector]
+    .flat()
+    .flatMap((word) => words.get(word) ?? word);
   return { ...step, name, inject: { ...step.inject, nodes } };
 };
 
@@ -27,7 +34,9 @@ export const withTurns = ({ inTurn, ...story }: Story, servers: readonly string[
     steps: servers.flatMap((server) => story.steps.map((step) => stepIn(step, server, servers))),
     coverage: {
       faultsMeetLiveLock:
-        typeof required === 'boolean' ? required : servers.flatMap((server) => required.map((step) => nameIn(step, server))),
+        typeof required === 'boolean'
+          ? required
+          : servers.flatMap((server) => required.map((step) => nameIn(step, server))),
     },
   };
 };

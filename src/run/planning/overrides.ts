@@ -11,7 +11,10 @@ import { unknownReferences } from './scenario-file/references.ts';
 type LockOptions = Readonly<Record<string, string>>;
 
 export interface Overrides {
-  /** How a built-in scenario was chosen: by its name, or with all others. Absent for any other scenario. */
+  /**
+   * How a built-in scenario was chosen: by its name, or with all others. Absent for any other
+   * scenario.
+   */
   readonly chosen?: 'by-name' | 'with-all';
   readonly contenders?: number;
   readonly ttl?: Millis;
@@ -28,43 +31,71 @@ export interface Overrides {
   readonly externalServers?: number;
 }
 
-/** The story's options that the lock has, and the requested ones. @throws UsageError for an unknown option or a wrong value */
-export const lockOptionsOf = (story: Story, lock: LockDefinition, requested: LockOptions): LockOptions => {
+/**
+ * The story's options that the lock has, and the requested ones.
+ * @throws UsageError for an unknown option or a wrong value
+ */
+export const lockOptionsOf = (
+  story: Story,
+  lock: LockDefinition,
+  requested: LockOptions,
+): LockOptions => {
   const unknown = Object.keys(requested).find((name) => lock.options[name] === undefined);
-  if (unknown !== undefined)
+  if (unknown !== undefined) {
     throw new UsageError(`the lock ${lock.name} has no option "${unknown}"`, {
       hint: `Its options: ${Object.keys(lock.options).join(', ') || 'none'}. What they mean: redlock-chaos list ${lock.name}.`,
     });
+  }
   for (const option of Object.values(lock.options)) option.read(requested);
-  const supported = Object.entries(story.options ?? {}).filter(([name]) => lock.options[name] !== undefined);
+  const supported = Object.entries(story.options ?? {}).filter(
+    ([name]) => lock.options[name] !== undefined,
+  );
   return { ...Object.fromEntries(supported), ...requested };
 };
 
 /** @throws UsageError if the story cannot run with so many */
 export const withContenders = (story: Story, contenders = story.workload.contenders): Story => {
   const usual = `scenario has ${story.workload.contenders}.`;
-  if (!Number.isInteger(contenders) || contenders < 1)
+  if (!Number.isInteger(contenders) || contenders < 1) {
     throw new UsageError(`--contenders ${contenders}: not a number of contenders`, {
       hint: `Two or more contend for a lock; the ${usual}`,
     });
+  }
   const changed = { ...story, workload: { ...story.workload, contenders } };
   const [unknown] = unknownReferences(changed);
-  if (unknown) throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, { hint: `The ${usual}` });
+  if (unknown) {
+    throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, {
+      hint: `The ${usual}`,
+    });
+  }
   return changed;
 };
 
-/** `usual`: the lease of the scenario. @throws UsageError if the lock cannot grant this lease */
-export const checkLease = (ttl: Millis, usual: Millis, lock: LockDefinition, lockOptions: LockOptions): void => {
+/**
+ * `usual`: the lease of the scenario.
+ * @throws UsageError if the lock cannot grant this lease
+ */
+export const checkLease = (
+  ttl: Millis,
+  usual: Millis,
+  lock: LockDefinition,
+  lockOptions: LockOptions,
+): void => {
   const least = lock.leastTtl?.(lockOptions) ?? 0;
   if (!Number.isInteger(ttl) || ttl <= least) {
     const why =
-      ttl > 0 ? `not longer than the drift that ${lock.name} allows for, so it could never be granted` : 'not a lease in milliseconds';
+      ttl > 0
+        ? `not longer than the drift that ${lock.name} allows for, so it could never be granted`
+        : 'not a lease in milliseconds';
     throw new UsageError(`--ttl ${ttl}: ${why}`, {
       hint: `Give whole milliseconds above ${Math.max(1, Math.ceil(least))}; the scenario has ${usual}.`,
     });
   }
-  if (lock.wholeSeconds && ttl % 1_000 !== 0)
-    throw new UsageError(`--ttl ${ttl}: leases of ${lock.name} are whole seconds`, { hint: 'Give thousands of milliseconds.' });
+  if (lock.wholeSeconds && ttl % 1_000 !== 0) {
+    throw new UsageError(`--ttl ${ttl}: leases of ${lock.name} are whole seconds`, {
+      hint: 'Give thousands of milliseconds.',
+    });
+  }
 };
 
 /** @throws UsageError for a threshold that cannot be parsed */

@@ -30,34 +30,44 @@ export const withoutExtensions = (story: Story): Story => {
   return mapRoles({ ...story, workload }, ({ extend: __, ...role }) => role);
 };
 
-export const faultsOfSteps = ({ steps }: Story): FaultSpec[] => steps.flatMap((step) => ('inject' in step ? [step.inject] : []));
+export const faultsOfSteps = ({ steps }: Story): FaultSpec[] =>
+  steps.flatMap((step) => ('inject' in step ? [step.inject] : []));
 
 /** The fault aims at the servers that granted a lock. */
-export const aimsAtVotes = (fault: FaultSpec): boolean => [(fault['nodes'] ?? []) as NodeSelector].flat().some(isAboutVotes);
+export const aimsAtVotes = (fault: FaultSpec): boolean =>
+  [(fault['nodes'] ?? []) as NodeSelector].flat().some(isAboutVotes);
 
-export const letsIn = (step: Step | undefined): boolean => step !== undefined && 'let' in step && step.let.length > 0;
+export const letsIn = (step: Step | undefined): boolean =>
+  step !== undefined && 'let' in step && step.let.length > 0;
 
 export const keptBy = (step: Step): readonly string[] => ('keep' in step ? step.keep : []);
 
-export const awaitsPromotion = (step: Step): boolean => 'await' in step && step.await === 'promotion';
+export const awaitsPromotion = (step: Step): boolean =>
+  'await' in step && step.await === 'promotion';
 
-export const injects = (step: Step, effect: keyof FaultEffects): boolean => 'inject' in step && effect in effectsOf(step.inject.kind);
+export const injects = (step: Step, effect: keyof FaultEffects): boolean =>
+  'inject' in step && effect in effectsOf(step.inject.kind);
 
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
 /** The lock is granted while replication is cut, and a replica without it is then promoted. */
 export const losesLockInFailover = (story: Story): boolean =>
-  story.coverage.faultsMeetLiveLock !== false && hasFault(story, 'cutsReplication') && story.steps.some(awaitsPromotion);
+  story.coverage.faultsMeetLiveLock !== false &&
+  hasFault(story, 'cutsReplication') &&
+  story.steps.some(awaitsPromotion);
 
-export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean => when.on === 'event' && when.type === type;
+export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean =>
+  when.on === 'event' && when.type === type;
 
 /** It waits until a contender has been answered several times. */
-export const countsAnswers = (when: Trigger): boolean => when.on === 'event' && when.type === 'done' && when.count !== undefined;
+export const countsAnswers = (when: Trigger): boolean =>
+  when.on === 'event' && when.type === 'done' && when.count !== undefined;
 
 /** Its steps depend on which contender holds the lock. */
 export const namesContenders = ({ steps, workload }: Story): boolean =>
-  workload.roles !== undefined || steps.some(({ when }) => when.on === 'event' && when.by !== undefined);
+  workload.roles !== undefined ||
+  steps.some(({ when }) => when.on === 'event' && when.by !== undefined);
 
 /** Its holders extend their leases on demand. */
 export const isExtended = ({ workload: { extend, roles = {} } }: Story): boolean =>
@@ -65,12 +75,15 @@ export const isExtended = ({ workload: { extend, roles = {} } }: Story): boolean
 
 /** Its holder is to work for longer than its lease. */
 export const expectsOverrun = ({ expect }: Story): boolean =>
-  expect.kind === 'violations' && expect.required.some((violation) => violation.class === 'overrun');
+  expect.kind === 'violations' &&
+  expect.required.some((violation) => violation.class === 'overrun');
 
 /** How many leases it waits for, one after the other. */
 export const leasesAwaited = (story: Story): number => {
   const waits = story.steps.filter(
-    ({ when }) => (when.on === 'previous' && when.plus === 'ttl') || (when.on === 'key' && when.state === 'absent'),
+    ({ when }) =>
+      (when.on === 'previous' && when.plus === 'ttl') ||
+      (when.on === 'key' && when.state === 'absent'),
   );
   return waits.length + Number(expectsOverrun(story));
 };
@@ -78,6 +91,8 @@ export const leasesAwaited = (story: Story): number => {
 /** All names and words for servers in its steps. */
 export const nodesNamedIn = ({ steps }: Pick<Story, 'steps'>): string[] =>
   steps.flatMap((step) => [
-    ...('inject' in step && step.inject['nodes'] !== undefined ? [step.inject['nodes'] as NodeSelector].flat() : []),
+    ...('inject' in step && step.inject['nodes'] !== undefined
+      ? [step.inject['nodes'] as NodeSelector].flat()
+      : []),
     ...(step.when.on === 'key' ? [step.when.nodes].flat() : []),
   ]);

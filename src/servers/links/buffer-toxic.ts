@@ -1,9 +1,12 @@
 /**
- * A toxic that only buffers. One stands behind all toxics that are ever updated, and keeps Toxiproxy 2.12 from a deadlock.
+ * A toxic that only buffers. One stands behind all toxics that are ever updated, and keeps
+ * Toxiproxy 2.12 from a deadlock.
  *
- * An update holds the proxy's mutex until the toxic has passed its current chunk on. If the receiver has left, the connection's writer takes no
- * more chunks, and waits for that mutex (`UpdateToxic` and `write` in its link.go). A `latency` has an input queue of 1,024 chunks, even when it is
- * off. So it takes the chunk in the writer's place. It must never be updated or removed itself.
+ * An update holds the proxy's mutex until the toxic has passed its current chunk on. If the
+ * receiver has left, the connection's writer takes no more chunks, and waits for that mutex
+ * (`UpdateToxic` and `write` in its link.go). A `latency` has an input queue of 1,024 chunks, even
+ * when it is off. So it takes the chunk in the writer's place. It must never be updated or removed
+ * itself.
  */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ToxiproxyProxy } from 'toxiproxy-node-client';
@@ -12,8 +15,17 @@ import { answerTo } from './toxiproxy.ts';
 const PREFIX = 'buffer-';
 
 /** This releases the data that the last toxic holds, so that toxic must still be off. */
-export const addBuffer = async (proxy: ToxiproxyProxy, stream: ICreateToxicBody<unknown>['stream']): Promise<void> => {
-  const added = proxy.addToxic({ name: `${PREFIX}${randomUUID()}`, type: 'latency', stream, toxicity: 0, attributes: {} });
+export const addBuffer = async (
+  proxy: ToxiproxyProxy,
+  stream: ICreateToxicBody<unknown>['stream'],
+): Promise<void> => {
+  const added = proxy.addToxic({
+    name: `${PREFIX}${randomUUID()}`,
+    type: 'latency',
+    stream,
+    toxicity: 0,
+    attributes: {},
+  });
   await answerTo(`adding a buffer to ${proxy.name}`, added);
 };
 

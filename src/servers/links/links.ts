@@ -1,5 +1,12 @@
-/** Links between contenders and servers, and between servers. Each is a proxy of Toxiproxy, on which faults put toxics. */
-import type { ICreateToxicBody, Proxy as ToxiproxyProxy, Toxic as ToxiproxyToxic } from 'toxiproxy-node-client';
+/**
+ * Links between contenders and servers, and between servers. Each is a proxy of Toxiproxy, on which
+ * faults put toxics.
+ */
+import type {
+  ICreateToxicBody,
+  Proxy as ToxiproxyProxy,
+  Toxic as ToxiproxyToxic,
+} from 'toxiproxy-node-client';
 import { until } from '../../model/deadline.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -8,23 +15,37 @@ import type { Address, Endpoint } from '../../model/topology.ts';
 import { CONTROL_PORT, type LinkPlan, type NamespacePlan } from '../runtime/plan.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 import { addBuffer, isBuffer } from './buffer-toxic.ts';
-import { closesLate, type Direction, isDown, isOutageToxicName, type ListedToxic, Outage } from './outage.ts';
+import {
+  closesLate,
+  type Direction,
+  isDown,
+  isOutageToxicName,
+  type ListedToxic,
+  Outage,
+} from './outage.ts';
 import { answerTo, toxiproxyAt } from './toxiproxy.ts';
 
-/** Toxiproxy first delivers the data that the toxic held, and waits five seconds for a receiver that has left. */
+/**
+ * Toxiproxy first delivers the data that the toxic held, and waits five seconds for a receiver that
+ * has left.
+ */
 const REMOVAL_LIMIT: Millis = 12_000;
 const START_LIMIT: Millis = 10_000;
 
 export type { Direction } from './outage.ts';
 
 /**
- * The types and attributes are Toxiproxy's: times in milliseconds, rates in KB/s. `outage` is our own: the link is down in that direction.
- * `outage` and `slow_close` work on contenders' links only.
+ * The types and attributes are Toxiproxy's: times in milliseconds, rates in KB/s. `outage` is our
+ * own: the link is down in that direction. `outage` and `slow_close` work on contenders' links
+ * only.
  */
 export type Toxic = { readonly name: string; readonly direction: Direction } & (
   | { readonly type: 'outage' }
   | { readonly type: 'timeout'; readonly attributes: { readonly timeout: Millis } }
-  | { readonly type: 'latency'; readonly attributes: { readonly latency: Millis; readonly jitter: Millis } }
+  | {
+      readonly type: 'latency';
+      readonly attributes: { readonly latency: Millis; readonly jitter: Millis };
+    }
   | { readonly type: 'bandwidth'; readonly attributes: { readonly rate: number } }
   | { readonly type: 'slow_close'; readonly attributes: { readonly delay: Millis } }
   | { readonly type: 'reset_peer'; readonly attributes: { readonly timeout: Millis } }
@@ -38,9 +59,13 @@ interface ProxyState {
 
 /** Handled by the permanent toxics of outage.ts. */
 type OutageToxic = Extract<Toxic, { readonly type: 'outage' | 'slow_close' }>;
-const isOutageToxic = (toxic: Toxic): toxic is OutageToxic => toxic.type === 'outage' || toxic.type === 'slow_close';
+const isOutageToxic = (toxic: Toxic): toxic is OutageToxic =>
+  toxic.type === 'outage' || toxic.type === 'slow_close';
 
-/** What a new connection meets. It gets no answer from a link that is `down`, and a `closed` link refuses it. */
+/**
+ * What a new connection meets. It gets no answer from a link that is `down`, and a `closed` link
+ * refuses it.
+ */
 export type LinkState = 'up' | 'down' | 'closed';
 
 const NO_DELAY = { latency: 0, jitter: 0 };
@@ -57,8 +82,9 @@ export class Link {
   /** The toxics of all faults on this link, by name. */
   readonly #wanted = new Map<string, Toxic>();
   /**
-   * The toxics that exist in Toxiproxy, by name. A `latency` is never deleted, but set to 0 ms and reused. To delete it, Toxiproxy would wait
-   * five seconds for each piece of data whose receiver has left, and answer no request about the link meanwhile.
+   * The toxics that exist in Toxiproxy, by name. A `latency` is never deleted, but set to 0 ms and
+   * reused. To delete it, Toxiproxy would wait five seconds for each piece of data whose receiver
+   * has left, and answer no request about the link meanwhile.
    */
   readonly #placed = new Map<string, ToxiproxyToxic<unknown>>();
   readonly #outage: Outage;
@@ -82,7 +108,10 @@ export class Link {
     if (this.ofContenders) await this.#outage.install();
   }
 
-  /** If another fault uses the name already, it gets a number. @returns the name for `remove` */
+  /**
+   * If another fault uses the name already, it gets a number.
+   * @returns the name for `remove`
+   */
   async add(toxic: Toxic): Promise<string> {
     if (isOutageToxic(toxic)) {
       const name = this.#freeName(toxic.name);
@@ -91,17 +120,28 @@ export class Link {
       return name;
     }
     const { type, direction: stream, attributes } = toxic;
-    const idle = [...this.#placed.values()].find((placed) => this.#isIdle(placed) && placed.type === type && placed.stream === stream);
+    const idle = [...this.#placed.values()].find(
+      (placed) => this.#isIdle(placed) && placed.type === type && placed.stream === stream,
+    );
     const name = idle?.name ?? this.#freeName(toxic.name);
     this.#wanted.set(name, toxic);
     const body = { name, type, stream, toxicity: 1, attributes };
-    if (type === 'latency') await answerTo(`changing ${type} on ${this.name}`, (idle ?? (await this.#placeIdleLatency(body))).update(body));
-    else await this.#place(body);
+    if (type === 'latency') {
+      await answerTo(
+        `changing ${type} on ${this.name}`,
+        (idle ?? (await this.#placeIdleLatency(body))).update(body),
+      );
+    } else {
+      await this.#place(body);
+    }
     return name;
   }
 
   async #place(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
-    const placed = await answerTo(`adding ${body.type} to ${this.name}`, this.#proxy.addToxic(body));
+    const placed = await answerTo(
+      `adding ${body.type} to ${this.name}`,
+      this.#proxy.addToxic(body),
+    );
     this.#placed.set(body.name, placed);
     return placed;
   }
@@ -114,7 +154,9 @@ export class Link {
 
   #freeName(wanted: string): string {
     let name = wanted;
-    for (let number = 2; this.#wanted.has(name) || this.#placed.has(name); number += 1) name = `${wanted}-${number}`;
+    for (let number = 2; this.#wanted.has(name) || this.#placed.has(name); number += 1) {
+      name = `${wanted}-${number}`;
+    }
     return name;
   }
 
@@ -126,11 +168,17 @@ export class Link {
   async #updateOutage(): Promise<void> {
     const wanted = (way: Direction) => {
       const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === way);
-      const closing = toxics.reduce((sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0), 0);
+      const closing = toxics.reduce(
+        (sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0),
+        0,
+      );
       return { down: toxics.some(({ type }) => type === 'outage'), closing };
     };
     if (this.#wantedState !== 'up') await this.#announce();
-    await this.#outage.change(() => ({ upstream: wanted('upstream'), downstream: wanted('downstream') }));
+    await this.#outage.change(() => ({
+      upstream: wanted('upstream'),
+      downstream: wanted('downstream'),
+    }));
     if (this.#wantedState === 'up') await this.#announce();
   }
 
@@ -155,13 +203,17 @@ export class Link {
     const { name, type } = toxic;
     const stays = type === 'latency';
     const removal = stays
-      ? answerTo(`changing latency on ${this.name}`, toxic.update({ ...toxic.toJson(), attributes: NO_DELAY }))
+      ? answerTo(
+          `changing latency on ${this.name}`,
+          toxic.update({ ...toxic.toJson(), attributes: NO_DELAY }),
+        )
       : answerTo(`healing ${this.name}`, toxic.remove(), REMOVAL_LIMIT);
     try {
       await removal;
       if (stays) return;
     } catch (cause) {
-      // It may be gone all the same: the removal took longer than we waited, or another process did it.
+      // It may be gone all the same: the removal took longer than we waited, or another process did
+      // it.
       if ((await this.toxics()).includes(name)) throw cause;
     }
     this.#placed.delete(name);
@@ -170,9 +222,14 @@ export class Link {
   /** The names of the toxics that are in effect, as Toxiproxy reports them. */
   async toxics(): Promise<string[]> {
     const { toxics } = await this.#state();
-    const works = ({ type, direction }: OutageToxic): boolean => (type === 'outage' ? isDown : closesLate)(direction, toxics);
-    const ofOutage = [...this.#wanted].filter(([, toxic]) => isOutageToxic(toxic) && works(toxic)).map(([name]) => name);
-    const ordinary = toxics.filter((toxic) => !isOutageToxicName(toxic) && !isBuffer(toxic) && !this.#isIdle(toxic));
+    const works = ({ type, direction }: OutageToxic): boolean =>
+      (type === 'outage' ? isDown : closesLate)(direction, toxics);
+    const ofOutage = [...this.#wanted]
+      .filter(([, toxic]) => isOutageToxic(toxic) && works(toxic))
+      .map(([name]) => name);
+    const ordinary = toxics.filter(
+      (toxic) => !isOutageToxicName(toxic) && !isBuffer(toxic) && !this.#isIdle(toxic),
+    );
     return [...ordinary.map(({ name }) => name), ...ofOutage];
   }
 
@@ -183,7 +240,10 @@ export class Link {
 
   /** The package's `Proxy` leaves the toxics out. */
   async #state(): Promise<ProxyState> {
-    const { data } = await answerTo(`looking at ${this.name}`, this.#proxy.api.get<ProxyState>(this.#proxy.getPath()));
+    const { data } = await answerTo(
+      `looking at ${this.name}`,
+      this.#proxy.api.get<ProxyState>(this.#proxy.getPath()),
+    );
     return data;
   }
 
@@ -226,18 +286,26 @@ export class Link {
 }
 
 /** The answer is JSON since 2.6, and plain text before. */
-const versionIn = (answer: string): string => /"version":\s*"([^"]+)"/.exec(answer)?.[1] ?? answer.trim();
+const versionIn = (answer: string): string =>
+  /"version":\s*"([^"]+)"/.exec(answer)?.[1] ?? answer.trim();
 
 /** The links of one network namespace, and its Toxiproxy. */
 export interface NamespaceLinks {
   readonly links: readonly Link[];
   readonly version: string;
-  /** @throws InfrastructureError if Toxiproxy does not answer, or was restarted and has lost its links */
+  /**
+   * @throws InfrastructureError if Toxiproxy does not answer, or was restarted and has lost its
+   *   links
+   */
   check(limit: Millis): Promise<void>;
 }
 
 /** Creates the links of one network namespace when its Toxiproxy answers. */
-export const openLinks = async (runtime: Runtime, namespace: NamespacePlan, signal: AbortSignal): Promise<NamespaceLinks> => {
+export const openLinks = async (
+  runtime: Runtime,
+  namespace: NamespacePlan,
+  signal: AbortSignal,
+): Promise<NamespaceLinks> => {
   const toxiproxy = toxiproxyAt(runtime.address(namespace.name, CONTROL_PORT));
   const version = await until(
     START_LIMIT,
@@ -247,21 +315,38 @@ export const openLinks = async (runtime: Runtime, namespace: NamespacePlan, sign
   );
   signal.throwIfAborted();
   const listen = runtime.listenAddress(namespace.name);
-  const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(({ name, port, upstream }) => ({
-    name,
-    listen: `${listen}:${port}`,
-    upstream,
-    enabled: true,
-  }));
+  const bodies = [...namespace.links, ...(namespace.forwards ?? [])].map(
+    ({ name, port, upstream }) => ({
+      name,
+      listen: `${listen}:${port}`,
+      upstream,
+      enabled: true,
+    }),
+  );
   // The package cannot read Toxiproxy's answer to an empty list.
-  const proxies = bodies.length === 0 ? {} : await answerTo(`creating the links of ${namespace.name}`, toxiproxy.populate(bodies));
+  const proxies =
+    bodies.length === 0
+      ? {}
+      : await answerTo(`creating the links of ${namespace.name}`, toxiproxy.populate(bodies));
   const links = namespace.links.map(
-    (plan) => new Link(plan, runtime.address(namespace.name, plan.port), proxies[plan.name] as ToxiproxyProxy),
+    (plan) =>
+      new Link(
+        plan,
+        runtime.address(namespace.name, plan.port),
+        proxies[plan.name] as ToxiproxyProxy,
+      ),
   );
   const check = async (limit: Millis): Promise<void> => {
-    const found = await answerTo(`listing the links of ${namespace.name}`, toxiproxy.getAll(), limit);
-    if (links.some(({ name }) => !(name in found)))
-      throw new InfrastructureError(`toxiproxy of ${namespace.name}: it was restarted, and has lost its links`);
+    const found = await answerTo(
+      `listing the links of ${namespace.name}`,
+      toxiproxy.getAll(),
+      limit,
+    );
+    if (links.some(({ name }) => !(name in found))) {
+      throw new InfrastructureError(
+        `toxiproxy of ${namespace.name}: it was restarted, and has lost its links`,
+      );
+    }
   };
   return { links, version: versionIn(version), check };
 };

@@ -1,11 +1,17 @@
 /**
- * Takes a link down like an unplugged cable: nothing passes, connections stay open, and the data arrives when the link is up again.
+ * Takes a link down like an unplugged cable: nothing passes, connections stay open, and the data
+ * arrives when the link is up again.
  *
- * The toxics for that are always on the link, and faults switch them by their toxicity. If they were added and deleted instead, Toxiproxy 2.12
- * could crash: a closed connection that waits in a `slow_close` still counts the deleted toxic (`AddToxic` in its link.go).
+ * The toxics for that are always on the link, and faults switch them by their toxicity. If they
+ * were added and deleted instead, Toxiproxy 2.12 could crash: a closed connection that waits in a
+ * `slow_close` still counts the deleted toxic (`AddToxic` in its link.go).
  */
 import { isDeepStrictEqual } from 'node:util';
-import type { ICreateToxicBody, Proxy as ToxiproxyProxy, Toxic as ToxiproxyToxic } from 'toxiproxy-node-client';
+import type {
+  ICreateToxicBody,
+  Proxy as ToxiproxyProxy,
+  Toxic as ToxiproxyToxic,
+} from 'toxiproxy-node-client';
 import type { Millis } from '../../model/time.ts';
 import { addBuffer } from './buffer-toxic.ts';
 import { answerTo } from './toxiproxy.ts';
@@ -14,11 +20,13 @@ import { answerTo } from './toxiproxy.ts';
 const LONG: Millis = 3_600_000;
 
 /**
- * Blocks connections that begin while the link is down. A real link would not let them connect. Toxiproxy accepts them, and their requests
- * would arrive later, even if the client has left. The tap keeps such connections of contenders waiting, so they do not get here.
+ * Blocks connections that begin while the link is down. A real link would not let them connect.
+ * Toxiproxy accepts them, and their requests would arrive later, even if the client has left. The
+ * tap keeps such connections of contenders waiting, so they do not get here.
  *
- * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow. With the lowest number, a connection that has
- * sent data is not limited. One that has sent nothing may send nothing, and is closed when the link is up again.
+ * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow.
+ * With the lowest number, a connection that has sent data is not limited. One that has sent nothing
+ * may send nothing, and is closed when the link is up again.
  */
 const ONLY_OLD_CONNECTIONS = -(2n ** 63n);
 const EVERY_CONNECTION = 2n ** 62n;
@@ -67,7 +75,13 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
       toxicity: holds ? 1 : 0,
       attributes: { latency: LONG },
     } as const;
-    const end = { name: `outage-end-${stream}`, type: 'slow_close', stream, toxicity: delay > 0 ? 1 : 0, attributes: { delay } } as const;
+    const end = {
+      name: `outage-end-${stream}`,
+      type: 'slow_close',
+      stream,
+      toxicity: delay > 0 ? 1 : 0,
+      attributes: { delay },
+    } as const;
     return [
       { body: data, holds },
       { body: end, holds },
@@ -91,7 +105,10 @@ export class Outage {
 
   async install(): Promise<void> {
     for (const { body } of outageToxics({ upstream: UP, downstream: UP })) {
-      this.#toxics.set(body.name, await answerTo(`adding ${body.name} on ${this.#proxy.name}`, this.#proxy.addToxic(body)));
+      this.#toxics.set(
+        body.name,
+        await answerTo(`adding ${body.name} on ${this.#proxy.name}`, this.#proxy.addToxic(body)),
+      );
       this.#confirmed.set(body.name, body);
     }
     for (const stream of DIRECTIONS) await addBuffer(this.#proxy, stream);
@@ -106,8 +123,11 @@ export class Outage {
 
   /** An update releases what a toxic holds, so only toxics whose state changes are updated. */
   async #change(toxics: readonly OutageToxicState[]): Promise<void> {
-    const changed = toxics.filter(({ body }) => !isDeepStrictEqual(this.#confirmed.get(body.name), body));
-    // From the far end: the receiver of released data may have left, and a toxic that still stands in its way then never answers again.
+    const changed = toxics.filter(
+      ({ body }) => !isDeepStrictEqual(this.#confirmed.get(body.name), body),
+    );
+    // From the far end: the receiver of released data may have left, and a toxic that still stands
+    // in its way then never answers again.
     const released = changed.filter(({ holds }) => !holds).reverse();
     for (const { body } of released) await this.#update(body);
     // At once, so that a busy machine does not make a short outage a long one.
@@ -116,7 +136,10 @@ export class Outage {
 
   async #update(body: ICreateToxicBody<unknown>): Promise<void> {
     this.#confirmed.delete(body.name); // until the answer, the state is unknown
-    await answerTo(`switching ${body.name} on ${this.#proxy.name}`, (this.#toxics.get(body.name) as ToxiproxyToxic<unknown>).update(body));
+    await answerTo(
+      `switching ${body.name} on ${this.#proxy.name}`,
+      (this.#toxics.get(body.name) as ToxiproxyToxic<unknown>).update(body),
+    );
     this.#confirmed.set(body.name, body);
   }
 }
@@ -127,13 +150,16 @@ export interface ListedToxic {
   readonly toxicity: number;
 }
 
-const OWN_NAMES = new Set(outageToxics({ upstream: UP, downstream: UP }).map(({ body }) => body.name));
+const OWN_NAMES = new Set(
+  outageToxics({ upstream: UP, downstream: UP }).map(({ body }) => body.name),
+);
 
 export const isOutageToxicName = ({ name }: ListedToxic): boolean => OWN_NAMES.has(name);
 
 /** Whether this direction is down, judged by Toxiproxy's list. */
 export const isDown = (way: Direction, listed: readonly ListedToxic[]): boolean =>
-  listed.some(({ name, toxicity }) => name === `outage-data-${way}` && toxicity > 0) && closesLate(way, listed);
+  listed.some(({ name, toxicity }) => name === `outage-data-${way}` && toxicity > 0) &&
+  closesLate(way, listed);
 
 export const closesLate = (way: Direction, listed: readonly ListedToxic[]): boolean =>
   listed.some(({ name, toxicity }) => name === `outage-end-${way}` && toxicity > 0);

@@ -1,6 +1,7 @@
 /**
- * The client for Toxiproxy's control API. The package sends its requests with `fetch`, which costs a process a quarter of a second, and
- * reports a failure by its status alone. It lets its transport be replaced, and this is ours.
+ * The client for Toxiproxy's control API. The package sends its requests with `fetch`, which costs
+ * a process a quarter of a second, and reports a failure by its status alone. It lets its transport
+ * be replaced, and this is ours.
  */
 import { text } from 'node:stream/consumers';
 import { Toxiproxy } from 'toxiproxy-node-client';
@@ -13,14 +14,26 @@ import type { Address } from '../../model/topology.ts';
 /** Toxiproxy has been seen not to answer (Shopify/toxiproxy #558). */
 const REQUEST_LIMIT: Millis = 5_000;
 
-/** `JSON.stringify`, with each bigint as an integer: Toxiproxy reads integers of 64 bits, and a number of JavaScript has 53. */
+/**
+ * `JSON.stringify`, with each bigint as an integer: Toxiproxy reads integers of 64 bits, and a
+ * number of JavaScript has 53.
+ */
 const toJson = (value: object): string =>
-  JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? `${field}n` : field)).replace(/"(-?\d+)n"/g, '$1');
+  JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? `${field}n` : field)).replace(
+    /"(-?\d+)n"/g,
+    '$1',
+  );
 
-const send = async (url: string, method: RequestOptions['method'], body?: object): Promise<string> => {
-  const response = await sendRequest(url, { method, ...(body && { body: toJson(body) }) }).catch((cause: unknown) => {
-    throw new Error('it has ended, or cannot be reached', { cause });
-  });
+const send = async (
+  url: string,
+  method: RequestOptions['method'],
+  body?: object,
+): Promise<string> => {
+  const response = await sendRequest(url, { method, ...(body && { body: toJson(body) }) }).catch(
+    (cause: unknown) => {
+      throw new Error('it has ended, or cannot be reached', { cause });
+    },
+  );
   const answer = await text(response);
   if ((response.statusCode ?? 0) < 300) return answer;
   throw new Error(`it answered ${response.statusCode}, ${answer.trim()}`);
@@ -50,6 +63,12 @@ export const toxiproxyAt = ({ host, port }: Address): Toxiproxy => {
   return toxiproxy;
 };
 
-/** Waits for the answer to a request. @throws InfrastructureError that names the request, after `limit` at the latest */
-export const answerTo = <T>(request: string, answer: Promise<T>, limit = REQUEST_LIMIT): Promise<T> =>
-  namedWithin(limit, `toxiproxy, ${request}`, answer);
+/**
+ * Waits for the answer to a request.
+ * @throws InfrastructureError that names the request, after `limit` at the latest
+ */
+export const answerTo = <T>(
+  request: string,
+  answer: Promise<T>,
+  limit = REQUEST_LIMIT,
+): Promise<T> => namedWithin(limit, `toxiproxy, ${request}`, answer);

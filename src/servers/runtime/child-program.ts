@@ -1,4 +1,7 @@
-/** Runs one of our programs as a child process that answers calls (answer-calls.ts). It removes what it has started when this process ends, however it ends. */
+/**
+ * Runs one of our programs as a child process that answers calls (answer-calls.ts). It removes what
+ * it has started when this process ends, however it ends.
+ */
 import { type ChildProcess, fork } from 'node:child_process';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { programOf } from './package-root.ts';
@@ -35,24 +38,38 @@ export class ChildProgram implements AsyncDisposable {
   #nextId = 1;
   #isReleased = false;
 
-  constructor(name: Parameters<typeof programOf>[0], { detached = false, say = () => {} }: ChildProgramOptions = {}) {
+  constructor(
+    name: Parameters<typeof programOf>[0],
+    { detached = false, say = () => {} }: ChildProgramOptions = {},
+  ) {
     const { file, options } = programOf(name);
     // Without `execArgv` it would get the options of a test runner.
-    this.#child = fork(file, [], { execArgv: [...options], detached, stdio: ['ignore', 'ignore', detached ? 'ignore' : 'pipe', 'ipc'] });
+    this.#child = fork(file, [], {
+      execArgv: [...options],
+      detached,
+      stdio: ['ignore', 'ignore', detached ? 'ignore' : 'pipe', 'ipc'],
+    });
     let output = '';
     this.#child.stderr?.on('data', (chunk) => {
       output = `${output}${chunk}`.slice(-KEPT_OUTPUT);
     });
-    this.#child.on('message', (message: FromChild) => ('say' in message ? say(message.say) : this.#settle(message)));
+    this.#child.on('message', (message: FromChild) =>
+      'say' in message ? say(message.say) : this.#settle(message),
+    );
     this.#ended = new Promise((resolve) => {
       const end = (why: string): void => {
-        for (const { reject } of this.#pending.values()) reject(new InfrastructureError(`${name} ${why}`));
+        for (const { reject } of this.#pending.values()) {
+          reject(new InfrastructureError(`${name} ${why}`));
+        }
         this.#pending.clear();
         resolve();
       };
       this.#child.once('error', ({ message }) => end(`could not be started: ${message}`));
-      // `close` comes when all its output has been read. After our own `disconnect`, Node never emits it.
-      this.#child.once('close', (code, signal) => end(`has ended (${signal ?? `exit ${code}`}): ${output.trim() || 'it printed nothing'}`));
+      // `close` comes when all its output has been read. After our own `disconnect`, Node never
+      // emits it.
+      this.#child.once('close', (code, signal) =>
+        end(`has ended (${signal ?? `exit ${code}`}): ${output.trim() || 'it printed nothing'}`),
+      );
       this.#child.once('exit', () => this.#isReleased && end('was ended'));
     });
     this.#keepAlive(false);
@@ -65,8 +82,13 @@ export class ChildProgram implements AsyncDisposable {
       this.#pending.set(id, { resolve: (answer) => resolve(answer as Answer), reject });
       this.#keepAlive(true);
       // If it has ended, `close` rejects the call.
-      if (this.#child.connected) this.#child.send({ id, request } satisfies ChildCall, () => {});
-      else void this.#ended.then(() => reject(new InfrastructureError('the process with the servers has ended')));
+      if (this.#child.connected) {
+        this.#child.send({ id, request } satisfies ChildCall, () => {});
+      } else {
+        void this.#ended.then(() =>
+          reject(new InfrastructureError('the process with the servers has ended')),
+        );
+      }
     });
   }
 
@@ -74,14 +96,24 @@ export class ChildProgram implements AsyncDisposable {
     const pending = this.#pending.get(reply.id);
     this.#pending.delete(reply.id);
     if (this.#pending.size === 0) this.#keepAlive(false);
-    if ('answer' in reply) pending?.resolve(reply.answer);
-    else pending?.reject(new (reply.error.isUsage ? UsageError : InfrastructureError)(reply.error.message));
+    if ('answer' in reply) {
+      pending?.resolve(reply.answer);
+    } else {
+      pending?.reject(
+        new (reply.error.isUsage ? UsageError : InfrastructureError)(reply.error.message),
+      );
+    }
   }
 
-  /** Only a pending call keeps this process alive. A test that forgets to stop its servers can still end. */
+  /**
+   * Only a pending call keeps this process alive. A test that forgets to stop its servers can still
+   * end.
+   */
   #keepAlive(isNeeded: boolean): void {
     const stderr = this.#child.stderr as { ref?(): void; unref?(): void } | null;
-    for (const handle of [this.#child, this.#child.channel, stderr]) isNeeded ? handle?.ref?.() : handle?.unref?.();
+    for (const handle of [this.#child, this.#child.channel, stderr]) {
+      isNeeded ? handle?.ref?.() : handle?.unref?.();
+    }
   }
 
   /** It ends by itself now; a detached one may go on without this process. */

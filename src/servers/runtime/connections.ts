@@ -31,7 +31,11 @@ const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
 const socketsOf = (pid: number): readonly string[] =>
   orEmpty(() => readdirSync(`/proc/${pid}/fd`))
     .filter((fd) => Number(fd) >= STANDARD_STREAMS)
-    .flatMap((fd) => orEmpty(() => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? []));
+    .flatMap((fd) =>
+      orEmpty(
+        () => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? [],
+      ),
+    );
 
 const TABLES = ['tcp', 'tcp6'] as const;
 
@@ -46,53 +50,91 @@ const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
 
 /** Remote addresses by inode, for each table. */
 const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() };
-const peerOf = (socket: string): string | undefined => peers.tcp.get(socket) ?? peers.tcp6.get(socket);
+const peerOf = (socket: string): string | undefined =>
+  peers.tcp.get(socket) ?? peers.tcp6.get(socket);
 
 /** A socket without a peer is mostly a listener or no TCP socket, but it may yet connect. */
 const PEERLESS_FOR: Millis = 2_000;
 const { now } = clockFrom('0');
 let peerless = { sockets: new Set<string>(), until: 0 };
 
-/** The kernel takes 5 ms or more for each table. A socket keeps its peer, so a table is read again only for an unknown socket. */
+/**
+ * The kernel takes 5 ms or more for each table. A socket keeps its peer, so a table is read again
+ * only for an unknown socket.
+ */
 const findPeers = (sockets: readonly string[]): void => {
-  if (now() < peerless.until && sockets.every((socket) => peerOf(socket) ?? peerless.sockets.has(socket))) return;
-  for (const table of TABLES)
-    if (!sockets.every(peerOf)) peers[table] = new Map(linesOf(table, CONNECTION).map(([, remote = '', inode = '']) => [inode, remote]));
-  peerless = { sockets: new Set(sockets.filter((socket) => !peerOf(socket))), until: now() + nanos(PEERLESS_FOR) };
+  if (
+    now() < peerless.until &&
+    sockets.every((socket) => peerOf(socket) ?? peerless.sockets.has(socket))
+  ) {
+    return;
+  }
+  for (const table of TABLES) {
+    if (!sockets.every(peerOf)) {
+      peers[table] = new Map(
+        linesOf(table, CONNECTION).map(([, remote = '', inode = '']) => [inode, remote]),
+      );
+    }
+  }
+  peerless = {
+    sockets: new Set(sockets.filter((socket) => !peerOf(socket))),
+    until: now() + nanos(PEERLESS_FOR),
+  };
 };
 
-/** The outgoing connections of all processes, including connections closed in the last minute (TIME_WAIT). Empty without /proc. */
+/**
+ * The outgoing connections of all processes, including connections closed in the last minute
+ * (TIME_WAIT). Empty without /proc.
+ */
 export const recentConnections = (): { readonly local: string; readonly remote: string }[] => {
-  const sockets = TABLES.flatMap((table) => linesOf(table, SOCKET)).map(([, local = '', remote = '', state]) => ({ local, remote, state }));
+  const sockets = TABLES.flatMap((table) => linesOf(table, SOCKET)).map(
+    ([, local = '', remote = '', state]) => ({ local, remote, state }),
+  );
   const portOf = (address: string): string => address.slice(-4);
-  const listening = new Set(sockets.filter(({ state }) => state === LISTENING).map(({ local }) => portOf(local)));
+  const listening = new Set(
+    sockets.filter(({ state }) => state === LISTENING).map(({ local }) => portOf(local)),
+  );
   return sockets
     .filter(({ local }) => !listening.has(portOf(local)))
     .map(({ local, remote }) => ({ local: inWords(local), remote: inWords(remote) }));
 };
 
-/** For each leader of a process group, the servers (`host:port`) to which other processes of the group are connected. */
+/**
+ * For each leader of a process group, the servers (`host:port`) to which other processes of the
+ * group are connected.
+ */
 export type GroupConnections = ReadonlyMap<number, ReadonlySet<string>>;
 
 export const connectionsFromProc = (leaders: readonly number[]): GroupConnections => {
   const sockets = new Map(leaders.map((leader): [number, string[]] => [leader, []]));
-  for (const [pid, { group }] of membersOf(leaders)) if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
+  for (const [pid, { group }] of membersOf(leaders)) {
+    if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
+  }
   findPeers([...sockets.values()].flat());
-  return new Map([...sockets].map(([leader, own]) => [leader, new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(inWords))]));
+  return new Map(
+    [...sockets].map(([leader, own]) => [
+      leader,
+      new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(inWords)),
+    ]),
+  );
 };
 
 /** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */
 const REMOTE = /->\[?(?:::ffff:)?(.*?)\]?(:\d+)$/;
 
 /** Undefined without `lsof`. */
-export const fromLsof = async (leaders: readonly number[]): Promise<GroupConnections | undefined> => {
+export const fromLsof = async (
+  leaders: readonly number[],
+): Promise<GroupConnections | undefined> => {
   const connected = new Map(leaders.map((leader) => [leader, new Set<string>()]));
   if (leaders.length === 0) return connected;
   // A line for each process (p), its group (g), and each connection (n).
   const words = ['-nP', '-a', '-g', leaders.join(), '-iTCP', '-sTCP:ESTABLISHED', '-Fpgn'];
   const lines = await new Promise<string[] | undefined>((resolve) => {
     // It fails if there is no connection.
-    execFile('lsof', words, (error, stdout) => resolve(error?.code === 'ENOENT' ? undefined : stdout.split('\n')));
+    execFile('lsof', words, (error, stdout) =>
+      resolve(error?.code === 'ENOENT' ? undefined : stdout.split('\n')),
+    );
   });
   if (!lines) return undefined;
   let pid = '';
@@ -107,7 +149,9 @@ export const fromLsof = async (leaders: readonly number[]): Promise<GroupConnect
 };
 
 /** The groups that were asked for in this turn of the event loop. */
-let batch: { readonly leaders: number[]; readonly found: Promise<GroupConnections | undefined> } | undefined;
+let batch:
+  | { readonly leaders: number[]; readonly found: Promise<GroupConnections | undefined> }
+  | undefined;
 
 const listBatch = async (): Promise<GroupConnections | undefined> => {
   await setImmediate();
@@ -116,8 +160,13 @@ const listBatch = async (): Promise<GroupConnections | undefined> => {
   return existsSync('/proc/self/net/tcp') ? connectionsFromProc(leaders) : fromLsof(leaders);
 };
 
-/** Runs that ask at the same time share one listing. Undefined if this machine has neither /proc nor `lsof`. */
-export const connectionsOfGroups = async (leaders: readonly number[]): Promise<GroupConnections | undefined> => {
+/**
+ * Runs that ask at the same time share one listing. Undefined if this machine has neither /proc nor
+ * `lsof`.
+ */
+export const connectionsOfGroups = async (
+  leaders: readonly number[],
+): Promise<GroupConnections | undefined> => {
   batch ??= { leaders: [], found: listBatch() };
   batch.leaders.push(...leaders);
   const found = await batch.found;

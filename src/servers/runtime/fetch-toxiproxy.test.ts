@@ -1,5 +1,14 @@
 import { once } from 'node:events';
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -30,13 +39,16 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const fetchIt = (): Promise<string> => fetchToxiproxy(() => {}, `http://127.0.0.1:${(releases.address() as AddressInfo).port}`);
+const fetchIt = (): Promise<string> =>
+  fetchToxiproxy(() => {}, `http://127.0.0.1:${(releases.address() as AddressInfo).port}`);
 const cached = (): string[] => readdirSync(join(folder, 'redlock-chaos', 'bin'));
 
 it('saves the released program where runs look for it', async () => {
   answer = { status: 200, body: 'the program' };
   const path = await fetchIt();
-  expect(requestedPaths).toEqual([expect.stringMatching(/^\/v2\.\d+\.\d+\/toxiproxy-server-linux-(amd64|arm64)$/)]);
+  expect(requestedPaths).toEqual([
+    expect.stringMatching(/^\/v2\.\d+\.\d+\/toxiproxy-server-linux-(amd64|arm64)$/),
+  ]);
   expect(path).toBe(join(folder, 'redlock-chaos', 'bin', 'toxiproxy-server'));
   expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777]).toEqual(['the program', 0o755]);
   expect(cached()).toEqual(['toxiproxy-server']);
@@ -47,7 +59,9 @@ it('builds it with Go if the release cannot be fetched', async () => {
   mkdirSync(join(folder, 'programs'));
   writeFileSync(join(folder, 'programs', 'go'), '#!/bin/sh\necho "$@" >"$GOBIN/server"\n');
   chmodSync(join(folder, 'programs', 'go'), 0o755);
-  expect(readFileSync(await fetchIt(), 'utf8')).toMatch(/^install github\.com\/Shopify\/toxiproxy\/v2\/cmd\/server@v2\./);
+  expect(readFileSync(await fetchIt(), 'utf8')).toMatch(
+    /^install github\.com\/Shopify\/toxiproxy\/v2\/cmd\/server@v2\./,
+  );
   expect(cached()).toEqual(['toxiproxy-server']);
 });
 

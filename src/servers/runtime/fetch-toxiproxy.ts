@@ -1,4 +1,7 @@
-/** Gets toxiproxy-server, of which Linux distributions have no package: as released, else built with Go. */
+/**
+ * Gets toxiproxy-server, of which Linux distributions have no package: as released, else built with
+ * Go.
+ */
 import { execFile } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,14 +26,18 @@ const download = async (url: string, file: string): Promise<void> => {
 };
 
 /** `fetch` says only that it failed; its cause says why. */
-const reasonOf = (error: unknown): string => messageOf(error instanceof Error && error.cause ? error.cause : error);
+const reasonOf = (error: unknown): string =>
+  messageOf(error instanceof Error && error.cause ? error.cause : error);
 
 /**
  * Puts it into the cache, where runs find it, and returns its path.
  * @param releases the address of the releases
  * @throws InfrastructureError that says how to get it by hand
  */
-export const fetchToxiproxy = async (say: (line: string) => void, releases = RELEASES): Promise<string> => {
+export const fetchToxiproxy = async (
+  say: (line: string) => void,
+  releases = RELEASES,
+): Promise<string> => {
   const bin = cacheFolder('bin');
   const target = join(bin, 'toxiproxy-server');
   const url = `${releases}/v${VERSION}/toxiproxy-server-linux-${ARCHITECTURE}`;
@@ -48,13 +55,20 @@ export const fetchToxiproxy = async (say: (line: string) => void, releases = REL
     } catch (cause) {
       const reason = `its release cannot be fetched (${reasonOf(cause)})`;
       const go = lookForProgram('go');
-      if (go === undefined)
-        throw new InfrastructureError(`toxiproxy-server: ${reason}, and there is no Go to build it`, { ...byHand, cause });
+      if (go === undefined) {
+        throw new InfrastructureError(
+          `toxiproxy-server: ${reason}, and there is no Go to build it`,
+          { ...byHand, cause },
+        );
+      }
       say(`toxiproxy-server: ${reason}. Building it with Go, which takes half a minute`);
       // Without C: there may be no compiler.
       const env = { ...process.env, GOBIN: folder, CGO_ENABLED: '0' };
       await promisify(execFile)(go, ['install', MODULE], { env }).catch((cause: unknown) => {
-        throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, { ...byHand, cause });
+        throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
+          ...byHand,
+          cause,
+        });
       });
       renameSync(join(folder, 'server'), target); // Go names it after its folder
       return target;

@@ -12,8 +12,8 @@ let lastScan = { at: 0, groupOf: new Map<number, number>() };
 export const everyPid = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
 
 /**
- * By process id, leaders included. Each of our groups has its own session, so no outsider can join it. Processes that a recent scan found in other
- * groups are therefore not read again.
+ * By process id, leaders included. Each of our groups has its own session, so no outsider can join
+ * it. Processes that a recent scan found in other groups are therefore not read again.
  */
 export const membersOf = (groups: readonly number[]): ReadonlyMap<number, ProcStat> => {
   const known = now() - lastScan.at < REMEMBERED ? lastScan.groupOf : undefined;

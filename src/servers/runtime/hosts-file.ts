@@ -1,11 +1,14 @@
-/** Starts a program with host names of its own, in a private mount namespace. Everything else looks to it as it does outside. */
+/**
+ * Starts a program with host names of its own, in a private mount namespace. Everything else looks
+ * to it as it does outside.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { lookForProgram } from './programs.ts';
 
 /**
- * `$0`: the hosts file. The files are on a tmpfs that ends with the program. The machine's resolver (systemd-resolved, nscd) has read the machine's
- * hosts file, so it must not be asked first.
+ * `$0`: the hosts file. The files are on a tmpfs that ends with the program. The machine's resolver
+ * (systemd-resolved, nscd) has read the machine's hosts file, so it must not be asked first.
  */
 const MOUNT = `set -e
 mount -n -t tmpfs hosts /tmp
@@ -24,20 +27,39 @@ export const hostsFileWith = (original: string, hosts: ReadonlyMap<string, strin
   const replaced = new Set([...hosts.keys()].map((name) => name.toLowerCase()));
   const otherLines = original
     .split('\n')
-    .map((line) => (line.replace(/#.*/, '').match(/\S+/g) ?? []).filter((word) => !replaced.has(word.toLowerCase())))
+    .map((line) =>
+      (line.replace(/#.*/, '').match(/\S+/g) ?? []).filter(
+        (word) => !replaced.has(word.toLowerCase()),
+      ),
+    )
     // Lists of blocked hosts may be longer than an argument can be.
     .filter(([address, name]) => name !== undefined && address !== '0.0.0.0');
-  return [...[...hosts].map(([name, address]) => [address, name]), ...otherLines].map((words) => words.join(' ')).join('\n');
+  return [...[...hosts].map(([name, address]) => [address, name]), ...otherLines]
+    .map((words) => words.join(' '))
+    .join('\n');
 };
 
 /** The program keeps the process id, and its user. */
-export const withHostsFile = (content: string, command: readonly string[]): readonly [string, ...string[]] => {
+export const withHostsFile = (
+  content: string,
+  command: readonly string[],
+): readonly [string, ...string[]] => {
   const [user, group] = [process.getuid?.(), process.getgid?.()];
   // dash would drop variables with names such as `spring.profiles`.
   const mount = [lookForProgram('bash') ?? '/bin/sh', '-c', MOUNT, content];
   return user === 0
     ? ['unshare', '--mount', ...mount, ...command]
-    : ['unshare', '--mount', '--map-root-user', ...mount, 'unshare', `--map-user=${user}`, `--map-group=${group}`, '--', ...command];
+    : [
+        'unshare',
+        '--mount',
+        '--map-root-user',
+        ...mount,
+        'unshare',
+        `--map-user=${user}`,
+        `--map-group=${group}`,
+        '--',
+        ...command,
+      ];
 };
 
 export const canReplaceHostsFile = (): Promise<boolean> => {

@@ -5,7 +5,10 @@ import { LAYOUTS } from '../layouts.ts';
 /** The command that fetches what no package has, and names the packages of the rest. */
 export const SETUP = 'npx redlock-chaos setup';
 
-/** Package managers, each with a file that only its systems have. Where none is found, Debian's names still help. */
+/**
+ * Package managers, each with a file that only its systems have. Where none is found, Debian's
+ * names still help.
+ */
 const MANAGERS = [
   { install: 'apt-get install', program: '/usr/bin/apt-get' },
   { install: 'dnf install', program: '/usr/bin/dnf' },
@@ -14,20 +17,36 @@ const MANAGERS = [
 
 type Install = (typeof MANAGERS)[number]['install'];
 
-const POSTGRESQL = { 'apt-get install': 'postgresql', 'dnf install': 'postgresql-server', 'apk add': 'postgresql' };
+const POSTGRESQL = {
+  'apt-get install': 'postgresql',
+  'dnf install': 'postgresql-server',
+  'apk add': 'postgresql',
+};
 
 /** The packages with each program. Systems that are not named have none that works here. */
 const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>>>>> = {
   'redis-server': { 'apt-get install': 'redis-server', 'dnf install': 'redis', 'apk add': 'redis' },
-  unshare: { 'apt-get install': 'util-linux', 'dnf install': 'util-linux', 'apk add': 'util-linux-misc' },
+  unshare: {
+    'apt-get install': 'util-linux',
+    'dnf install': 'util-linux',
+    'apk add': 'util-linux-misc',
+  },
   setpriv: { 'apt-get install': 'util-linux', 'dnf install': 'util-linux', 'apk add': 'setpriv' },
   etcd: { 'apt-get install': 'etcd-server', 'dnf install': 'etcd', 'apk add': 'etcd' },
   postgres: POSTGRESQL,
   initdb: POSTGRESQL,
   pg_basebackup: POSTGRESQL,
-  mariadbd: { 'apt-get install': 'mariadb-server-core', 'dnf install': 'mariadb-server', 'apk add': 'mariadb' },
+  mariadbd: {
+    'apt-get install': 'mariadb-server-core',
+    'dnf install': 'mariadb-server',
+    'apk add': 'mariadb',
+  },
   pgbouncer: { 'apt-get install': 'pgbouncer', 'dnf install': 'pgbouncer', 'apk add': 'pgbouncer' },
-  java: { 'apt-get install': 'default-jre-headless', 'dnf install': 'java-latest-openjdk-headless', 'apk add': 'openjdk21-jre-headless' },
+  java: {
+    'apt-get install': 'default-jre-headless',
+    'dnf install': 'java-latest-openjdk-headless',
+    'apk add': 'openjdk21-jre-headless',
+  },
   'zookeeper.jar': { 'apt-get install': 'libzookeeper-java' },
 };
 
@@ -36,7 +55,9 @@ const DOWNLOADS = LAYOUTS.flatMap(({ downloads = {} }) => Object.entries(downloa
 /** No system has a package of these. */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   'toxiproxy-server': SETUP,
-  ...Object.fromEntries(DOWNLOADS.map(([name, url]) => [name, `download it from ${url}, and put it on the PATH`])),
+  ...Object.fromEntries(
+    DOWNLOADS.map(([name, url]) => [name, `download it from ${url}, and put it on the PATH`]),
+  ),
 };
 
 /**
@@ -46,5 +67,7 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
 export const installHint = (name: string, has: (path: string) => boolean = existsSync): string => {
   const { install } = MANAGERS.find(({ program }) => has(program)) ?? MANAGERS[0];
   const packages = PACKAGES[name]?.[install];
-  return packages === undefined ? (ELSEWHERE[name] ?? 'use --infra docker') : `${install} ${packages}`;
+  return packages === undefined
+    ? (ELSEWHERE[name] ?? 'use --infra docker')
+    : `${install} ${packages}`;
 };

@@ -1,4 +1,7 @@
-/** Finds and removes what dead runs have left behind: contenders, temporary folders, containers, networks and volumes. */
+/**
+ * Finds and removes what dead runs have left behind: contenders, temporary folders, containers,
+ * networks and volumes.
+ */
 import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import { connectEngine } from './docker/engine.ts';
@@ -21,15 +24,18 @@ export interface Leftover extends OwnerMark {
 }
 
 /**
- * Whether nobody uses it any more but the user who left it running: its owner has ended, or is the process that `up --on` leaves beside the
- * servers, for their clients and for faults.
+ * Whether nobody uses it any more but the user who left it running: its owner has ended, or is the
+ * process that `up --on` leaves beside the servers, for their clients and for faults.
  */
-export const isLeftToUser = ({ kept, owner }: Leftover): boolean => kept && (ownerState(owner) === 'dead' || hostOf(owner) !== undefined);
+export const isLeftToUser = ({ kept, owner }: Leftover): boolean =>
+  kept && (ownerState(owner) === 'dead' || hostOf(owner) !== undefined);
 
 /** The process id of an owner that only serves those who use its servers. */
 const hostOf = (owner: string): number | undefined => {
   const pid = pidOf(owner);
-  const isHost = ownerState(owner) === 'alive' && /server-host\/main\.[jt]s/.test(processTable.commands().get(pid) ?? '');
+  const isHost =
+    ownerState(owner) === 'alive' &&
+    /server-host\/main\.[jt]s/.test(processTable.commands().get(pid) ?? '');
   return isHost ? pid : undefined;
 };
 
@@ -38,12 +44,23 @@ export const endHost = async ({ owner }: Leftover): Promise<void> => {
   const pid = hostOf(owner);
   if (pid === undefined) return;
   kill(pid);
-  await until(GONE_LIMIT, `process ${pid} ending`, async () => ownerState(owner) === 'dead' || undefined);
+  await until(
+    GONE_LIMIT,
+    `process ${pid} ending`,
+    async () => ownerState(owner) === 'dead' || undefined,
+  );
 };
 
-/** The last argument of a contender, of a supervisor and of the shell that waits for a program is the mark of its run. */
+/**
+ * The last argument of a contender, of a supervisor and of the shell that waits for a program is
+ * the mark of its run.
+ */
 const markOfContender = (command: string): OwnerMark | undefined =>
-  readMark(/(?:contender\/(?:main|supervisor)\.[jt]s|REDLOCK_CHAOS_START.*exit \$\?) (\S+)\s*$/.exec(command)?.[1] ?? '');
+  readMark(
+    /(?:contender\/(?:main|supervisor)\.[jt]s|REDLOCK_CHAOS_START.*exit \$\?) (\S+)\s*$/.exec(
+      command,
+    )?.[1] ?? '',
+  );
 
 const contenders = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {
@@ -70,10 +87,16 @@ const folders = (): Leftover[] =>
 
 const inEngine = async (): Promise<Leftover[]> => {
   const docker = await connectEngine();
-  return (await listRuns(docker)).map((run) => ({ ...run, remove: () => removeProject(docker, run.project) }));
+  return (await listRuns(docker)).map((run) => ({
+    ...run,
+    remove: () => removeProject(docker, run.project),
+  }));
 };
 
-/** Includes live runs. In docker mode it also asks the engine. @throws InfrastructureError if the engine does not answer */
+/**
+ * Includes live runs. In docker mode it also asks the engine.
+ * @throws InfrastructureError if the engine does not answer
+ */
 export const findLeftovers = async (mode: Runtime['mode']): Promise<Leftover[]> => [
   ...contenders(),
   ...folders(),
@@ -81,14 +104,23 @@ export const findLeftovers = async (mode: Runtime['mode']): Promise<Leftover[]> 
 ];
 
 /**
- * Removes the leftovers of dead runs. Clusters that were left on purpose stay, and so does everything that may belong to a live run.
- * @returns the names of these runs. @throws InfrastructureError for the first failure; the rest has been removed
+ * Removes the leftovers of dead runs. Clusters that were left on purpose stay, and so does
+ * everything that may belong to a live run.
+ * @returns the names of these runs.
+ * @throws InfrastructureError for the first failure; the rest has been removed
  */
 export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
-  const dead = (await findLeftovers(mode)).filter(({ kept, owner }) => !kept && ownerState(owner) === 'dead');
-  // A run with a custom lock has a folder for as long as its programs may run, so its owner is among these.
-  for (const owner of new Set(dead.map(({ owner }) => owner))) endFamily({ mark: marksOf(owner) }, 0);
+  const dead = (await findLeftovers(mode)).filter(
+    ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
+  );
+  // A run with a custom lock has a folder for as long as its programs may run, so its owner is
+  // among these.
+  for (const owner of new Set(dead.map(({ owner }) => owner))) {
+    endFamily({ mark: marksOf(owner) }, 0);
+  }
   const outcomes = await Promise.allSettled(dead.map(({ remove }) => remove()));
-  for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason;
+  for (const outcome of outcomes) {
+    if (outcome.status === 'rejected') throw outcome.reason;
+  }
   return [...new Set(dead.map(({ project }) => project))];
 };

@@ -24,7 +24,10 @@ it('does not take a later process for an earlier one of its id', () => {
 });
 
 it.each([
-  ['another boot or PID namespace', thisOwner().replace(/[0-9a-f]{12}(?=-\d+-\w+$)/, '0123456789ab')],
+  [
+    'another boot or PID namespace',
+    thisOwner().replace(/[0-9a-f]{12}(?=-\d+-\w+$)/, '0123456789ab'),
+  ],
   ['an older version', `vm:${process.pid}:1`],
   ['nobody', ''],
 ])('does not judge %s', (_, owner) => {
@@ -32,7 +35,10 @@ it.each([
 });
 
 it('reads a mark as it was written', () => {
-  expect(readMark(markFor('redlock-chaos-1a2b3c'))).toEqual({ project: 'redlock-chaos-1a2b3c', owner: thisOwner() });
+  expect(readMark(markFor('redlock-chaos-1a2b3c'))).toEqual({
+    project: 'redlock-chaos-1a2b3c',
+    owner: thisOwner(),
+  });
   expect(readMark('redlock-chaos-1a2b3c')).toBeUndefined();
   expect(ownerInWords(thisOwner())).toMatch(new RegExp(`^process ${process.pid} on \\S+$`));
 });

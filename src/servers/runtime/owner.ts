@@ -1,4 +1,6 @@
-/** Identifies the process that created a resource, so that leftovers of dead runs can be removed. */
+/**
+ * Identifies the process that created a resource, so that leftovers of dead runs can be removed.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, readlinkSync } from 'node:fs';
@@ -11,8 +13,9 @@ export type OwnerState = 'alive' | 'dead' | 'unknown';
 const OWNER = /^(.+)-([0-9a-f]{12})-(\d+)-(\w+)$/;
 
 /**
- * Identifies this boot and this PID namespace, within which process ids are comparable. The kernel reuses a namespace's number only when all
- * its processes have ended, so a process that is not found there is dead.
+ * Identifies this boot and this PID namespace, within which process ids are comparable. The kernel
+ * reuses a namespace's number only when all its processes have ended, so a process that is not
+ * found there is dead.
  */
 const thisPidNamespace = (): string => {
   const [boot, namespace] =
@@ -27,12 +30,17 @@ const hostWord = (): string =>
     .replace(/[^\w.-]/g, '')
     .slice(0, 60) || 'host';
 
-/** `<host>-<namespace>-<pid>-<start>`: safe in labels, file names and command lines. The host is only informative. */
-export const thisOwner = (): string => [hostWord(), thisPidNamespace(), process.pid, processTable.startOf(process.pid)].join('-');
+/**
+ * `<host>-<namespace>-<pid>-<start>`: safe in labels, file names and command lines. The host is
+ * only informative.
+ */
+export const thisOwner = (): string =>
+  [hostWord(), thisPidNamespace(), process.pid, processTable.startOf(process.pid)].join('-');
 
 /**
- * `dead` only if the owner belonged to the same boot and PID namespace. After a reboot the owner is dead too, but we cannot distinguish that
- * from another host of the same name that uses the same engine.
+ * `dead` only if the owner belonged to the same boot and PID namespace. After a reboot the owner is
+ * dead too, but we cannot distinguish that from another host of the same name that uses the same
+ * engine.
  */
 export const ownerState = (owner: string): OwnerState => {
   const [, , place, pid, start] = OWNER.exec(owner) ?? [];
@@ -45,7 +53,10 @@ export const ownerState = (owner: string): OwnerState => {
 /** The owner's process id, in its own PID namespace. */
 export const pidOf = (owner: string): number => Number(OWNER.exec(owner)?.[3]);
 
-/** With the mount option `hidepid`, other users' processes are missing in /proc, but a signal still shows that they exist. */
+/**
+ * With the mount option `hidepid`, other users' processes are missing in /proc, but a signal still
+ * shows that they exist.
+ */
 const isHidden = (pid: number): boolean => {
   try {
     process.kill(pid, 0);
@@ -72,5 +83,7 @@ export const markFor = (project: string): string => `${project}-${thisOwner()}`;
 /** Undefined if it is not ours. */
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];
-  return project !== undefined && owner !== undefined && OWNER.test(owner) ? { project, owner } : undefined;
+  return project !== undefined && owner !== undefined && OWNER.test(owner)
+    ? { project, owner }
+    : undefined;
 };

@@ -10,7 +10,9 @@ const packageRoot = (): string => {
       readFileSync(join(folder, 'package.json'));
       return folder;
     } catch {
-      if (folder === dirname(folder)) throw new Error('redlock-chaos is installed without its package.json');
+      if (folder === dirname(folder)) {
+        throw new Error('redlock-chaos is installed without its package.json');
+      }
     }
   }
 };
@@ -40,13 +42,16 @@ export const programOf = (name: ProgramName): NodeProgram =>
     : { file: join(packageRoot(), 'dist', `${name}.js`), options: [] };
 
 export const packageVersion = (): string =>
-  (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string }).version;
+  (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string })
+    .version;
 
 /** The preload library for an architecture, if there is one. */
-export const preloadPath = (architecture: string): string => join(packageRoot(), 'native', `preload-${architecture}.so`);
+export const preloadPath = (architecture: string): string =>
+  join(packageRoot(), 'native', `preload-${architecture}.so`);
 
 /** A template of `redlock-chaos init`. */
-export const starterFile = (language: string, file: string): string => join(packageRoot(), 'starters', language, file);
+export const starterFile = (language: string, file: string): string =>
+  join(packageRoot(), 'starters', language, file);
 
 /** The description of all servers. */
 export const composePath = (): string => join(packageRoot(), 'docker-compose.yml');
@@ -55,7 +60,8 @@ export const composePath = (): string => join(packageRoot(), 'docker-compose.yml
 export const builtComposePath = (): string => join(packageRoot(), 'dist', 'docker-compose.json');
 
 /** Script and style of the HTML report, from the build. */
-export const reportPagePath = (kind: 'js' | 'css'): string => join(packageRoot(), 'dist', 'report-page', `page.${kind}`);
+export const reportPagePath = (kind: 'js' | 'css'): string =>
+  join(packageRoot(), 'dist', 'report-page', `page.${kind}`);
 
 /** The path of the package's docs/, relative to `folder` if that is shorter. */
 export const docsFrom = (folder: string): string => {

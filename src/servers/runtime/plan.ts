@@ -1,12 +1,15 @@
-/** The plan of one run's infrastructure: network namespaces with their links, and the servers in them. */
+/**
+ * The plan of one run's infrastructure: network namespaces with their links, and the servers in
+ * them.
+ */
 
 import type { Servers } from '../../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
 import type { Stack } from './stack/stack.ts';
 
 /**
- * The port of every Toxiproxy's control API. Not the usual 8474: another program may listen there on all addresses, and so on the loopback
- * addresses of local mode.
+ * The port of every Toxiproxy's control API. Not the usual 8474: another program may listen there
+ * on all addresses, and so on the loopback addresses of local mode.
  */
 export const CONTROL_PORT = 18474;
 
@@ -29,7 +32,10 @@ export interface NamespacePlan {
 
 /** A link: a proxy of Toxiproxy from one namespace, or from contenders, to one node. */
 export interface LinkPlan {
-  /** `<from>><to>`, e.g. `contenders>redis-1`, `replicas>redis-6`; `<from>><to>><what for>` where there are several. */
+  /**
+   * `<from>><to>`, e.g. `contenders>redis-1`, `replicas>redis-6`; `<from>><to>><what for>` where
+   * there are several.
+   */
   readonly name: string;
   readonly from: string;
   readonly to: string;
@@ -41,14 +47,20 @@ export interface LinkPlan {
   readonly access?: Credentials;
 }
 
-/** A container, or a process in local mode. Strings are templates: `${NAME:-default}` is filled in for each namespace. */
+/**
+ * A container, or a process in local mode. Strings are templates: `${NAME:-default}` is filled in
+ * for each namespace.
+ */
 export interface ServicePlan {
   readonly name: string;
   readonly image: string;
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** Its `configs`, for an image without a shell that could write them. Local mode puts them into the working folder. */
+  /**
+   * Its `configs`, for an image without a shell that could write them. Local mode puts them into
+   * the working folder.
+   */
   readonly files?: readonly { readonly path: string; readonly content: string }[];
   readonly user?: string;
   readonly workingDir?: string;
@@ -60,7 +72,10 @@ export interface ServicePlan {
   /** Bytes. */
   readonly memLimit?: number;
   readonly labels: Readonly<Record<string, string>>;
-  /** A command of the user, which local mode runs as their shell would. A `server` may go on in the background, a `task` ends with its shell. */
+  /**
+   * A command of the user, which local mode runs as their shell would. A `server` may go on in the
+   * background, a `task` ends with its shell.
+   */
   readonly userCommand?: 'server' | 'task';
 }
 
@@ -73,15 +88,24 @@ export interface NodePlan {
   /** The port on which the server itself listens. */
   readonly port: number;
   readonly service: ServicePlan;
-  /** Whether it runs with native/preload.c: its wall clock can be stepped, its disk slowed, and its connections redirected through links. */
+  /**
+   * Whether it runs with native/preload.c: its wall clock can be stepped, its disk slowed, and its
+   * connections redirected through links.
+   */
   readonly processControls: boolean;
   /** A program that must be there, where the node's role does not tell. */
   readonly program?: string;
-  /** It is a service of the user's compose file. Then `port` is forwarded to it, and `service` only lends its image to an idle container. */
+  /**
+   * It is a service of the user's compose file. Then `port` is forwarded to it, and `service` only
+   * lends its image to an idle container.
+   */
   readonly stack?: Stack;
 }
 
-/** An external server: one that the user already has. Faults act on the links to it, never on the server. */
+/**
+ * An external server: one that the user already has. Faults act on the links to it, never on the
+ * server.
+ */
 export interface ExternalNode {
   readonly name: string;
   readonly role: NodeRole;
@@ -95,7 +119,10 @@ export interface ClusterPlan {
   /** The server of `--data`. */
   readonly dataNode?: NodePlan;
   readonly externalNodes: readonly ExternalNode[];
-  /** Whether contenders' links can be taken down. Their toxics for that take CPU time for each connection and each packet. */
+  /**
+   * Whether contenders' links can be taken down. Their toxics for that take CPU time for each
+   * connection and each packet.
+   */
   readonly outages: boolean;
   /** The scenario's settings that are applied after the servers have started. */
   readonly settings: Servers;

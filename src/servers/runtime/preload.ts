@@ -1,10 +1,16 @@
-/** The preload library (native/preload.c) steps a process' wall clock, slows its disk and redirects its connections. */
+/**
+ * The preload library (native/preload.c) steps a process' wall clock, slows its disk and redirects
+ * its connections.
+ */
 import { closeSync, existsSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { type Millis, nanos } from '../../model/time.ts';
 import { preloadPath } from './package-root.ts';
 
-/** What can be changed while a process runs. The order is that of the file that native/preload.c reads. */
+/**
+ * What can be changed while a process runs. The order is that of the file that native/preload.c
+ * reads.
+ */
 export const PROCESS_CONTROLS = ['clock', 'fdatasync'] as const;
 export type ProcessControl = (typeof PROCESS_CONTROLS)[number];
 
@@ -12,10 +18,15 @@ const BYTES_EACH = 8;
 export const CONTROLS_FILE_SIZE = PROCESS_CONTROLS.length * BYTES_EACH;
 
 /** Tells a process where its controls are. `file` must exist, and begin with zeros. */
-export const controlsFileVariable = (file: string): Readonly<Record<string, string>> => ({ REDLOCK_CHAOS_KNOBS: file });
+export const controlsFileVariable = (file: string): Readonly<Record<string, string>> => ({
+  REDLOCK_CHAOS_KNOBS: file,
+});
 
 /** Starts a process with the library. */
-export const controlsEnvironment = (library: string, file: string): Readonly<Record<string, string>> => ({
+export const controlsEnvironment = (
+  library: string,
+  file: string,
+): Readonly<Record<string, string>> => ({
   LD_PRELOAD: library,
   ...controlsFileVariable(file),
 });
@@ -26,7 +37,8 @@ export const controlBytes = (value: Millis): Buffer => {
   return bytes;
 };
 
-export const controlOffset = (control: ProcessControl): number => PROCESS_CONTROLS.indexOf(control) * BYTES_EACH;
+export const controlOffset = (control: ProcessControl): number =>
+  PROCESS_CONTROLS.indexOf(control) * BYTES_EACH;
 
 export const createControls = (file: string): void => {
   if (!existsSync(file)) writeFileSync(file, Buffer.alloc(CONTROLS_FILE_SIZE));
@@ -43,19 +55,27 @@ export const setProcessControl = (file: string, control: ProcessControl, value: 
 };
 
 /**
- * `architecture`: the name that container images have for it. The library is not linked with a C library, so it fits any.
+ * `architecture`: the name that container images have for it. The library is not linked with a C
+ * library, so it fits any.
  * @throws UsageError that names `program` if the library is not made for its architecture
  */
 export const preloadLibrary = (architecture: string, program: string): string => {
   const library = preloadPath(architecture);
   if (existsSync(library)) return library;
-  throw new UsageError(`${program} is for ${architecture}, and the library that this run loads into servers is made for amd64 and arm64`, {
-    hint: 'Run it on one of these.',
-  });
+  throw new UsageError(
+    `${program} is for ${architecture}, and the library that this run loads into servers is made for amd64 and arm64`,
+    {
+      hint: 'Run it on one of these.',
+    },
+  );
 };
 
 /** Container images' names of architectures, from Node's. */
 const ARCHITECTURES: Readonly<Record<string, string>> = { x64: 'amd64' };
 
-/** The library for programs of this machine. @throws UsageError, as `preloadLibrary` does */
-export const ownPreload = (): string => preloadLibrary(ARCHITECTURES[process.arch] ?? process.arch, 'this machine');
+/**
+ * The library for programs of this machine.
+ * @throws UsageError, as `preloadLibrary` does
+ */
+export const ownPreload = (): string =>
+  preloadLibrary(ARCHITECTURES[process.arch] ?? process.arch, 'this machine');

@@ -17,7 +17,10 @@ export interface ProcStat {
   readonly cpu: Millis;
 }
 
-/** The first twenty fields after the process name, which is in parentheses and may itself contain spaces and parentheses. See proc(5). */
+/**
+ * The first twenty fields after the process name, which is in parentheses and may itself contain
+ * spaces and parentheses. See proc(5).
+ */
 const fieldsOf = (stat: string): string[] => stat.slice(stat.lastIndexOf(')') + 2).split(' ', 20);
 
 /** The state in the content of a `stat` file, or in its beginning. */
@@ -34,7 +37,10 @@ export const cpuIn = (stat: string): Millis =>
 
 export const HAS_PROC = existsSync('/proc/self/stat');
 
-/** Whether all its threads have ended, also if its parent has not heard of that yet. False without /proc. */
+/**
+ * Whether all its threads have ended, also if its parent has not heard of that yet. False without
+ * /proc.
+ */
 export const hasJustEnded = (pid: number): boolean => {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -49,7 +55,13 @@ export const procStat = (pid: number): ProcStat | undefined => {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = fieldsOf(stat);
-    return { parent: Number(fields[1]), group: Number(fields[2]), state: fields[0] ?? '', startedAt: fields[19] ?? '', cpu: cpuIn(stat) };
+    return {
+      parent: Number(fields[1]),
+      group: Number(fields[2]),
+      state: fields[0] ?? '',
+      startedAt: fields[19] ?? '',
+      cpu: cpuIn(stat),
+    };
   } catch {
     return undefined;
   }

@@ -1,9 +1,12 @@
 /**
- * Finds, stops and ends everything that a program has started, also a daemon that has left its process group and lost its parent.
+ * Finds, stops and ends everything that a program has started, also a daemon that has left its
+ * process group and lost its parent.
  *
- * Such a process is known by a mark that it has inherited, in two forms. One is a variable. A daemon may clear or overwrite its environment, and root
- * in a container may not read that of another user. So the other is the soft limit on file locks, which everybody can read and Linux does not enforce
- * (getrlimit(2)). `su` resets that limit, and keeps the variable. Without /proc (macOS), only groups and parents are known.
+ * Such a process is known by a mark that it has inherited, in two forms. One is a variable. A
+ * daemon may clear or overwrite its environment, and root in a container may not read that of
+ * another user. So the other is the soft limit on file locks, which everybody can read and Linux
+ * does not enforce (getrlimit(2)). `su` resets that limit, and keeps the variable. Without /proc
+ * (macOS), only groups and parents are known.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -26,7 +29,9 @@ export interface Family {
 
 /** The twelve digits with which all marks of a command begin. */
 export const marksOf = (owner: string): string =>
-  String(10 ** 11 + (createHash('sha256').update(owner).digest().readUIntBE(0, 6) % (8 * 10 ** 11)));
+  String(
+    10 ** 11 + (createHash('sha256').update(owner).digest().readUIntBE(0, 6) % (8 * 10 ** 11)),
+  );
 
 let ownMarks: string | undefined;
 let lastMark = 0;
@@ -38,11 +43,16 @@ export const newMark = (): string => {
   return `${ownMarks}${String(lastMark).padStart(7, '0')}`;
 };
 
-/** A shell command that gives a process the mark of the variable as its limit. Without `prlimit`, the variable is the only mark. */
-export const markingCommand = (pid: string): string => `prlimit --pid ${pid} --locks="$${FAMILY_VARIABLE}:" 2>/dev/null`;
+/**
+ * A shell command that gives a process the mark of the variable as its limit. Without `prlimit`,
+ * the variable is the only mark.
+ */
+export const markingCommand = (pid: string): string =>
+  `prlimit --pid ${pid} --locks="$${FAMILY_VARIABLE}:" 2>/dev/null`;
 
 /** Marks this process, which must come before it starts another. */
-export const markOwnProcess = (): void => void spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
+export const markOwnProcess = (): void =>
+  void spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
 
 const procFile = (pid: number, name: string): string => {
   try {
@@ -56,28 +66,45 @@ const hasMark = (pid: number, mark: string): boolean =>
   /^Max file locks +(\d{19}) /m.exec(procFile(pid, 'limits'))?.[1]?.startsWith(mark) ??
   `\0${procFile(pid, 'environ')}`.includes(`\0${FAMILY_VARIABLE}=${mark}`);
 
-/** The members outside the group. `since`: no marked process has started earlier, in ticks since boot. */
+/**
+ * The members outside the group. `since`: no marked process has started earlier, in ticks since
+ * boot.
+ */
 const straysOf = ({ mark, group }: Family, since: number): number[] => {
   const all = processTable.relations();
   const members = new Set(
-    all.filter((one) => one.group === group || (mark !== undefined && one.startedAt >= since && hasMark(one.pid, mark))),
+    all.filter(
+      (one) =>
+        one.group === group ||
+        (mark !== undefined && one.startedAt >= since && hasMark(one.pid, mark)),
+    ),
   );
-  for (const { pid } of members) for (const one of all) if (one.parent === pid) members.add(one);
+  for (const { pid } of members) {
+    for (const one of all) {
+      if (one.parent === pid) members.add(one);
+    }
+  }
   // This process cannot signal its own group, so there it takes the members one by one.
-  return [...members].flatMap((one) => (one.pid !== process.pid && (one.group !== group || group === process.pid) ? [one.pid] : []));
+  return [...members].flatMap((one) =>
+    one.pid !== process.pid && (one.group !== group || group === process.pid) ? [one.pid] : [],
+  );
 };
 
 /** A process may have ended, or have become root's. */
 export const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void => {
-  for (const pid of pids)
+  for (const pid of pids) {
     try {
       process.kill(pid, signal);
     } catch {}
+  }
 };
 
 const OWN_START = Number(procStat(process.pid)?.startedAt ?? 0);
 
-/** Stops all members but this process, the group first. @returns what was signalled, with a negative id for the group */
+/**
+ * Stops all members but this process, the group first.
+ * @returns what was signalled, with a negative id for the group
+ */
 export const stopFamily = (family: Family, since = OWN_START): number[] => {
   const stopped = family.group === undefined || family.group === process.pid ? [] : [-family.group];
   signalAll(stopped, 'SIGSTOP');
@@ -97,5 +124,9 @@ export const statesOf = (group: number | undefined, strays: readonly number[]): 
   ...strays.flatMap((pid) => processTable.stateOf(pid) ?? []).filter((state) => state !== 'Z'),
 ];
 
-/** Kills all members but this process. They are stopped first, so that none loses its parent or reacts to the death of another. */
-export const endFamily = (family: Family, since?: number): void => signalAll(stopFamily(family, since), 'SIGKILL');
+/**
+ * Kills all members but this process. They are stopped first, so that none loses its parent or
+ * reacts to the death of another.
+ */
+export const endFamily = (family: Family, since?: number): void =>
+  signalAll(stopFamily(family, since), 'SIGKILL');

@@ -19,20 +19,23 @@ describe.each([
   ['/proc', fromProc],
   ['ps', fromPs],
 ])('from %s', (source, table) => {
-  it.skipIf(source === '/proc' && process.platform !== 'linux')('tells start, state and command', async () => {
-    const pid = child.pid ?? 0;
-    expect(table.startOf(pid)).toMatch(/^\w+$/);
-    expect(table.startOf(pid)).toBe(table.startOf(pid));
-    // It has no command line until the kernel has loaded its program.
-    await vi.waitFor(() => expect(table.commands().get(pid)?.trim()).toBe('sleep 12.345'));
-    child.kill('SIGSTOP');
-    await vi.waitFor(() => expect(table.statesOfGroup(pid)).toEqual(['T']));
-    expect(table.stateOf(pid)).toBe('T');
-    child.kill('SIGKILL');
-    await once(child, 'exit');
-    expect(table.startOf(pid)).toBeUndefined();
-    expect([table.stateOf(pid), table.statesOfGroup(pid)]).toEqual([undefined, []]);
-  });
+  it.skipIf(source === '/proc' && process.platform !== 'linux')(
+    'tells start, state and command',
+    async () => {
+      const pid = child.pid ?? 0;
+      expect(table.startOf(pid)).toMatch(/^\w+$/);
+      expect(table.startOf(pid)).toBe(table.startOf(pid));
+      // It has no command line until the kernel has loaded its program.
+      await vi.waitFor(() => expect(table.commands().get(pid)?.trim()).toBe('sleep 12.345'));
+      child.kill('SIGSTOP');
+      await vi.waitFor(() => expect(table.statesOfGroup(pid)).toEqual(['T']));
+      expect(table.stateOf(pid)).toBe('T');
+      child.kill('SIGKILL');
+      await once(child, 'exit');
+      expect(table.startOf(pid)).toBeUndefined();
+      expect([table.stateOf(pid), table.statesOfGroup(pid)]).toEqual([undefined, []]);
+    },
+  );
 });
 
 it('ends a group that has just ended, also where the system answers EPERM for it, as macOS does', async () => {

@@ -1,4 +1,6 @@
-/** Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`. */
+/**
+ * Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`.
+ */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
@@ -14,7 +16,10 @@ interface Relations {
 }
 
 export interface ProcessTable {
-  /** The start time, in letters and digits. With the pid it is unique since boot. Undefined if the process has ended. */
+  /**
+   * The start time, in letters and digits. With the pid it is unique since boot. Undefined if the
+   * process has ended.
+   */
   startOf(pid: number): string | undefined;
   /** One letter: R running, S sleeping, T stopped, … Undefined if the process has ended. */
   stateOf(pid: number): string | undefined;
@@ -41,7 +46,9 @@ const commandOf = (pid: number): string => {
 /** A process shows the state of its first thread, and that of a JVM always sleeps. */
 const hasRunnableThread = (pid: number): boolean => {
   try {
-    return readdirSync(`/proc/${pid}/task`).some((id) => stateIn(readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8')) === 'R');
+    return readdirSync(`/proc/${pid}/task`).some(
+      (id) => stateIn(readFileSync(`/proc/${pid}/task/${id}/stat`, 'utf8')) === 'R',
+    );
   } catch {
     return true; // a thread has just ended, so it ran
   }
@@ -53,28 +60,43 @@ export const fromProc: ProcessTable = {
     return stat?.state === 'Z' ? undefined : stat?.startedAt;
   },
   stateOf: (pid) => procStat(pid)?.state,
-  statesOfGroup: (group) => [...membersOf([group]).values()].map(({ state }) => state).filter((state) => state !== 'Z'),
+  statesOfGroup: (group) =>
+    [...membersOf([group]).values()].map(({ state }) => state).filter((state) => state !== 'Z'),
   isRunnable: (group) => [...membersOf([group]).keys()].some(hasRunnableThread),
-  cpuOfMembers: (leader) => [...membersOf([leader])].reduce((sum, [pid, { cpu }]) => (pid === leader ? sum : sum + cpu), 0),
+  cpuOfMembers: (leader) =>
+    [...membersOf([leader])].reduce((sum, [pid, { cpu }]) => (pid === leader ? sum : sum + cpu), 0),
   relations: () =>
     everyPid().flatMap((pid) => {
       const stat = procStat(pid);
-      return stat ? [{ pid, parent: stat.parent, group: stat.group, startedAt: Number(stat.startedAt) }] : [];
+      return stat
+        ? [{ pid, parent: stat.parent, group: stat.group, startedAt: Number(stat.startedAt) }]
+        : [];
     }),
   commands: () => new Map(everyPid().map((pid) => [pid, commandOf(pid)])),
 };
 
 /**
- * `ps` with these columns: the first one of each line, and the rest. Times do not depend on the user's language and time zone. Each column has
- * an option of its own, since a header, also an empty one, may extend to the end of its option.
+ * `ps` with these columns: the first one of each line, and the rest. Times do not depend on the
+ * user's language and time zone. Each column has an option of its own, since a header, also an
+ * empty one, may extend to the end of its option.
  */
-const ps = (columns: readonly string[], ...which: readonly string[]): [first: string, rest: string][] => {
+const ps = (
+  columns: readonly string[],
+  ...which: readonly string[]
+): [first: string, rest: string][] => {
   const words = [...which, ...columns.flatMap((column) => ['-o', `${column}=`])];
   const env = { PATH: process.env['PATH'] ?? '', LC_ALL: 'C', TZ: 'UTC' };
   try {
-    const lines = execFileSync('ps', words, { encoding: 'utf8', env, stdio: ['ignore', 'pipe', 'ignore'], maxBuffer: 2 ** 26 }).split('\n');
+    const lines = execFileSync('ps', words, {
+      encoding: 'utf8',
+      env,
+      stdio: ['ignore', 'pipe', 'ignore'],
+      maxBuffer: 2 ** 26,
+    }).split('\n');
     return lines.flatMap((line) =>
-      [...line.matchAll(/^\s*(\S+)\s+(.*)$/g)].map(([, first = '', rest = '']): [string, string] => [first, rest]),
+      [...line.matchAll(/^\s*(\S+)\s+(.*)$/g)].map(
+        ([, first = '', rest = '']): [string, string] => [first, rest],
+      ),
     );
   } catch {
     return []; // there is no such process
@@ -86,7 +108,11 @@ const clockTime = (text: string): Millis =>
   text
     .split(/[-:]/)
     .reverse()
-    .reduce((sum, part, place) => sum + Number(part) * ([1_000, 60_000, 3_600_000, 86_400_000][place] ?? 0), 0);
+    .reduce(
+      (sum, part, place) =>
+        sum + Number(part) * ([1_000, 60_000, 3_600_000, 86_400_000][place] ?? 0),
+      0,
+    );
 
 export const fromPs: ProcessTable = {
   startOf(pid) {
@@ -95,7 +121,9 @@ export const fromPs: ProcessTable = {
   },
   stateOf: (pid) => ps(['pid', 'stat'], '-p', String(pid))[0]?.[1].slice(0, 1),
   statesOfGroup: (group) =>
-    ps(['pgid', 'stat'], '-ax').flatMap(([id, state]) => (Number(id) === group && !state.startsWith('Z') ? [state.slice(0, 1)] : [])),
+    ps(['pgid', 'stat'], '-ax').flatMap(([id, state]) =>
+      Number(id) === group && !state.startsWith('Z') ? [state.slice(0, 1)] : [],
+    ),
   isRunnable: (group) => fromPs.statesOfGroup(group).includes('R'),
   cpuOfMembers: (leader) =>
     ps(['pid', 'pgid', 'time'], '-ax').reduce((sum, [pid, rest]) => {
@@ -106,9 +134,12 @@ export const fromPs: ProcessTable = {
     ps(['pid', 'ppid', 'pgid', 'comm'], '-ax').flatMap(([pid, rest]) => {
       const [parent, group, program] = rest.split(/\s+/);
       const isThisQuery = Number(parent) === process.pid && program === 'ps';
-      return isThisQuery ? [] : [{ pid: Number(pid), parent: Number(parent), group: Number(group), startedAt: -1 }];
+      return isThisQuery
+        ? []
+        : [{ pid: Number(pid), parent: Number(parent), group: Number(group), startedAt: -1 }];
     }),
-  commands: () => new Map(ps(['pid', 'command'], '-axww').map(([pid, command]) => [Number(pid), command])),
+  commands: () =>
+    new Map(ps(['pid', 'command'], '-axww').map(([pid, command]) => [Number(pid), command])),
 };
 
 export const processTable = HAS_PROC ? fromProc : fromPs;
@@ -120,7 +151,9 @@ export const kill = (pid: number, signal: NodeJS.Signals = 'SIGKILL'): void => {
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
     // macOS answers EPERM for a group whose processes have all ended, and are not waited for yet.
-    const hasEnded = code === 'ESRCH' || (code === 'EPERM' && pid < 0 && processTable.statesOfGroup(-pid).length === 0);
+    const hasEnded =
+      code === 'ESRCH' ||
+      (code === 'EPERM' && pid < 0 && processTable.statesOfGroup(-pid).length === 0);
     if (!hasEnded) throw cause;
   }
 };

@@ -1,4 +1,7 @@
-/** The CPU time of a program's threads, and how long they waited for a CPU. See proc(5), `schedstat`. */
+/**
+ * The CPU time of a program's threads, and how long they waited for a CPU. See proc(5),
+ * `schedstat`.
+ */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import type { Nanos } from '../../model/time.ts';
 import { stateIn, threadCountIn } from './proc-stat.ts';
@@ -37,13 +40,19 @@ const threadsOf = (pid: number): number[] => {
 /** All child processes, their children, and so on. */
 export const descendantsOf = (pid: number): number[] =>
   threadsOf(pid)
-    .flatMap((thread) => (read(`/proc/${pid}/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number))
+    .flatMap((thread) =>
+      (read(`/proc/${pid}/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number),
+    )
     .flatMap((child) => [child, ...descendantsOf(child)]);
 
 const buffer = Buffer.alloc(512);
 
-/** Each read from its start gives the present values. @throws if the thread has ended */
-const reread = (descriptor: number): string => buffer.toString('latin1', 0, readSync(descriptor, buffer, 0, buffer.length, 0));
+/**
+ * Each read from its start gives the present values.
+ * @throws if the thread has ended
+ */
+const reread = (descriptor: number): string =>
+  buffer.toString('latin1', 0, readSync(descriptor, buffer, 0, buffer.length, 0));
 
 const timeIn = (schedstat: string): ThreadTime => {
   const [ran, waited] = schedstat.split(' ');
@@ -61,14 +70,20 @@ class ProcessMeter implements Disposable {
     this.#pid = pid;
   }
 
-  /** Adds its threads to `times`. @returns its state, which is `Z` if it has ended */
+  /**
+   * Adds its threads to `times`.
+   * @returns its state, which is `Z` if it has ended
+   */
   measure(times: Map<number, ThreadTime>): string {
     try {
       this.#stat ??= openSync(`/proc/${this.#pid}/stat`, 'r');
       const stat = reread(this.#stat);
       for (const thread of this.#threads.keys()) this.#measureThread(thread, times);
-      if (this.#threads.size !== threadCountIn(stat))
-        for (const thread of threadsOf(this.#pid)) if (!this.#threads.has(thread)) this.#measureThread(thread, times);
+      if (this.#threads.size !== threadCountIn(stat)) {
+        for (const thread of threadsOf(this.#pid)) {
+          if (!this.#threads.has(thread)) this.#measureThread(thread, times);
+        }
+      }
       return stateIn(stat);
     } catch {
       return 'Z';
@@ -88,19 +103,30 @@ class ProcessMeter implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const descriptor of [this.#stat, ...this.#threads.values()]) if (descriptor !== undefined) closeSync(descriptor);
+    for (const descriptor of [this.#stat, ...this.#threads.values()]) {
+      if (descriptor !== undefined) closeSync(descriptor);
+    }
   }
 }
 
-/** Measures the same processes again and again. Their files stay open, since listing and opening them takes most of the time. */
+/**
+ * Measures the same processes again and again. Their files stay open, since listing and opening
+ * them takes most of the time.
+ */
 export class ProgramMeter implements Disposable {
   readonly #meters = new Map<number, ProcessMeter>();
 
   measure(pids: readonly number[]): ProgramTime {
-    for (const [pid, meter] of this.#meters) if (!pids.includes(pid) && this.#meters.delete(pid)) meter[Symbol.dispose]();
-    for (const pid of pids) if (!this.#meters.has(pid)) this.#meters.set(pid, new ProcessMeter(pid));
+    for (const [pid, meter] of this.#meters) {
+      if (!pids.includes(pid) && this.#meters.delete(pid)) meter[Symbol.dispose]();
+    }
+    for (const pid of pids) {
+      if (!this.#meters.has(pid)) this.#meters.set(pid, new ProcessMeter(pid));
+    }
     const threads = new Map<number, ThreadTime>();
-    const living = [...this.#meters.values()].map((meter) => meter.measure(threads)).filter((state) => state !== 'Z');
+    const living = [...this.#meters.values()]
+      .map((meter) => meter.measure(threads))
+      .filter((state) => state !== 'Z');
     return { threads, stopped: living.length > 0 && living.every((state) => state === 'T') };
   }
 

@@ -7,13 +7,22 @@ import { promisify } from 'node:util';
 /** Debian has a link beside the jar with the version in its name: `zookeeper-3.8.0.jar`. */
 const versionOfJar = (jar: string): string => {
   const name = basename(jar, '.jar');
-  const versions = readdirSync(dirname(jar)).flatMap((file) => (file.startsWith(`${name}-`) ? [file.slice(name.length + 1, -4)] : []));
+  const versions = readdirSync(dirname(jar)).flatMap((file) =>
+    file.startsWith(`${name}-`) ? [file.slice(name.length + 1, -4)] : [],
+  );
   return versions.find((version) => /^\d/.test(version)) ?? 'unknown';
 };
 
-/** `Redis server v=7.0.15 …`, `toxiproxy-server version 2.12.0`, `etcd Version: 3.4.23`, `postgres (PostgreSQL) 15.18 …`, `PgBouncer 1.18.0`, `Consul v1.14.11`. */
+/**
+ * `Redis server v=7.0.15 …`, `toxiproxy-server version 2.12.0`, `etcd Version: 3.4.23`,
+ * `postgres (PostgreSQL) 15.18 …`, `PgBouncer 1.18.0`, `Consul v1.14.11`.
+ */
 export const versionOf = async (program: string): Promise<string> => {
   if (program.endsWith('.jar')) return versionOfJar(program);
   const { stdout } = await promisify(execFile)(program, ['--version']);
-  return /(?:v=|version:? |\(PostgreSQL\) |PgBouncer |^\w+ v(?=\d))([\w.-]+)/i.exec(stdout.split('\n')[0] ?? '')?.[1] ?? 'unknown';
+  return (
+    /(?:v=|version:? |\(PostgreSQL\) |PgBouncer |^\w+ v(?=\d))([\w.-]+)/i.exec(
+      stdout.split('\n')[0] ?? '',
+    )?.[1] ?? 'unknown'
+  );
 };

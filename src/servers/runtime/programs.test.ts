@@ -16,11 +16,18 @@ afterEach(() => {
 });
 
 it('takes all programs of PostgreSQL from where the one on the PATH is, whatever wrappers come first', () => {
-  const [wrappers, links, server] = ['wrappers', 'links', 'server'].map((name) => join(folder, name)) as [string, string, string];
+  const [wrappers, links, server] = ['wrappers', 'links', 'server'].map((name) =>
+    join(folder, name),
+  ) as [string, string, string];
   for (const path of [wrappers, links, server]) mkdirSync(path);
-  for (const name of ['postgres', 'pg_basebackup']) writeFileSync(join(server, name), '', { mode: 0o755 });
+  for (const name of ['postgres', 'pg_basebackup']) {
+    writeFileSync(join(server, name), '', { mode: 0o755 });
+  }
   writeFileSync(join(wrappers, 'pg_basebackup'), '', { mode: 0o755 });
   symlinkSync(join(server, 'postgres'), join(links, 'postgres'));
   vi.stubEnv('PATH', `${wrappers}:${links}`);
-  expect([findProgram('postgres'), findProgram('pg_basebackup')]).toEqual([join(server, 'postgres'), join(server, 'pg_basebackup')]);
+  expect([findProgram('postgres'), findProgram('pg_basebackup')]).toEqual([
+    join(server, 'postgres'),
+    join(server, 'pg_basebackup'),
+  ]);
 });

@@ -8,7 +8,10 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { installHint, SETUP } from './install-hint.ts';
 import { versionOf } from './program-version.ts';
 
-/** The cache: `bin` has downloaded programs, `data` databases to copy, `own-locks` locks that tests have built. */
+/**
+ * The cache: `bin` has downloaded programs, `data` databases to copy, `own-locks` locks that tests
+ * have built.
+ */
 export const cacheFolder = (part: 'bin' | 'data' | 'own-locks'): string =>
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'redlock-chaos', part);
 
@@ -20,7 +23,10 @@ const pathFolders = (): string[] => (process.env['PATH'] ?? '').split(delimiter)
 /** Debian installs PostgreSQL here, in a folder for each version. */
 const DEBIAN = '/usr/lib/postgresql';
 
-/** The PostgreSQL of the PATH, else Debian's newest. Its programs must be of one version, and those on Debian's PATH are wrappers that choose one. */
+/**
+ * The PostgreSQL of the PATH, else Debian's newest. Its programs must be of one version, and those
+ * on Debian's PATH are wrappers that choose one.
+ */
 const postgresqlFolder = (): string[] => {
   const onPath = pathFolders()
     .map((folder) => join(folder, 'postgres'))
@@ -34,11 +40,17 @@ const postgresqlFolder = (): string[] => {
 const JARS = '/usr/share/java';
 
 /** The PATH for us and for the servers that we start. */
-export const programFolders = (): string[] => [...postgresqlFolder(), ...pathFolders(), cacheFolder('bin')];
+export const programFolders = (): string[] => [
+  ...postgresqlFolder(),
+  ...pathFolders(),
+  cacheFolder('bin'),
+];
 
 /** The path of a program or a jar; undefined if it is not installed. */
 export const lookForProgram = (name: string): string | undefined => {
-  const [folders, access] = name.endsWith('.jar') ? [[JARS], constants.R_OK] : [programFolders(), constants.X_OK];
+  const [folders, access] = name.endsWith('.jar')
+    ? [[JARS], constants.R_OK]
+    : [programFolders(), constants.X_OK];
   return folders
     .map((folder) => join(folder, name))
     .filter(existsSync)
@@ -52,14 +64,23 @@ export const lookForProgram = (name: string): string | undefined => {
     });
 };
 
-/** The same. @throws InfrastructureError that says how to install it */
+/**
+ * The same.
+ * @throws InfrastructureError that says how to install it
+ */
 export const findProgram = (name: string): string => {
   const path = lookForProgram(name);
   if (path !== undefined) return path;
   const install = installHint(name);
-  throw new InfrastructureError(`${name} is not ${name.endsWith('.jar') ? `in ${JARS}` : 'on the PATH'}, and this run needs it`, {
-    hint: install === SETUP ? `Run: ${SETUP}` : `To install it: ${install}. For all that is missing: ${SETUP}`,
-  });
+  throw new InfrastructureError(
+    `${name} is not ${name.endsWith('.jar') ? `in ${JARS}` : 'on the PATH'}, and this run needs it`,
+    {
+      hint:
+        install === SETUP
+          ? `Run: ${SETUP}`
+          : `To install it: ${install}. For all that is missing: ${SETUP}`,
+    },
+  );
 };
 
 /** The program of a server. */
@@ -75,7 +96,10 @@ export interface Program {
 /** By path. Each run asks for them, and each answer starts a process. */
 const versions = new Map<string, string>();
 
-/** Finds a program of this machine. @throws InfrastructureError if it is not installed */
+/**
+ * Finds a program of this machine.
+ * @throws InfrastructureError if it is not installed
+ */
 export const ownProgram = async (name: string): Promise<Program> => {
   const where = findProgram(name);
   const version = versions.get(where) ?? (await versionOf(where));
@@ -94,20 +118,26 @@ let hasUserNamespaces = false;
  */
 export const checkLocalMode = async (): Promise<void> => {
   if (process.platform !== 'linux') {
-    throw new UsageError(`local mode needs Linux (mount namespaces and 127.0.0.0/8), and this is ${process.platform}`, {
-      hint: 'Start Docker and use --infra docker.',
-    });
+    throw new UsageError(
+      `local mode needs Linux (mount namespaces and 127.0.0.0/8), and this is ${process.platform}`,
+      {
+        hint: 'Start Docker and use --infra docker.',
+      },
+    );
   }
   for (const name of LOCAL_MODE) findProgram(name);
   try {
     if (!hasUserNamespaces) await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
     hasUserNamespaces = true;
   } catch (cause) {
-    throw new InfrastructureError('local mode needs user namespaces, and `unshare -rm true` fails here', {
-      hint: CONTAINER_MARKS.some((file) => existsSync(file))
-        ? 'Start this container with --cap-add SYS_ADMIN --security-opt apparmor=unconfined.'
-        : 'Run as root, set kernel.apparmor_restrict_unprivileged_userns=0, or use --infra docker.',
-      cause,
-    });
+    throw new InfrastructureError(
+      'local mode needs user namespaces, and `unshare -rm true` fails here',
+      {
+        hint: CONTAINER_MARKS.some((file) => existsSync(file))
+          ? 'Start this container with --cap-add SYS_ADMIN --security-opt apparmor=unconfined.'
+          : 'Run as root, set kernel.apparmor_restrict_unprivileged_userns=0, or use --infra docker.',
+        cause,
+      },
+    );
   }
 };

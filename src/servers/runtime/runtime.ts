@@ -28,7 +28,10 @@ export interface Runtime extends AsyncDisposable {
   /** The name of the run, which is its compose project. */
   readonly project: string;
 
-  /** Prepares what these nodes need. @throws UsageError or InfrastructureError, before anything has started */
+  /**
+   * Prepares what these nodes need.
+   * @throws UsageError or InfrastructureError, before anything has started
+   */
   prepare(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void>;
   /** The program of that name that this node will run. */
   program(name: string, node: NodePlan, signal: AbortSignal): Promise<Program>;
@@ -36,12 +39,18 @@ export interface Runtime extends AsyncDisposable {
   startNamespaces(namespaces: readonly NamespacePlan[], signal: AbortSignal): Promise<void>;
   /** Starts servers, in parallel. Resolves when the processes run; they may not be ready yet. */
   startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void>;
-  /** The address by which this machine reaches a port of a network namespace. It does not change when servers restart. */
+  /**
+   * The address by which this machine reaches a port of a network namespace. It does not change
+   * when servers restart.
+   */
   address(namespace: string, port: number): Address;
   /** The address on which the namespace's Toxiproxy must listen. */
   listenAddress(namespace: string): string;
 
-  /** Resolves when the process has ended. SIGTERM: a clean shutdown, by the service's own stop signal if it has one. */
+  /**
+   * Resolves when the process has ended. SIGTERM: a clean shutdown, by the service's own stop
+   * signal if it has one.
+   */
   kill(node: string, signal?: 'SIGKILL' | 'SIGTERM'): Promise<void>;
   /** Starts a killed server again, with the same address and files. */
   start(node: string): Promise<void>;
@@ -54,7 +63,9 @@ export interface Runtime extends AsyncDisposable {
   throttled(node: string): Promise<number>;
   /** Only for a node that was planned with process controls. */
   setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void>;
-  /** Reads a file in the node's working folder, also while it is dead; undefined if there is none. */
+  /**
+   * Reads a file in the node's working folder, also while it is dead; undefined if there is none.
+   */
   readFile(node: string, path: string): Promise<Buffer | undefined>;
   /** Whether the node's working folder has that file or folder. */
   has(node: string, path: string): Promise<boolean>;
@@ -77,6 +88,9 @@ export interface Runtime extends AsyncDisposable {
   /** How the user can inspect the cluster by hand: `docker compose -p … ps`, or the folder. */
   readonly hint: string;
 
-  /** Removes everything of this run. Safe to call at any moment, even during a start. Throws an InfrastructureError with the names of what is left. */
+  /**
+   * Removes everything of this run. Safe to call at any moment, even during a start. Throws an
+   * InfrastructureError with the names of what is left.
+   */
   [Symbol.asyncDispose](): Promise<void>;
 }

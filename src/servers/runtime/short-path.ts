@@ -1,12 +1,14 @@
 /**
- * Gives a folder a short second path: a link in /tmp. The path of a Unix socket may have only 107 bytes, on macOS 103, and our temporary folders
- * use most of them. The link's name follows from the folder's path, so the clean-up of a dead run finds the link too.
+ * Gives a folder a short second path: a link in /tmp. The path of a Unix socket may have only 107
+ * bytes, on macOS 103, and our temporary folders use most of them. The link's name follows from the
+ * folder's path, so the clean-up of a dead run finds the link too.
  */
 import { createHash } from 'node:crypto';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-const linkTo = (folder: string): string => `/tmp/rlc-${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
+const linkTo = (folder: string): string =>
+  `/tmp/rlc-${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
 
 /** @returns the folder's own path if /tmp is read-only, or the name is taken */
 export const makeShortPath = (folder: string): string => {

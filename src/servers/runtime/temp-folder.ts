@@ -11,7 +11,10 @@ export interface TempFolder extends OwnerMark {
 
 const KEPT = 'kept-';
 
-/** The name has all information. A file inside could be missing, if the process is killed in between. */
+/**
+ * The name has all information. A file inside could be missing, if the process is killed in
+ * between.
+ */
 export const makeTempFolder = (project: string, { kept = false } = {}): string =>
   mkdtempSync(join(tmpdir(), `${markFor(project)}.${kept ? KEPT : ''}`));
 

@@ -1,4 +1,7 @@
-/** One asker of a contender, with its own lines and gates. The first has the contender's name, and the second is called `c1/2`. */
+/**
+ * One asker of a contender, with its own lines and gates. The first has the contender's name, and
+ * the second is called `c1/2`.
+ */
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Cancellable } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -23,7 +26,12 @@ export class Asker implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #key: string;
 
-  constructor(name: string, { history, incarnation, waiting, key }: Assignment, clock: Clock, { reportLines, suspension }: AskersRun) {
+  constructor(
+    name: string,
+    { history, incarnation, waiting, key }: Assignment,
+    clock: Clock,
+    { reportLines, suspension }: AskersRun,
+  ) {
     this.name = name;
     this.#key = key;
     this.#writer = new HistoryWriter({ file: history, writer: name, incarnation, clock });
@@ -34,7 +42,11 @@ export class Asker implements Disposable {
 
   /** @returns whether there was something to cancel */
   cancel(operation: Cancellable | undefined): boolean {
-    return this.lock?.cancel?.(operation, (f) => this.recorder.record({ type: 'cancel', f, key: this.#key })) ?? false;
+    return (
+      this.lock?.cancel?.(operation, (f) =>
+        this.recorder.record({ type: 'cancel', f, key: this.#key }),
+      ) ?? false
+    );
   }
 
   [Symbol.dispose](): void {

@@ -9,7 +9,9 @@ const workload: Workload = {
   think: [3, 4],
   retry: [5, 6],
   extend: { every: 100, onRefusal: 'stay' },
-  roles: { c1: { hold: [0, 0], attempts: 1, connects: 'late', extend: { every: 7, onRefusal: 'leave' } } },
+  roles: {
+    c1: { hold: [0, 0], attempts: 1, connects: 'late', extend: { every: 7, onRefusal: 'leave' } },
+  },
 };
 
 it('a role changes only the settings that it names, and only for its contender', () => {

@@ -22,7 +22,10 @@ export interface Behaviour {
   readonly timer: Millis | undefined;
 }
 
-export const behaviourOf = ({ hold, think, retry, extend, roles, contract = MUTEX }: Workload, name: string): Behaviour => {
+export const behaviourOf = (
+  { hold, think, retry, extend, roles, contract = MUTEX }: Workload,
+  name: string,
+): Behaviour => {
   const role = roles?.[name];
   return {
     hold: role?.hold ?? hold,

@@ -3,7 +3,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { controlsFileVariable, createControls, setProcessControl } from '../../servers/runtime/preload.ts';
+import {
+  controlsFileVariable,
+  createControls,
+  setProcessControl,
+} from '../../servers/runtime/preload.ts';
 
 const PROGRAM = `
 const today = new Date();
@@ -18,9 +22,20 @@ it('steps every way to ask for the time, and nothing else', () => {
     const file = join(folder, 'controls');
     createControls(file);
     setProcessControl(file, 'clock', -3_600_000);
-    const words = ['--import', 'tsx', '--import', new URL('clock-steps.ts', import.meta.url).href, '--eval', PROGRAM];
+    const words = [
+      '--import',
+      'tsx',
+      '--import',
+      new URL('clock-steps.ts', import.meta.url).href,
+      '--eval',
+      PROGRAM,
+    ];
     const { clocks, others } = JSON.parse(
-      String(execFileSync(process.execPath, words, { env: { ...process.env, ...controlsFileVariable(file) } })),
+      String(
+        execFileSync(process.execPath, words, {
+          env: { ...process.env, ...controlsFileVariable(file) },
+        }),
+      ),
     ) as { clocks: number[]; others: unknown[] };
     const behind = clocks.map((time) => Math.round((Date.now() - time) / 60_000));
     expect(behind).toEqual([60, 60, 60]);

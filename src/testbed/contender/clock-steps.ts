@@ -1,4 +1,7 @@
-/** Steps the wall clock of a contender when a fault says so. Node loads it before everything else, so that all libraries find this `Date`. */
+/**
+ * Steps the wall clock of a contender when a fault says so. Node loads it before everything else,
+ * so that all libraries find this `Date`.
+ */
 import { openSync, readSync } from 'node:fs';
 import { leadIn } from './clock-lead.ts';
 
@@ -13,6 +16,7 @@ const now = (): number => {
 
 Date.now = now;
 globalThis.Date = new Proxy(Date, {
-  construct: (date, values, target) => Reflect.construct(date, values.length === 0 ? [now()] : values, target),
+  construct: (date, values, target) =>
+    Reflect.construct(date, values.length === 0 ? [now()] : values, target),
   apply: () => new Date().toString(),
 });

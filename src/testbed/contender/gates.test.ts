@@ -3,8 +3,11 @@ import { Gates } from './gates.ts';
 
 const stage = () => {
   const events: string[] = [];
-  const gates = new Gates(({ gate, state, early }) => events.push(`${gate} ${state}${early ? ' early' : ''}`));
-  const pass = (gate: 'acquire' | 'exit', leaves?: AbortSignal) => gates.pass(gate, leaves).then(() => events.push(`beyond ${gate}`));
+  const gates = new Gates(({ gate, state, early }) =>
+    events.push(`${gate} ${state}${early ? ' early' : ''}`),
+  );
+  const pass = (gate: 'acquire' | 'exit', leaves?: AbortSignal) =>
+    gates.pass(gate, leaves).then(() => events.push(`beyond ${gate}`));
   return { gates, events, pass };
 };
 

@@ -3,7 +3,10 @@ import type { GateLine, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
 export class Gates {
-  readonly #closed = new Map<GateName, { readonly atMost: Millis | undefined; open: () => void; readonly opened: Promise<void> }>();
+  readonly #closed = new Map<
+    GateName,
+    { readonly atMost: Millis | undefined; open: () => void; readonly opened: Promise<void> }
+  >();
   readonly #record: (line: GateLine) => void;
   readonly #running: () => Promise<void>;
 
@@ -31,7 +34,10 @@ export class Gates {
     for (const gate of [...this.#closed.keys()]) this.open(gate);
   }
 
-  /** Resolves at once if the gate is open. Else waits until it opens, its time limit is over, or `signal` aborts. */
+  /**
+   * Resolves at once if the gate is open. Else waits until it opens, its time limit is over, or
+   * `signal` aborts.
+   */
   async pass(gate: GateName, signal?: AbortSignal): Promise<void> {
     const closed = this.#closed.get(gate);
     if (!closed) return;

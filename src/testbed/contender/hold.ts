@@ -1,6 +1,7 @@
 /**
- * Records one hold, from `enter` to `exit`, and knows how it ends. The holder of a built-in lock is the contender, which leaves when its time is up.
- * A lock may also report that it is lost, and a program may leave by itself.
+ * Records one hold, from `enter` to `exit`, and knows how it ends. The holder of a built-in lock is
+ * the contender, which leaves when its time is up. A lock may also report that it is lost, and a
+ * program may leave by itself.
  */
 import type { HolderStatus } from '../../model/lock.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -13,24 +14,37 @@ export class ActiveHold {
   #isOpen = true;
 
   /** Writes `enter`. `op`: that of the acquire. */
-  constructor(recorder: Recorder, op: number, key: string, holder: HolderStatus | undefined, shared?: true) {
+  constructor(
+    recorder: Recorder,
+    op: number,
+    key: string,
+    holder: HolderStatus | undefined,
+    shared?: true,
+  ) {
     this.#recorder = recorder;
     this.#line = { op, key };
     this.#holder = holder;
-    recorder.record({ type: 'enter', op, key, ...(holder?.program && { program: true }), ...(shared && { shared }) });
+    recorder.record({
+      type: 'enter',
+      op,
+      key,
+      ...(holder?.program && { program: true }),
+      ...(shared && { shared }),
+    });
     holder?.onLateReport?.((said) => recorder.record({ type: 'late-report', key, said }));
-    if (holder?.program)
+    if (holder?.program) {
       recorder.recordIfInside = async () => {
         if (!(await this.#hasLeft()) && this.#isOpen) recorder.record({ type: 'inside', op, key });
       };
+    }
   }
 
   /** Aborts `stay` as soon as the holder leaves or reports a lost lock. */
   endEarly(stay: AbortController): Disposable {
     const signal = this.#holder?.leaveSignal;
     const end = (): void => {
-      // A program that reports a lost lock waits for our answer, so it is still in the critical section. If this process was just stopped, the
-      // report may be old.
+      // A program that reports a lost lock waits for our answer, so it is still in the critical
+      // section. If this process was just stopped, the report may be old.
       if (!this.#recorder.standsStill) void this.#recorder.recordIfInside?.();
       stay.abort();
     };
@@ -51,7 +65,10 @@ export class ActiveHold {
     return !(await this.#hasLeft()) && !this.#holder?.leaveSignal.aborted;
   }
 
-  /** Writes `exit`. `leaseEnd`: of a holder that has outlasted its lease. @returns whether a program has left by itself */
+  /**
+   * Writes `exit`. `leaseEnd`: of a holder that has outlasted its lease.
+   * @returns whether a program has left by itself
+   */
   async exit(leaseEnd: Nanos = Number.POSITIVE_INFINITY): Promise<boolean> {
     const lost = this.#holder?.leaveSignal.aborted === true;
     const left = await this.#hasLeft();

@@ -1,4 +1,7 @@
-/** After its last event a contender writes nothing more, so that the number of events it reports is right. */
+/**
+ * After its last event a contender writes nothing more, so that the number of events it reports is
+ * right.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,7 +3,15 @@
 import { pause } from '../../model/deadline.ts';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import type { EventOf, OperationKind } from '../../model/event.ts';
-import type { Granted, HolderStatus, Lock, Refused, ReleaseOrExtension, Stored, Unanswered } from '../../model/lock.ts';
+import type {
+  Granted,
+  HolderStatus,
+  Lock,
+  Refused,
+  ReleaseOrExtension,
+  Stored,
+  Unanswered,
+} from '../../model/lock.ts';
 import { draw } from '../../model/random.ts';
 import { type Clock, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { Ledger, LedgerAnswer } from '../../servers/ledger.ts';
@@ -14,7 +22,9 @@ import { ObservedLease } from './observed-lease.ts';
 import { untilTick } from './period-timer.ts';
 import type { Recorder } from './recorder.ts';
 
-/** A read that takes longer was held up, by a pause for example. It says nothing about the write. */
+/**
+ * A read that takes longer was held up, by a pause for example. It says nothing about the write.
+ */
 const LONGEST_WRITE: Millis = 50;
 
 export interface LoopOptions {
@@ -31,7 +41,10 @@ export interface LoopOptions {
   readonly fenced: boolean;
   readonly random: () => number;
   readonly gates: Gates;
-  /** Resolves when the recovery begins: after the faults are healed, or before that in a story with `unhealed`. From then on attempts are not limited. */
+  /**
+   * Resolves when the recovery begins: after the faults are healed, or before that in a story with
+   * `unhealed`. From then on attempts are not limited.
+   */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
   /** Resolves when no fault stops the contender. Every wait ends with it. */
@@ -95,10 +108,15 @@ export class Loop {
   async #awaitTimer(attempt: number): Promise<void> {
     const { behaviour, clock, stop } = this.#options;
     const { contract, timer } = behaviour;
-    if (contract.oncePer && timer !== undefined) await this.#pause(untilTick(contract.oncePer, timer, clock.wall(), attempt === 1), stop);
+    if (contract.oncePer && timer !== undefined) {
+      await this.#pause(untilTick(contract.oncePer, timer, clock.wall(), attempt === 1), stop);
+    }
   }
 
-  /** Tries to take the lock, and works in the critical section. @returns whether the lock was granted */
+  /**
+   * Tries to take the lock, and works in the critical section.
+   * @returns whether the lock was granted
+   */
   async #attempt(): Promise<boolean> {
     const grant = await this.#acquire();
     if (!grant) return false;
@@ -107,7 +125,10 @@ export class Loop {
     return true;
   }
 
-  /** For optimistic locks, which have no critical section: reads, and tries to store a change. @returns whether it was stored */
+  /**
+   * For optimistic locks, which have no critical section: reads, and tries to store a change.
+   * @returns whether it was stored
+   */
   async #attemptChange(): Promise<boolean> {
     const { behaviour, key, lock, random, stop } = this.#options;
     const op = this.#invoke('acquire');
@@ -142,10 +163,36 @@ export class Loop {
       const op = this.#invoke('acquire', behaviour.shared ? { shared: true } : {});
       const outcome = await lock.acquire(key, stop).catch(threw).finally(running);
       if (outcome.outcome === 'granted') {
-        const { token, fencing, holder, shared, latestEnd, unknownLease, enteredAt = clock.now() } = outcome;
-        if (unknownLease === undefined) this.#granted(op, outcome);
-        else this.#options.recorder.record({ type: 'info', op, f: 'acquire', key, ...unknownLease, answers: outcome.answers });
-        return { op, token, fencing: this.#options.fenced ? fencing : undefined, holder, shared, latestEnd, since: enteredAt };
+        const {
+          token,
+          fencing,
+          holder,
+          shared,
+          latestEnd,
+          unknownLease,
+          enteredAt = clock.now(),
+        } = outcome;
+        if (unknownLease === undefined) {
+          this.#granted(op, outcome);
+        } else {
+          this.#options.recorder.record({
+            type: 'info',
+            op,
+            f: 'acquire',
+            key,
+            ...unknownLease,
+            answers: outcome.answers,
+          });
+        }
+        return {
+          op,
+          token,
+          fencing: this.#options.fenced ? fencing : undefined,
+          holder,
+          shared,
+          latestEnd,
+          since: enteredAt,
+        };
       }
       this.#record(op, 'acquire', outcome);
       // A lock that keeps waiting may be granted at any moment, even when the run ends.
@@ -154,7 +201,8 @@ export class Loop {
   }
 
   /**
-   * Writes `enter` after the acquire's `ok`, and `exit` after the resource has answered and before the release is sent.
+   * Writes `enter` after the acquire's `ok`, and `exit` after the resource has answered and before
+   * the release is sent.
    * @returns whether a program has left the critical section by itself
    */
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
@@ -168,7 +216,10 @@ export class Loop {
     const stay = new AbortController();
     const earlyEnd = hold.endEarly(stay);
     const lease = this.#observedLease(grant);
-    const extending = Promise.all([this.#keepExtending(grant.token, stay), lease?.follow(ttl, stay.signal)]);
+    const extending = Promise.all([
+      this.#keepExtending(grant.token, stay),
+      lease?.follow(ttl, stay.signal),
+    ]);
     // The hold includes the time for the read, and as much for the write.
     const writeTime = Math.min(millis(readEnded - readStarted), LONGEST_WRITE);
     await this.#stay(grant, millis(readEnded - grant.since) + writeTime, stay);
@@ -185,7 +236,10 @@ export class Loop {
     return hasLeft;
   }
 
-  /** Waits for the rest of the hold time, and then at the exit gate, unless `stay` aborts first. Aborts it at the end. */
+  /**
+   * Waits for the rest of the hold time, and then at the exit gate, unless `stay` aborts first.
+   * Aborts it at the end.
+   */
   async #stay({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
     const { gates, behaviour, random } = this.#options;
     const holdTime = draw(random, this.#isRecovering ? behaviour.recoveryHold : behaviour.hold);
@@ -195,8 +249,8 @@ export class Loop {
   }
 
   /**
-   * A writer stores its update. All others read again, which also proves that they are still inside. A reader must find the same value, and the jobs
-   * of two periods share no data.
+   * A writer stores its update. All others read again, which also proves that they are still
+   * inside. A reader must find the same value, and the jobs of two periods share no data.
    */
   async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
     const { behaviour, ledger, resource, who } = this.#options;
@@ -210,10 +264,18 @@ export class Loop {
     const op = this.#invoke('read');
     const answer = lock.resource
       ? await lock.resource.read(key, token).catch(threw)
-      : answerOf(fencing, await (behaviour.contract.permits ? ledger.join(resource, who) : ledger.read(resource, fencing)));
+      : answerOf(
+          fencing,
+          await (behaviour.contract.permits
+            ? ledger.join(resource, who)
+            : ledger.read(resource, fencing)),
+        );
     await this.#options.running();
-    if (answer.outcome === 'done') recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
-    else this.#notStored(op, 'read', answer);
+    if (answer.outcome === 'done') {
+      recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
+    } else {
+      this.#notStored(op, 'read', answer);
+    }
     return answer;
   }
 
@@ -225,9 +287,13 @@ export class Loop {
       ? await lock.resource.write(key, token, value).catch(threw)
       : answerOf(fencing, await ledger.write(resource, value, fencing));
     await this.#options.running();
-    if (answer.outcome !== 'done') this.#notStored(op, 'write', answer);
-    else if (lock.resource && !lock.resource.compares) this.#uncommitted = { op, replaced: answer.value };
-    else this.#stored(op, answer.value);
+    if (answer.outcome !== 'done') {
+      this.#notStored(op, 'write', answer);
+    } else if (lock.resource && !lock.resource.compares) {
+      this.#uncommitted = { op, replaced: answer.value };
+    } else {
+      this.#stored(op, answer.value);
+    }
     return answer;
   }
 
@@ -249,12 +315,17 @@ export class Loop {
     else this.#notStored(op, 'write', released);
   }
 
-  /** Extends the lease until `done` aborts. Aborts it if an extension is refused and the holder must leave then. */
+  /**
+   * Extends the lease until `done` aborts. Aborts it if an extension is refused and the holder must
+   * leave then.
+   */
   async #keepExtending(token: string, done: AbortController): Promise<void> {
     const { behaviour, lock } = this.#options;
     const { extend } = behaviour;
     if (!extend) return;
-    if (!lock.extend) throw new UsageError('this lock cannot extend a lease, and the scenario asks for it');
+    if (!lock.extend) {
+      throw new UsageError('this lock cannot extend a lease, and the scenario asks for it');
+    }
     for (;;) {
       await pause(extend.every, done.signal).catch(() => {});
       if (done.signal.aborted) return;
@@ -269,8 +340,17 @@ export class Loop {
     const outcome = await extend(key, token).catch(threw);
     if (outcome.outcome === 'done') {
       const { until, answers } = outcome;
-      recorder.record({ type: 'ok', op, f: 'extend', key, ...(until !== undefined && { until }), answers });
-    } else this.#record(op, 'extend', outcome);
+      recorder.record({
+        type: 'ok',
+        op,
+        f: 'extend',
+        key,
+        ...(until !== undefined && { until }),
+        answers,
+      });
+    } else {
+      this.#record(op, 'extend', outcome);
+    }
     return outcome.outcome === 'done';
   }
 
@@ -280,7 +360,10 @@ export class Loop {
     recorder.record({ type: 'ok', op, f: 'extend', key, answers: [] });
   }
 
-  /** Undefined for a lock that reports its renewals, and for one whose lease was not seen on the servers. */
+  /**
+   * Undefined for a lock that reports its renewals, and for one whose lease was not seen on the
+   * servers.
+   */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
     const { lock, recorder, running, key, clock } = this.#options;
     const currentLease = lock.currentLease?.bind(lock, token);
@@ -289,7 +372,12 @@ export class Loop {
       const op = this.#invoke('extend', { token, seen: true });
       recorder.record({ type: 'ok', op, f: 'extend', key, until, answers: [] });
     };
-    return new ObservedLease({ grantedUntil: latestEnd, read: () => running().then(currentLease).finally(running), renewed, clock });
+    return new ObservedLease({
+      grantedUntil: latestEnd,
+      read: () => running().then(currentLease).finally(running),
+      renewed,
+      clock,
+    });
   }
 
   async #release(token: string): Promise<void> {
@@ -297,13 +385,28 @@ export class Loop {
     const op = this.#invoke('release', { token });
     const outcome = await lock.release(key, token).catch(threw).finally(this.#options.running);
     this.#recordCommit(outcome);
-    if (outcome.outcome === 'done') recorder.record({ type: 'ok', op, f: 'release', key, answers: outcome.answers });
-    else this.#record(op, 'release', outcome);
+    if (outcome.outcome === 'done') {
+      recorder.record({ type: 'ok', op, f: 'release', key, answers: outcome.answers });
+    } else {
+      this.#record(op, 'release', outcome);
+    }
   }
 
-  #invoke(f: OperationKind, more: Pick<EventOf<'invoke'>, 'token' | 'shared' | 'seen' | 'reported' | 'value' | 'basis'> = {}): number {
+  #invoke(
+    f: OperationKind,
+    more: Pick<
+      EventOf<'invoke'>,
+      'token' | 'shared' | 'seen' | 'reported' | 'value' | 'basis'
+    > = {},
+  ): number {
     this.#op += 1;
-    this.#options.recorder.record({ type: 'invoke', op: this.#op, f, key: this.#options.key, ...more });
+    this.#options.recorder.record({
+      type: 'invoke',
+      op: this.#op,
+      f,
+      key: this.#options.key,
+      ...more,
+    });
     return this.#op;
   }
 
@@ -324,15 +427,33 @@ export class Loop {
   #record(op: number, f: OperationKind, result: Refused | Unanswered): void {
     const { reason, answers } = result;
     const fields = { op, f, key: this.#options.key, reason, answers };
-    if (result.outcome === 'unknown')
-      this.#options.recorder.record({ type: 'info', ...fields, ...(result.cancelled && { cancelled: true }) });
-    else this.#options.recorder.record({ type: 'fail', ...fields, ...(result.waits && { waits: true }) });
+    if (result.outcome === 'unknown') {
+      this.#options.recorder.record({
+        type: 'info',
+        ...fields,
+        ...(result.cancelled && { cancelled: true }),
+      });
+    } else {
+      this.#options.recorder.record({
+        type: 'fail',
+        ...fields,
+        ...(result.waits && { waits: true }),
+      });
+    }
   }
 }
 
 const answerOf = (token: string | undefined, answer: LedgerAnswer): ResourceAnswer =>
   'value' in answer
     ? { outcome: 'done', value: answer.value }
-    : { outcome: 'refused', reason: `the resource has seen token ${answer.fencedOffBy}, and this is ${token}`, answers: [] };
+    : {
+        outcome: 'refused',
+        reason: `the resource has seen token ${answer.fencedOffBy}, and this is ${token}`,
+        answers: [],
+      };
 
-const threw = (error: unknown): Unanswered => ({ outcome: 'unknown', reason: `the lock threw: ${messageOf(error)}`, answers: [] });
+const threw = (error: unknown): Unanswered => ({
+  outcome: 'unknown',
+  reason: `the lock threw: ${messageOf(error)}`,
+  answers: [],
+});

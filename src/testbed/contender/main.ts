@@ -1,6 +1,7 @@
 /**
- * The process of a contender whose lock runs inside it: a built-in lock, or a module. The conductor starts it. It ends on request, or when the
- * conductor is gone. If nothing is left of a run in it, it stays for another one.
+ * The process of a contender whose lock runs inside it: a built-in lock, or a module. The conductor
+ * starts it. It ends on request, or when the conductor is gone. If nothing is left of a run in it,
+ * it stays for another one.
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
@@ -23,7 +24,11 @@ const describe = async (file: string): Promise<void> => {
     const { on } = await (await import('../drivers/module-driver.ts')).loadModule(file);
     await tell({ type: 'described', ...(on && { on }) });
   } catch (error) {
-    await tell({ type: 'failed', message: error instanceof RedlockChaosError ? error.sentence : messageOf(error), count: 0 });
+    await tell({
+      type: 'failed',
+      message: error instanceof RedlockChaosError ? error.sentence : messageOf(error),
+      count: 0,
+    });
   }
   process.exit();
 };
@@ -39,10 +44,16 @@ const fail = (error: unknown): void => {
   void reportFailure(error, run).then(() => process.exit());
 };
 
-/** An uncaught error of a module's library would end the user's process too. Only a module has `traits`. */
+/**
+ * An uncaught error of a module's library would end the user's process too. Only a module has
+ * `traits`.
+ */
 const thrown = (error: unknown): void => {
-  if (run.traits) void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false), run).then(killGroup);
-  else fail(error);
+  if (run.traits) {
+    void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false), run).then(killGroup);
+  } else {
+    fail(error);
+  }
 };
 
 /** Runs one incarnation. Then this process waits for another assignment, or ends. */
@@ -69,7 +80,8 @@ process.on('message', (message: ToContender) => {
         error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
       );
     case 'log':
-      // The first message of another run. A `stop` for the last one may still have come after `idle`.
+      // The first message of another run. A `stop` for the last one may still have come after
+      // `idle`.
       run = newRun();
       return writeOutputTo(message.file);
     case 'load':

@@ -36,14 +36,19 @@ export class ObservedLease {
     }
   }
 
-  /** Asks the servers. @returns the latest possible end of the lease, which may be over; undefined if they do not tell */
+  /**
+   * Asks the servers.
+   * @returns the latest possible end of the lease, which may be over; undefined if they do not tell
+   */
   async latestEnd(): Promise<Nanos | undefined> {
     const { read, renewed, clock } = this.#options;
     const lease = await read();
     if (!lease) return undefined;
-    // etcd deletes a key up to a second after its lease has ended. Until then it reports no time left, which is no renewal.
-    if (lease.until <= Math.max(this.#latestEnd, clock.now()) + ROUNDING) this.#latestEnd = Math.min(this.#latestEnd, lease.latestEnd);
-    else {
+    // etcd deletes a key up to a second after its lease has ended. Until then it reports no time
+    // left, which is no renewal.
+    if (lease.until <= Math.max(this.#latestEnd, clock.now()) + ROUNDING) {
+      this.#latestEnd = Math.min(this.#latestEnd, lease.latestEnd);
+    } else {
       this.#latestEnd = lease.latestEnd;
       renewed(lease.until);
     }

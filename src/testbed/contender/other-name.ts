@@ -2,12 +2,19 @@
 
 import type { Assignment } from './protocol.ts';
 
-/** It is a prefix of the usual name, so a lock that matches names loosely takes one for the other. */
+/**
+ * It is a prefix of the usual name, so a lock that matches names loosely takes one for the other.
+ */
 const otherNameOf = (name: string): string => (name.length > 1 ? name.slice(0, -1) : `${name}2`);
 
 export const withOwnName = (assignment: Assignment): Assignment => {
   const { name, workload, resource, key, customLock } = assignment;
   if (!workload.roles?.[name]?.otherName) return assignment;
   const lockName = otherNameOf(customLock?.lockName ?? key);
-  return { ...assignment, resource: otherNameOf(resource), key: lockName, ...(customLock && { customLock: { ...customLock, lockName } }) };
+  return {
+    ...assignment,
+    resource: otherNameOf(resource),
+    key: lockName,
+    ...(customLock && { customLock: { ...customLock, lockName } }),
+  };
 };

@@ -3,8 +3,13 @@ import { every } from '../../model/ticks.ts';
 import { clockFrom, nanos } from '../../model/time.ts';
 import { ProgramStops } from './program-stops.ts';
 
-/** Looks every 100 ms: what one thread had run and waited by then, and whether it was stopped. Its stops, in milliseconds. */
-const stopsOf = (looks: readonly (readonly [ran: number, waited: number, stopped?: true])[]): number[][] => {
+/**
+ * Looks every 100 ms: what one thread had run and waited by then, and whether it was stopped. Its
+ * stops, in milliseconds.
+ */
+const stopsOf = (
+  looks: readonly (readonly [ran: number, waited: number, stopped?: true])[],
+): number[][] => {
   let now = 0;
   const stops: number[][] = [];
   const times = [[0, 0] as const, ...looks].map(([ran, waited, stopped = false]) => ({

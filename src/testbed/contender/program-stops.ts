@@ -1,19 +1,27 @@
 /**
- * Records when a custom lock's program could not run: it was stopped, or other processes used the CPU. Time in which it sleeps or works does not
- * count.
+ * Records when a custom lock's program could not run: it was stopped, or other processes used the
+ * CPU. Time in which it sleeps or works does not count.
  */
 
 import type { Gap } from '../../model/event.ts';
 import type { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
-import { descendantsOf, ProgramMeter, type ProgramTime, type ThreadTime } from '../../servers/runtime/processor-time.ts';
+import {
+  descendantsOf,
+  ProgramMeter,
+  type ProgramTime,
+  type ThreadTime,
+} from '../../servers/runtime/processor-time.ts';
 
 export const LOOK_EVERY: Millis = 100;
 /** Shorter stops are not recorded, like those of a contender's event loop. */
 const SHORTEST: Nanos = nanos(50);
 /** The list of its processes is updated once in so many measurements. */
 const SEARCH_EVERY = 10;
-/** The number of measurements kept. The system reports a wait only after its end, so older ones are needed. */
+/**
+ * The number of measurements kept. The system reports a wait only after its end, so older ones are
+ * needed.
+ */
 const REMEMBERED = 600;
 
 export type Stop = Pick<Gap, 'from' | 'to' | 'cpu'>;
@@ -70,9 +78,13 @@ export class ProgramStops implements Disposable {
     const { ran, waited } = shareSince(this.#threads, threads);
     this.#ran.push({ at: now, sum: (this.#ran.at(-1)?.sum ?? 0) + ran });
     if (this.#ran.length > REMEMBERED) this.#ran.shift();
-    const from = stopped && this.#wasStopped ? since : Math.max(now - waited, this.#ran[0]?.at ?? since);
-    if (now - from >= (now - since) / 2) this.#stop = { from: Math.min(from, this.#stop?.from ?? from), to: now };
-    else this.#write();
+    const from =
+      stopped && this.#wasStopped ? since : Math.max(now - waited, this.#ran[0]?.at ?? since);
+    if (now - from >= (now - since) / 2) {
+      this.#stop = { from: Math.min(from, this.#stop?.from ?? from), to: now };
+    } else {
+      this.#write();
+    }
     this.#threads = threads;
     this.#wasStopped = stopped;
     this.#lastAt = now;
@@ -81,7 +93,9 @@ export class ProgramStops implements Disposable {
   #write(): void {
     const stop = this.#stop;
     this.#stop = undefined;
-    if (stop && stop.to - stop.from > SHORTEST) this.#options.record({ ...stop, cpu: this.#ranBetween(stop.from, stop.to) });
+    if (stop && stop.to - stop.from > SHORTEST) {
+      this.#options.record({ ...stop, cpu: this.#ranBetween(stop.from, stop.to) });
+    }
   }
 
   #ranBetween(from: Nanos, to: Nanos): Nanos {
@@ -97,7 +111,10 @@ export class ProgramStops implements Disposable {
   }
 }
 
-const shareSince = (before: ReadonlyMap<number, ThreadTime>, now: ReadonlyMap<number, ThreadTime>): Share => {
+const shareSince = (
+  before: ReadonlyMap<number, ThreadTime>,
+  now: ReadonlyMap<number, ThreadTime>,
+): Share => {
   let [ran, waited] = [0, 0];
   for (const [thread, time] of now) {
     const last = before.get(thread) ?? { ran: 0, waited: 0 };
@@ -107,11 +124,16 @@ const shareSince = (before: ReadonlyMap<number, ThreadTime>, now: ReadonlyMap<nu
   return { ran, waited };
 };
 
-const lookAtProgram = (meter: ProgramMeter, leader: ProgramStopsOptions['leader']): (() => ProgramTime) => {
+const lookAtProgram = (
+  meter: ProgramMeter,
+  leader: ProgramStopsOptions['leader'],
+): (() => ProgramTime) => {
   let [pids, looks]: [number[], number] = [[], 0];
   return () => {
     const pid = leader();
-    if (looks % SEARCH_EVERY === 0 || pids.length === 0) pids = pid === undefined ? [] : descendantsOf(pid);
+    if (looks % SEARCH_EVERY === 0 || pids.length === 0) {
+      pids = pid === undefined ? [] : descendantsOf(pid);
+    }
     looks += 1;
     return meter.measure(pids);
   };

@@ -1,4 +1,7 @@
-/** The messages between the conductor and a contender or a supervisor, over the IPC channel. Events go directly into the history file. */
+/**
+ * The messages between the conductor and a contender or a supervisor, over the IPC channel. Events
+ * go directly into the history file.
+ */
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import type { Workload } from '../../model/scenario.ts';
@@ -42,7 +45,10 @@ export type ProcessMessage =
 export type RunMessage =
   /** The workload starts. */
   | { readonly type: 'go' }
-  /** Closes or opens a gate; answered by `gate-set` with the same id. A closed `exit` gate opens by itself after `atMost`. */
+  /**
+   * Closes or opens a gate; answered by `gate-set` with the same id. A closed `exit` gate opens by
+   * itself after `atMost`.
+   */
   | {
       readonly type: 'gate';
       readonly id: number;
@@ -52,16 +58,27 @@ export type RunMessage =
       readonly atMost?: Millis;
     }
   /** Cancels an asker's operation; answered by `cancelled` with the same id. */
-  | { readonly type: 'cancel'; readonly id: number; readonly asker: string; readonly operation?: Cancellable }
+  | {
+      readonly type: 'cancel';
+      readonly id: number;
+      readonly asker: string;
+      readonly operation?: Cancellable;
+    }
   /** The recovery begins: opens all gates, and removes the limit on attempts. */
   | { readonly type: 'recover' }
   /** Blocks the event loop for so long. */
   | { readonly type: 'block'; readonly for: Millis }
   /** Reads the wall clock; answered by `wall` with the same id. */
   | { readonly type: 'wall'; readonly id: number }
-  /** Asks for the traits that the custom lock's driver reports. Answered by `traits` with the same id. */
+  /**
+   * Asks for the traits that the custom lock's driver reports. Answered by `traits` with the same
+   * id.
+   */
   | { readonly type: 'traits'; readonly id: number }
-  /** Checks whether the program is still in the critical section. Answered by `looked` with the same id, when the history has the result. */
+  /**
+   * Checks whether the program is still in the critical section. Answered by `looked` with the same
+   * id, when the history has the result.
+   */
   | { readonly type: 'look'; readonly id: number }
   /** Asks for the process id of its program; answered by `program` with the same id. */
   | { readonly type: 'program'; readonly id: number }
@@ -93,7 +110,10 @@ export type FromContender =
   | { readonly type: 'done'; readonly count: number }
   /** Nothing is left of the run, and another one may follow. */
   | { readonly type: 'idle' }
-  /** The custom lock's program has ended by itself. `message`: how, with its last output. `wasAcquiring`: it did not hold the lock. */
+  /**
+   * The custom lock's program has ended by itself. `message`: how, with its last output.
+   * `wasAcquiring`: it did not hold the lock.
+   */
   | {
       readonly type: 'ended';
       readonly message: string;
@@ -119,7 +139,10 @@ export interface Opening {
 }
 
 /** A signal is answered by `stopped`, `continued` or `gone`. */
-export type ToSupervised = Assignment | RunMessage | { readonly type: 'signal'; readonly signal: Signal };
+export type ToSupervised =
+  | Assignment
+  | RunMessage
+  | { readonly type: 'signal'; readonly signal: Signal };
 
 export type FromSupervised =
   | FromContender

@@ -55,7 +55,11 @@ it('takes no time before the workload for a gap', async () => {
 it('does not take its sleep between rare ticks for a gap, but its wait for a CPU', () => {
   stage = new Stage();
   let now = 0;
-  using recorder = new Recorder(stage.writer('c1'), { ...stage.clock, now: () => nanos(now) }, () => {});
+  using recorder = new Recorder(
+    stage.writer('c1'),
+    { ...stage.clock, now: () => nanos(now) },
+    () => {},
+  );
   recorder.watchGaps({ interval: 100, waited: () => nanos(now > 1_000 ? 60 : 0) });
   for (now of [110, 250, 1_000, 1_090]) recorder.record({ type: 'started', pid: 1 });
   expect(stage.history.filter(({ type }) => type === 'gap')).toMatchObject([

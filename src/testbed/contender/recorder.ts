@@ -1,4 +1,6 @@
-/** Writes a contender's events to the history, and records gaps in which its event loop did not run. */
+/**
+ * Writes a contender's events to the history, and records gaps in which its event loop did not run.
+ */
 
 import type { HistoryWriter } from '../../history/writer.ts';
 import type { Body } from '../../model/event.ts';
@@ -7,13 +9,19 @@ import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/
 import { SHORTEST_GAP } from '../../model/tolerances.ts';
 import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
-/** A gap begins up to this long before the pause. The judge allows for half of the shortest gap. Each tick wakes the process. */
+/**
+ * A gap begins up to this long before the pause. The judge allows for half of the shortest gap.
+ * Each tick wakes the process.
+ */
 const TICK = 0.4 * millis(SHORTEST_GAP);
 
 export interface Ticks {
   readonly interval: Millis;
   readonly every: typeof every;
-  /** How long this thread has waited for a CPU so far. Rare ticks miss the short gaps between them, so the kernel must tell these. */
+  /**
+   * How long this thread has waited for a CPU so far. Rare ticks miss the short gaps between them,
+   * so the kernel must tell these.
+   */
   readonly waited: () => Nanos;
   /** The contender's CPU time so far. */
   readonly used: () => Nanos;
@@ -31,7 +39,10 @@ export class Recorder implements Disposable {
   #lastWaited: Nanos = 0;
   #lastCpu: Nanos = 0;
   #ended = false;
-  /** Records whether the custom lock's program is still in the critical section. Called after each gap. */
+  /**
+   * Records whether the custom lock's program is still in the critical section. Called after each
+   * gap.
+   */
   recordIfInside: (() => Promise<void>) | undefined;
 
   constructor(writer: HistoryWriter, clock: Clock, wrote: () => void) {
@@ -58,7 +69,10 @@ export class Recorder implements Disposable {
     this.#wrote();
   }
 
-  /** Writes the last event, after which gaps are ignored. @returns the number of events */
+  /**
+   * Writes the last event, after which gaps are ignored.
+   * @returns the number of events
+   */
   end(body: Body): number {
     this.record(body);
     this.#ended = true;
@@ -73,7 +87,10 @@ export class Recorder implements Disposable {
 
   #delayAt(now: Nanos, waited: Nanos): Nanos {
     const elapsed = now - this.#lastTick;
-    return Math.max(elapsed - nanos(this.#ticks.interval), Math.min(waited - this.#lastWaited, elapsed - nanos(TICK)));
+    return Math.max(
+      elapsed - nanos(this.#ticks.interval),
+      Math.min(waited - this.#lastWaited, elapsed - nanos(TICK)),
+    );
   }
 
   #tick(): void {
@@ -82,7 +99,8 @@ export class Recorder implements Disposable {
     const waited = this.#ticks.waited();
     const delay = this.#delayAt(now, waited);
     if (isGap(delay)) {
-      // The process slept until its tick was due, so a short delay does not make a gap of the whole interval.
+      // The process slept until its tick was due, so a short delay does not make a gap of the whole
+      // interval.
       const from = Math.max(this.#lastTick, now - 2 * delay);
       this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
       this.#wrote();

@@ -10,7 +10,8 @@ const CLOSING_INTERVAL: Millis = 10;
 
 /** Whether the run has left nothing behind: no timer, no connection, and no child process. */
 export const isClean = async (): Promise<boolean> => {
-  const isIdle = (): boolean => process.getActiveResourcesInfo().every((resource) => HARMLESS.includes(resource));
+  const isIdle = (): boolean =>
+    process.getActiveResourcesInfo().every((resource) => HARMLESS.includes(resource));
   for (let waited = 0; !isIdle(); waited += CLOSING_INTERVAL) {
     if (waited >= CLOSING_LIMIT) return false;
     await pause(CLOSING_INTERVAL);
@@ -18,7 +19,10 @@ export const isClean = async (): Promise<boolean> => {
   return true;
 };
 
-/** Output goes to another file from now on. The system gives a new file the lowest number that is free. */
+/**
+ * Output goes to another file from now on. The system gives a new file the lowest number that is
+ * free.
+ */
 export const writeOutputTo = (file: string): void => {
   for (const output of [1, 2]) {
     closeSync(output);

@@ -1,4 +1,7 @@
-/** Runs one incarnation of a contender: connects to its lock or starts its program, works, and reports the end. */
+/**
+ * Runs one incarnation of a contender: connects to its lock or starts its program, works, and
+ * reports the end.
+ */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
@@ -22,11 +25,17 @@ import type { Run } from './run.ts';
 import { runService } from './run-service.ts';
 
 const CONNECT_AGAIN: Millis = 50;
-/** A program that keeps ending while its server is down is started more slowly after that. The longer its lease, the longer such a fault lasts. */
+/**
+ * A program that keeps ending while its server is down is started more slowly after that. The
+ * longer its lease, the longer such a fault lasts.
+ */
 const QUICK_STARTS = 10;
 const STARTS_EACH_LEASE = 20;
 
-/** Resolves when it has written its last line, and closed its connections. @throws EndedError if its program ends by itself */
+/**
+ * Resolves when it has written its last line, and closed its connections.
+ * @throws EndedError if its program ends by itself
+ */
 export const runContender = async (given: Assignment, run: Run): Promise<void> => {
   const assignment = withOwnName(given);
   const { name, workload, customLock } = assignment;
@@ -73,30 +82,51 @@ export const runContender = async (given: Assignment, run: Run): Promise<void> =
     ready();
     await first.gates.pass('acquire');
   }
-  if (customLock && assignment.incarnation > QUICK_STARTS) await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
+  if (customLock && assignment.incarnation > QUICK_STARTS) {
+    await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
+  }
   const connect = (): Promise<Lock> => connectLock(assignment, run, clock);
   // At the start of a run all servers are reachable. Later, faults may prevent a connection.
-  await using lock = late || assignment.incarnation > 1 ? await connectWithRetries(connect, first, run) : await connect();
+  await using lock =
+    late || assignment.incarnation > 1
+      ? await connectWithRetries(connect, first, run)
+      : await connect();
   if (lock) {
-    for (const [index, asker] of run.askers.entries()) asker.lock = index === 0 ? lock : lock.siblings?.[index - 1];
+    for (const [index, asker] of run.askers.entries()) {
+      asker.lock = index === 0 ? lock : lock.siblings?.[index - 1];
+    }
     if (!late) ready();
     await run.started;
-    await Promise.all(run.askers.map((asker) => loopOf(asker, assignment, run, { clock, ledger }).run()));
+    await Promise.all(
+      run.askers.map((asker) => loopOf(asker, assignment, run, { clock, ledger }).run()),
+    );
   }
   await done();
 };
 
-/** Watching takes CPU time, and pauses before the workload do not matter. So it begins with `run.watchPauses`. */
-const watchPauses = ({ customLock }: Assignment, run: Run, clock: Clock): ProgramStops | undefined => {
+/**
+ * Watching takes CPU time, and pauses before the workload do not matter. So it begins with
+ * `run.watchPauses`.
+ */
+const watchPauses = (
+  { customLock }: Assignment,
+  run: Run,
+  clock: Clock,
+): ProgramStops | undefined => {
   const { host, suspension } = run;
   const { every } = suspension;
   const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });
   const leader = (): number | undefined => host?.family.program?.leader.pid;
-  const stops = host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
+  const stops =
+    host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
   // Only a scenario that directs a program needs to know exactly when a stop began.
   const isRare = stops && (customLock?.traits?.service || customLock?.mayBackOff);
   // A supervisor's CPU time is that of all its contenders, and none of it is the lock's.
-  const ticks: Partial<Ticks> = { every, ...(host && { used: () => 0 }), ...(isRare && { interval: LOOK_EVERY, waited: ownWaitForCpu }) };
+  const ticks: Partial<Ticks> = {
+    every,
+    ...(host && { used: () => 0 }),
+    ...(isRare && { interval: LOOK_EVERY, waited: ownWaitForCpu }),
+  };
   run.watchPauses = () => {
     for (const { recorder } of run.askers) recorder.watchGaps(ticks);
     stops?.start();
@@ -107,16 +137,33 @@ const watchPauses = ({ customLock }: Assignment, run: Run, clock: Clock): Progra
 /** Each kind of lock is loaded only when it is needed. */
 const connectLock = async (assignment: Assignment, { host }: Run, clock: Clock): Promise<Lock> => {
   const { name, customLock, lock, lockOptions: options, servers, workload } = assignment;
-  if (customLock) return (await import('../drivers/connect.ts')).connectCustomLock({ ...assignment, host }, customLock, clock);
+  if (customLock) {
+    return (await import('../drivers/connect.ts')).connectCustomLock(
+      { ...assignment, host },
+      customLock,
+      clock,
+    );
+  }
   const { LOCKS } = await import('../../locks/built-in/catalogue.ts');
   const definition = LOCKS.find((one) => one.name === lock);
   if (!definition) throw new Error(`no such lock: ${lock}`);
   const { ttl, contract, roles } = workload;
-  return definition.connect({ servers, ttl, clock, options, contract, shared: roles?.[name]?.shared === true });
+  return definition.connect({
+    servers,
+    ttl,
+    clock,
+    options,
+    contract,
+    shared: roles?.[name]?.shared === true,
+  });
 };
 
 /** Tries to connect until it succeeds; undefined if the contender must stop before. */
-const connectWithRetries = async (connect: () => Promise<Lock>, { recorder }: Asker, { stop }: Run): Promise<Lock | undefined> => {
+const connectWithRetries = async (
+  connect: () => Promise<Lock>,
+  { recorder }: Asker,
+  { stop }: Run,
+): Promise<Lock | undefined> => {
   let reported: string | undefined;
   while (!stop.signal.aborted) {
     try {
@@ -158,14 +205,24 @@ const loopOf = (
 };
 
 /** Runs a program that takes locks for its own work, until the contender must stop. */
-const runOwnWork = async (assignment: Assignment, customLock: CustomLockAssignment, { host, stop }: Run): Promise<void> => {
+const runOwnWork = async (
+  assignment: Assignment,
+  customLock: CustomLockAssignment,
+  { host, stop }: Run,
+): Promise<void> => {
   if (stop.signal.aborted) return;
-  await using work = await (await import('../drivers/connect.ts')).startWork({ ...assignment, host }, customLock);
+  await using work = await (await import('../drivers/connect.ts')).startWork(
+    { ...assignment, host },
+    customLock,
+  );
   await Promise.race([work.ended, pause(LONGEST_TIMER, stop.signal).catch(() => {})]);
 };
 
 /** Reports that the custom lock's program has ended. The conductor starts a new incarnation. */
-export const reportEnd = ({ message, wasAcquiring, lastLines }: EndedError, run: Run): Promise<void> => {
+export const reportEnd = (
+  { message, wasAcquiring, lastLines }: EndedError,
+  run: Run,
+): Promise<void> => {
   const count = run.end({ type: 'error', message });
   run.finish(); // the loops of its other askers
   return run.tell({ type: 'ended', message, wasAcquiring, lastLines, count });

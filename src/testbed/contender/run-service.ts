@@ -1,4 +1,7 @@
-/** The part of a contender whose program is a service: it keeps the service running, and loads it while the acquire gate is open. */
+/**
+ * The part of a contender whose program is a service: it keeps the service running, and loads it
+ * while the acquire gate is open.
+ */
 
 import { startsWithStory, USUAL_WORK } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
@@ -12,20 +15,35 @@ import type { ServiceProcess } from '../drivers/service-process.ts';
 import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 
-/** Between two requests, so that other copies get the lock too. A workload's `retry` may ask for more. */
+/**
+ * Between two requests, so that other copies get the lock too. A workload's `retry` may ask for
+ * more.
+ */
 const LEAST_LOAD_PAUSE: Millis = 30;
-/** Each request starts a process. A call to the work address lasts for two of these pauses, so a rival still meets every hold. */
+/**
+ * Each request starts a process. A call to the work address lasts for two of these pauses, so a
+ * rival still meets every hold.
+ */
 const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
 
 /** Between two jobs, so that one worker keeps up with the jobs of all copies. */
 const JOB_PAUSE: Millis = 4 * USUAL_WORK;
-/** A story begins with a backlog, so that its fault meets a worker that has fetched more jobs than it has begun. */
+/**
+ * A story begins with a backlog, so that its fault meets a worker that has fetched more jobs than
+ * it has begun.
+ */
 const FIRST_JOBS = 3;
 /** Before a command that has ended is started again. */
 const RERUN_PAUSE: Millis = 200;
-/** A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other runs. */
+/**
+ * A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other
+ * runs.
+ */
 const [QUICK_RERUNS, SLOW_RERUN_PAUSE] = [8, 2_000];
-/** A copy that ends at every start while its server is down must not use up its starts before the server is back. */
+/**
+ * A copy that ends at every start while its server is down must not use up its starts before the
+ * server is back.
+ */
 const [QUICK_STARTS, SLOW_START_PAUSE] = [20, 1_000];
 
 interface ServiceContext {
@@ -63,15 +81,24 @@ const sendLoad = async (
     await running();
     await gates.pass('acquire');
     stop.throwIfAborted();
-    const [outcome] = await Promise.all(Array.from({ length: calls }, () => service.load((job) => stop.aborted || submitted(job))));
+    const [outcome] = await Promise.all(
+      Array.from({ length: calls }, () => service.load((job) => stop.aborted || submitted(job))),
+    );
     if (outcome !== undefined && outcome !== reported) host.log(`${outcome}\n`);
     reported = outcome;
     await pause(rest, stop);
   }
 };
 
-/** Runs the command once. Resolves when the contender must stop. @throws EndedError if the command ends */
-const runCommand = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
+/**
+ * Runs the command once. Resolves when the contender must stop.
+ * @throws EndedError if the command ends
+ */
+const runCommand = async (
+  assignment: Assignment,
+  customLock: CustomLockAssignment,
+  context: ServiceContext,
+): Promise<void> => {
   const { traits, source } = customLock;
   const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
   await using running = await (await import('../drivers/connect.ts')).startService(
@@ -86,17 +113,28 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
     if (!hasOwnWork(customLock)) {
       await service.listening(stop);
       // The first request opens connections and loads code.
-      if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) await service.load();
+      if (traits && assignment.incarnation === 1 && !traits.service?.application?.worksOnce) {
+        await service.load();
+      }
       context.ready();
     }
-    const least = submitsJobs ? JOB_PAUSE : traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
+    const least = submitsJobs
+      ? JOB_PAUSE
+      : traits?.service?.callsWork
+        ? WORK_LOAD_PAUSE
+        : LEAST_LOAD_PAUSE;
     return sendLoad(
       service,
-      { rest: Math.max(least, assignment.workload.retry[0]), burst: submitsJobs && traits ? FIRST_JOBS : 1 },
+      {
+        rest: Math.max(least, assignment.workload.retry[0]),
+        burst: submitsJobs && traits ? FIRST_JOBS : 1,
+      },
       { ...context, stop },
     );
   };
-  const stopped = new Promise((resolve) => (stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true })));
+  const stopped = new Promise((resolve) =>
+    stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true }),
+  );
   try {
     await Promise.race([stopped, service.ended, serve()]);
   } catch (error) {
@@ -106,11 +144,12 @@ const runCommand = async (assignment: Assignment, customLock: CustomLockAssignme
   }
 };
 
-const hasOwnWork = ({ traits }: CustomLockAssignment): boolean => traits !== undefined && (traits.service?.hasOwnWork ?? true);
+const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
+  traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
 /**
- * A command that runs once may fail because another copy has the lock. In a preflight, only the first end of a copy that starts alone must be a
- * success.
+ * A command that runs once may fail because another copy has the lock. In a preflight, only the
+ * first end of a copy that starts alone must be a success.
  */
 const isRunAgain = (
   { code }: EndedError,
@@ -122,8 +161,15 @@ const isRunAgain = (
   return traits ? traits.service?.application?.runsOnce === true : code === 0 || !isAlone;
 };
 
-/** Resolves when the contender must stop. @throws EndedError if the service ends */
-export const runService = async (assignment: Assignment, customLock: CustomLockAssignment, context: ServiceContext): Promise<void> => {
+/**
+ * Resolves when the contender must stop.
+ * @throws EndedError if the service ends
+ */
+export const runService = async (
+  assignment: Assignment,
+  customLock: CustomLockAssignment,
+  context: ServiceContext,
+): Promise<void> => {
   const { gates, rerun, started, stop } = context;
   const service = customLock.traits?.service;
   let isReady = false;
@@ -131,18 +177,31 @@ export const runService = async (assignment: Assignment, customLock: CustomLockA
     if (!isReady) context.ready();
     isReady = true;
   };
-  // The gate does not stop a service's own work. Either the tap holds its first request back, or the service starts later.
+  // The gate does not stop a service's own work. Either the tap holds its first request back, or
+  // the service starts later.
   const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
   if (hasOwnWork(customLock) || startsLate) ready();
-  if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) await gates.pass('acquire');
-  if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) await started;
-  if (service?.application && assignment.incarnation > QUICK_STARTS) await pause(SLOW_START_PAUSE, stop).catch(() => {});
-  for (let ends = 0; !stop.aborted; ends += 1)
+  if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) {
+    await gates.pass('acquire');
+  }
+  if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) {
+    await started;
+  }
+  if (service?.application && assignment.incarnation > QUICK_STARTS) {
+    await pause(SLOW_START_PAUSE, stop).catch(() => {});
+  }
+  for (let ends = 0; !stop.aborted; ends += 1) {
     try {
       await runCommand(assignment, customLock, { ...context, ready });
     } catch (error) {
-      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) throw error;
+      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) {
+        throw error;
+      }
       rerun(error.code);
-      await pause(service?.application?.worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE, stop).catch(() => {});
+      await pause(
+        service?.application?.worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE,
+        stop,
+      ).catch(() => {});
     }
+  }
 };

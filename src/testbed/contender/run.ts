@@ -83,11 +83,19 @@ export class Run {
         else this.#asker(request.asker)?.gates.open(request.gate);
         return { type: 'gate-set', id };
       case 'cancel':
-        return { type: 'cancelled', id, found: this.#asker(request.asker)?.cancel(request.operation) ?? false };
+        return {
+          type: 'cancelled',
+          id,
+          found: this.#asker(request.asker)?.cancel(request.operation) ?? false,
+        };
       case 'wall':
         return { type: 'wall', id, wall: this.wall() };
       case 'traits':
-        return { type: 'traits', id, traits: this.traits ?? { word: '', asks: false, extends: false } };
+        return {
+          type: 'traits',
+          id,
+          traits: this.traits ?? { word: '', asks: false, extends: false },
+        };
       case 'program':
         return { type: 'program', id, pid: this.host?.family.program?.pid };
       case 'look':
@@ -111,7 +119,10 @@ export class Run {
     for (const { recorder } of this.askers) recorder.record(body);
   }
 
-  /** Writes the last line of each asker. @returns the number of the first one's lines */
+  /**
+   * Writes the last line of each asker.
+   * @returns the number of the first one's lines
+   */
   end(body: Body): number {
     return this.askers.map(({ recorder }) => recorder.end(body))[0] ?? 0;
   }

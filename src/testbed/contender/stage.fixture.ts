@@ -1,4 +1,7 @@
-/** Contenders inside this process, with a fake clock: real loops, gates and events, but lock and resource are in memory. */
+/**
+ * Contenders inside this process, with a fake clock: real loops, gates and events, but lock and
+ * resource are in memory.
+ */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +20,13 @@ import { Recorder } from './recorder.ts';
 import { Suspension } from './suspension.ts';
 
 /** Everything takes a while, so that nothing happens at the same time as something else. */
-export const WORKLOAD: Workload = { contenders: 3, ttl: 1_000, hold: [20, 20], think: [7, 13], retry: [3, 5] };
+export const WORKLOAD: Workload = {
+  contenders: 3,
+  ttl: 1_000,
+  hold: [20, 20],
+  think: [7, 13],
+  retry: [3, 5],
+};
 
 /** A correct lock in memory. */
 const lockInMemory = (): Lock => {
@@ -28,7 +37,11 @@ const lockInMemory = (): Lock => {
       if (held !== undefined) return { outcome: 'refused', reason: 'held by another', answers: [] };
       tokens += 1;
       held = `token ${tokens}`;
-      return { outcome: 'granted', token: held, answers: [{ node: 'redis-1', said: 'granted', at: 0 }] };
+      return {
+        outcome: 'granted',
+        token: held,
+        answers: [{ node: 'redis-1', said: 'granted', at: 0 }],
+      };
     },
     async release(_, token) {
       if (held !== token) return { outcome: 'refused', reason: 'no longer held', answers: [] };
@@ -36,7 +49,9 @@ const lockInMemory = (): Lock => {
       return { outcome: 'done', answers: [] };
     },
     extend: async (_, token) =>
-      held === token ? { outcome: 'done', answers: [] } : { outcome: 'refused', reason: 'no longer held', answers: [] },
+      held === token
+        ? { outcome: 'done', answers: [] }
+        : { outcome: 'refused', reason: 'no longer held', answers: [] },
     async [Symbol.asyncDispose]() {},
   };
 };
@@ -78,11 +93,19 @@ export class Stage implements AsyncDisposable {
   readonly #ends: (() => void)[] = [];
 
   constructor() {
-    vi.useFakeTimers({ now: 0, toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'] });
+    vi.useFakeTimers({
+      now: 0,
+      toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'Date'],
+    });
   }
 
   writer(name: string): HistoryWriter {
-    const writer = new HistoryWriter({ file: this.file, writer: name, incarnation: 1, clock: this.clock });
+    const writer = new HistoryWriter({
+      file: this.file,
+      writer: name,
+      incarnation: 1,
+      clock: this.clock,
+    });
     this.#open.push(writer);
     return writer;
   }
@@ -90,7 +113,11 @@ export class Stage implements AsyncDisposable {
   /** Creates a contender. `wrote` is called after each event. */
   actor(
     name: string,
-    { workload = WORKLOAD, lock = this.lock, wrote = () => {} }: { workload?: Workload; lock?: Lock; wrote?: () => void } = {},
+    {
+      workload = WORKLOAD,
+      lock = this.lock,
+      wrote = () => {},
+    }: { workload?: Workload; lock?: Lock; wrote?: () => void } = {},
   ): Actor {
     const recorder = new Recorder(this.writer(name), this.clock, wrote);
     const suspension = new Suspension();
@@ -147,7 +174,9 @@ export class Stage implements AsyncDisposable {
 
   /** The events of these types in order, such as `c1 enter`. */
   eventsOf(...types: readonly HistoryEvent['type'][]): string[] {
-    return this.history.filter(({ type }) => types.includes(type)).map(({ writer, type }) => `${writer} ${type}`);
+    return this.history
+      .filter(({ type }) => types.includes(type))
+      .map(({ writer, type }) => `${writer} ${type}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

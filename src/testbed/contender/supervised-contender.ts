@@ -1,4 +1,7 @@
-/** A contender in a supervisor. A signal goes to its program, and the contender behaves as if it had got that signal too. */
+/**
+ * A contender in a supervisor. A signal goes to its program, and the contender behaves as if it had
+ * got that signal too.
+ */
 import { appendFileSync, readFileSync } from 'node:fs';
 import { clockFrom } from '../../model/time.ts';
 import { EndedError } from '../drivers/driver.ts';
@@ -17,10 +20,18 @@ export class SupervisedContender {
   readonly #family: ProgramFamily;
   readonly #run: Run;
 
-  constructor({ log, mark, label, controls }: Opening, tell: (message: FromSupervised) => Promise<void>) {
+  constructor(
+    { log, mark, label, controls }: Opening,
+    tell: (message: FromSupervised) => Promise<void>,
+  ) {
     const suspension = this.#suspension;
     this.#tell = tell;
-    this.#family = new ProgramFamily({ mark, label, running: suspension.over, onStart: (group) => void tell({ type: 'group', group }) });
+    this.#family = new ProgramFamily({
+      mark,
+      label,
+      running: suspension.over,
+      onStart: (group) => void tell({ type: 'group', group }),
+    });
     this.#run = new Run({
       tell: async (message) => (this.#isDead ? undefined : tell(message)),
       wall: controls === undefined ? wall : () => wall() + leadIn(readFileSync(controls)),
@@ -35,8 +46,15 @@ export class SupervisedContender {
 
   receive(message: ToSupervised): void {
     if (this.#isDead) return;
-    if (message.type === 'signal') this.#signal(message.signal);
-    else this.#suspension.defer(() => this.#isDead || (message.type === 'assignment' ? this.#serve(message) : this.#run.receive(message)));
+    if (message.type === 'signal') {
+      this.#signal(message.signal);
+    } else {
+      this.#suspension.defer(
+        () =>
+          this.#isDead ||
+          (message.type === 'assignment' ? this.#serve(message) : this.#run.receive(message)),
+      );
+    }
   }
 
   /** For an error that the supervisor cannot trace to one contender. */
@@ -58,8 +76,9 @@ export class SupervisedContender {
   }
 
   #signal(signal: Signal): void {
-    if (signal === 'SIGKILL') void this.end(null, signal);
-    else if (signal === 'SIGSTOP') {
+    if (signal === 'SIGKILL') {
+      void this.end(null, signal);
+    } else if (signal === 'SIGSTOP') {
       this.#suspension.begin();
       void this.#tell({ type: 'stopped', strays: this.#family.stop() });
     } else {

@@ -1,6 +1,6 @@
 /**
- * The process that runs all contenders of one run whose lock is a program. It ends with its programs when the conductor is gone. If nothing is left
- * of a run in it, it stays for another one.
+ * The process that runs all contenders of one run whose lock is a program. It ends with its
+ * programs when the conductor is gone. If nothing is left of a run in it, it stays for another one.
  */
 
 import { tellConductor } from './channel.ts';
@@ -12,7 +12,9 @@ const tell = tellConductor<FromSupervisor>;
 const contenders = new Map<number, SupervisedContender>();
 
 const fail = (error: unknown): void =>
-  void Promise.allSettled([...contenders.values()].map((contender) => contender.fail(error))).then(() => process.exit(1));
+  void Promise.allSettled([...contenders.values()].map((contender) => contender.fail(error))).then(
+    () => process.exit(1),
+  );
 
 const rest = async (): Promise<void> => {
   contenders.clear();
@@ -34,7 +36,10 @@ process.on('message', (message: ToSupervisor) => {
       return void import('../drivers/connect.ts').then(() => tell({ type: 'loaded' }));
     case 'open': {
       const { contender } = message;
-      return void contenders.set(contender, new SupervisedContender(message, (said) => tell({ type: 'from', contender, said })));
+      return void contenders.set(
+        contender,
+        new SupervisedContender(message, (said) => tell({ type: 'from', contender, said })),
+      );
     }
     case 'to':
       return contenders.get(message.contender)?.receive(message.said);

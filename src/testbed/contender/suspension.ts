@@ -1,6 +1,7 @@
 /**
- * Lets a contender stand still while its program is stopped. A signal would stop all contenders of their supervisor. So the contender waits here
- * after everything that takes time, and its timers rest.
+ * Lets a contender stand still while its program is stopped. A signal would stop all contenders of
+ * their supervisor. So the contender waits here after everything that takes time, and its timers
+ * rest.
  */
 import { every } from '../../model/ticks.ts';
 import type { Millis } from '../../model/time.ts';

@@ -1,11 +1,17 @@
-/** A server that shows no keys. While a contender waits for a lock there, its answers show that nothing but the lock keeps the contender out. */
+/**
+ * A server that shows no keys. While a contender waits for a lock there, its answers show that
+ * nothing but the lock keeps the contender out.
+ */
 import type { NodeAnswer } from '../../model/event.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 import { KnockedServer } from '../../servers/kinds/other/server.ts';
 
 const ANSWER_LIMIT: Millis = 400;
-/** Some servers block a client that has sent them many requests that they do not understand. MySQL does so after a hundred. */
+/**
+ * Some servers block a client that has sent them many requests that they do not understand. MySQL
+ * does so after a hundred.
+ */
 const INTERVAL: Millis = 500;
 
 export class AnsweringServer {

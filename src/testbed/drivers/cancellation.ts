@@ -20,10 +20,19 @@ export class Cancellation {
     }
   }
 
-  /** Cancels the pending operation, if it is of this kind. `onCancel` is called just before. @returns whether there was one */
+  /**
+   * Cancels the pending operation, if it is of this kind. `onCancel` is called just before.
+   * @returns whether there was one
+   */
   cancel(operation: Cancellable | undefined, onCancel: OnCancel): boolean {
     const pending = this.#pending;
-    if (!pending || pending.controller.signal.aborted || (operation ?? pending.operation) !== pending.operation) return false;
+    if (
+      !pending ||
+      pending.controller.signal.aborted ||
+      (operation ?? pending.operation) !== pending.operation
+    ) {
+      return false;
+    }
     onCancel(pending.operation);
     pending.controller.abort();
     return true;

@@ -2,7 +2,12 @@
 
 import { dirname, join } from 'node:path';
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
-import { type CustomLockAssignment, hasLease, isOnRecord, leaseToRequest } from '../../model/custom-lock.ts';
+import {
+  type CustomLockAssignment,
+  hasLease,
+  isOnRecord,
+  leaseToRequest,
+} from '../../model/custom-lock.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -34,7 +39,10 @@ const CONNECT_LIMIT: Millis = 5_000;
 const RECONNECT_LIMIT: Millis = 100;
 /** A silent server must not delay a holder for longer. */
 const LOOKUP_LIMIT: Millis = 100;
-/** Attempts get longer with the number of contenders, so that their lookups do not keep the machine busy. */
+/**
+ * Attempts get longer with the number of contenders, so that their lookups do not keep the machine
+ * busy.
+ */
 const ATTEMPT_PER_CONTENDER: Millis = 10;
 const SHORTEST_ATTEMPT: Millis = 100;
 const LONGEST_ATTEMPT: Millis = 1_000;
@@ -69,35 +77,56 @@ export interface Work extends AsyncDisposable {
   readonly ended: Promise<unknown>;
 }
 
-export const connectCustomLock = (contender: ContenderContext, assignment: CustomLockAssignment, clock: Clock): Promise<Lock> =>
+export const connectCustomLock = (
+  contender: ContenderContext,
+  assignment: CustomLockAssignment,
+  clock: Clock,
+): Promise<Lock> =>
   openTogether(async (open, close) => {
     const { driver, ...shared } = await connect(contender, assignment, clock, open);
     const optionsOf = (self: string, number: number): CustomLockOptions => ({
       ...shared,
       driver: driver.asker(number),
       traits: () => driver.traits,
-      otherHolders: open(new OtherHolders(contender.history, { self, sameValue: assignment.traits?.sameValue ?? false })),
+      otherHolders: open(
+        new OtherHolders(contender.history, {
+          self,
+          sameValue: assignment.traits?.sameValue ?? false,
+        }),
+      ),
       clock,
       close,
     });
     const [, ...others] = askersOf(contender.workload, contender.name);
-    const siblings = others.map((name, index) => new ObservedCustomLock(optionsOf(name, index + 2)));
+    const siblings = others.map(
+      (name, index) => new ObservedCustomLock(optionsOf(name, index + 2)),
+    );
     return new ObservedCustomLock({ ...optionsOf(contender.name, 1), siblings });
   });
 
 /** What all askers of a process share. */
-type Connection = Pick<CustomLockOptions, 'lookup' | 'refusals' | 'key' | 'ttl' | 'hasLease' | 'attemptLength' | 'longestAttempt'> & {
+type Connection = Pick<
+  CustomLockOptions,
+  'lookup' | 'refusals' | 'key' | 'ttl' | 'hasLease' | 'attemptLength' | 'longestAttempt'
+> & {
   readonly driver: LockDriver;
 };
 
-const connect = async (contender: ContenderContext, lock: CustomLockAssignment, clock: Clock, open: Open): Promise<Connection> => {
+const connect = async (
+  contender: ContenderContext,
+  lock: CustomLockAssignment,
+  clock: Clock,
+  open: Open,
+): Promise<Connection> => {
   const { source, on, traits, quorum, servers } = lock;
   const clients = clientsFor(on);
   const addresses = await clients.addresses(contender.servers, open);
   // On an unknown protocol, only the programs report who holds the lock.
   const isSeen = isOnRecord(on, traits);
   const shown = isSeen ? servers : [];
-  const links = new Map(contender.servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]));
+  const links = new Map(
+    contender.servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]),
+  );
   const linkedServers = shown.flatMap((server) => {
     const endpoint = links.get(server.name);
     return endpoint ? [{ ...server, endpoint }] : [];
@@ -110,9 +139,13 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
     clock,
   };
   const lookup = open(new KeyLookup(shown, { ...lookupOptions, limit: LOOKUP_LIMIT }));
-  const linkedLookup = open(new KeyLookup(linkedServers, { ...lookupOptions, limit: clients.answerLimit }));
+  const linkedLookup = open(
+    new KeyLookup(linkedServers, { ...lookupOptions, limit: clients.answerLimit }),
+  );
   const isFirst = contender.incarnation === 1;
-  await Promise.all([lookup, linkedLookup].map((one) => one.connected(isFirst ? CONNECT_LIMIT : RECONNECT_LIMIT)));
+  await Promise.all(
+    [lookup, linkedLookup].map((one) => one.connected(isFirst ? CONNECT_LIMIT : RECONNECT_LIMIT)),
+  );
   const { ttl, contenders, contract = MUTEX } = contender.workload;
   const { hosts } = await openHostNames(contender.servers.announced ?? [], source, open);
   const driverContext = {
@@ -126,27 +159,46 @@ const connect = async (contender: ContenderContext, lock: CustomLockAssignment, 
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
   const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
   const { otherName } = contender.workload.roles?.[contender.name] ?? {};
-  // A warm-up would use up a period, leave a record that keeps the others out, or use another name before its time.
-  const staysCold = contract.oncePer || contract.leader || traits?.keepsLock || otherName || (contender.workload.cold && isSeen);
+  // A warm-up would use up a period, leave a record that keeps the others out, or use another name
+  // before its time.
+  const staysCold =
+    contract.oncePer ||
+    contract.leader ||
+    traits?.keepsLock ||
+    otherName ||
+    (contender.workload.cold && isSeen);
   const warmUp: typeof acquireOnce = async (asker, name) => {
     await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
-    return staysCold ? true : oneAtATime(`${contender.history}.warm-up`, () => acquireOnce(asker, name));
+    return staysCold
+      ? true
+      : oneAtATime(`${contender.history}.warm-up`, () => acquireOnce(asker, name));
   };
   const askers = askersOf(contender.workload, contender.name);
-  const driver = open(await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()));
+  const driver = open(
+    await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()),
+  );
   const key = isSeen && !otherName ? traits?.key : undefined;
-  if (key !== undefined && isFirst && !staysCold && !traits?.staysWhenFree) await awaitFreedKey(lookup, key, clock);
-  const answering = isSeen || !traits ? [] : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
+  if (key !== undefined && isFirst && !staysCold && !traits?.staysWhenFree) {
+    await awaitFreedKey(lookup, key, clock);
+  }
+  const answering =
+    isSeen || !traits
+      ? []
+      : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
     driver,
     lookup,
     refusals: async () =>
-      key === undefined ? (await Promise.all(answering.map((one) => one.refusal()))).flat() : linkedLookup.refusals(key),
+      key === undefined
+        ? (await Promise.all(answering.map((one) => one.refusal()))).flat()
+        : linkedLookup.refusals(key),
     // The value of a key with several holders does not show this contender's lease.
     key: hasOneHolder(contract) ? key : undefined,
     ttl,
     hasLease: !clients.sessions && (!traits || (hasLease(traits) && !traits.leaseInValue)),
-    attemptLength: isSeen ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders) : UNSEEN_ATTEMPT,
+    attemptLength: isSeen
+      ? Math.max(SHORTEST_ATTEMPT, ATTEMPT_PER_CONTENDER * contenders)
+      : UNSEEN_ATTEMPT,
     ...(lock.mayBackOff && { longestAttempt: Math.min(ttl / 2, LONGEST_ATTEMPT) }),
   };
 };
@@ -193,7 +245,10 @@ export const startService = (
         command: source.command.map(fill),
         load: source.service?.load && fill(source.service.load),
         port: copy.values['listen'],
-        environment: { ...environment, ...variablesOf({ name, workload }, lock, { addresses, ttl }) },
+        environment: {
+          ...environment,
+          ...variablesOf({ name, workload }, lock, { addresses, ttl }),
+        },
         output: join(logs, serviceOutputOf(name)),
       }),
     );
@@ -201,9 +256,11 @@ export const startService = (
   });
 
 /**
- * Starts a driver and has each asker acquire the lock once, so that its connections are open and its libraries are loaded when the run begins. A program
- * may end when it is refused: then it is started again.
- * @param mayBeStarting whether the servers may not be ready yet. Refusals and errors are then followed by another attempt.
+ * Starts a driver and has each asker acquire the lock once, so that its connections are open and
+ * its libraries are loaded when the run begins. A program may end when it is refused: then it is
+ * started again.
+ * @param mayBeStarting whether the servers may not be ready yet. Refusals and errors are then
+ *   followed by another attempt.
  */
 const startWarm = async (
   start: () => Promise<LockDriver>,
@@ -215,8 +272,11 @@ const startWarm = async (
     let driver: LockDriver | undefined;
     try {
       driver = await start();
-      for (const [index, name] of askers.entries())
-        while (!(await warmUp(driver.asker(index + 1), name)) && mayBeStarting()) await pause(WARM_UP_RETRY);
+      for (const [index, name] of askers.entries()) {
+        while (!(await warmUp(driver.asker(index + 1), name)) && mayBeStarting()) {
+          await pause(WARM_UP_RETRY);
+        }
+      }
       return driver;
     } catch (error) {
       await driver?.[Symbol.asyncDispose]();
@@ -226,9 +286,13 @@ const startWarm = async (
   }
 };
 
-/** A lock may keep its key for a while after a release. The key of a warm-up must not refuse the first attempt of the story. */
+/**
+ * A lock may keep its key for a while after a release. The key of a warm-up must not refuse the
+ * first attempt of the story.
+ */
 const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Promise<void> => {
-  const heldTokens = async (): Promise<string[]> => (await lookup.find(key)).held.map(({ token }) => token);
+  const heldTokens = async (): Promise<string[]> =>
+    (await lookup.find(key)).held.map(({ token }) => token);
   let left = await heldTokens();
   for (const end = clock.now() + nanos(COOLDOWN_LIMIT); left.length > 0 && clock.now() < end; ) {
     await pause(COOLDOWN_INTERVAL);
@@ -238,7 +302,11 @@ const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Prom
 
 /** @returns whether the lock was granted; then it has been released */
 const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> => {
-  const outcome = await within(WARM_UP_LIMIT, `${name} acquiring its lock for the first time`, driver.acquire());
+  const outcome = await within(
+    WARM_UP_LIMIT,
+    `${name} acquiring its lock for the first time`,
+    driver.acquire(),
+  );
   if ('refused' in outcome) return false;
   await within(WARM_UP_LIMIT, `${name} releasing its lock`, driver.release());
   return true;
@@ -272,7 +340,11 @@ const variablesOf = (
   };
 };
 
-const startDriver = async (lock: CustomLockAssignment, contender: ContenderContext, context: DriverContext): Promise<LockDriver> => {
+const startDriver = async (
+  lock: CustomLockAssignment,
+  contender: ContenderContext,
+  context: DriverContext,
+): Promise<LockDriver> => {
   const { name, workload } = contender;
   const { permits, readWrite, oncePer, reentrant } = workload.contract ?? MUTEX;
   const role = workload.roles?.[name] ?? {};
@@ -285,15 +357,24 @@ const startDriver = async (lock: CustomLockAssignment, contender: ContenderConte
     resolveInThisProcess(hosts);
     const { variables: _, files: __, ...moduleAddresses } = addresses;
     const promised = { ...(permits && { permits }), ...(oncePer && { period: oncePer.length }) };
-    return ModuleDriver.connect(source.file, { ...moduleAddresses, ...promised, ttl, contender: name }, lockName, {
-      shared: role.shared === true,
-      innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
-    });
+    return ModuleDriver.connect(
+      source.file,
+      { ...moduleAddresses, ...promised, ttl, contender: name },
+      lockName,
+      {
+        shared: role.shared === true,
+        innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
+      },
+    );
   }
   if (!contender.host) throw new Error('a program needs a supervisor');
   const program = await contender.host.family.start({
     command: commandWithHosts(hosts, source.command.map(fill)),
-    environment: { ...environment, ...variablesOf(contender, lock, context), ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }) },
+    environment: {
+      ...environment,
+      ...variablesOf(contender, lock, context),
+      ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }),
+    },
     output: 'pipe',
   });
   return new ProgramDriver(program, {

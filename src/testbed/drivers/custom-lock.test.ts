@@ -47,7 +47,9 @@ it.each([
     const until = clock.now() + nanos(60_000);
     const inferredAnswers = nodes.map((node) => ({ node, said: 'granted', at: 0 }));
     return {
-      held: [{ token: 'mine', inferredAnswers, isMinority: nodes.length < 3, until, latestEnd: until }],
+      held: [
+        { token: 'mine', inferredAnswers, isMinority: nodes.length < 3, until, latestEnd: until },
+      ],
       complete: true,
       from: clock.now(),
     };
@@ -70,12 +72,22 @@ it.each([
 it.each([
   [undefined, 29],
   [1_000, 5],
-])('with attempts of up to %s ms, asks the servers %i times in a wait of 2.9 s', async (longestAttempt, times) => {
-  vi.useFakeTimers({ now: 0 });
-  onTestFinished(() => void vi.useRealTimers());
-  const [refusals, clock] = [vi.fn(async () => []), { now: () => nanos(Date.now()) }];
-  const driver = { acquire: () => new Promise(() => {}) };
-  const lock = new ObservedCustomLock({ driver, refusals, key: 'orders', attemptLength: 100, longestAttempt, clock } as never);
-  while (Date.now() < 2_900) await Promise.all([lock.acquire(), vi.runAllTimersAsync()]);
-  expect(refusals).toHaveBeenCalledTimes(times);
-});
+])(
+  'with attempts of up to %s ms, asks the servers %i times in a wait of 2.9 s',
+  async (longestAttempt, times) => {
+    vi.useFakeTimers({ now: 0 });
+    onTestFinished(() => void vi.useRealTimers());
+    const [refusals, clock] = [vi.fn(async () => []), { now: () => nanos(Date.now()) }];
+    const driver = { acquire: () => new Promise(() => {}) };
+    const lock = new ObservedCustomLock({
+      driver,
+      refusals,
+      key: 'orders',
+      attemptLength: 100,
+      longestAttempt,
+      clock,
+    } as never);
+    while (Date.now() < 2_900) await Promise.all([lock.acquire(), vi.runAllTimersAsync()]);
+    expect(refusals).toHaveBeenCalledTimes(times);
+  },
+);

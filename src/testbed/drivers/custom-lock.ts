@@ -1,12 +1,28 @@
-/** Lets a contender use a custom lock like any other lock. What the driver does not report is read from the servers. */
+/**
+ * Lets a contender use a custom lock like any other lock. What the driver does not report is read
+ * from the servers.
+ */
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
 import type { Cancellable, NodeAnswer } from '../../model/event.ts';
-import type { Granted, LeaseBounds, Lock, Refused, ReleaseOrExtension, Unanswered } from '../../model/lock.ts';
+import type {
+  Granted,
+  LeaseBounds,
+  Lock,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../model/lock.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { Cancellation } from './cancellation.ts';
-import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError, type LockDriver } from './driver.ts';
+import {
+  type AskerDriver,
+  type DriverGrant,
+  type DriverRefusal,
+  EndedError,
+  type LockDriver,
+} from './driver.ts';
 import type { HeldKey, KeyLookup, LookupResult } from './key-lookup.ts';
 import type { OtherHolders } from './other-holders.ts';
 
@@ -14,10 +30,16 @@ const RELEASE_LIMIT: Millis = 10_000;
 const LOOKUP_INTERVAL: Millis = 50;
 /** Longer than a released key may stay on a server. */
 const REMOVAL_LIMIT: Nanos = nanos(800);
-/** A late holder may still delete another holder's key: it has this time to report the end of its release. */
+/**
+ * A late holder may still delete another holder's key: it has this time to report the end of its
+ * release.
+ */
 const LATE_RELEASE: Millis = 2_000;
 const MORE_LOOKUPS = 4;
-/** Ends a wait in each attempt. Without a reason, `abort` would create an error each time, with its stack trace. */
+/**
+ * Ends a wait in each attempt. Without a reason, `abort` would create an error each time, with its
+ * stack trace.
+ */
 const OVER = new Error('the wait is over');
 
 export interface CustomLockOptions {
@@ -27,7 +49,10 @@ export interface CustomLockOptions {
   readonly siblings?: readonly Lock[];
   /** Reads the key directly from the servers. */
   readonly lookup: KeyLookup;
-  /** What the servers answer to this contender while another has the lock. They are asked through its links, since the driver does not report that. */
+  /**
+   * What the servers answer to this contender while another has the lock. They are asked through
+   * its links, since the driver does not report that.
+   */
   readonly refusals: () => Promise<readonly NodeAnswer[]>;
   /** The lock's key on the servers; undefined in a preflight, and where no server shows it. */
   readonly key: string | undefined;
@@ -36,7 +61,10 @@ export interface CustomLockOptions {
   readonly hasLease: boolean;
   readonly clock: Clock;
   readonly otherHolders: OtherHolders;
-  /** A driver that waits for the lock counts as refused once in this time, because scenarios may count attempts. */
+  /**
+   * A driver that waits for the lock counts as refused once in this time, because scenarios may
+   * count attempts.
+   */
   readonly attemptLength: Millis;
   /** The attempts of one wait grow up to this length. Default: they do not grow. */
   readonly longestAttempt?: Millis;
@@ -84,12 +112,24 @@ export class ObservedCustomLock implements Lock {
   async acquire(): Promise<Granted | Refused | Unanswered> {
     if (!this.#pendingAcquire) {
       this.#acquireStarted = this.#options.clock.now();
-      this.#pendingAcquire = this.#cancellation.run('acquire', (cancel) => this.#options.driver.acquire(cancel));
+      this.#pendingAcquire = this.#cancellation.run('acquire', (cancel) =>
+        this.#options.driver.acquire(cancel),
+      );
     }
     const pendingAcquire = this.#pendingAcquire;
     const timer = new AbortController();
-    const outcome = await Promise.race([pendingAcquire, this.#refusalsOfAttempt(timer.signal)]).finally(() => timer.abort(OVER));
-    if ('answers' in outcome) return { outcome: 'refused', waits: true, reason: 'it still waits for the lock', answers: outcome.answers };
+    const outcome = await Promise.race([
+      pendingAcquire,
+      this.#refusalsOfAttempt(timer.signal),
+    ]).finally(() => timer.abort(OVER));
+    if ('answers' in outcome) {
+      return {
+        outcome: 'refused',
+        waits: true,
+        reason: 'it still waits for the lock',
+        answers: outcome.answers,
+      };
+    }
     this.#pendingAcquire = undefined;
     if (!('refused' in outcome)) return this.#granted(outcome);
     return { outcome: 'refused', reason: outcome.refused, answers: await this.#options.refusals() };
@@ -97,23 +137,38 @@ export class ObservedCustomLock implements Lock {
 
   cancel(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean {
     if (!this.#options.traits().cancels) return false;
-    if (operation !== 'release' || !this.#isHolding) return this.#cancellation.cancel(operation, onCancel);
+    if (operation !== 'release' || !this.#isHolding) {
+      return this.#cancellation.cancel(operation, onCancel);
+    }
     this.#cancellation.cancelNextRelease(onCancel);
     return true;
   }
 
-  /** What the servers answer during an attempt that lasts its whole time. @throws the signal's reason, if the attempt is over before */
-  async #refusalsOfAttempt(signal: AbortSignal): Promise<{ readonly answers: readonly NodeAnswer[] }> {
+  /**
+   * What the servers answer during an attempt that lasts its whole time.
+   * @throws the signal's reason, if the attempt is over before
+   */
+  async #refusalsOfAttempt(
+    signal: AbortSignal,
+  ): Promise<{ readonly answers: readonly NodeAnswer[] }> {
     const { key, refusals, clock, longestAttempt = 0 } = this.#options;
-    const attemptLength = Math.max(this.#options.attemptLength, Math.min(longestAttempt, 2 * millis(clock.now() - this.#acquireStarted)));
-    // Most attempts are over at once, and need no lookup. Servers that do not show the key are asked last: they may block a client that sends
-    // many requests that they do not understand.
-    const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(refusals);
+    const attemptLength = Math.max(
+      this.#options.attemptLength,
+      Math.min(longestAttempt, 2 * millis(clock.now() - this.#acquireStarted)),
+    );
+    // Most attempts are over at once, and need no lookup. Servers that do not show the key are
+    // asked last: they may block a client that sends many requests that they do not understand.
+    const answering = pause(key === undefined ? attemptLength : attemptLength / 2, signal).then(
+      refusals,
+    );
     const [answers] = await Promise.all([answering, pause(attemptLength, signal)]);
     return { answers };
   }
 
-  /** Waits until the released key is gone. While a session or connection still holds it, its owner would be granted the lock again at once. */
+  /**
+   * Waits until the released key is gone. While a session or connection still holds it, its owner
+   * would be granted the lock again at once.
+   */
   async #keyRemoved(signal: AbortSignal): Promise<void> {
     const { key, lookup, clock } = this.#options;
     const token = this.#releasedToken;
@@ -125,12 +180,16 @@ export class ObservedCustomLock implements Lock {
     }
   }
 
-  /** The driver reports only that it has the lock. Its token, its lease and the servers that granted it are read from its key afterwards. */
+  /**
+   * The driver reports only that it has the lock. Its token, its lease and the servers that granted
+   * it are read from its key afterwards.
+   */
   async #granted({ token, fencing, validity, holder, shared }: DriverGrant): Promise<Granted> {
     const { key, clock } = this.#options;
     const enteredAt = clock.now();
     this.#isHolding = true;
-    const reportedEnd = validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + nanos(validity);
+    const reportedEnd =
+      validity === undefined ? Number.POSITIVE_INFINITY : enteredAt + nanos(validity);
     const grant = {
       outcome: 'granted',
       token: token ?? '',
@@ -158,7 +217,13 @@ export class ObservedCustomLock implements Lock {
           answers: lease.ownKey.inferredAnswers,
         };
       case 'over':
-        return { ...grant, unknownLease: { reason: 'its lease was over when it said that it had the lock', since: this.#acquireStarted } };
+        return {
+          ...grant,
+          unknownLease: {
+            reason: 'its lease was over when it said that it had the lock',
+            since: this.#acquireStarted,
+          },
+        };
       case 'unknown':
         return { ...grant, unknownLease: { reason: lease.reason } };
     }
@@ -167,16 +232,30 @@ export class ObservedCustomLock implements Lock {
   async #lookUpLease(key: string, token: string | undefined): Promise<ObservedLease> {
     const { lookup, otherHolders, clock } = this.#options;
     const { held, complete, from } = await lookup.find(key);
-    const ownKey = held.find((one) => (token === undefined || one.token === token) && !otherHolders.has(one.token, one.until));
-    if (!ownKey) return complete ? { state: 'over' } : { state: 'unknown', reason: 'not every server told who has the lock' };
+    const ownKey = held.find(
+      (one) =>
+        (token === undefined || one.token === token) && !otherHolders.has(one.token, one.until),
+    );
+    if (!ownKey) {
+      return complete
+        ? { state: 'over' }
+        : { state: 'unknown', reason: 'not every server told who has the lock' };
+    }
     const now = clock.now();
     if (ownKey.until > now) return { state: 'running', ownKey, from };
     if (ownKey.latestEnd <= now) return { state: 'over', ownKey };
     return { state: 'unknown', ownKey, reason: 'no server told how long its lease would last' };
   }
 
-  /** The program may report its grant late. The lease started when the key had its whole time to live. */
-  #leaseOf({ until, latestEnd }: HeldKey, from: Nanos, reportedEnd: Nanos): Pick<Granted, 'start' | 'until' | 'latestEnd'> {
+  /**
+   * The program may report its grant late. The lease started when the key had its whole time to
+   * live.
+   */
+  #leaseOf(
+    { until, latestEnd }: HeldKey,
+    from: Nanos,
+    reportedEnd: Nanos,
+  ): Pick<Granted, 'start' | 'until' | 'latestEnd'> {
     const { ttl } = this.#options;
     if (!Number.isFinite(until)) return { start: from, latestEnd };
     const start = Math.min(from, until - nanos(ttl));
@@ -189,7 +268,8 @@ export class ObservedCustomLock implements Lock {
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
     const own = found.held.find((one) => one.token === token);
-    // A late request or a failed renewal leaves younger keys on a minority. They outlive the lease, and do not renew it.
+    // A late request or a failed renewal leaves younger keys on a minority. They outlive the lease,
+    // and do not renew it.
     const hasLostQuorum = this.#hadQuorum && own?.isMinority === true;
     if (own && !hasLostQuorum) return own;
     // Some locks change the value of their key. Only a missing key means that the lease is over.
@@ -211,7 +291,8 @@ export class ObservedCustomLock implements Lock {
   async release(_: string, token: string): Promise<ReleaseOrExtension> {
     const { driver, key, lookup, clock } = this.#options;
     // Before the lease ends, a release can only delete the holder's own key.
-    const before = key !== undefined && clock.now() >= this.#leaseEnd ? await lookup.find(key) : undefined;
+    const before =
+      key !== undefined && clock.now() >= this.#leaseEnd ? await lookup.find(key) : undefined;
     const done = new AbortController();
     const keyGone = async (): Promise<void> => {
       if (before && !isHeldBy(before, token)) await pause(LATE_RELEASE, done.signal);
@@ -230,9 +311,16 @@ export class ObservedCustomLock implements Lock {
       const released = this.#cancellation.run('release', (cancel) => driver.release(cancel));
       const first = await Promise.race([released, keyGone(), timeout]);
       this.#releasedToken = token;
-      if (first === 'cancelled') return { outcome: 'unknown', cancelled: true, reason: 'it was cancelled', answers: [] };
-      if (first === 'timeout') return { outcome: 'unknown', reason: 'it did not confirm the release', answers: [] };
-      return { outcome: 'done', answers: before ? removalsBetween(before, await lookup.find(key ?? ''), clock.now()) : [] };
+      if (first === 'cancelled') {
+        return { outcome: 'unknown', cancelled: true, reason: 'it was cancelled', answers: [] };
+      }
+      if (first === 'timeout') {
+        return { outcome: 'unknown', reason: 'it did not confirm the release', answers: [] };
+      }
+      return {
+        outcome: 'done',
+        answers: before ? removalsBetween(before, await lookup.find(key ?? ''), clock.now()) : [],
+      };
     } catch (error) {
       if (error instanceof EndedError) throw error;
       return { outcome: 'unknown', reason: messageOf(error), answers: [] };
@@ -246,13 +334,29 @@ export class ObservedCustomLock implements Lock {
   }
 }
 
-const isHeldBy = ({ held }: LookupResult, token: string): boolean => held.some((one) => one.token === token);
+const isHeldBy = ({ held }: LookupResult, token: string): boolean =>
+  held.some((one) => one.token === token);
 
-/** Each server's answer to a late release: `1` where the key is gone. A changed value proves nothing, because the key's owner may have changed it. */
-const removalsBetween = (before: LookupResult, after: LookupResult, at: Nanos): readonly NodeAnswer[] => {
+/**
+ * Each server's answer to a late release: `1` where the key is gone. A changed value proves
+ * nothing, because the key's owner may have changed it.
+ */
+const removalsBetween = (
+  before: LookupResult,
+  after: LookupResult,
+  at: Nanos,
+): readonly NodeAnswer[] => {
   const nodesWithKey = ({ held }: LookupResult): ReadonlySet<string> =>
-    new Set(held.flatMap(({ inferredAnswers }) => inferredAnswers.flatMap(({ node, said }) => (said === 'granted' ? [node] : []))));
+    new Set(
+      held.flatMap(({ inferredAnswers }) =>
+        inferredAnswers.flatMap(({ node, said }) => (said === 'granted' ? [node] : [])),
+      ),
+    );
   if (!after.complete) return [];
   const remaining = nodesWithKey(after);
-  return [...nodesWithKey(before)].map((node) => ({ node, said: remaining.has(node) ? '0' : '1', at }));
+  return [...nodesWithKey(before)].map((node) => ({
+    node,
+    said: remaining.has(node) ? '0' : '1',
+    at,
+  }));
 };

@@ -1,4 +1,7 @@
-/** Drives a custom lock: a program that reports what it does, or a module whose functions are called. */
+/**
+ * Drives a custom lock: a program that reports what it does, or a module whose functions are
+ * called.
+ */
 import type { StatedClaim } from '../../model/contract.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { HolderStatus } from '../../model/lock.ts';
@@ -25,7 +28,10 @@ export interface AskerDriver {
   wantsLock(signal: AbortSignal): Promise<void>;
   /** One attempt. It may wait until the lock is free. */
   acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal>;
-  /** Ends the hold, and resolves when the driver reports the lock released. `cancelled`: it was cancelled, and not repeated. */
+  /**
+   * Ends the hold, and resolves when the driver reports the lock released. `cancelled`: it was
+   * cancelled, and not repeated.
+   */
   release(cancel?: AbortSignal): Promise<'released' | 'cancelled'>;
   /** Extends the lease. Absent where the lock does not support it. */
   readonly extend?: () => Promise<void>;
@@ -39,7 +45,9 @@ export interface LockDriver extends AsyncDisposable {
 
 /** A lock's program has ended by itself. */
 export class EndedError extends Error {
-  /** The program had asked for the lock and not got it: it was still waiting, or had been refused. */
+  /**
+   * The program had asked for the lock and not got it: it was still waiting, or had been refused.
+   */
   readonly wasAcquiring: boolean;
 
   /** The exit code of a service. */
@@ -47,7 +55,12 @@ export class EndedError extends Error {
 
   readonly lastLines: readonly string[];
 
-  constructor(message: string, wasAcquiring: boolean, lastLines: readonly string[] = [], code?: number) {
+  constructor(
+    message: string,
+    wasAcquiring: boolean,
+    lastLines: readonly string[] = [],
+    code?: number,
+  ) {
     super(message);
     this.name = 'EndedError';
     this.lastLines = lastLines;

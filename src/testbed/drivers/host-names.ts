@@ -1,6 +1,7 @@
 /**
- * Some clients dial the addresses that servers announce, such as `mongo-1:27017`. Each contender resolves such a name to a loopback address of its
- * own, where a relay on that port leads to its link.
+ * Some clients dial the addresses that servers announce, such as `mongo-1:27017`. Each contender
+ * resolves such a name to a loopback address of its own, where a relay on that port leads to its
+ * link.
  */
 import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
@@ -9,10 +10,17 @@ import type { Source } from '../../model/custom-lock.ts';
 import type { Open } from '../../model/open-together.ts';
 import type { AnnouncedAddress } from '../../model/topology.ts';
 import { Relay } from '../../servers/relay.ts';
-import { canReplaceHostsFile, hostsFileWith, withHostsFile } from '../../servers/runtime/hosts-file.ts';
+import {
+  canReplaceHostsFile,
+  hostsFileWith,
+  withHostsFile,
+} from '../../servers/runtime/hosts-file.ts';
 import { LoopbackNetwork } from '../../servers/runtime/local/loopback.ts';
 
-/** The kernel refuses TCP to this address. In the machine's own hosts file, the name may lead to the user's real server. */
+/**
+ * The kernel refuses TCP to this address. In the machine's own hosts file, the name may lead to the
+ * user's real server.
+ */
 const NOWHERE = '255.255.255.255';
 
 /** An IP address for each name. */
@@ -24,9 +32,14 @@ interface HostNames {
   readonly obstacle?: string;
 }
 
-const listenErrorInWords = ({ code, port, message }: NodeJS.ErrnoException & { readonly port?: number }): string => {
-  if (code === 'EADDRINUSE')
+const listenErrorInWords = ({
+  code,
+  port,
+  message,
+}: NodeJS.ErrnoException & { readonly port?: number }): string => {
+  if (code === 'EADDRINUSE') {
     return `port ${port} is taken on all addresses of this machine (stop your own stack, or publish the port on 127.0.0.1 only)`;
+  }
   return code === 'EACCES' ? `only root may listen on port ${port}` : message;
 };
 
@@ -37,17 +50,25 @@ export const openHostNames = async (
 ): Promise<HostNames> => {
   if (servers.length === 0) return { hosts: new Map() };
   if (process.platform !== 'linux') return { hosts: new Map(), obstacle: 'that needs Linux' };
-  if (kind === 'program' && !(await canReplaceHostsFile()))
+  if (kind === 'program' && !(await canReplaceHostsFile())) {
     return {
       hosts: new Map(),
-      obstacle: 'this user cannot create a mount namespace (on Ubuntu, set kernel.apparmor_restrict_unprivileged_userns=0)',
+      obstacle:
+        'this user cannot create a mount namespace (on Ubuntu, set kernel.apparmor_restrict_unprivileged_userns=0)',
     };
+  }
   const network = open(await LoopbackNetwork.reserve());
   const hostsAt = (addressOf: (index: number) => string): Hosts =>
-    new Map(servers.flatMap(({ hostNames }, index) => hostNames.map((name) => [name, addressOf(index + 1)] as const)));
+    new Map(
+      servers.flatMap(({ hostNames }, index) =>
+        hostNames.map((name) => [name, addressOf(index + 1)] as const),
+      ),
+    );
   try {
     for (const [index, { port, link }] of servers.entries()) {
-      const relay = open(new Relay({ connect: async () => ({ socket: connect(link.port, link.host) }) }));
+      const relay = open(
+        new Relay({ connect: async () => ({ socket: connect(link.port, link.host) }) }),
+      );
       await relay.listening({ host: network.address(index + 1), port });
     }
     return { hosts: hostsAt((index) => network.address(index)) };
@@ -57,12 +78,15 @@ export const openHostNames = async (
 };
 
 export const commandWithHosts = (hosts: Hosts, command: readonly string[]): readonly string[] =>
-  hosts.size === 0 ? command : withHostsFile(hostsFileWith(readFileSync('/etc/hosts', 'utf8'), hosts), command);
+  hosts.size === 0
+    ? command
+    : withHostsFile(hostsFileWith(readFileSync('/etc/hosts', 'utf8'), hosts), command);
 
 /** For a module, which runs in this process. Such a process serves only one run. */
 export const resolveInThisProcess = (hosts: Hosts): void => {
   if (hosts.size === 0) return;
   dns.lookup = new Proxy(dns.lookup, {
-    apply: (lookup, self, [name, ...rest]) => Reflect.apply(lookup, self, [hosts.get(name) ?? name, ...rest]),
+    apply: (lookup, self, [name, ...rest]) =>
+      Reflect.apply(lookup, self, [hosts.get(name) ?? name, ...rest]),
   });
 };

@@ -27,13 +27,19 @@ export interface HeldKey {
   readonly inferredAnswers: readonly NodeAnswer[];
   /** Fewer servers have it than a lock needs. */
   readonly isMinority: boolean;
-  /** The lease runs at least until `until`, and at most until `latestEnd`. `Infinity`: it has no end. */
+  /**
+   * The lease runs at least until `until`, and at most until `latestEnd`. `Infinity`: it has no
+   * end.
+   */
   readonly until: Nanos;
   readonly latestEnd: Nanos;
 }
 
 export interface LookupResult {
-  /** One entry for each value: first the one on most servers, and of several the one with the latest end. */
+  /**
+   * One entry for each value: first the one on most servers, and of several the one with the latest
+   * end.
+   */
   readonly held: readonly HeldKey[];
   /** Every server answered. A silent one may have another value. */
   readonly complete: boolean;
@@ -60,7 +66,10 @@ export class KeyLookup implements AsyncDisposable {
   readonly #options: KeyLookupOptions;
 
   constructor(servers: readonly OpenServer[], options: KeyLookupOptions) {
-    this.#servers = servers.map((one) => ({ ...one, server: kindOf(one.role).connect(one.name, one.endpoint) }));
+    this.#servers = servers.map((one) => ({
+      ...one,
+      server: kindOf(one.role).connect(one.name, one.endpoint),
+    }));
     this.#options = options;
   }
 
@@ -74,16 +83,28 @@ export class KeyLookup implements AsyncDisposable {
     const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'follows');
     const values = new Set(nodes.flatMap(({ state }) => (hasValue(state) ? [state.value] : [])));
     const held = [...values].map((token): HeldKey & { readonly count: number } => {
-      const copies = nodes.flatMap(({ state }) => (hasValue(state) && state.value === token ? [state] : []));
+      const copies = nodes.flatMap(({ state }) =>
+        hasValue(state) && state.value === token ? [state] : [],
+      );
       const leases = copies.flatMap(({ pttl }) => {
         if (pttl === undefined) return sessions ? [Number.POSITIVE_INFINITY] : [];
         return [pttl === FOR_EVER || ignoresTtl ? Number.POSITIVE_INFINITY : pttl];
       });
       // The lock is held for as long as a quorum of servers has the key.
-      const left = nanos(leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0);
+      const left = nanos(
+        leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0,
+      );
       const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
-      const atMost = leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + left + nanos(leaseStep);
-      return { token, inferredAnswers, isMinority: copies.length < quorum, until: from + left, latestEnd: atMost, count: copies.length };
+      const atMost =
+        leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + left + nanos(leaseStep);
+      return {
+        token,
+        inferredAnswers,
+        isMinority: copies.length < quorum,
+        until: from + left,
+        latestEnd: atMost,
+        count: copies.length,
+      };
     });
     return {
       held: held.toSorted((one, other) => other.count - one.count || other.until - one.until),
@@ -92,7 +113,10 @@ export class KeyLookup implements AsyncDisposable {
     };
   }
 
-  /** What the servers answer a contender that finds the lock taken. A server without the key refuses nobody. */
+  /**
+   * What the servers answer a contender that finds the lock taken. A server without the key refuses
+   * nobody.
+   */
   async refusals(key: string): Promise<readonly NodeAnswer[]> {
     return (await this.#nodeStates(key)).flatMap(({ name, state, at }) => {
       if (state === null || state === 'follows') return [];
@@ -114,10 +138,13 @@ export class KeyLookup implements AsyncDisposable {
     const read = async (): Promise<KeyOnNode> => {
       const observed = server.observe(key);
       const follows = roleDefinition(role).canLead ? server.follows?.() : false;
-      // Both requests are sent at once. A replica's answer about the key does not matter, and neither does its error.
+      // Both requests are sent at once. A replica's answer about the key does not matter, and
+      // neither does its error.
       return (await Promise.all([follows, observed.catch(() => null)]))[0] ? 'follows' : observed;
     };
-    return within(this.#options.limit, name, read()).catch((error: unknown) => ({ error: String(error) }));
+    return within(this.#options.limit, name, read()).catch((error: unknown) => ({
+      error: String(error),
+    }));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

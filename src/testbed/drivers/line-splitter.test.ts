@@ -9,8 +9,14 @@ const linesOf = (chunks: readonly Buffer[]): string[] => {
 it('finds the same lines in any chunks, with any line ending', () => {
   for (const end of ['\n', '\r\n']) {
     const bytes = Buffer.from(['try orders', '', 'größer', 'the last'].join(end));
-    for (let at = 0; at <= bytes.length; at += 1)
-      expect(linesOf([bytes.subarray(0, at), bytes.subarray(at)]), `cut at ${at}`).toEqual(['try orders', '', 'größer', 'the last']);
+    for (let at = 0; at <= bytes.length; at += 1) {
+      expect(linesOf([bytes.subarray(0, at), bytes.subarray(at)]), `cut at ${at}`).toEqual([
+        'try orders',
+        '',
+        'größer',
+        'the last',
+      ]);
+    }
   }
 });
 

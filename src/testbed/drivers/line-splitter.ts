@@ -1,4 +1,7 @@
-/** Splits a program's output into lines, with any line ending, and however the output arrives in chunks. */
+/**
+ * Splits a program's output into lines, with any line ending, and however the output arrives in
+ * chunks.
+ */
 
 /** A longer line is no message: it is passed on in pieces. */
 const LONGEST = 64 * 1024;

@@ -1,4 +1,7 @@
-/** Calls the functions of a module's lock for one asker. All askers of a process share that lock object. */
+/**
+ * Calls the functions of a module's lock for one asker. All askers of a process share that lock
+ * object.
+ */
 import { messageOf } from '../../model/errors.ts';
 import type { OwnLock } from '../../model/lock-module.ts';
 import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
@@ -9,11 +12,24 @@ type Operation<Subject> = (subject: Subject, signal: never) => unknown;
 export const takesSignal = (operation: Operation<never>): boolean => operation.length >= 2;
 
 /** `(key, { shared } = {})` has a length of 1. */
-const takesShared = (operation: Operation<never>): boolean => /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
+const takesShared = (operation: Operation<never>): boolean =>
+  /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
 
-/** A function that declares no signal gets none: its second parameter may be an optional one with another meaning. */
-const call = <Subject>(lock: OwnLock, operation: Operation<Subject>, subject: Subject, signal = new AbortController().signal): unknown =>
-  Reflect.apply(operation, lock, takesSignal(operation) || takesShared(operation) ? [subject, signal] : [subject]);
+/**
+ * A function that declares no signal gets none: its second parameter may be an optional one with
+ * another meaning.
+ */
+const call = <Subject>(
+  lock: OwnLock,
+  operation: Operation<Subject>,
+  subject: Subject,
+  signal = new AbortController().signal,
+): unknown =>
+  Reflect.apply(
+    operation,
+    lock,
+    takesSignal(operation) || takesShared(operation) ? [subject, signal] : [subject],
+  );
 
 export class ModuleAsker implements AskerDriver {
   readonly #lock: OwnLock;
@@ -30,12 +46,13 @@ export class ModuleAsker implements AskerDriver {
     this.#shared = shared;
     this.#lock = lock;
     this.#key = key;
-    if (lock.extend)
+    if (lock.extend) {
       this.extend = async () => {
         const answer = await lock.extend?.(this.#grant);
         // Many libraries return nothing on success. A script that compares the token answers 0.
         if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
       };
+    }
   }
 
   /** A module is called: the contender decides when. */
@@ -48,10 +65,14 @@ export class ModuleAsker implements AskerDriver {
     } catch (error) {
       return { refused: messageOf(error) };
     }
-    if (this.#grant === undefined || this.#grant === null || this.#grant === false) return { refused: '`acquire` returned no grant' };
+    if (this.#grant === undefined || this.#grant === null || this.#grant === false) {
+      return { refused: '`acquire` returned no grant' };
+    }
     const { token, fencing, validity, lost } = this.#lock.tell?.(this.#grant) ?? {};
     const fencingToken = fencing === undefined ? undefined : parseFencingToken(String(fencing));
-    if (fencing !== undefined && fencingToken === undefined) this.unreadable ??= `fencing=${fencing}`;
+    if (fencing !== undefined && fencingToken === undefined) {
+      this.unreadable ??= `fencing=${fencing}`;
+    }
     return {
       ...(this.#shared && this.hasReadShared && { shared: true }),
       ...(token !== undefined && { token }),

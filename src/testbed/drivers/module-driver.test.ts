@@ -2,7 +2,9 @@ import { expect, it } from 'vitest';
 import { ModuleDriver } from './module-driver.ts';
 
 const extendWith = (answer: unknown) =>
-  new ModuleDriver({ acquire: () => 'token', release: () => {}, extend: () => answer }, 'orders').asker(1).extend?.();
+  new ModuleDriver({ acquire: () => 'token', release: () => {}, extend: () => answer }, 'orders')
+    .asker(1)
+    .extend?.();
 
 it.each([false, 0])('an extension that returns %s is refused', async (answer) => {
   await expect(extendWith(answer)).rejects.toThrow(`extend returned ${answer}`);
@@ -15,7 +17,10 @@ it.each([true, 1, undefined])('an extension that returns %s has succeeded', asyn
 it('gives each asker its own grant of the one lock object', async () => {
   const released: unknown[] = [];
   let grants = 0;
-  const driver = new ModuleDriver({ acquire: () => ++grants, release: (grant) => released.push(grant) }, 'orders');
+  const driver = new ModuleDriver(
+    { acquire: () => ++grants, release: (grant) => released.push(grant) },
+    'orders',
+  );
   await driver.asker(1).acquire();
   await driver.asker(2).acquire();
   await driver.asker(1).release();
@@ -23,7 +28,10 @@ it('gives each asker its own grant of the one lock object', async () => {
 });
 
 it('passes no signal to a function that declares none', async () => {
-  const driver = new ModuleDriver({ acquire: (_, ttl: unknown = 500) => ttl === 500, release: () => {} }, 'orders');
+  const driver = new ModuleDriver(
+    { acquire: (_, ttl: unknown = 500) => ttl === 500, release: () => {} },
+    'orders',
+  );
   expect(await driver.asker(1).acquire(AbortSignal.abort())).toEqual({});
   expect(driver.traits.cancels).toBeUndefined();
 });
@@ -41,10 +49,27 @@ it('repeats a release that was cancelled', async () => {
 
 it('takes a module for a read-write lock only if it looks at `shared`', async () => {
   const modes: boolean[] = [];
-  const readWrite = new ModuleDriver({ acquire: (_, { shared }) => modes.push(shared), release: () => {} }, 'orders', {}, { shared: true });
-  const mutex = new ModuleDriver({ acquire: (_, signal) => !signal.aborted, release: () => {} }, 'orders', {}, { shared: true });
-  expect([await readWrite.asker(1).acquire(), await mutex.asker(1).acquire(), modes]).toEqual([{ shared: true }, {}, [true]]);
-  expect([readWrite.traits.contract, mutex.traits.contract]).toEqual([{ readWrite: true }, undefined]);
+  const readWrite = new ModuleDriver(
+    { acquire: (_, { shared }) => modes.push(shared), release: () => {} },
+    'orders',
+    {},
+    { shared: true },
+  );
+  const mutex = new ModuleDriver(
+    { acquire: (_, signal) => !signal.aborted, release: () => {} },
+    'orders',
+    {},
+    { shared: true },
+  );
+  expect([await readWrite.asker(1).acquire(), await mutex.asker(1).acquire(), modes]).toEqual([
+    { shared: true },
+    {},
+    [true],
+  ]);
+  expect([readWrite.traits.contract, mutex.traits.contract]).toEqual([
+    { readWrite: true },
+    undefined,
+  ]);
 });
 
 it('takes a reentrant lock twice, and releases the inner hold before the work', async () => {
@@ -68,6 +93,16 @@ it('gives up the outer hold of a lock that is not reentrant', async () => {
   const release = (): void => {
     isHeld = false;
   };
-  const outcome = await new ModuleDriver({ acquire, release }, 'orders', {}, { innerRelease: 'before-enter' }).asker(1).acquire();
-  expect([outcome, isHeld]).toEqual([{ refused: expect.stringContaining('refused its own holder') }, false]);
+  const outcome = await new ModuleDriver(
+    { acquire, release },
+    'orders',
+    {},
+    { innerRelease: 'before-enter' },
+  )
+    .asker(1)
+    .acquire();
+  expect([outcome, isHeld]).toEqual([
+    { refused: expect.stringContaining('refused its own holder') },
+    false,
+  ]);
 });

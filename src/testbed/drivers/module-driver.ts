@@ -2,7 +2,13 @@
 
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { type Contract, contractOfClaim, isMutex, MUTEX, statedClaim } from '../../model/contract.ts';
+import {
+  type Contract,
+  contractOfClaim,
+  isMutex,
+  MUTEX,
+  statedClaim,
+} from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { OwnLock, OwnLockContext, OwnLockModule } from '../../model/lock-module.ts';
 import { MOST_ASKERS } from '../../model/scenario.ts';
@@ -21,13 +27,16 @@ export const importFile = async (file: string): Promise<ModuleExports> => {
   const url = pathToFileURL(file).href;
   // The TypeScript compiler is only loaded where a module needs it.
   const load = /^\.[mc]?ts$/.test(extname(file))
-    ? async () => (await import('tsx/esm/api')).tsImport(url, import.meta.url) as Promise<ModuleExports>
+    ? async () =>
+        (await import('tsx/esm/api')).tsImport(url, import.meta.url) as Promise<ModuleExports>
     : () => import(/* @vite-ignore */ url) as Promise<ModuleExports>;
   const exported = await load().catch((error: unknown) => {
     throw unloadable(file, error);
   });
-  // Without `"type": "module"` in its package.json, a module may be loaded as CommonJS. Then all its exports are in the default export.
-  const commonJs = typeof exported.default === 'object' ? (exported.default as ModuleExports | null) : undefined;
+  // Without `"type": "module"` in its package.json, a module may be loaded as CommonJS. Then all
+  // its exports are in the default export.
+  const commonJs =
+    typeof exported.default === 'object' ? (exported.default as ModuleExports | null) : undefined;
   return commonJs && 'default' in commonJs ? commonJs : exported;
 };
 
@@ -36,11 +45,14 @@ export const loadModule = async (file: string): Promise<OwnLockModule> => {
   const exported = await importFile(file);
   const { default: connect, on } = exported;
   const claim = statedClaim({ ...exported });
-  if (typeof claim === 'string') throw new UsageError(`${file}: it exports ${claim}, and that is no number of permits`);
-  if (typeof connect !== 'function')
+  if (typeof claim === 'string') {
+    throw new UsageError(`${file}: it exports ${claim}, and that is no number of permits`);
+  }
+  if (typeof connect !== 'function') {
     throw new UsageError(`${file}: its default export is not a function`, {
       hint: 'export default ({ nodes, ttl }) => ({ acquire: (key) => …, release: (lock) => … });',
     });
+  }
   return {
     connect: connect as OwnLockModule['connect'],
     contract: contractOfClaim(claim),
@@ -53,7 +65,11 @@ const unloadable = (file: string, error: unknown): UsageError => {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
   const [first = ''] = message.split('\n');
   const missing = /Cannot find (?:package|module) '((?:@[^/']+\/)?[^./'][^/']*)/.exec(first)?.[1];
-  if (missing !== undefined) return new UsageError(`${file}: the package ${missing} is not installed`, { hint: `npm install ${missing}` });
+  if (missing !== undefined) {
+    return new UsageError(`${file}: the package ${missing} is not installed`, {
+      hint: `npm install ${missing}`,
+    });
+  }
   const line = /^\S*?:(\d+)$/m.exec(stack)?.[1];
   return new UsageError(`${file}${line === undefined ? '' : `, line ${line}`}: ${first}`);
 };
@@ -92,25 +108,35 @@ export class ModuleDriver implements LockDriver {
       ...(!isMutex(contract) && { contract }),
       asks: true,
       // A reentrant lock object takes all its callers for one holder.
-      ...(askers >= 2 && !this.#use.innerRelease && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
+      ...(askers >= 2 &&
+        !this.#use.innerRelease && { askers: Math.min(Math.floor(askers), MOST_ASKERS) }),
       ...([...(readWrite ? [] : [acquire]), release].some(takesSignal) && { cancels: true }),
       ...(unreadable !== undefined && { unreadable }),
     };
   }
 
-  static async connect(file: string, context: OwnLockContext, key: string, use: ModuleUse = {}): Promise<ModuleDriver> {
+  static async connect(
+    file: string,
+    context: OwnLockContext,
+    key: string,
+    use: ModuleUse = {},
+  ): Promise<ModuleDriver> {
     const { connect, contract } = await loadModule(file);
     const lock = await connect(context);
-    if (typeof lock?.acquire !== 'function' || typeof lock.release !== 'function')
+    if (typeof lock?.acquire !== 'function' || typeof lock.release !== 'function') {
       throw new UsageError(`${file}: the lock that its function returns needs acquire and release`);
+    }
     return new ModuleDriver(lock, key, contract, use);
   }
 
   asker(number: number): AskerDriver {
-    const asker = this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key, this.#use.shared);
+    const asker =
+      this.#askers.get(number) ?? new ModuleAsker(this.#lock, this.#key, this.#use.shared);
     this.#askers.set(number, asker);
     const { shared, innerRelease } = this.#use;
-    return innerRelease ? reentering(asker, new ModuleAsker(this.#lock, this.#key, shared), innerRelease) : asker;
+    return innerRelease
+      ? reentering(asker, new ModuleAsker(this.#lock, this.#key, shared), innerRelease)
+      : asker;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,7 @@
-/** Lets the contenders of a run warm up one at a time. No history records a warm-up, so a bug that needs contention must not show there. */
+/**
+ * Lets the contenders of a run warm up one at a time. No history records a warm-up, so a bug that
+ * needs contention must not show there.
+ */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { pause } from '../../model/deadline.ts';
@@ -22,7 +25,9 @@ const claims = (marker: string): boolean => {
 /** `marker`: a path that exists while a contender has its turn. */
 export const oneAtATime = async <T>(marker: string, work: () => Promise<T>): Promise<T> => {
   for (let waited = 0; waited < LONGEST_WAIT; waited += RETRY) {
-    if (claims(marker)) return work().finally(() => rmSync(marker, { recursive: true, force: true }));
+    if (claims(marker)) {
+      return work().finally(() => rmSync(marker, { recursive: true, force: true }));
+    }
     await pause(RETRY);
   }
   return work();

@@ -1,4 +1,7 @@
-/** Knows the values that other contenders' locks have, from the history, so that a contender does not take another's key for its own. */
+/**
+ * Knows the values that other contenders' locks have, from the history, so that a contender does
+ * not take another's key for its own.
+ */
 import { Tail } from '../../history/tail.ts';
 import type { EventOf } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
@@ -12,9 +15,15 @@ interface OtherGrant {
   readonly key: string;
   readonly grantedAt: Nanos;
   readonly leaseEnd: Nanos;
-  /** Its value does not identify the holder. Askers of one process may write the same value, such as that of their session. */
+  /**
+   * Its value does not identify the holder. Askers of one process may write the same value, such as
+   * that of their session.
+   */
   readonly sharesValue: boolean;
-  /** Its release has begun, or its key was gone from all servers: the same value now belongs to another grant. */
+  /**
+   * Its release has begun, or its key was gone from all servers: the same value now belongs to
+   * another grant.
+   */
   hasEnded: boolean;
 }
 
@@ -25,7 +34,10 @@ export class OtherHolders implements AsyncDisposable {
   readonly #sameValue: boolean;
   readonly #grants = new Map<string, OtherGrant>();
 
-  constructor(history: string, { self, sameValue }: { readonly self: string; readonly sameValue: boolean }) {
+  constructor(
+    history: string,
+    { self, sameValue }: { readonly self: string; readonly sameValue: boolean },
+  ) {
     this.#tail = new Tail(history);
     this.#self = self;
     this.#sameValue = sameValue;
@@ -36,7 +48,10 @@ export class OtherHolders implements AsyncDisposable {
     this.#read();
     const grant = this.#grants.get(token);
     if (!grant?.sharesValue) return grant !== undefined;
-    return !grant.hasEnded && (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < SAME_END);
+    return (
+      !grant.hasEnded &&
+      (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < SAME_END)
+    );
   }
 
   /** Whether the latest grant with this value was another contender's, also if it is over. */
@@ -56,16 +71,27 @@ export class OtherHolders implements AsyncDisposable {
       this.#grants.delete(event.token);
       const leaseEnd = event.until ?? Number.POSITIVE_INFINITY;
       const sharesValue = this.#sameValue || processOf(event.writer) === processOf(this.#self);
-      if (event.writer !== this.#self)
-        this.#grants.set(event.token, { key: event.key, grantedAt: event.at, leaseEnd, sharesValue, hasEnded: false });
+      if (event.writer !== this.#self) {
+        this.#grants.set(event.token, {
+          key: event.key,
+          grantedAt: event.at,
+          leaseEnd,
+          sharesValue,
+          hasEnded: false,
+        });
+      }
       const [oldest] = this.#grants.keys();
-      if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) this.#grants.delete(oldest);
+      if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) {
+        this.#grants.delete(oldest);
+      }
     }
   }
 
   #observed({ key, from, nodes }: EventOf<'observed'>): void {
     if (Object.values(nodes).some((state) => state !== null)) return;
-    for (const grant of this.#grants.values()) if (grant.key === key && grant.grantedAt < from) grant.hasEnded = true;
+    for (const grant of this.#grants.values()) {
+      if (grant.key === key && grant.grantedAt < from) grant.hasEnded = true;
+    }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

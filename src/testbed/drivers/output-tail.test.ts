@@ -8,8 +8,14 @@ const tailOf = (output: string): OutputTail => {
 };
 
 it.each([
-  ['Error [ERR_X]: no package\n    at load (x.js) {\n  error: 1\n}\n\nNode.js v20.20.2\n', 'its last error: Error [ERR_X]: no package'],
-  [`java.io.IOException: closed\n${'\tat a.b(C.java)\n'.repeat(50)}`, 'its last line: java.io.IOException: closed'],
+  [
+    'Error [ERR_X]: no package\n    at load (x.js) {\n  error: 1\n}\n\nNode.js v20.20.2\n',
+    'its last error: Error [ERR_X]: no package',
+  ],
+  [
+    `java.io.IOException: closed\n${'\tat a.b(C.java)\n'.repeat(50)}`,
+    'its last line: java.io.IOException: closed',
+  ],
   [`error: long ago\n${'working\n'.repeat(20)}bye`, 'its last line: bye'],
   ['\n', undefined],
 ])('sums up output %#', (output, summary) => expect(tailOf(output).summary).toBe(summary));

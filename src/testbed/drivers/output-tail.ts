@@ -22,9 +22,17 @@ export class OutputTail {
     if (!STACK_FRAME.test(line)) append(this.#withoutFrames, line);
   }
 
-  /** For a message of one line. The error is often not the last line: Node.js ends a crash with its version. */
+  /**
+   * For a message of one line. The error is often not the last line: Node.js ends a crash with its
+   * version.
+   */
   get summary(): string | undefined {
-    const [error, last] = [this.#withoutFrames.findLast((line) => ERROR.test(line)), this.#withoutFrames.at(-1)];
-    return error !== undefined && error !== last ? `its last error: ${error}` : last && `its last line: ${last.trim()}`;
+    const [error, last] = [
+      this.#withoutFrames.findLast((line) => ERROR.test(line)),
+      this.#withoutFrames.at(-1),
+    ];
+    return error !== undefined && error !== last
+      ? `its last error: ${error}`
+      : last && `its last line: ${last.trim()}`;
   }
 }

@@ -22,7 +22,11 @@ interface Servers {
 }
 
 const filledIn = (environment: Record<string, string>, servers: Servers = {}) => {
-  const { on = 'single', nodes = { 'redis-1': 'redis://127.0.0.1:41234' }, url = Object.values(nodes)[0] ?? '' } = servers;
+  const {
+    on = 'single',
+    nodes = { 'redis-1': 'redis://127.0.0.1:41234' },
+    url = Object.values(nodes)[0] ?? '',
+  } = servers;
   const copy = {
     ...templatesOf(environment, on === 'other'),
     values: { listen: '20001', listen2: '20002' },
@@ -31,25 +35,36 @@ const filledIn = (environment: Record<string, string>, servers: Servers = {}) =>
   return fillPlaceholders(
     { on, environment, copy },
     {
-      servers: { nodes: Object.keys(nodes).map((name) => ({ name, address: { host: '', port: 0 } })) },
+      servers: {
+        nodes: Object.keys(nodes).map((name) => ({ name, address: { host: '', port: 0 } })),
+      },
       addresses: { nodes: Object.values(nodes), url, sentinels: [], variables: {} },
     },
   );
 };
 
 it('fills in the link and the ports of a copy', () => {
-  const { environment, fill } = filledIn({ URL: 'redis://{server}', JSON: '{"a":{"host":"{host}","port":{port}}}' });
-  expect(environment).toEqual({ URL: 'redis://127.0.0.1:41234', JSON: '{"a":{"host":"127.0.0.1","port":41234}}' });
+  const { environment, fill } = filledIn({
+    URL: 'redis://{server}',
+    JSON: '{"a":{"host":"{host}","port":{port}}}',
+  });
+  expect(environment).toEqual({
+    URL: 'redis://127.0.0.1:41234',
+    JSON: '{"a":{"host":"127.0.0.1","port":41234}}',
+  });
   expect(fill('{listen} {listen2} {redis-1.port}')).toBe('20001 20002 41234');
 });
 
 it('leaves other braces alone', () => {
-  const text = '${host} #{host} %{port} {{port}} { port } {key} {hots} {constructor} {etcd-2} {work} {} $&';
+  const text =
+    '${host} #{host} %{port} {{port}} { port } {key} {hots} {constructor} {etcd-2} {work} {} $&';
   expect(filledIn({}).fill(text)).toBe(text);
 });
 
 it('takes {work} from WORK_URL', () => {
-  expect(filledIn({ WORK_URL: 'http://127.0.0.1:9/c1' }).fill('{work}/backup')).toBe('http://127.0.0.1:9/c1/backup');
+  expect(filledIn({ WORK_URL: 'http://127.0.0.1:9/c1' }).fill('{work}/backup')).toBe(
+    'http://127.0.0.1:9/c1/backup',
+  );
 });
 
 it.each<[TopologyKind, string]>([
@@ -61,7 +76,9 @@ it.each<[TopologyKind, string]>([
 });
 
 it("chooses none of the user's several servers for {server}", () => {
-  expect(filledIn({}, { on: 'other', nodes: { a: 'h:1', b: 'h:2' } }).fill('{b} {server}')).toBe('h:2 {server}');
+  expect(filledIn({}, { on: 'other', nodes: { a: 'h:1', b: 'h:2' } }).fill('{b} {server}')).toBe(
+    'h:2 {server}',
+  );
 });
 
 it('lets one server stand for all in a run that starts only one', () => {
@@ -69,19 +86,26 @@ it('lets one server stand for all in a run that starts only one', () => {
   expect(fill('{etcd-1},{etcd-2},{etcd-3.port}')).toBe('h:1,h:1,1');
 });
 
-it.each([0o400, 0o644])('fills in a copy of a file at each start, with the permissions %d of the original', (mode) => {
-  const file = join(folder, 'settings.yml');
-  writeFileSync(file, 'server: {server}', { mode });
-  filledIn({ CONFIG: `@${file}` });
-  const { CONFIG = '' } = filledIn({ CONFIG: `@${file}` }, { url: 'h:1' }).environment;
-  expect(CONFIG).toBe(join(folder, 'c1/CONFIG/settings.yml'));
-  expect(readFileSync(CONFIG, 'utf8')).toBe('server: h:1');
-  expect(statSync(CONFIG).mode).toBe(statSync(file).mode);
-});
+it.each([0o400, 0o644])(
+  'fills in a copy of a file at each start, with the permissions %d of the original',
+  (mode) => {
+    const file = join(folder, 'settings.yml');
+    writeFileSync(file, 'server: {server}', { mode });
+    filledIn({ CONFIG: `@${file}` });
+    const { CONFIG = '' } = filledIn({ CONFIG: `@${file}` }, { url: 'h:1' }).environment;
+    expect(CONFIG).toBe(join(folder, 'c1/CONFIG/settings.yml'));
+    expect(readFileSync(CONFIG, 'utf8')).toBe('server: h:1');
+    expect(statSync(CONFIG).mode).toBe(statSync(file).mode);
+  },
+);
 
 it('with --on, passes on a value that names no file with a placeholder', () => {
   writeFileSync(join(folder, 'options'), '-Xmx64m');
-  const environment = { CRON: '@daily', JDK_JAVA_OPTIONS: `@${folder}/options`, FOLDER: `@${folder}` };
+  const environment = {
+    CRON: '@daily',
+    JDK_JAVA_OPTIONS: `@${folder}/options`,
+    FOLDER: `@${folder}`,
+  };
   expect(filledIn(environment).environment).toEqual(environment);
 });
 
@@ -94,5 +118,8 @@ it('with --server, refuses a missing file and does not show the value', () => {
 it('does not change a variable that is passed by its name, unless it has {listen}', () => {
   const environment = { SECRET: '@{port}', PORT: '{listen}' };
   for (const [name, value] of Object.entries(environment)) vi.stubEnv(name, value);
-  expect(filledIn(environment, { on: 'other' }).environment).toEqual({ SECRET: '@{port}', PORT: '20001' });
+  expect(filledIn(environment, { on: 'other' }).environment).toEqual({
+    SECRET: '@{port}',
+    PORT: '20001',
+  });
 });

@@ -1,11 +1,17 @@
 /**
- * Fills in the placeholders of a custom lock, such as `{host}` and `{listen}`: in its command, in `--load`, in the values of `--env`, and in the files
- * that `--env NAME=@file` names. All other braces stay as they are.
+ * Fills in the placeholders of a custom lock, such as `{host}` and `{listen}`: in its command, in
+ * `--load`, in the values of `--env`, and in the files that `--env NAME=@file` names. All other
+ * braces stay as they are.
  */
 
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { type CustomLockAssignment, type Source, serviceOptionsOf, type Templates } from '../../model/custom-lock.ts';
+import {
+  type CustomLockAssignment,
+  type Source,
+  serviceOptionsOf,
+  type Templates,
+} from '../../model/custom-lock.ts';
 import { DATA_NODE } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
@@ -21,13 +27,18 @@ const PLACEHOLDER = /\{\{[\w.-]+\}\}|(?<![$#%])\{([\w.-]+)\}/g;
 
 /** The names in braces, known or not. */
 export const placeholderNamesIn = (texts: readonly string[]): string[] => [
-  ...new Set(texts.flatMap((text) => [...text.matchAll(PLACEHOLDER)].flatMap(([, name]) => name ?? []))),
+  ...new Set(
+    texts.flatMap((text) => [...text.matchAll(PLACEHOLDER)].flatMap(([, name]) => name ?? [])),
+  ),
 ];
 
 /** `listen`, `listen2`, `listen3`, … */
 export const isFreePort = (name: string): boolean => /^listen([2-9]|[1-9]\d)?$/.test(name);
 
-/** The placeholders of servers. `hasDefault`: `{server}`, `{host}` and `{port}` stand for one of them. */
+/**
+ * The placeholders of servers. `hasDefault`: `{server}`, `{host}` and `{port}` stand for one of
+ * them.
+ */
 export const serverPlaceholders = (servers: readonly string[], hasDefault: boolean): string[] => [
   ...servers.flatMap((name) => [name, `${name}.host`, `${name}.port`]),
   ...(hasDefault ? ['server', 'host', 'port'] : []),
@@ -36,7 +47,9 @@ export const serverPlaceholders = (servers: readonly string[], hasDefault: boole
 const fileOf = (path: string): Templates['files'][string] | undefined => {
   try {
     const stat = statSync(path);
-    return stat.isFile() ? { name: basename(path), text: readFileSync(path, 'utf8'), mode: stat.mode & 0o777 } : undefined;
+    return stat.isFile()
+      ? { name: basename(path), text: readFileSync(path, 'utf8'), mode: stat.mode & 0o777 }
+      : undefined;
   } catch {
     return undefined;
   }
@@ -44,7 +57,8 @@ const fileOf = (path: string): Templates['files'][string] | undefined => {
 
 /**
  * Reads the variables of `--env`, and the files that they name.
- * @param hasOwnServers `--server` or `--stack`. With `--on`, a value such as `@daily` or Java's `@argfile` is passed on as it is.
+ * @param hasOwnServers `--server` or `--stack`. With `--on`, a value such as `@daily` or Java's
+ *   `@argfile` is passed on as it is.
  * @throws UsageError if a file is missing
  */
 export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): Templates => {
@@ -54,18 +68,27 @@ export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): T
     // A variable that is passed by its name alone may be a secret with any characters.
     if (process.env[name] === value && !value.includes(LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
-    if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) files[name] = file;
-    else if (!hasOwnServers || !value.startsWith('@')) variables[name] = value;
-    else
-      throw new UsageError(`--env ${name}: its value begins with @, and there is no file of that name`, {
-        hint: `To pass on a value that begins with @, set ${name} in the environment, and give its name alone: --env ${name}.`,
-      });
+    if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) {
+      files[name] = file;
+    } else if (!hasOwnServers || !value.startsWith('@')) {
+      variables[name] = value;
+    } else {
+      throw new UsageError(
+        `--env ${name}: its value begins with @, and there is no file of that name`,
+        {
+          hint: `To pass on a value that begins with @, set ${name} in the environment, and give its name alone: --env ${name}.`,
+        },
+      );
+    }
   }
   return { variables, files };
 };
 
 /** All texts that the program itself gets. */
-export const templateTextsOf = (source: Source | undefined, { variables, files }: Templates): string[] => [
+export const templateTextsOf = (
+  source: Source | undefined,
+  { variables, files }: Templates,
+): string[] => [
   ...(source?.kind === 'program' ? source.command : []),
   ...Object.values(variables),
   ...Object.values(files).map(({ text }) => text),
@@ -73,15 +96,23 @@ export const templateTextsOf = (source: Source | undefined, { variables, files }
 
 /** The shell commands that run beside the program. */
 export const scriptsOf = (source: Source): string[] =>
-  [source.setup ?? [], serviceOptionsOf(source).load ?? [], serviceOptionsOf(source).verify ?? []].flat();
+  [
+    source.setup ?? [],
+    serviceOptionsOf(source).load ?? [],
+    serviceOptionsOf(source).verify ?? [],
+  ].flat();
 
 /** `host:port`, the host and the port of a URL, or of the first address in a list. */
-const partsOf = (address: string): string[] => /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
+const partsOf = (address: string): string[] =>
+  /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
 
 const serverValues = (on: TopologyKind, links: Links): ((name: string) => string | undefined) => {
   const { servers, addresses } = links;
   const names = servers.nodes.map(({ name }) => name);
-  const parts = [...names.map((_, index) => addresses.nodes[index] ?? addresses.url), addresses.url].flatMap(partsOf);
+  const parts = [
+    ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
+    addresses.url,
+  ].flatMap(partsOf);
   const values: Values = new Map(
     serverPlaceholders(names, on !== 'other' || names.length === 1)
       .map((name, index) => [name, parts[index] ?? ''] as const)
@@ -91,9 +122,16 @@ const serverValues = (on: TopologyKind, links: Links): ((name: string) => string
   const isShrunk = on !== 'other' && names.length === 1;
   const { data } = servers;
   const ofData = new Map(
-    data && serverPlaceholders([DATA_NODE], false).map((name, index) => [name, partsOf(`${data.host}:${data.port}`)[index]]),
+    data &&
+      serverPlaceholders([DATA_NODE], false).map((name, index) => [
+        name,
+        partsOf(`${data.host}:${data.port}`)[index],
+      ]),
   );
-  return (name) => ofData.get(name) ?? values.get(name) ?? (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
+  return (name) =>
+    ofData.get(name) ??
+    values.get(name) ??
+    (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
 };
 
 interface Links {
@@ -107,13 +145,22 @@ export interface FilledIn {
   readonly fill: (text: string) => string;
 }
 
-/** Writes the files of one copy. It may be called for each start, since the address of a relay changes. */
-export const fillPlaceholders = (lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>, links: Links): FilledIn => {
+/**
+ * Writes the files of one copy. It may be called for each start, since the address of a relay
+ * changes.
+ */
+export const fillPlaceholders = (
+  lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>,
+  links: Links,
+): FilledIn => {
   const { environment, copy } = lock;
   const ofServers = serverValues(lock.on, links);
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
-    text.replace(PLACEHOLDER, (whole, name?: string) => (name && (ofServers(name) ?? values.get(name))) ?? whole);
+    text.replace(
+      PLACEHOLDER,
+      (whole, name?: string) => (name && (ofServers(name) ?? values.get(name))) ?? whole,
+    );
   const write = (variable: string, { name, text, mode }: Templates['files'][string]): string => {
     const path = join(copy.fileFolder, variable, name);
     mkdirSync(dirname(path), { recursive: true });

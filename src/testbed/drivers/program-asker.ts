@@ -1,4 +1,7 @@
-/** Drives one asker of a program: a thread or task that takes the lock in a loop. Most programs have only one. */
+/**
+ * Drives one asker of a program: a thread or task that takes the lock in a loop. Most programs have
+ * only one.
+ */
 import { EventEmitter, once } from 'node:events';
 import type { HolderStatus } from '../../model/lock.ts';
 import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError } from './driver.ts';
@@ -60,9 +63,11 @@ export class ProgramAsker implements AskerDriver {
   }
 
   receive(message: ProgramMessage): void {
-    if (this.#waitsForGo && (message.type === 'lost' || message.type === 'renewed')) this.#onLateReport?.(message.type);
-    else if (message.type === 'renewed') this.#onRenewal?.();
-    else if (message.type === 'unreleased') {
+    if (this.#waitsForGo && (message.type === 'lost' || message.type === 'renewed')) {
+      this.#onLateReport?.(message.type);
+    } else if (message.type === 'renewed') {
+      this.#onRenewal?.();
+    } else if (message.type === 'unreleased') {
       this.#hasRepeatedRelease = true;
       this.#send('leave');
     } else {
@@ -151,9 +156,13 @@ export class ProgramAsker implements AskerDriver {
         this.#onLateReport = listener;
       },
       hasLeft: async () => {
-        // Everything that the program has printed by now is read within two turns of the event loop.
-        for (let turn = 0; turn < 2; turn += 1) await new Promise((resolve) => setImmediate(resolve));
-        const hasMovedOn = this.#messages.some(({ type }) => type !== 'lost'); // after `lost` it waits for a line
+        // Everything that the program has printed by now is read within two turns of the event
+        // loop.
+        for (let turn = 0; turn < 2; turn += 1) {
+          await new Promise((resolve) => setImmediate(resolve));
+        }
+        // after `lost` it waits for a line
+        const hasMovedOn = this.#messages.some(({ type }) => type !== 'lost');
         return hasMovedOn || this.#program.hasExited();
       },
     };

@@ -4,11 +4,17 @@ import { ProgramProcess } from './program-process.ts';
 
 const NEVER = new AbortController().signal;
 
-/** Starts a program that prints `first`, and then answers each line that it reads. It ends at a line without an answer. */
+/**
+ * Starts a program that prints `first`, and then answers each line that it reads. It ends at a line
+ * without an answer.
+ */
 const start = (first: string, answers: Readonly<Record<string, string>>): ProgramDriver => {
   const cases = Object.entries(answers).map(([line, answer]) => `'${line}') printf '${answer}';;`);
   const script = `printf '${first}'; while read -r line; do case $line in ${cases.join(' ')} *) echo "unexpected: $line"; exit;; esac; done`;
-  const program = new ProgramProcess({ command: ['/bin/sh', '-c', script], environment: {}, output: 'pipe' }, 'test');
+  const program = new ProgramProcess(
+    { command: ['/bin/sh', '-c', script], environment: {}, output: 'pipe' },
+    'test',
+  );
   const driver = new ProgramDriver(program, { word: 'k', lockName: 'k', log: () => {} });
   onTestFinished(() => driver[Symbol.asyncDispose]());
   return driver;
@@ -29,7 +35,10 @@ it('sends bare words to a program that names no asker', async () => {
 });
 
 it("keeps one asker's hold while another is refused", async () => {
-  const driver = start('try k as=2\ntry k as=1\n', { 'go 2': 'enter k as=2\n', 'go 1': 'refused k as=1 taken\ntry k as=1\n' });
+  const driver = start('try k as=2\ntry k as=1\n', {
+    'go 2': 'enter k as=2\n',
+    'go 1': 'refused k as=1 taken\ntry k as=1\n',
+  });
   const { holder } = await enter(driver, 2);
   await expect(enter(driver, 1)).rejects.toThrow(/^taken$/);
   expect(await holder?.hasLeft()).toBe(false);
@@ -47,7 +56,11 @@ it('cancels a pending acquire', async () => {
 });
 
 it('lets a program repeat a release that was cancelled from its start', async () => {
-  const answers = { 'go 1': 'enter k as=1\n', 'leave 1 cancel': 'unreleased k as=1\n', 'leave 1': 'try k as=1\n' };
+  const answers = {
+    'go 1': 'enter k as=1\n',
+    'leave 1 cancel': 'unreleased k as=1\n',
+    'leave 1': 'try k as=1\n',
+  };
   const driver = start('try k as=1 cancellable\n', answers);
   await enter(driver);
   await expect(driver.asker(1).release(AbortSignal.abort())).resolves.toBe('released');
@@ -60,7 +73,10 @@ it('does not confirm a cancelled release that the program has not repeated', asy
 });
 
 it('reports a renewal without a name to the holder, and keeps its hold', async () => {
-  const driver = start('try k as=1\ntry k as=2\n', { 'go 2': 'enter k as=2\n', 'go 1': 'renewed k\nrefused k as=1\n' });
+  const driver = start('try k as=1\ntry k as=2\n', {
+    'go 2': 'enter k as=2\n',
+    'go 1': 'renewed k\nrefused k as=1\n',
+  });
   const { holder } = await enter(driver, 2);
   let renewals = 0;
   holder?.onRenewal?.(() => {

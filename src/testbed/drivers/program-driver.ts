@@ -1,6 +1,7 @@
 /**
- * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and then `enter orders` or `refused orders REASON`.
- * After `try` and `enter` it waits for a line on standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
+ * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and
+ * then `enter orders` or `refused orders REASON`. After `try` and `enter` it waits for a line on
+ * standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
  * protocol. This file reads its output, and passes each message to its asker.
  */
 
@@ -18,12 +19,18 @@ import type { ProgramProcess } from './program-process.ts';
 
 /** A program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
-/** After a message a program is silent, because it waits for a line. If it prints more within this time, the message was a log line. */
+/**
+ * After a message a program is silent, because it waits for a line. If it prints more within this
+ * time, the message was a log line.
+ */
 const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
 
 export interface ProgramOptions {
-  /** The program's word for its lock, as in `enter orders`. Undefined in a preflight, which finds it out. */
+  /**
+   * The program's word for its lock, as in `enter orders`. Undefined in a preflight, which finds it
+   * out.
+   */
   readonly word: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as their word. */
   readonly lockName: string;
@@ -43,7 +50,10 @@ export class ProgramDriver implements LockDriver {
   #silence: NodeJS.Timeout | undefined;
   #tail = new OutputTail();
   #loggedLength = 0;
-  /** Log lines of the current chunk. They are written together: one write for each line would block the contender. */
+  /**
+   * Log lines of the current chunk. They are written together: one write for each line would block
+   * the contender.
+   */
   #unwrittenLog = '';
   #endReason: string | undefined;
   #entersUnasked = false;
@@ -55,7 +65,8 @@ export class ProgramDriver implements LockDriver {
     this.#word = options.word;
     this.#program = program;
     const { stdin, stdout, stderr } = program.leader;
-    stdin?.on('error', () => {}); // a program that no longer reads is noticed by its next message, or by its end
+    // a program that no longer reads is noticed by its next message, or by its end
+    stdin?.on('error', () => {});
     const lines = new OutputSplitter();
     stdout?.on('data', (chunk: Buffer) => {
       for (const line of lines.push(chunk)) this.#line(line);
@@ -66,7 +77,9 @@ export class ProgramDriver implements LockDriver {
       for (const line of errorLines.push(chunk)) this.#log(line);
       this.#flush();
     });
-    const closed = new Promise((resolve) => program.leader.once('close', resolve).once('error', resolve));
+    const closed = new Promise((resolve) =>
+      program.leader.once('close', resolve).once('error', resolve),
+    );
     this.#closed = Promise.all([program.ended, closed]).then(([{ how }]) => {
       for (const line of [...errorLines.end(), ...lines.end()]) this.#log(line);
       this.#flush();
@@ -115,7 +128,9 @@ export class ProgramDriver implements LockDriver {
   #endError(): EndedError | undefined {
     if (this.#endReason === undefined) return undefined;
     const askers = [...this.#askers.values()];
-    const output = this.#tail.summary ?? `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`;
+    const output =
+      this.#tail.summary ??
+      `it printed nothing${askers.some(({ asks }) => asks) ? ' but its messages' : ''}`;
     const wasAcquiring = askers.some(({ isAcquiring }) => isAcquiring);
     return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring, [...this.#tail.lines]);
   }
@@ -129,15 +144,27 @@ export class ProgramDriver implements LockDriver {
         this.#receive(message, line);
       };
       // Several askers print their messages in a row, and no log line looks like those.
-      if (message.key === this.#options.lockName || (message.type === 'try' && message.asker !== undefined)) accept();
-      else this.#silence = setTimeout(accept, SILENCE);
-    } else if (message !== undefined && message.key === this.#word) this.#receive(message, line);
-    else this.#log(line);
+      if (
+        message.key === this.#options.lockName ||
+        (message.type === 'try' && message.asker !== undefined)
+      ) {
+        accept();
+      } else {
+        this.#silence = setTimeout(accept, SILENCE);
+      }
+    } else if (message !== undefined && message.key === this.#word) {
+      this.#receive(message, line);
+    } else {
+      this.#log(line);
+    }
   }
 
   #receive(message: ProgramMessage, line: string): void {
-    if (message.type === 'enter') this.#contract = { ...this.#contract, ...contractOfClaim(message) };
-    const isUnexpectedReader = message.type === 'enter' && message.shared && this.#options.hasNoReaders;
+    if (message.type === 'enter') {
+      this.#contract = { ...this.#contract, ...contractOfClaim(message) };
+    }
+    const isUnexpectedReader =
+      message.type === 'enter' && message.shared && this.#options.hasNoReaders;
     const mistake = isUnexpectedReader
       ? 'it entered as a reader, which it did not in the preflight: add --read-write'
       : this.#misnamed(message);
@@ -146,28 +173,44 @@ export class ProgramDriver implements LockDriver {
       return;
     }
     const asker = this.#askerOf(message);
-    if (message.type === 'enter' && asker.asks && !asker.isAcquiring) this.#enteredUnasked(message.key);
-    if (message.type === 'enter' && message.unreadable !== undefined) this.#enteredUnreadably(message.key, message.unreadable);
+    if (message.type === 'enter' && asker.asks && !asker.isAcquiring) {
+      this.#enteredUnasked(message.key);
+    }
+    if (message.type === 'enter' && message.unreadable !== undefined) {
+      this.#enteredUnreadably(message.key, message.unreadable);
+    }
     asker.receive(message);
   }
 
   /** A library's callback may not know the asker. Its message is then about the holder. */
   #askerOf({ type, asker }: ProgramMessage): ProgramAsker {
     const isAboutHolder = asker === undefined && (type === 'lost' || type === 'renewed');
-    return (isAboutHolder && [...this.#askers.values()].find(({ isInside }) => isInside)) || this.asker(asker ?? 1);
+    return (
+      (isAboutHolder && [...this.#askers.values()].find(({ isInside }) => isInside)) ||
+      this.asker(asker ?? 1)
+    );
   }
 
   #misnamed(message: ProgramMessage): string | undefined {
     const { type, asker } = message;
-    if (type === 'try' && message.unreadable !== undefined) return 'its askers must have numbers: as=1, as=2, …';
+    if (type === 'try' && message.unreadable !== undefined) {
+      return 'its askers must have numbers: as=1, as=2, …';
+    }
     const needsName = type !== 'lost' && type !== 'renewed' && this.asker(1).isNamed;
-    return needsName && asker === undefined ? `its \`${type}\` must name the asker, as its \`try\` does` : undefined;
+    return needsName && asker === undefined
+      ? `its \`${type}\` must name the asker, as its \`try\` does`
+      : undefined;
   }
 
-  /** The program does not wait for a line while it holds the lock, so it took `leave` for the next `go`. A preflight reports that itself. */
+  /**
+   * The program does not wait for a line while it holds the lock, so it took `leave` for the next
+   * `go`. A preflight reports that itself.
+   */
   #enteredUnasked(word: string): void {
     this.#entersUnasked = true;
-    if (this.#options.word !== undefined) this.#end(`it did not wait for a line after \`enter ${word}\``);
+    if (this.#options.word !== undefined) {
+      this.#end(`it did not wait for a line after \`enter ${word}\``);
+    }
   }
 
   /** A preflight reports that itself. */
@@ -184,7 +227,9 @@ export class ProgramDriver implements LockDriver {
     this.#unwrittenLog += `${line}\n`;
     if (this.#loggedLength <= LOG_LIMIT) return;
     this.#unwrittenLog += 'It prints too much: the rest is left out.\n';
-    if (this.#word === undefined) this.#end(`it printed ${LOG_LIMIT / 1_048_576} MB, and never \`enter KEY\``);
+    if (this.#word === undefined) {
+      this.#end(`it printed ${LOG_LIMIT / 1_048_576} MB, and never \`enter KEY\``);
+    }
   }
 
   #flush(): void {
@@ -192,7 +237,10 @@ export class ProgramDriver implements LockDriver {
     this.#unwrittenLog = '';
   }
 
-  /** Standard input stays open: a program might take its end for a line, and go on. Its family kills what outlasts this SIGTERM. */
+  /**
+   * Standard input stays open: a program might take its end for a line, and go on. Its family kills
+   * what outlasts this SIGTERM.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     clearTimeout(this.#silence);
     const { pid } = this.#program;

@@ -1,4 +1,7 @@
-/** Starts the processes of one contender, and stops or ends them together, with all that they have started. */
+/**
+ * Starts the processes of one contender, and stops or ends them together, with all that they have
+ * started.
+ */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { procStat } from '../../servers/runtime/proc-stat.ts';
@@ -34,11 +37,17 @@ export class ProgramFamily {
     return this.#program;
   }
 
-  /** Ends what an earlier program has left. @throws after `close` */
+  /**
+   * Ends what an earlier program has left.
+   * @throws after `close`
+   */
   async start({ environment, ...start }: ProgramStart): Promise<ProgramProcess> {
     await this.#mayStart();
     this.end();
-    const program = new ProgramProcess({ ...start, environment: this.#marked(environment) }, this.#options.label);
+    const program = new ProgramProcess(
+      { ...start, environment: this.#marked(environment) },
+      this.#options.label,
+    );
     this.#program = program;
     const { pid } = program.leader;
     if (pid === undefined) return program;
@@ -47,10 +56,20 @@ export class ProgramFamily {
     return program;
   }
 
-  /** Runs a shell command beside the program. @throws after `close` */
-  async startCommand(script: string, environment: ProgramStart['environment']): Promise<ChildProcessByStdio<null, Readable, Readable>> {
+  /**
+   * Runs a shell command beside the program.
+   * @throws after `close`
+   */
+  async startCommand(
+    script: string,
+    environment: ProgramStart['environment'],
+  ): Promise<ChildProcessByStdio<null, Readable, Readable>> {
     await this.#mayStart();
-    const child = spawn('/bin/sh', ['-c', script], { env: this.#marked(environment), detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn('/bin/sh', ['-c', script], {
+      env: this.#marked(environment),
+      detached: true,
+      stdio: ['ignore', 'pipe', 'pipe'],
+    });
     const { pid } = child;
     if (pid !== undefined) {
       this.#commands.add(pid);
@@ -63,7 +82,9 @@ export class ProgramFamily {
   stop(): readonly number[] {
     const groups = [...this.#commands].map((pid) => -pid);
     signalAll(groups, 'SIGSTOP');
-    const members = this.#program ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#since) : [];
+    const members = this.#program
+      ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#since)
+      : [];
     this.#stopped = [...groups, ...members];
     return members.filter((pid) => pid > 0);
   }

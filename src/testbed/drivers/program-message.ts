@@ -1,4 +1,7 @@
-/** Finds messages about the lock in a program's output, such as `try orders` or `enter orders fencing=12`. */
+/**
+ * Finds messages about the lock in a program's output, such as `try orders` or
+ * `enter orders fencing=12`.
+ */
 import { type StatedClaim, statedClaim } from '../../model/contract.ts';
 import type { Millis } from '../../model/time.ts';
 import { parseFencingToken } from './fencing-token.ts';
@@ -38,7 +41,12 @@ const TRY_DETAIL = /^(?:cancellable|shared|as=.*)$/i;
 
 /** `name=value`, in any order. */
 const detailsIn = (text: string): ReadonlyMap<string, string> =>
-  new Map([...text.matchAll(/(?:^|\s)([a-z]+)=(\S*)/gi)].map(([, name = '', value = '']) => [name.toLowerCase(), value]));
+  new Map(
+    [...text.matchAll(/(?:^|\s)([a-z]+)=(\S*)/gi)].map(([, name = '', value = '']) => [
+      name.toLowerCase(),
+      value,
+    ]),
+  );
 
 /** @returns undefined for a line that is no message */
 export const parseMessage = (line: string): ProgramMessage | undefined => {
@@ -50,7 +58,9 @@ export const parseMessage = (line: string): ProgramMessage | undefined => {
 
 const messageFrom = (type: string, key: string, rest: string): UnnamedMessage | undefined => {
   if (type === 'try') return tryMessage(key, rest === '' ? [] : rest.split(/\s+/));
-  if (type === 'refused' || type === 'lost') return { type, key, reason: rest || 'it gave no reason' };
+  if (type === 'refused' || type === 'lost') {
+    return { type, key, reason: rest || 'it gave no reason' };
+  }
   if (type === 'renewed' || type === 'unreleased') return rest === '' ? { type, key } : undefined;
   return type === 'enter' ? enterMessage(key, rest) : undefined;
 };
@@ -59,7 +69,12 @@ const tryMessage = (key: string, words: readonly string[]): TryMessage | undefin
   if (!words.every((word) => TRY_DETAIL.test(word))) return undefined;
   const unreadable = words.find((word) => word.includes('='));
   const isCancellable = words.some((word) => word.toLowerCase() === 'cancellable');
-  return { type: 'try', key, ...(isCancellable && { cancellable: true }), ...(unreadable !== undefined && { unreadable }) };
+  return {
+    type: 'try',
+    key,
+    ...(isCancellable && { cancellable: true }),
+    ...(unreadable !== undefined && { unreadable }),
+  };
 };
 
 const enterMessage = (key: string, rest: string): EnterMessage => {
@@ -67,10 +82,17 @@ const enterMessage = (key: string, rest: string): EnterMessage => {
   const token = details.get('token');
   const fencing = parseFencingToken(details.get('fencing') ?? '');
   const validity = Number(details.get('validity') || Number.NaN);
-  const read = { ...(fencing !== undefined && { fencing }), ...(Number.isFinite(validity) && { validity }) };
+  const read = {
+    ...(fencing !== undefined && { fencing }),
+    ...(Number.isFinite(validity) && { validity }),
+  };
   const noNumber = ['fencing', 'validity'].find((name) => details.has(name) && !(name in read));
-  const claim = statedClaim({ ...Object.fromEntries(details), ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }) });
-  const unreadable = typeof claim === 'string' ? claim : noNumber && `${noNumber}=${details.get(noNumber)}`;
+  const claim = statedClaim({
+    ...Object.fromEntries(details),
+    ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }),
+  });
+  const unreadable =
+    typeof claim === 'string' ? claim : noNumber && `${noNumber}=${details.get(noNumber)}`;
   return {
     type: 'enter',
     key,

@@ -5,9 +5,17 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { ProgramProcess } from './program-process.ts';
 
-const run = async (command: readonly string[], variables: Readonly<Record<string, string>> = {}) => {
-  const program = new ProgramProcess({ command, environment: { PATH: process.env['PATH'] ?? '', ...variables }, output: 'pipe' }, 'test');
-  const [output, errors] = await Promise.all([program.leader.stdout, program.leader.stderr].map((stream) => stream && text(stream)));
+const run = async (
+  command: readonly string[],
+  variables: Readonly<Record<string, string>> = {},
+) => {
+  const program = new ProgramProcess(
+    { command, environment: { PATH: process.env['PATH'] ?? '', ...variables }, output: 'pipe' },
+    'test',
+  );
+  const [output, errors] = await Promise.all(
+    [program.leader.stdout, program.leader.stderr].map((stream) => stream && text(stream)),
+  );
   return { ...(await program.ended), output, errors };
 };
 
@@ -21,22 +29,32 @@ it.each([
 });
 
 it('names a missing program', async () => {
-  expect(await run(['no-such-program'])).toMatchObject({ how: 'there is no program no-such-program' });
+  expect(await run(['no-such-program'])).toMatchObject({
+    how: 'there is no program no-such-program',
+  });
 });
 
 it('passes every word as it is', async () => {
   const words = ["it's", '$HOME `id`', 'two\nlines', '', '*'];
-  expect((await run(['printf', '[%s]', ...words])).output).toBe(words.map((word) => `[${word}]`).join(''));
+  expect((await run(['printf', '[%s]', ...words])).output).toBe(
+    words.map((word) => `[${word}]`).join(''),
+  );
 });
 
 it('passes a variable that a shell would drop, also to a program with = in its path', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-a=b-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   symlinkSync('/usr/bin/printenv', join(folder, 'printenv'));
-  const { output } = await run([join(folder, 'printenv'), 'spring.redis.host', 'REDLOCK_CHAOS_START'], { 'spring.redis.host': 'a b' });
+  const { output } = await run(
+    [join(folder, 'printenv'), 'spring.redis.host', 'REDLOCK_CHAOS_START'],
+    { 'spring.redis.host': 'a b' },
+  );
   expect(output).toBe('a b\n');
 });
 
-it.runIf(process.platform === 'linux')('lets the program begin a session without a fork', async () => {
-  expect(await run(['setsid', 'sh', '-c', 'exit 5'])).toMatchObject({ code: 5 });
-});
+it.runIf(process.platform === 'linux')(
+  'lets the program begin a session without a fork',
+  async () => {
+    expect(await run(['setsid', 'sh', '-c', 'exit 5'])).toMatchObject({ code: 5 });
+  },
+);

@@ -1,6 +1,6 @@
 /**
- * One start of the user's command, in a process group of its own. A shell leads that group and waits for the program, since a leader could not call
- * setsid(2).
+ * One start of the user's command, in a process group of its own. A shell leads that group and
+ * waits for the program, since a leader could not call setsid(2).
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
@@ -12,7 +12,10 @@ import { markingCommand } from '../../servers/runtime/process-family.ts';
 export interface ProgramStart {
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
-  /** A pipe, or the descriptor of a file. Standard input is a pipe that stays open: some programs end with it. */
+  /**
+   * A pipe, or the descriptor of a file. Standard input is a pipe that stays open: some programs
+   * end with it.
+   */
   readonly output: 'pipe' | number;
 }
 
@@ -25,22 +28,31 @@ export interface ProgramEnd {
 /** It keeps the command out of the leader's command line, where `pkill -f` would find it twice. */
 const START_VARIABLE = 'REDLOCK_CHAOS_START';
 /**
- * The shells report on descriptor 4: first the program's process id, and at its end the signal that has killed it, if one did. Bash names that signal
- * only outside its POSIX mode.
+ * The shells report on descriptor 4: first the program's process id, and at its end the signal that
+ * has killed it, if one did. Bash names that signal only outside its POSIX mode.
  */
 const LEADER = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
 const MISSING = 'missing';
 /** A shell adds it to the number of a signal. */
 const SIGNALLED = 128;
 
-/** A shell may drop a variable such as `spring.redis.host`, and macOS hides those of its linker from system programs. */
-const survivesShell = (name: string): boolean => /^[a-z_]\w*$/i.test(name) && !name.startsWith('DYLD_');
+/**
+ * A shell may drop a variable such as `spring.redis.host`, and macOS hides those of its linker from
+ * system programs.
+ */
+const survivesShell = (name: string): boolean =>
+  /^[a-z_]\w*$/i.test(name) && !name.startsWith('DYLD_');
 
 const startScript = ({ command, environment }: ProgramStart): string => {
   const [program = ''] = command;
-  const others = Object.entries(environment).flatMap(([name, value]) => (survivesShell(name) ? [] : `${name}=${value}`));
+  const others = Object.entries(environment).flatMap(([name, value]) =>
+    survivesShell(name) ? [] : `${name}=${value}`,
+  );
   // `env` would take such a program for a variable.
-  const words = others.length > 0 ? ['/usr/bin/env', ...others, ...(program.includes('=') ? ['nice', '-n0'] : []), ...command] : command;
+  const words =
+    others.length > 0
+      ? ['/usr/bin/env', ...others, ...(program.includes('=') ? ['nice', '-n0'] : []), ...command]
+      : command;
   return [
     `unset ${START_VARIABLE}`,
     `command -v -- ${shellWords([program])} >/dev/null || { echo ${MISSING} >&4; exit; }`,
@@ -97,8 +109,12 @@ export class ProgramProcess {
   #endOf(program: string, code: number, leadersSignal: string | null): ProgramEnd {
     const [first, wordsOfSignal] = this.#report.split('\n');
     if (first === MISSING) return { how: `there is no program ${program}` };
-    const reportedSignal = wordsOfSignal && Object.entries(constants.signals).find(([, number]) => number === code - SIGNALLED)?.[0];
+    const reportedSignal =
+      wordsOfSignal &&
+      Object.entries(constants.signals).find(([, number]) => number === code - SIGNALLED)?.[0];
     const signal = leadersSignal ?? reportedSignal;
-    return signal ? { how: `it was ended by ${signal}` } : { how: `it ended with code ${code}`, code };
+    return signal
+      ? { how: `it was ended by ${signal}` }
+      : { how: `it ended with code ${code}`, code };
   }
 }

@@ -1,12 +1,22 @@
-/** Makes each acquire of a module's lock take it twice, as a function does that calls another which locks the same thing. */
+/**
+ * Makes each acquire of a module's lock take it twice, as a function does that calls another which
+ * locks the same thing.
+ */
 import { messageOf } from '../../model/errors.ts';
 import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
 
-/** When the inner hold ends. A preflight keeps it, so that it sees the key of a lock whose inner release frees it. */
+/**
+ * When the inner hold ends. A preflight keeps it, so that it sees the key of a lock whose inner
+ * release frees it.
+ */
 export type InnerRelease = 'before-enter' | 'after-exit';
 
 /** `outer` and `inner` call the same lock object. */
-export const reentering = (outer: AskerDriver, inner: AskerDriver, innerRelease: InnerRelease): AskerDriver => ({
+export const reentering = (
+  outer: AskerDriver,
+  inner: AskerDriver,
+  innerRelease: InnerRelease,
+): AskerDriver => ({
   wantsLock: (signal) => outer.wantsLock(signal),
   ...(outer.extend && { extend: outer.extend }),
 

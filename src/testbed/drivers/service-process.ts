@@ -23,7 +23,9 @@ export interface ServiceProcessOptions {
   /** The value of `{listen}`, if it has one. */
   readonly port: string | undefined;
   readonly environment: Readonly<Record<string, string>>;
-  /** The service writes to this file itself. So its lines are there at once, also on a busy machine. */
+  /**
+   * The service writes to this file itself. So its lines are there at once, also on a busy machine.
+   */
   readonly output: string;
 }
 
@@ -34,7 +36,8 @@ const accepts = async (port: string, host: string): Promise<boolean> => {
   return isConnected;
 };
 
-const lastLineIn = (text: string): string | undefined => text.trimEnd().split('\n').at(-1)?.trim().slice(0, 300) || undefined;
+const lastLineIn = (text: string): string | undefined =>
+  text.trimEnd().split('\n').at(-1)?.trim().slice(0, 300) || undefined;
 
 /** Nine digits fit any integer column, and no number is a part of another. */
 export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
@@ -46,7 +49,10 @@ export class ServiceProcess implements AsyncDisposable {
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
 
-  static async start(family: ProgramFamily, options: ServiceProcessOptions): Promise<ServiceProcess> {
+  static async start(
+    family: ProgramFamily,
+    options: ServiceProcessOptions,
+  ): Promise<ServiceProcess> {
     const output = openSync(options.output, 'a+');
     const program = await family.start({ ...options, output }).catch((error: unknown) => {
       closeSync(output);
@@ -55,7 +61,12 @@ export class ServiceProcess implements AsyncDisposable {
     return new ServiceProcess(family, program, output, options);
   }
 
-  private constructor(family: ProgramFamily, program: ProgramProcess, output: number, options: ServiceProcessOptions) {
+  private constructor(
+    family: ProgramFamily,
+    program: ProgramProcess,
+    output: number,
+    options: ServiceProcessOptions,
+  ) {
     this.#options = options;
     this.#family = family;
     this.#output = output;
@@ -65,40 +76,65 @@ export class ServiceProcess implements AsyncDisposable {
 
   #throwEnded(how: string, code?: number): never {
     const [bytes, tail] = [Buffer.alloc(TAIL_BYTES), new OutputTail()];
-    const length = readSync(this.#output, bytes, 0, TAIL_BYTES, Math.max(0, fstatSync(this.#output).size - TAIL_BYTES));
+    const length = readSync(
+      this.#output,
+      bytes,
+      0,
+      TAIL_BYTES,
+      Math.max(0, fstatSync(this.#output).size - TAIL_BYTES),
+    );
     for (const line of bytes.toString('utf8', 0, length).split('\n')) tail.add(line);
-    throw new EndedError(`${how}; ${tail.summary ?? 'it printed nothing'}`, false, tail.lines, code);
+    throw new EndedError(
+      `${how}; ${tail.summary ?? 'it printed nothing'}`,
+      false,
+      tail.lines,
+      code,
+    );
   }
 
-  /** Resolves when the service accepts connections on its port, or at once if it has none or gets no load. */
+  /**
+   * Resolves when the service accepts connections on its port, or at once if it has none or gets no
+   * load.
+   */
   async listening(signal: AbortSignal): Promise<void> {
     const { port, load } = this.#options;
     if (port === undefined || load === undefined) return;
     const limit = AbortSignal.timeout(SERVICE_START_LIMIT);
     while (!(await accepts(port, '127.0.0.1')) && !(await accepts(port, '::1'))) {
-      if (limit.aborted) this.#throwEnded(`it did not listen on ${LISTEN}, port ${port}, within ${SERVICE_START_LIMIT / 1_000} s`);
+      if (limit.aborted) {
+        this.#throwEnded(
+          `it did not listen on ${LISTEN}, port ${port}, within ${SERVICE_START_LIMIT / 1_000} s`,
+        );
+      }
       await pause(LISTEN_INTERVAL, signal);
     }
   }
 
-  /** Runs `--load` once. @returns its exit code and its last line, in words */
+  /**
+   * Runs `--load` once.
+   * @returns its exit code and its last line, in words
+   */
   async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
     const { load, environment } = this.#options;
     if (load === undefined) return undefined;
     const job = newJobNumber();
     const child = await this.#family.startCommand(load.replaceAll(JOB, job), environment);
     let printed = '';
-    for (const stream of [child.stdout, child.stderr])
+    for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (chunk: Buffer) => {
         printed = `${printed}${chunk}`.slice(-QUOTED_BYTES);
       });
+    }
     const [code, signal] = await once(child, 'close');
     if (code === 0 && load.includes(JOB)) onSubmit(job);
     const lastLine = lastLineIn(printed);
     return `--load ended with ${signal ?? `code ${code}`}${lastLine === undefined ? '' : `, and printed: ${lastLine}`}`;
   }
 
-  /** No SIGTERM: a graceful shutdown would cut holds short, and the test is over. All that it has started ends too, as in a container. */
+  /**
+   * No SIGTERM: a graceful shutdown would cut holds short, and the test is over. All that it has
+   * started ends too, as in a container.
+   */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#family.end();
     await this.ended.catch(() => {});

@@ -1,4 +1,7 @@
-/** The two ways to have a copy make one call: run `--load` once, or let a self-driven copy go through one round of its loop. */
+/**
+ * The two ways to have a copy make one call: run `--load` once, or let a self-driven copy go
+ * through one round of its loop.
+ */
 
 import type { CallRequest } from '../../model/data.ts';
 import { abortedAfter, pause } from '../../model/deadline.ts';
@@ -19,7 +22,10 @@ import { readExit } from './invariants.ts';
 const IDLE: Millis = 300;
 
 export interface Caller extends AsyncDisposable {
-  /** Resolves when the copy can make a call. @throws InfrastructureError */
+  /**
+   * Resolves when the copy can make a call.
+   * @throws InfrastructureError
+   */
   ready(copy: string): Promise<void>;
   /** Resolves when the call has returned, with its outcome in words. The signal abandons it. */
   call(copy: string, signal: AbortSignal): Promise<string>;
@@ -29,7 +35,9 @@ export interface Caller extends AsyncDisposable {
   forget(copy: string): Promise<void>;
 }
 
-/** The command runs outside the copy, as a client does, and reaches the servers as the copy does. */
+/**
+ * The command runs outside the copy, as a client does, and reaches the servers as the copy does.
+ */
 export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
@@ -37,33 +45,55 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
     for (const copy of COPIES) shells.set(copy, open(await testbed.shellOf(copy, 'tapped')));
     const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
     const listens = async (port: number): Promise<boolean> =>
-      (await Promise.all(['127.0.0.1', '::1'].map((host) => acceptsConnections({ host, port }, abortedAfter(1_000))))).includes(true);
+      (
+        await Promise.all(
+          ['127.0.0.1', '::1'].map((host) =>
+            acceptsConnections({ host, port }, abortedAfter(1_000)),
+          ),
+        )
+      ).includes(true);
     const isIdle = async (copy: string): Promise<boolean> => {
       const before = testbed.contenders.cpu(copy);
       await pause(IDLE, bed.signal);
-      return testbed.contenders.cpu(copy) - before < IDLE / 10 && !testbed.contenders.isRunnable(copy);
+      return (
+        testbed.contenders.cpu(copy) - before < IDLE / 10 && !testbed.contenders.isRunnable(copy)
+      );
     };
     return {
       async ready(copy) {
         const port = Number(shellOf(copy).fill(LISTEN));
-        if (await bed.started(copy, () => (port ? listens(port) : isIdle(copy)), SERVICE_START_LIMIT)) return;
+        if (
+          await bed.started(copy, () => (port ? listens(port) : isIdle(copy)), SERVICE_START_LIMIT)
+        ) {
+          return;
+        }
         throw new InfrastructureError(
           `${copy} did not ${port ? `listen on ${LISTEN}` : 'finish starting'} within ${duration(SERVICE_START_LIMIT)}`,
         );
       },
-      call: async (copy, signal) => readExit(await shellOf(copy).run(load.replaceAll(JOB, newJobNumber()), signal)).output,
+      call: async (copy, signal) =>
+        readExit(await shellOf(copy).run(load.replaceAll(JOB, newJobNumber()), signal)).output,
       restsAt: () => undefined,
       async forget() {},
       [Symbol.asyncDispose]: close,
     };
   });
 
-/** Each copy rests at the first request of its loop, which a trap holds. Open it before the copies start. */
-export const loopCaller = async (bed: DataBed, first: CallRequest, limit = SERVICE_START_LIMIT): Promise<Caller> => {
+/**
+ * Each copy rests at the first request of its loop, which a trap holds. Open it before the copies
+ * start.
+ */
+export const loopCaller = async (
+  bed: DataBed,
+  first: CallRequest,
+  limit = SERVICE_START_LIMIT,
+): Promise<Caller> => {
   const stops = new Map<string, { readonly trap: Trap; request?: number | undefined }>();
   const setStop = async (copy: string): Promise<Trap | undefined> => {
     const earlier = stops.get(copy)?.trap;
-    const stop: { trap: Trap; request?: number | undefined } = { trap: await bed.setTrap(copy, first) };
+    const stop: { trap: Trap; request?: number | undefined } = {
+      trap: await bed.setTrap(copy, first),
+    };
     stops.set(copy, stop);
     void stop.trap.sprung.then((request) => Object.assign(stop, { request: request?.id }));
     return earlier;
@@ -72,12 +102,18 @@ export const loopCaller = async (bed: DataBed, first: CallRequest, limit = SERVI
   await Promise.all(COPIES.map(setStop));
   return {
     async ready(copy) {
-      if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit)))
-        throw new TooLateError(`${copy} did not begin the next round of its loop within ${duration(limit)}`);
+      if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit))) {
+        throw new TooLateError(
+          `${copy} did not begin the next round of its loop within ${duration(limit)}`,
+        );
+      }
     },
     async call(copy, signal) {
       await (await setStop(copy))?.lift();
-      await bed.until(() => restsAt(copy) !== undefined || signal.aborted, Number.POSITIVE_INFINITY);
+      await bed.until(
+        () => restsAt(copy) !== undefined || signal.aborted,
+        Number.POSITIVE_INFINITY,
+      );
       return 'one round of its loop';
     },
     restsAt,
@@ -86,6 +122,7 @@ export const loopCaller = async (bed: DataBed, first: CallRequest, limit = SERVI
       await earlier?.close();
       await earlier?.lift();
     },
-    [Symbol.asyncDispose]: async () => void (await Promise.all([...stops.values()].map(({ trap }) => trap.lift()))),
+    [Symbol.asyncDispose]: async () =>
+      void (await Promise.all([...stops.values()].map(({ trap }) => trap.lift()))),
   };
 };

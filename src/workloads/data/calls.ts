@@ -1,4 +1,7 @@
-/** Makes calls, and follows each by its requests. A call is over when it has returned and its work has come to rest. */
+/**
+ * Makes calls, and follows each by its requests. A call is over when it has returned and its work
+ * has come to rest.
+ */
 
 import { withoutBackground } from '../../history/background.ts';
 import { signatureOf } from '../../history/call-requests.ts';
@@ -48,7 +51,11 @@ export class Calls implements Disposable {
   async begin(step: string, copy: string, ignored?: string): Promise<AppCall> {
     const [bed, { caller }] = [this.#bed, this];
     await caller.ready(copy);
-    const [from, first, abandoned] = [bed.now, bed.run.traffic.exchange(caller.restsAt(copy)), new AbortController()];
+    const [from, first, abandoned] = [
+      bed.now,
+      bed.run.traffic.exchange(caller.restsAt(copy)),
+      new AbortController(),
+    ];
     let returned: ReturnType<AppCall['returned']>;
     this.#open.add(abandoned);
     bed.write({ type: 'call', step, copy, state: 'begins' });
@@ -60,7 +67,10 @@ export class Calls implements Disposable {
         if (this.#open.delete(abandoned)) bed.write({ type: 'call', step, copy, state: 'ends' });
       });
     const requests = (): Exchange[] => {
-      const sent = bed.requestsOf(this.rhythm.isAsync ? COPIES.filter((one) => one !== ignored) : [copy], first?.at ?? from);
+      const sent = bed.requestsOf(
+        this.rhythm.isAsync ? COPIES.filter((one) => one !== ignored) : [copy],
+        first?.at ?? from,
+      );
       return withoutBackground(
         sent.filter(({ id }) => id !== caller.restsAt(copy)),
         this.rhythm,
@@ -72,7 +82,9 @@ export class Calls implements Disposable {
       returned: () => returned,
       requests,
       signatures: () => requests().map(signatureOf),
-      isOver: () => returned !== undefined && (!this.rhythm.isAsync || this.#isAtRest(requests().at(-1), returned.at)),
+      isOver: () =>
+        returned !== undefined &&
+        (!this.rhythm.isAsync || this.#isAtRest(requests().at(-1), returned.at)),
       abandon: () => abandoned.abort(),
     };
   }
@@ -85,12 +97,17 @@ export class Calls implements Disposable {
 
   /** @throws TooLateError */
   async finish(...calls: readonly AppCall[]): Promise<void> {
-    for (const { copy, isOver } of calls)
-      if (!(await this.#bed.until(isOver, CALL_LIMIT)))
+    for (const { copy, isOver } of calls) {
+      if (!(await this.#bed.until(isOver, CALL_LIMIT))) {
         throw new TooLateError(`the call of ${copy} did not end within ${duration(CALL_LIMIT)}`);
+      }
+    }
   }
 
-  /** One whole call. @throws TooLateError */
+  /**
+   * One whole call.
+   * @throws TooLateError
+   */
   async make(step: string, copy: string): Promise<AppCall> {
     const call = await this.begin(step, copy);
     await this.finish(call);

@@ -25,16 +25,30 @@ export const outcomesIn = async ({ folder, checks }: RunResult): Promise<RunOutc
   const findings = checks.flatMap((check) => check.findings);
   const failed = new Set<string>();
   let profile: CallProfile | undefined;
-  const note = (step: string, more: Partial<CaseOutcome>) => cases.set(step, { result: 'open', ...cases.get(step), ...more });
+  const note = (step: string, more: Partial<CaseOutcome>) =>
+    cases.set(step, { result: 'open', ...cases.get(step), ...more });
   await new HistoryReader(join(folder, 'history.jsonl')).read((event, line) => {
-    if (event.type === 'call-profile') profile = event.profile;
-    else if (event.type === 'race') note(event.step, { race: event });
-    else if (event.type === 'verify' && event.result !== 'holds') {
+    if (event.type === 'call-profile') {
+      profile = event.profile;
+    } else if (event.type === 'race') {
+      note(event.step, { race: event });
+    } else if (event.type === 'verify' && event.result !== 'holds') {
       failed.add(event.step);
-      if (event.result === 'broken')
-        note(event.step, { result: 'broken', breach: findings.find(({ lines }) => lines.at(-1) === line)?.breach });
-    } else if (event.type === 'milestone' && event.what !== 'triggered' && !failed.has(event.step))
-      note(event.step, { result: event.what === 'settled' ? 'holds' : event.what === 'missed' ? 'absent' : 'open' });
+      if (event.result === 'broken') {
+        note(event.step, {
+          result: 'broken',
+          breach: findings.find(({ lines }) => lines.at(-1) === line)?.breach,
+        });
+      }
+    } else if (
+      event.type === 'milestone' &&
+      event.what !== 'triggered' &&
+      !failed.has(event.step)
+    ) {
+      note(event.step, {
+        result: event.what === 'settled' ? 'holds' : event.what === 'missed' ? 'absent' : 'open',
+      });
+    }
   });
   return { cases, profile };
 };

@@ -1,4 +1,7 @@
-/** A test bed as the test of the data uses it: its stores, the invariants, and the requests of its copies. */
+/**
+ * A test bed as the test of the data uses it: its stores, the invariants, and the requests of its
+ * copies.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,7 +52,11 @@ export class DataBed implements AsyncDisposable {
   readonly #close: () => Promise<void>;
   readonly #failedStarts = new Map<string, number>();
 
-  private constructor({ customLock, bed, history, logs, signal }: DataBedOptions, shell: Shell, close: () => Promise<void>) {
+  private constructor(
+    { customLock, bed, history, logs, signal }: DataBedOptions,
+    shell: Shell,
+    close: () => Promise<void>,
+  ) {
     this.options = serviceOptionsOf(customLock.source);
     this.testbed = bed;
     this.signal = signal;
@@ -65,14 +72,20 @@ export class DataBed implements AsyncDisposable {
       signal,
     });
     history.watch.onEvent((event) => {
-      const hasFailed = event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
-      if (hasFailed) this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
+      const hasFailed =
+        event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
+      if (hasFailed) {
+        this.#failedStarts.set(event.writer, (this.#failedStarts.get(event.writer) ?? 0) + 1);
+      }
     });
   }
 
   /** Call it when the copies have their assignments. */
   static open(options: DataBedOptions): Promise<DataBed> {
-    return openTogether(async (open, close) => new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close));
+    return openTogether(
+      async (open, close) =>
+        new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
+    );
   }
 
   get now(): Nanos {
@@ -101,22 +114,40 @@ export class DataBed implements AsyncDisposable {
 
   /** @returns false if the limit came first */
   async until(isMet: () => boolean | Promise<boolean>, limit: Millis): Promise<boolean> {
-    for (const began = this.now; !(await isMet()); await pause(LOOK_INTERVAL, this.signal)) if (this.since(began) > limit) return false;
+    for (const began = this.now; !(await isMet()); await pause(LOOK_INTERVAL, this.signal)) {
+      if (this.since(began) > limit) return false;
+    }
     return true;
   }
 
-  /** Waits for a copy that is starting. @throws CrashError if it keeps ending */
-  async started(copy: string, isReady: () => boolean | Promise<boolean>, limit: Millis): Promise<boolean> {
+  /**
+   * Waits for a copy that is starting.
+   * @throws CrashError if it keeps ending
+   */
+  async started(
+    copy: string,
+    isReady: () => boolean | Promise<boolean>,
+    limit: Millis,
+  ): Promise<boolean> {
     this.#failedStarts.delete(copy);
     const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= FAILED_STARTS;
     const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
     if (!keepsEnding()) return isInTime;
     const tail = new OutputTail();
-    for (const line of readFileSync(join(this.#logs, serviceOutputOf(copy)), 'utf8').split('\n')) tail.add(line);
-    throw new CrashError(`${copy} ended ${FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`, tail.lines);
+    for (const line of readFileSync(join(this.#logs, serviceOutputOf(copy)), 'utf8').split('\n')) {
+      tail.add(line);
+    }
+    throw new CrashError(
+      `${copy} ended ${FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
+      tail.lines,
+    );
   }
 
-  setTrap(copy: string, { node, shape, count, followedBy, notOn }: CallRequest, scope: TrapSpec['scope'] = 'connection'): Promise<Trap> {
+  setTrap(
+    copy: string,
+    { node, shape, count, followedBy, notOn }: CallRequest,
+    scope: TrapSpec['scope'] = 'connection',
+  ): Promise<Trap> {
     const spec = {
       contender: copy,
       nodes: [node],

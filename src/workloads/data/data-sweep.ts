@@ -1,6 +1,7 @@
 /**
- * The sweep of the data. Races come first, and show where a rival is kept out. A kill there measures how long that lasts. The other faults then hold
- * each such request for longer. A broken invariant is confirmed on fresh servers.
+ * The sweep of the data. Races come first, and show where a rival is kept out. A kill there
+ * measures how long that lasts. The other faults then hold each such request for longer. A broken
+ * invariant is confirmed on fresh servers.
  */
 
 import { WORK_LIMIT } from '../../model/application.ts';
@@ -34,11 +35,20 @@ import type { RunFindings } from '../lock/hunt/cause.ts';
 import type { PlannedTrial } from '../lock/sweep/plan-trials.ts';
 import { isInShard, type SweepOptions } from '../lock/sweep/sweep.ts';
 import { type CaseOutcome, outcomesIn } from './case-outcomes.ts';
-import { casesAt, controlOf, type DataCase, faultFor, storyOfCases, type Terrain } from './plan-data.ts';
+import {
+  casesAt,
+  controlOf,
+  type DataCase,
+  faultFor,
+  storyOfCases,
+  type Terrain,
+} from './plan-data.ts';
 
 const LATER_FAULTS = DATA_FAULT_NAMES.filter((fault) => fault !== 'race');
 const CONFIRMATIONS = 2;
-/** The longest wait for a dead holder's lock, unless a server shows its lease or `--ttl` states it. */
+/**
+ * The longest wait for a dead holder's lock, unless a server shows its lease or `--ttl` states it.
+ */
 const TAKEOVER_LIMIT: Millis = 35_000;
 const RIVAL_DELAY: Millis = 1_500;
 
@@ -48,7 +58,8 @@ interface GuardedRequest {
   readonly foundDone: true | undefined;
 }
 
-export interface DataSweepOptions extends Pick<SweepOptions, 'admit' | 'signal' | 'seed' | 'shard' | 'doing' | 'onInternalError'> {
+export interface DataSweepOptions
+  extends Pick<SweepOptions, 'admit' | 'signal' | 'seed' | 'shard' | 'doing' | 'onInternalError'> {
   readonly runner: StoryRunner;
   readonly ignored: readonly string[];
   readonly calls: CallProfile;
@@ -58,8 +69,13 @@ export interface DataSweepOptions extends Pick<SweepOptions, 'admit' | 'signal' 
 }
 
 /** A fault of the tap needs only one server, and so does a restart. */
-export const topologyOfCases = (cases: readonly PlannedTrial[], { topologies }: LockDefinition): TopologyKind =>
-  topologies.at(cases.some(({ trial }) => trial.data?.fault === 'failover') ? 0 : -1) as TopologyKind;
+export const topologyOfCases = (
+  cases: readonly PlannedTrial[],
+  { topologies }: LockDefinition,
+): TopologyKind =>
+  topologies.at(
+    cases.some(({ trial }) => trial.data?.fault === 'failover') ? 0 : -1,
+  ) as TopologyKind;
 
 /** The copies take about as long as the servers with their setup. */
 const startTimeOf = ({ phases: [start] }: RunResult): Millis => 2 * (start?.took ?? 0);
@@ -94,7 +110,9 @@ export class DataSweep {
     const factsOf = (fault: DataFault): DataFaultFacts => {
       const cases = this.#planned.get(fault);
       if (typeof cases === 'string') return { trials: 0, held: 0, skipped: cases };
-      const results = cases?.filter(this.#isMine).map(({ name }) => this.#outcomes.get(name)?.result) ?? ['open'];
+      const results = cases
+        ?.filter(this.#isMine)
+        .map(({ name }) => this.#outcomes.get(name)?.result) ?? ['open'];
       return {
         trials: results.length,
         held: results.filter((result) => result === 'holds').length,
@@ -117,7 +135,9 @@ export class DataSweep {
 
   /** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
   get isLeaseTooLong(): boolean {
-    return (this.#options.calls.lease ?? 0) > Math.max(WORK_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0));
+    return (
+      (this.#options.calls.lease ?? 0) > Math.max(WORK_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0))
+    );
   }
 
   /** Whether something has kept a rival out in a race. */
@@ -133,7 +153,10 @@ export class DataSweep {
     await this.#tryAll(cases);
   }
 
-  /** Call it after the races. @returns the questions that its trials ask */
+  /**
+   * Call it after the races.
+   * @returns the questions that its trials ask
+   */
   async planFaults(): Promise<QuestionId[]> {
     const { calls, signal } = this.#options;
     const sound = casesAt('race', calls.requests, calls).flatMap(
@@ -144,7 +167,9 @@ export class DataSweep {
         },
       }) => {
         const { result, race } = this.#outcomes.get(name) ?? {};
-        return result === 'holds' && at ? { at, barrier: race?.barrier, foundDone: race?.foundDone } : [];
+        return result === 'holds' && at
+          ? { at, barrier: race?.barrier, foundDone: race?.foundDone }
+          : [];
       },
     );
     const guarded = sound.filter(({ barrier }) => barrier !== undefined);
@@ -160,12 +185,18 @@ export class DataSweep {
       const spec = faultFor(fault, terrain);
       // Where no rival is kept out, a longer hold shows only what the holder's own timeouts do.
       const places =
-        fault === 'kill' ? calls.requests.map((at) => ({ at })) : guarded.length > 0 || this.hasRace ? guarded : sound.slice(0, 2);
-      if (places.length === 0 || (this.hasRace && fault !== 'pause' && fault !== 'kill'))
+        fault === 'kill'
+          ? calls.requests.map((at) => ({ at }))
+          : guarded.length > 0 || this.hasRace
+            ? guarded
+            : sound.slice(0, 2);
+      if (places.length === 0 || (this.hasRace && fault !== 'pause' && fault !== 'kill')) {
         return this.hasRace ? RACE_FIRST : 'the test of two calls at once gave no answer';
+      }
       if (typeof spec === 'string') return spec;
-      if (lease === undefined && !isServerFault(fault) && fault !== 'kill')
+      if (lease === undefined && !isServerFault(fault) && fault !== 'kill') {
         return 'its lock outlasts the wait for a takeover. Use a shorter lease, or state it with --ttl';
+      }
       const patience = Math.round(1.25 * (lease ?? 0) + RIVAL_DELAY + 2 * calls.gap);
       return casesAt(
         fault,
@@ -177,7 +208,8 @@ export class DataSweep {
     for (const fault of LATER_FAULTS) this.#planned.set(fault, plan(fault));
     // Sound data says nothing of a lock that stays with a dead holder.
     const answering = LATER_FAULTS.filter(
-      (fault) => typeof this.#planned.get(fault) !== 'string' && (fault !== 'kill' || lease !== undefined),
+      (fault) =>
+        typeof this.#planned.get(fault) !== 'string' && (fault !== 'kill' || lease !== undefined),
     );
     return answering.flatMap((fault) => DATA_FAULTS[fault]);
   }
@@ -191,14 +223,21 @@ export class DataSweep {
 
   readonly #isMine = ({ name }: PlannedTrial): boolean => isInShard(name, this.#options.shard);
 
-  /** How long a dead holder keeps a rival out: 0 if nothing outlives it, and undefined if its lock did not end. */
-  async #leaseAt(guarded: readonly GuardedRequest[], terrain: Terrain): Promise<Millis | undefined> {
+  /**
+   * How long a dead holder keeps a rival out: 0 if nothing outlives it, and undefined if its lock
+   * did not end.
+   */
+  async #leaseAt(
+    guarded: readonly GuardedRequest[],
+    terrain: Terrain,
+  ): Promise<Millis | undefined> {
     const shown = this.#options.calls.lease;
     if (guarded.length === 0) return Math.min(shown ?? 0, WORK_LIMIT);
     if (this.isLeaseTooLong) return undefined;
     const patience = Math.max(TAKEOVER_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0));
     const locked = guarded.find(({ foundDone }) => !foundDone);
-    // A rival that finds the work done before its last write is facing a claim, which may expire or stay for good.
+    // A rival that finds the work done before its last write is facing a claim, which may expire or
+    // stay for good.
     const claimed = guarded.find(({ foundDone, at }) => foundDone && at.writes);
     const [ofLock, ofClaim] = await Promise.all([
       shown ?? this.#timeTakeover(locked, patience, terrain),
@@ -209,10 +248,17 @@ export class DataSweep {
   }
 
   /** Kills the holder there. Undefined if no rival has entered. */
-  async #timeTakeover(place: GuardedRequest | undefined, patience: Millis, terrain: Terrain): Promise<Millis | undefined> {
+  async #timeTakeover(
+    place: GuardedRequest | undefined,
+    patience: Millis,
+    terrain: Terrain,
+  ): Promise<Millis | undefined> {
     if (!place) return 0;
     this.#options.doing("timing the takeover of a dead copy's work");
-    const cases = casesAt('kill', [place.at], terrain.calls, { spec: faultFor('kill', terrain) as FaultSpec, patience });
+    const cases = casesAt('kill', [place.at], terrain.calls, {
+      spec: faultFor('kill', terrain) as FaultSpec,
+      patience,
+    });
     const [{ race } = {}] = (await this.#run(cases))?.outcomes ?? [];
     if (race && race.barrier === undefined) return 0;
     return race?.enteredAfter === undefined ? undefined : race.enteredAfter + RIVAL_DELAY / 2;
@@ -220,13 +266,17 @@ export class DataSweep {
 
   async #tryAll(cases: readonly DataCase[]): Promise<void> {
     const { admit, signal, onInternalError, calls, doing } = this.#options;
-    const timeOf = ({ trial }: PlannedTrial): Millis => (trial.data?.patience ?? 0) + 2 * calls.gap + RIVAL_DELAY / 3;
+    const timeOf = ({ trial }: PlannedTrial): Millis =>
+      (trial.data?.patience ?? 0) + 2 * calls.gap + RIVAL_DELAY / 3;
     const queue = new TrialQueue<DataCase>(cases, { timeOf, startTime: this.#startTime });
-    const onStep = (): void => doing(queue.size > 0 ? plural(queue.size, 'more trial') : 'waiting for its last trials');
+    const onStep = (): void =>
+      doing(queue.size > 0 ? plural(queue.size, 'more trial') : 'waiting for its last trials');
     const run = async (batch: Batch<DataCase>): Promise<'done'> => {
       // Races are short, and the best of their proofs is chosen at the end.
       const isRace = batch.taken[0]?.trial.data.fault === 'race';
-      const isWanted = isRace ? async (step: string) => batch.claim(step) : claimUntilFind(batch, hasBrokenData);
+      const isWanted = isRace
+        ? async (step: string) => batch.claim(step)
+        : claimUntilFind(batch, hasBrokenData);
       const made = await this.#run(batch.planned, { onStep, isWanted, mayBePartial: true });
       batch.close();
       if (made) await this.#conclude(batch, made, queue);
@@ -244,16 +294,22 @@ export class DataSweep {
     return this.#broken.has(fault) || typeof this.#planned.get(fault as DataFault) === 'string';
   }
 
-  async #conclude({ planned, taken }: Batch<DataCase>, { result, outcomes }: Made, queue: TrialQueue<DataCase>): Promise<void> {
+  async #conclude(
+    { planned, taken }: Batch<DataCase>,
+    { result, outcomes }: Made,
+    queue: TrialQueue<DataCase>,
+  ): Promise<void> {
     const unreached: DataCase[] = [];
     const suspects: (readonly [DataCase, Breach])[] = [];
     for (const [index, one] of taken.entries()) {
       const outcome = outcomes[planned.indexOf(one)];
       if (outcome) this.#outcomes.set(one.name, outcome);
       if (this.#options.signal.aborted) continue;
-      if (outcome?.breach) suspects.push([one, outcome.breach]);
-      else if (!outcome && index > 0) unreached.push(one);
-      else if (outcome?.result !== 'holds') {
+      if (outcome?.breach) {
+        suspects.push([one, outcome.breach]);
+      } else if (!outcome && index > 0) {
+        unreached.push(one);
+      } else if (outcome?.result !== 'holds') {
         this.#doubt = result.failure ?? result.doubts[0];
         queue.giveBack([], one);
       }
@@ -263,7 +319,9 @@ export class DataSweep {
     )) {
       using _ = await this.#confirming.take();
       if (this.#isSettled(one) || !(await this.#passesControl(one))) continue;
-      if (this.#confirmed.has(name) || (await this.#confirm(one, name, result))) this.#blame(one.trial.data.fault as DataFault, name);
+      if (this.#confirmed.has(name) || (await this.#confirm(one, name, result))) {
+        this.#blame(one.trial.data.fault as DataFault, name);
+      }
     }
     queue.giveBack(unreached, undefined);
     this.#options.runner.discard(result);
@@ -278,12 +336,22 @@ export class DataSweep {
   /** A fault of a server may destroy data by itself, and no lock is to blame for that. */
   async #passesControl(one: DataCase): Promise<boolean> {
     const { fault } = one.trial.data;
-    const control = isServerFault(fault) ? (await this.#run([controlOf(one)]))?.outcomes[0]?.result : 'holds';
-    if (control === 'broken') this.#planned.set(fault as DataFault, 'this fault destroys data on its server, whatever the lock does');
+    const control = isServerFault(fault)
+      ? (await this.#run([controlOf(one)]))?.outcomes[0]?.result
+      : 'holds';
+    if (control === 'broken') {
+      this.#planned.set(
+        fault as DataFault,
+        'this fault destroys data on its server, whatever the lock does',
+      );
+    }
     return control === 'holds';
   }
 
-  /** The trial must break the data again on fresh servers, before anything was restored. Bursts are counted in a warm call, so they need one. */
+  /**
+   * The trial must break the data again on fresh servers, before anything was restored. Bursts are
+   * counted in a warm call, so they need one.
+   */
   async #confirm(one: DataCase, bug: string, first: RunResult): Promise<boolean> {
     const { runner, signal, onFind } = this.#options;
     const { at } = one.trial.data;
@@ -296,7 +364,13 @@ export class DataSweep {
       seen.push(made?.outcomes[0]);
       return made?.result;
     };
-    const repeats = new Repeats(first, [], { runner, signal, jobs: 1, run, shows: () => seen.at(-1)?.breach?.name === bug });
+    const repeats = new Repeats(first, [], {
+      runner,
+      signal,
+      jobs: 1,
+      run,
+      shows: () => seen.at(-1)?.breach?.name === bug,
+    });
     if (!(await repeats.fails(story, CONFIRMATIONS, 1, 1))) {
       this.#doubt = `The invariant failed once in ${one.name}, and not again on fresh servers.`;
       return false;
@@ -308,18 +382,34 @@ export class DataSweep {
     return true;
   }
 
-  async #run(cases: readonly DataCase[], more: Pick<StoryRun, 'onStep' | 'isWanted' | 'mayBePartial'> = {}): Promise<Made | undefined> {
+  async #run(
+    cases: readonly DataCase[],
+    more: Pick<StoryRun, 'onStep' | 'isWanted' | 'mayBePartial'> = {},
+  ): Promise<Made | undefined> {
     const { runner, seed, signal } = this.#options;
     this.#runs += 1;
-    const [story, topology] = [storyOfCases(cases, this.#lock), topologyOfCases(cases, runner.subject.lock)];
-    const result = await runner.run({ name: 'data', story, topology, seed: `${seed}-d${this.#runs}`, signal, ...more });
+    const [story, topology] = [
+      storyOfCases(cases, this.#lock),
+      topologyOfCases(cases, runner.subject.lock),
+    ];
+    const result = await runner.run({
+      name: 'data',
+      story,
+      topology,
+      seed: `${seed}-d${this.#runs}`,
+      signal,
+      ...more,
+    });
     if (result?.phases[0]?.ok) this.#startTime = Math.min(this.#startTime, startTimeOf(result));
     const read = result && (await outcomesIn(result));
     return result && { result, outcomes: cases.map(({ name }) => read?.cases.get(name)) };
   }
 }
 
-/** A proof that names the mistake is worth most. Next comes a race at the last commit, which owes nothing to luck after the hold. */
+/**
+ * A proof that names the mistake is worth most. Next comes a race at the last commit, which owes
+ * nothing to luck after the hold.
+ */
 const rankOf = (
   [
     {
@@ -328,7 +418,9 @@ const rankOf = (
     { title },
   ]: readonly [DataCase, Breach],
   { requests }: CallProfile,
-): number => (title ? 0 : 2) + (data.fault === 'race' && data.at === requests.findLast(({ followedBy }) => followedBy) ? 0 : 1);
+): number =>
+  (title ? 0 : 2) +
+  (data.fault === 'race' && data.at === requests.findLast(({ followedBy }) => followedBy) ? 0 : 1);
 
 /** A run, and the outcome of each of its trials that was reached. */
 interface Made {

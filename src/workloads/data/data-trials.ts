@@ -1,4 +1,7 @@
-/** Runs the trials of the data. Each restores the data, holds back one request of a call, lets a rival try, and asks the invariants. */
+/**
+ * Runs the trials of the data. Each restores the data, holds back one request of a call, lets a
+ * rival try, and asks the invariants.
+ */
 
 import { aimAtRequests, type SprungTrap } from '../../faults/at-request.ts';
 import { checkFault } from '../../faults/catalogue.ts';
@@ -47,13 +50,23 @@ export class DataTrials implements TrialRunner {
   async run(step: string, { data, fault }: Trial): Promise<boolean> {
     const { log } = this.#nemesis;
     if (!data || data.fault === 'learn') throw new Error(`${step} is no trial of the data`);
-    const trial = { ...data, fault: data.fault, spec: typeof fault === 'object' ? fault : undefined };
+    const trial = {
+      ...data,
+      fault: data.fault,
+      spec: typeof fault === 'object' ? fault : undefined,
+    };
     // Another trial would only show the same. The plan needs the outcome of every race.
     if (trial.fault !== 'race' && this.#broken.has(trial.fault)) return true;
     try {
       await this.#prepare(step);
-      const hasCome = await (data.at ? this.#race(step, trial, data.at) : this.#betweenCalls(step, trial));
-      log.milestone(step, hasCome ? 'settled' : 'missed', hasCome ? 'the calls have ended' : `the call sent no ${data.at?.shape}`);
+      const hasCome = await (data.at
+        ? this.#race(step, trial, data.at)
+        : this.#betweenCalls(step, trial));
+      log.milestone(
+        step,
+        hasCome ? 'settled' : 'missed',
+        hasCome ? 'the calls have ended' : `the call sent no ${data.at?.shape}`,
+      );
       return true;
     } catch (error) {
       if (error instanceof TooLateError) log.milestone(step, 'stuck', error.message);
@@ -71,7 +84,9 @@ export class DataTrials implements TrialRunner {
     for (const copy of this.#cold) {
       await this.#restore();
       // The first call after a restart of a server may meet a dead connection.
-      if (!doesWorkOf(this.#profile.first, (await this.#calls.make(step, copy)).signatures())) await this.#calls.make(step, copy);
+      if (!doesWorkOf(this.#profile.first, (await this.#calls.make(step, copy)).signatures())) {
+        await this.#calls.make(step, copy);
+      }
     }
     this.#cold.clear();
     await this.#restore();
@@ -83,7 +98,14 @@ export class DataTrials implements TrialRunner {
   }
 
   async #inject(step: string, fault: FaultSpec | AimableFault): Promise<void> {
-    if (!(await this.#nemesis.inject(step, 'aim' in fault ? (fault as AimableFault) : checkFault(fault)))) throw new UnprovedError();
+    if (
+      !(await this.#nemesis.inject(
+        step,
+        'aim' in fault ? (fault as AimableFault) : checkFault(fault),
+      ))
+    ) {
+      throw new UnprovedError();
+    }
   }
 
   async #heal(step: string): Promise<void> {
@@ -92,8 +114,9 @@ export class DataTrials implements TrialRunner {
 
   /** The replicas must miss the lock. */
   async #beforeCall(step: string, { fault }: Planned): Promise<void> {
-    if (fault === 'failover' && can(this.#nemesis.begin.topology as TopologyKind, 'replication'))
+    if (fault === 'failover' && can(this.#nemesis.begin.topology as TopologyKind, 'replication')) {
       await this.#inject(`${step}-cut`, { kind: 'cut-replication' });
+    }
   }
 
   async #strike(step: string, { fault, spec }: Planned, victim: string): Promise<EndFault> {
@@ -101,7 +124,9 @@ export class DataTrials implements TrialRunner {
     const name = `${step}-${fault}`;
     await this.#inject(name, 'contender' in spec ? { ...spec, contender: victim } : spec);
     if (fault === 'restart') await this.#heal(name);
-    for (const copy of fault === 'kill' ? [victim] : fault === 'restart' ? COPIES : []) this.#cold.add(copy);
+    for (const copy of fault === 'kill' ? [victim] : fault === 'restart' ? COPIES : []) {
+      this.#cold.add(copy);
+    }
     return () => this.#heal(name);
   }
 
@@ -115,29 +140,55 @@ export class DataTrials implements TrialRunner {
     return true;
   }
 
-  /** Begins a call. Either copy may do the work that follows its reply. Undefined if the request does not come. */
-  async #hold(step: string, at: CallRequest, scope: TrapSpec['scope']): Promise<HeldCall | undefined> {
+  /**
+   * Begins a call. Either copy may do the work that follows its reply. Undefined if the request
+   * does not come.
+   */
+  async #hold(
+    step: string,
+    at: CallRequest,
+    scope: TrapSpec['scope'],
+  ): Promise<HeldCall | undefined> {
     const copies = this.#profile.isAsync ? COPIES : [VICTIM];
-    const traps = await Promise.all(copies.map(async (copy) => ({ copy, trap: await this.#bed.setTrap(copy, at, scope) })));
+    const traps = await Promise.all(
+      copies.map(async (copy) => ({ copy, trap: await this.#bed.setTrap(copy, at, scope) })),
+    );
     const sprung: (SprungTrap & { readonly copy: string })[] = [];
-    for (const one of traps) void one.trap.sprung.then((request) => request && sprung.push({ ...one, request }));
+    for (const one of traps) {
+      void one.trap.sprung.then((request) => request && sprung.push({ ...one, request }));
+    }
     const call = await this.#calls.begin(step, VICTIM);
     await this.#bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => trap === held?.trap || trap.lift()));
     if (!held) return void (await this.#calls.finish(call));
-    const aimed = aimAtRequests('late-request', [held], { contender: held.copy, scope, nodes: [at.node] });
+    const aimed = aimAtRequests('late-request', [held], {
+      contender: held.copy,
+      scope,
+      nodes: [at.node],
+    });
     await this.#inject(step, { kind: 'late-request', aim: async () => aimed });
     return { ...held, call };
   }
 
-  /** The request never arrives. The copy starts again at once, as under a supervisor, and the rival's call is the client's retry. */
-  async #kill(step: string, trial: Planned, { copy, call, trap }: HeldCall, rival: Rival): Promise<EndFault> {
+  /**
+   * The request never arrives. The copy starts again at once, as under a supervisor, and the
+   * rival's call is the client's retry.
+   */
+  async #kill(
+    step: string,
+    trial: Planned,
+    { copy, call, trap }: HeldCall,
+    rival: Rival,
+  ): Promise<EndFault> {
     const restart = await this.#strike(step, trial, copy);
     call.abandon();
     await trap.close();
     await this.#calls.caller.forget(copy);
-    await Promise.all([restart(), rival.tryOnce().then(() => rival.keepTrying(trial.patience ?? 0))]);
+    await Promise.all([
+      restart(),
+      rival.tryOnce().then(() => rival.keepTrying(trial.patience ?? 0)),
+    ]);
     return async () => {};
   }
 
@@ -145,9 +196,14 @@ export class DataTrials implements TrialRunner {
   async #keepHeld(step: string, trial: Planned, held: HeldCall, rival: Rival): Promise<EndFault> {
     await rival.tryOnce();
     const [endFault, { barrier }] = [await this.#strike(step, trial, held.copy), rival.facts];
-    // A lock without a lease ends when its server gives up the connection, which may not be the one with the work.
+    // A lock without a lease ends when its server gives up the connection, which may not be the one
+    // with the work.
     if (trial.fault === 'cut' && this.#profile.lease === undefined && barrier !== undefined) {
-      const closing = aimAtRequests('close-before', [held], { contender: held.copy, scope: 'machine', nodes: [barrier] });
+      const closing = aimAtRequests('close-before', [held], {
+        contender: held.copy,
+        scope: 'machine',
+        nodes: [barrier],
+      });
       await this.#inject(`${step}-close`, {
         kind: 'close-before',
         aim: async () => ({ ...closing, words: `close the other connections of ${held.copy}` }),
@@ -168,7 +224,9 @@ export class DataTrials implements TrialRunner {
     const name = victim === VICTIM ? RIVAL : VICTIM;
     const rival = new Rival(bed, this.#profile, () => calls.begin(step, name, victim));
 
-    const endFault = await (fault === 'kill' ? this.#kill(step, trial, held, rival) : this.#keepHeld(step, trial, held, rival));
+    const endFault = await (fault === 'kill'
+      ? this.#kill(step, trial, held, rival)
+      : this.#keepHeld(step, trial, held, rival));
     const releasedAt = bed.now;
     for (const part of [step, `${step}-close`]) await this.#heal(part);
     if (fault === 'pause') await endFault();
@@ -176,7 +234,17 @@ export class DataTrials implements TrialRunner {
     await endFault();
     await Promise.all(COPIES.map((copy) => calls.caller.ready(copy)));
     const isComplete = fault !== 'kill' && doesWorkOf(this.#profile.first, call.signatures());
-    bed.write({ type: 'race', step, fault, request: request.id, rival: name, from: call.from, releasedAt, ...rival.facts, isComplete });
+    bed.write({
+      type: 'race',
+      step,
+      fault,
+      request: request.id,
+      rival: name,
+      from: call.from,
+      releasedAt,
+      ...rival.facts,
+      isComplete,
+    });
     await this.#verify(step, fault, 1 + rival.calls.length);
     return true;
   }
@@ -185,15 +253,33 @@ export class DataTrials implements TrialRunner {
     const { invariants } = this.#bed;
     const { isAsync, background, loop, lags } = this.#profile;
     // Nothing is at work that could mend the data. A find gets the full time when it is confirmed.
-    const isFinal = fault === 'race' && !this.#nemesis.workload.cold && !isAsync && !lags && background.length === 0;
+    const isFinal =
+      fault === 'race' &&
+      !this.#nemesis.workload.cold &&
+      !isAsync &&
+      !lags &&
+      background.length === 0;
     // A loop mends its data in later rounds, if at all.
-    for (const late = abortedAfter(invariants.settle); loop && !isFinal && !late.aborted && failureAmong(await invariants.ask()); )
+    for (
+      const late = abortedAfter(invariants.settle);
+      loop && !isFinal && !late.aborted && failureAmong(await invariants.ask());
+    ) {
       for (const copy of COPIES) await this.#calls.make(step, copy);
+    }
     const failure = await invariants.verify(step, 'trial', isFinal || loop ? 0 : undefined);
     if (failure) this.#broken.add(fault);
-    if (failure?.result !== 'broken' || callsMade <= VERIFIED_CALLS || !this.#saved || fault === 'failover') return;
+    if (
+      failure?.result !== 'broken' ||
+      callsMade <= VERIFIED_CALLS ||
+      !this.#saved ||
+      fault === 'failover'
+    ) {
+      return;
+    }
     await this.#restore();
-    for (let made = 0; made < callsMade; made += 1) await this.#calls.make(step, made === 0 ? VICTIM : RIVAL);
+    for (let made = 0; made < callsMade; made += 1) {
+      await this.#calls.make(step, made === 0 ? VICTIM : RIVAL);
+    }
     await invariants.verify(step, 'control');
   }
 }

@@ -14,9 +14,9 @@ it.each([
 });
 
 it('takes a verifier that could not run for no answer', () => {
-  expect([0, 1, 126, 127, 137, 'SIGSEGV'].map((end) => readExit({ end, output: '' }).result).join()).toBe(
-    'holds,broken,error,error,error,error',
-  );
+  expect(
+    [0, 1, 126, 127, 137, 'SIGSEGV'].map((end) => readExit({ end, output: '' }).result).join(),
+  ).toBe('holds,broken,error,error,error,error');
 });
 
 it.each([

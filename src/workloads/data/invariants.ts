@@ -11,25 +11,41 @@ import type { Shell, ShellResult } from '../../testbed/shell.ts';
 const VERIFIER_LIMIT: Millis = 60_000;
 const ASK_AGAIN: Millis = 200;
 const [LINES_KEPT, LONGEST_OUTPUT] = [3, 400];
-/** From here on, the shell reports that it could not start the program, or that a signal ended it. */
+/**
+ * From here on, the shell reports that it could not start the program, or that a signal ended it.
+ */
 const FIRST_CODE_OF_SHELL = 126;
 
-/** No state of the data causes these errors: the verifier has a typo, lacks a package, or cannot reach its server. */
+/**
+ * No state of the data causes these errors: the verifier has a typo, lacks a package, or cannot
+ * reach its server.
+ */
 const OWN_ERROR =
   /\b(?:(?:Name|Reference|ModuleNotFound|Import|Load)Error|ERR_MODULE_NOT_FOUND|ECONNREFUSED|[Cc]onnection refused|too many clients)\b/;
 
 type Reading = Pick<VerifyLine, 'result' | 'output'>;
 export type InvariantAnswer = Pick<VerifyLine, 'invariant'> & Reading;
 
-/** Further columns are shown with a false answer. Those that are true or false must be true as well. */
+/**
+ * Further columns are shown with a false answer. Those that are true or false must be true as well.
+ */
 export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): Reading => {
   const [row, ...more] = rows;
   if (!row) return { result: 'broken', output: 'no row' };
-  if (more.length > 0) return { result: 'error', output: `it returns ${rows.length} rows, and must return one` };
+  if (more.length > 0) {
+    return { result: 'error', output: `it returns ${rows.length} rows, and must return one` };
+  }
   const value = row[0]?.[1];
-  if (value !== null && typeof value !== 'boolean') return { result: 'error', output: 'its first value is neither true nor false' };
-  const output = [String(value), ...row.slice(1).map(([name, other]) => `${name} = ${other}`)].join(', ');
-  return { result: value && row.every(([, other]) => other !== false) ? 'holds' : 'broken', output };
+  if (value !== null && typeof value !== 'boolean') {
+    return { result: 'error', output: 'its first value is neither true nor false' };
+  }
+  const output = [String(value), ...row.slice(1).map(([name, other]) => `${name} = ${other}`)].join(
+    ', ',
+  );
+  return {
+    result: value && row.every(([, other]) => other !== false) ? 'holds' : 'broken',
+    output,
+  };
 };
 
 export const readExit = ({ end, output }: ShellResult): Reading => {
@@ -38,8 +54,16 @@ export const readExit = ({ end, output }: ShellResult): Reading => {
     .split(/\s*\n\s*/)
     .slice(-LINES_KEPT)
     .join(' | ');
-  const result = end === 0 ? 'holds' : typeof end === 'number' && end < FIRST_CODE_OF_SHELL && !OWN_ERROR.test(output) ? 'broken' : 'error';
-  return { result, output: `${typeof end === 'number' ? 'exit code ' : ''}${end}${lastLines && `: ${lastLines}`}` };
+  const result =
+    end === 0
+      ? 'holds'
+      : typeof end === 'number' && end < FIRST_CODE_OF_SHELL && !OWN_ERROR.test(output)
+        ? 'broken'
+        : 'error';
+  return {
+    result,
+    output: `${typeof end === 'number' ? 'exit code ' : ''}${end}${lastLines && `: ${lastLines}`}`,
+  };
 };
 
 interface InvariantsOptions {
@@ -58,23 +82,33 @@ export class Invariants {
   constructor(options: InvariantsOptions) {
     this.#options = options;
     this.settle = options.options.settle ?? DEFAULT_SETTLE;
-    if (options.options.verifySql && !options.database)
+    if (options.options.verifySql && !options.database) {
       throw new UsageError('--verify-sql: no variable has the URL of a database of this test', {
         hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For other stores, use --verify.",
       });
+    }
   }
 
   /** Asks each once, and writes nothing. */
   async ask(): Promise<InvariantAnswer[]> {
     const { options, shell, database, signal } = this.#options;
-    const answerOf = async (invariant: string, reading: Promise<Reading>): Promise<InvariantAnswer> => {
-      const { result, output } = await reading.catch((error: unknown): Reading => ({ result: 'error', output: firstLineOf(error) }));
+    const answerOf = async (
+      invariant: string,
+      reading: Promise<Reading>,
+    ): Promise<InvariantAnswer> => {
+      const { result, output } = await reading.catch(
+        (error: unknown): Reading => ({ result: 'error', output: firstLineOf(error) }),
+      );
       signal.throwIfAborted();
       return { invariant, result, output: output.slice(-LONGEST_OUTPUT) };
     };
     return Promise.all([
-      ...(options.verifySql ?? []).flatMap((sql) => (database ? answerOf(sql, database.read(sql).then(readRows)) : [])),
-      ...(options.verify ?? []).map((script) => answerOf(script, shell.run(script, abortedAfter(VERIFIER_LIMIT, signal)).then(readExit))),
+      ...(options.verifySql ?? []).flatMap((sql) =>
+        database ? answerOf(sql, database.read(sql).then(readRows)) : [],
+      ),
+      ...(options.verify ?? []).map((script) =>
+        answerOf(script, shell.run(script, abortedAfter(VERIFIER_LIMIT, signal)).then(readExit)),
+      ),
     ]);
   }
 
@@ -93,7 +127,11 @@ export class Invariants {
   }
 
   /** @returns an invariant that does not hold */
-  async verify(step: string, after: VerifyLine['after'], patience?: Millis): Promise<InvariantAnswer | undefined> {
+  async verify(
+    step: string,
+    after: VerifyLine['after'],
+    patience?: Millis,
+  ): Promise<InvariantAnswer | undefined> {
     const answers = await this.settled(patience);
     this.record(step, after, answers);
     return failureAmong(answers);
@@ -101,4 +139,5 @@ export class Invariants {
 }
 
 export const failureAmong = (answers: readonly InvariantAnswer[]): InvariantAnswer | undefined =>
-  answers.find(({ result }) => result === 'broken') ?? answers.find(({ result }) => result === 'error');
+  answers.find(({ result }) => result === 'broken') ??
+  answers.find(({ result }) => result === 'error');

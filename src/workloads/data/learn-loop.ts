@@ -1,4 +1,7 @@
-/** The preflight of the data of a self-driven application. One copy works alone, and the test looks for a loop that it can stop between two rounds. */
+/**
+ * The preflight of the data of a self-driven application. One copy works alone, and the test looks
+ * for a loop that it can stop between two rounds.
+ */
 
 import { useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -35,23 +38,45 @@ const NO_LOOP: CallProfile = {
   restores: false,
 };
 
-/** The first requests that recur. The start of a transaction is among them, so that a copy does not rest inside one. */
+/**
+ * The first requests that recur. The start of a transaction is among them, so that a copy does not
+ * rest inside one.
+ */
 const candidatesIn = (sent: readonly Exchange[]): CallRequest[] => {
   const kinds = grouped(
     sent.filter((one) => useOf(one) !== 'chatter' && one.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
   );
-  return [...kinds.values()].flatMap(([{ node, shape }, again]) => (again ? { node, shape, count: 1 } : [])).slice(0, CANDIDATES);
+  return [...kinds.values()]
+    .flatMap(([{ node, shape }, again]) => (again ? { node, shape, count: 1 } : []))
+    .slice(0, CANDIDATES);
 };
 
-/** Undefined unless the copy rests at this request, and each round from there does the same work and leaves sound data. */
-const tryLoop = async (bed: DataBed, step: string, loop: CallRequest, saved: SavedData): Promise<CallProfile | undefined> => {
+/**
+ * Undefined unless the copy rests at this request, and each round from there does the same work and
+ * leaves sound data.
+ */
+const tryLoop = async (
+  bed: DataBed,
+  step: string,
+  loop: CallRequest,
+  saved: SavedData,
+): Promise<CallProfile | undefined> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
   using calls = new Calls(bed, caller, NO_LOOP);
   const round = async () => {
-    const [before, began, call] = [await bed.stores.fingerprint(), bed.now, await calls.begin(step, VICTIM)];
-    const isSound = (await bed.until(call.isOver, ROUND_LIMIT)) && !failureAmong(await bed.invariants.ask());
-    const made = { requests: call.requests(), signatures: call.signatures(), took: Math.ceil(bed.since(began)) };
+    const [before, began, call] = [
+      await bed.stores.fingerprint(),
+      bed.now,
+      await calls.begin(step, VICTIM),
+    ];
+    const isSound =
+      (await bed.until(call.isOver, ROUND_LIMIT)) && !failureAmong(await bed.invariants.ask());
+    const made = {
+      requests: call.requests(),
+      signatures: call.signatures(),
+      took: Math.ceil(bed.since(began)),
+    };
     return isSound ? { ...made, changes: before !== (await bed.stores.fingerprint()) } : undefined;
   };
   await caller.ready(VICTIM);
@@ -63,11 +88,25 @@ const tryLoop = async (bed: DataBed, step: string, loop: CallRequest, saved: Sav
   const again = second && (await saved.restore().then(round));
   if (!again || again.signatures.join() !== first.signatures.join()) return undefined;
   const profile = profileOfCall(first.requests);
-  const requests = profile.requests.filter(({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy);
-  return { ...NO_LOOP, ...profile, requests, second: second.signatures, repeats: second.changes, gap: first.took, restores: true, loop };
+  const requests = profile.requests.filter(
+    ({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy,
+  );
+  return {
+    ...NO_LOOP,
+    ...profile,
+    requests,
+    second: second.signatures,
+    repeats: second.changes,
+    gap: first.took,
+    restores: true,
+    loop,
+  };
 };
 
-/** Call it before any copy has started. Undefined if one copy alone breaks the invariant. @throws UsageError */
+/**
+ * Call it before any copy has started. Undefined if one copy alone breaks the invariant.
+ * @throws UsageError
+ */
 export const learnLoop = async (bed: DataBed, step: string): Promise<CallProfile | undefined> => {
   const { stores, invariants, signal, testbed } = bed;
   await checkSetup(bed, step);
@@ -75,25 +114,38 @@ export const learnLoop = async (bed: DataBed, step: string): Promise<CallProfile
   await testbed.contenders.gate(VICTIM, 'acquire', 'open');
   const hasWorked = async (): Promise<boolean> => {
     await pause(SAMPLE_INTERVAL, signal);
-    return bed.requestsOf([VICTIM], 0).length > 0 && (initial === undefined || initial !== (await stores.fingerprint()));
+    return (
+      bed.requestsOf([VICTIM], 0).length > 0 &&
+      (initial === undefined || initial !== (await stores.fingerprint()))
+    );
   };
-  if (!(await bed.started(VICTIM, hasWorked, WORK_LIMIT)))
-    throw new UsageError(`the application changed no data within ${duration(WORK_LIMIT)}, so no invariant could fail`, {
-      hint: 'Add --load with a call that changes data, or let --setup leave work for it.',
-    });
+  if (!(await bed.started(VICTIM, hasWorked, WORK_LIMIT))) {
+    throw new UsageError(
+      `the application changed no data within ${duration(WORK_LIMIT)}, so no invariant could fail`,
+      {
+        hint: 'Add --load with a call that changes data, or let --setup leave work for it.',
+      },
+    );
+  }
   let isSteady = true;
-  for (const began = bed.now; bed.since(began) < WATCH; await pause(SAMPLE_INTERVAL, signal))
+  for (const began = bed.now; bed.since(began) < WATCH; await pause(SAMPLE_INTERVAL, signal)) {
     isSteady &&= !failureAmong(await invariants.ask());
+  }
   const steady = isSteady && { isSteady: true as const };
   const answers = await invariants.settled();
   for (const loop of candidatesIn(bed.run.traffic.sentBy(VICTIM, 0, bed.now))) {
-    const profile = await (saved && tryLoop(bed, step, loop, saved).catch(() => void signal.throwIfAborted()));
+    const profile = await (saved &&
+      tryLoop(bed, step, loop, saved).catch(() => void signal.throwIfAborted()));
     if (!profile) continue;
     // A copy that is always at work may leave sound data only between two rounds.
     invariants.record(
       step,
       'turns',
-      answers.map((answer) => (answer.result === 'holds' ? answer : { ...answer, result: 'holds', output: 'between two rounds' })),
+      answers.map((answer) =>
+        answer.result === 'holds'
+          ? answer
+          : { ...answer, result: 'holds', output: 'between two rounds' },
+      ),
     );
     return { ...profile, ...steady };
   }

@@ -1,7 +1,14 @@
 /** Plans the trials of the data, and turns them into stories. */
 
 import type { CustomLock, LockTraits, Source } from '../../model/custom-lock.ts';
-import { type CallProfile, type CallRequest, DATA_NODE, type DataFault, type DataTrial, isServerFault } from '../../model/data.ts';
+import {
+  type CallProfile,
+  type CallRequest,
+  DATA_NODE,
+  type DataFault,
+  type DataTrial,
+  isServerFault,
+} from '../../model/data.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -17,7 +24,10 @@ import { COPIES } from './data-bed.ts';
 const DATA_TTL: Millis = 2_000;
 const CLOCK_JUMP: Millis = 60_000;
 
-/** The most requests of a call that get each fault. The others of a fault only repeat what a pause shows, in another way. */
+/**
+ * The most requests of a call that get each fault. The others of a fault only repeat what a pause
+ * shows, in another way.
+ */
 const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
   race: 200,
   pause: 24,
@@ -34,14 +44,31 @@ export interface DataCase extends PlannedTrial {
 }
 
 /** An application of which only its calls are known. */
-export const dataLockOf = (source: Source, on: TopologyKind, traits: Pick<LockTraits, 'askedTtl' | 'calls'>): LockDefinition =>
+export const dataLockOf = (
+  source: Source,
+  on: TopologyKind,
+  traits: Pick<LockTraits, 'askedTtl' | 'calls'>,
+): LockDefinition =>
   customLockDefinition({
     source,
     on,
-    traits: { word: '', key: '', extends: false, sameValue: false, fenced: false, jobDuration: 0, askedTtl: DATA_TTL, ...traits },
+    traits: {
+      word: '',
+      key: '',
+      extends: false,
+      sameValue: false,
+      fenced: false,
+      jobDuration: 0,
+      askedTtl: DATA_TTL,
+      ...traits,
+    },
   });
 
-export const LEARNING: DataCase = { name: 'calls-in-turn', trial: { phase: 'working', data: { fault: 'learn' } }, isCold: true };
+export const LEARNING: DataCase = {
+  name: 'calls-in-turn',
+  trial: { phase: 'working', data: { fault: 'learn' } },
+  isCold: true,
+};
 
 export const storyOfCases = (cases: readonly PlannedTrial[], { traits }: CustomLock): Story => ({
   workload: {
@@ -69,24 +96,37 @@ export interface Terrain {
   readonly barriers: readonly string[];
 }
 
-/** The fault of the catalogue, if the trial has one. A text is the reason why the fault cannot be tried. */
+/**
+ * The fault of the catalogue, if the trial has one. A text is the reason why the fault cannot be
+ * tried.
+ */
 export const faultFor = (
   fault: DataFault,
   { lock: { on, source }, fewestServers, calls, barriers }: Terrain,
 ): FaultSpec | string | undefined => {
-  if (fault === 'pause' || fault === 'kill') return { kind: fault === 'pause' ? 'stop-contender' : 'kill-contender', contender: VICTIM };
+  if (fault === 'pause' || fault === 'kill') {
+    return { kind: fault === 'pause' ? 'stop-contender' : 'kill-contender', contender: VICTIM };
+  }
   if (!isServerFault(fault)) return undefined;
   const [lockServer] = barriers.filter((node) => node !== DATA_NODE);
-  if (lockServer === undefined) return barriers.length > 0 ? "its only lock is in the data's own server" : 'it has no lock to lose';
+  if (lockServer === undefined) {
+    return barriers.length > 0
+      ? "its only lock is in the data's own server"
+      : 'it has no lock to lose';
+  }
   const hasDataElsewhere =
-    source.data !== undefined || (on === 'other' && calls.requests.some(({ node, writes }) => writes && node !== lockServer));
-  if (fault === 'clock-jump')
+    source.data !== undefined ||
+    (on === 'other' && calls.requests.some(({ node, writes }) => writes && node !== lockServer));
+  if (fault === 'clock-jump') {
     return can(on, 'protocol') && on !== 'kubernetes'
       ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
       : 'the test cannot move the clock of these servers';
+  }
   if (fault === 'failover' && !can(on, 'succession')) return 'no server can take over';
   const isDurable = on.startsWith('postgresql') || lockServer === 'mysql';
-  if (!hasDataElsewhere && (fault === 'failover' || !isDurable)) return "the data's own server would lose writes";
+  if (!hasDataElsewhere && (fault === 'failover' || !isDurable)) {
+    return "the data's own server would lose writes";
+  }
   if (fault === 'failover') return { kind: 'kill', nodes: 'primary' };
   return can(fewestServers, 'redis') && can(fewestServers, 'succession')
     ? 'a restart of the primary is a failover'
@@ -101,7 +141,10 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
     .slice(0, 30)
     .replace(/-$/, '');
 
-/** Writes come first, since a holder does most harm there. A request's number in its call makes the name unique. */
+/**
+ * Writes come first, since a holder does most harm there. A request's number in its call makes the
+ * name unique.
+ */
 export const casesAt = (
   fault: DataFault,
   requests: readonly CallRequest[],

@@ -1,4 +1,7 @@
-/** The rival of a held call. It makes the same call, and tries again for as long as something keeps it out. */
+/**
+ * The rival of a held call. It makes the same call, and tries again for as long as something keeps
+ * it out.
+ */
 
 import { doesWorkOf, hasSucceeded, missingFrom, signatureOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -9,9 +12,13 @@ import { type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 import { type AppCall, CALL_LIMIT } from './calls.ts';
 import type { DataBed } from './data-bed.ts';
 
-/** A rival that has been refused or blocked for this long is kept out. It is well within any lease. */
+/**
+ * A rival that has been refused or blocked for this long is kept out. It is well within any lease.
+ */
 const STALL: Millis = 300;
-/** A rival without such a sign may be computing, or waiting for something that the tap does not see. */
+/**
+ * A rival without such a sign may be computing, or waiting for something that the tap does not see.
+ */
 const SILENCE: Millis = 3_000;
 /** The lease is over at least this long before the patience is. */
 const LAST_CHANCE: Millis = 1_000;
@@ -38,7 +45,10 @@ export class Rival {
   /** The requests of a call that a usual call has too, and the others. */
   #sort(call: AppCall): { usual: Exchange[]; unusual: Exchange[] } {
     const [left, requests] = [[...this.#profile.first], call.requests()];
-    const usual = requests.filter((request) => left.includes(signatureOf(request)) && left.splice(left.indexOf(signatureOf(request)), 1));
+    const usual = requests.filter(
+      (request) =>
+        left.includes(signatureOf(request)) && left.splice(left.indexOf(signatureOf(request)), 1),
+    );
     return { usual, unusual: requests.filter((request) => !usual.includes(request)) };
   }
 
@@ -48,7 +58,10 @@ export class Rival {
     const detour = unusual.filter(({ line }) => line > (last?.line ?? 0));
     // A first call sends requests of its own, but they succeed, and each comes once.
     const refusal = detour.find(
-      (one) => !hasSucceeded(one) || one.listens || detour.some((other) => other !== one && other.shape === one.shape),
+      (one) =>
+        !hasSucceeded(one) ||
+        one.listens ||
+        detour.some((other) => other !== one && other.shape === one.shape),
     );
     const since = (at = 0): Millis => this.#bed.since(Math.max(began, at));
     return refusal ? since(refusal.at) > STALL : since(last?.at) > SILENCE + 3 * this.#profile.gap;
@@ -56,7 +69,10 @@ export class Rival {
 
   #hasPassed(call: AppCall): boolean {
     const { first, second, repeats } = this.#profile;
-    return call.isOver() && (doesWorkOf(first, call.signatures()) || (repeats && doesWorkOf(second, call.signatures())));
+    return (
+      call.isOver() &&
+      (doesWorkOf(first, call.signatures()) || (repeats && doesWorkOf(second, call.signatures())))
+    );
   }
 
   async #call(): Promise<AppCall> {
@@ -65,21 +81,38 @@ export class Rival {
     return call;
   }
 
-  /** Resolves when its call is over, or makes no progress. @throws TooLateError if it has not even begun */
+  /**
+   * Resolves when its call is over, or makes no progress.
+   * @throws TooLateError if it has not even begun
+   */
   async tryOnce(): Promise<void> {
     const [call, began] = [await this.#call(), this.#bed.now];
-    await this.#bed.until(() => call.isOver() || (call.requests().length > 0 && this.#isStalled(call, began)), CALL_LIMIT);
+    await this.#bed.until(
+      () => call.isOver() || (call.requests().length > 0 && this.#isStalled(call, began)),
+      CALL_LIMIT,
+    );
     if (this.#hasPassed(call)) return;
     const { usual, unusual } = this.#sort(call);
-    const barrier = (unusual.findLast((one) => !hasSucceeded(one)) ?? unusual.at(-1) ?? usual.at(-1))?.node;
-    if (barrier === undefined)
-      throw new TooLateError(`the call of ${call.copy} sent no request (${call.returned()?.outcome ?? 'it did not end'})`);
-    const foundDone = call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
+    const barrier = (
+      unusual.findLast((one) => !hasSucceeded(one)) ??
+      unusual.at(-1) ??
+      usual.at(-1)
+    )?.node;
+    if (barrier === undefined) {
+      throw new TooLateError(
+        `the call of ${call.copy} sent no request (${call.returned()?.outcome ?? 'it did not end'})`,
+      );
+    }
+    const foundDone =
+      call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
     this.#firstProgress = usual.length;
     this.facts = { barrier, ...(foundDone && { foundDone }) };
   }
 
-  /** A rival may sleep through the end of the lease. It must have asked since then, or be waiting inside a server. */
+  /**
+   * A rival may sleep through the end of the lease. It must have asked since then, or be waiting
+   * inside a server.
+   */
   #hasHadItsChance(call: AppCall, since: Nanos): boolean {
     const last = call.requests().at(-1);
     return last !== undefined && (last.reply?.at ?? since) >= since && this.#isStalled(call, 0);
@@ -89,15 +122,36 @@ export class Rival {
   async keepTrying(patience: Millis): Promise<void> {
     const [bed, began] = [this.#bed, this.#bed.now];
     const left = (): Millis => patience - bed.since(began);
-    for (let call = this.calls.at(-1); call && this.facts.barrier !== undefined; call = await this.#call()) {
+    for (
+      let call = this.calls.at(-1);
+      call && this.facts.barrier !== undefined;
+      call = await this.#call()
+    ) {
       await bed.until(call.isOver, left());
-      await bed.until(() => call.isOver() || this.#hasHadItsChance(call, began + nanos(patience - LAST_CHANCE)), BACK_OFF_LIMIT);
+      await bed.until(
+        () => call.isOver() || this.#hasHadItsChance(call, began + nanos(patience - LAST_CHANCE)),
+        BACK_OFF_LIMIT,
+      );
       const entry = this.#sort(call).usual[this.#firstProgress];
       const enteredAt = entry?.reply?.at ?? (this.#hasPassed(call) ? bed.now : undefined);
-      if (enteredAt !== undefined) this.facts = { enteredAfter: Math.ceil(millis(Math.max(0, enteredAt - began))), ...this.facts };
+      if (enteredAt !== undefined) {
+        this.facts = {
+          enteredAfter: Math.ceil(millis(Math.max(0, enteredAt - began))),
+          ...this.facts,
+        };
+      }
       // A rival that has got in may find the work done.
-      if (this.#hasPassed(call) || (entry && call.requests().every(({ reply }) => !reply?.error)) || left() <= 0) return;
-      await pause(Math.min(left(), Math.max(LEAST_RETRY, bed.since(began) / MOST_RETRIES)), bed.signal);
+      if (
+        this.#hasPassed(call) ||
+        (entry && call.requests().every(({ reply }) => !reply?.error)) ||
+        left() <= 0
+      ) {
+        return;
+      }
+      await pause(
+        Math.min(left(), Math.max(LEAST_RETRY, bed.since(began) / MOST_RETRIES)),
+        bed.signal,
+      );
     }
   }
 }

@@ -7,4 +7,5 @@ const path = (name: string): string => join(process.env['REDLOCK_CHAOS_SAMPLES']
 
 export const hasHappened = (name: string): boolean => existsSync(path(name));
 export const happen = (name: string): void => writeFileSync(path(name), '');
-export const waitFor = (name: string): Promise<true> => until(50_000, name, async () => hasHappened(name) || undefined, undefined, 20);
+export const waitFor = (name: string): Promise<true> =>
+  until(50_000, name, async () => hasHappened(name) || undefined, undefined, 20);

@@ -5,7 +5,17 @@ import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, runService, SHIP } from '../service.fixture.ts';
 
 const MESSAGES = ['--enter', 'BEGIN shipping {key}', '--exit', 'END shipping {key}'];
-const SHOP = ['--on', 'single', '--env', 'PORT={listen}', ...SHIP, ...MESSAGES, '--', 'node', pathOf('express/shop.mjs')];
+const SHOP = [
+  '--on',
+  'single',
+  '--env',
+  'PORT={listen}',
+  ...SHIP,
+  ...MESSAGES,
+  '--',
+  'node',
+  pathOf('express/shop.mjs'),
+];
 
 describe.skipIf(!isPrepared('express/node_modules'))('an Express shop', () => {
   it('passes', async () => {

@@ -11,7 +11,12 @@ describe.skipIf(!isPrepared('go/shop'))('a Go shop', () => {
   it('passes, and the report has its longest hold', async () => {
     const { runs } = await runService('baseline', ...SHOP);
     expectRuns(runs, [
-      { verdict: 'holds', outcome: expect.arrayContaining([expect.stringMatching(/longest hold took .* lease of 3\.0 s/)]) },
+      {
+        verdict: 'holds',
+        outcome: expect.arrayContaining([
+          expect.stringMatching(/longest hold took .* lease of 3\.0 s/),
+        ]),
+      },
     ]);
   });
 

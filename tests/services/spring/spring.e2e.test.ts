@@ -23,7 +23,9 @@ const SHOP = ['--on', 'single', '--contenders', '2', ...SHIP, '--', ...JAVA];
 describe.skipIf(!isPrepared('spring/target/dependency'))('a Spring Boot shop', () => {
   it('passes', async () => {
     const { runs, said } = await runService('baseline', ...SHOP);
-    expect(said).toMatch(/takes order:\* with a script: lease 5\.0 s, .* Its log shows who holds the lock/);
+    expect(said).toMatch(
+      /takes order:\* with a script: lease 5\.0 s, .* Its log shows who holds the lock/,
+    );
     expectRuns(runs, [{ verdict: 'holds' }]);
   });
 

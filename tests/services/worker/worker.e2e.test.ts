@@ -5,7 +5,9 @@ import { MISTAKE, pathOf, runService } from '../service.fixture.ts';
 
 const WORKER = ['--on', 'single', '--', process.execPath, pathOf('worker/worker.mjs')];
 
-it('loses its lock during long work, and survives the death of its holder', { tags: ['quick'] }, async () => {
+it('loses its lock during long work, and survives the death of its holder', {
+  tags: ['quick'],
+}, async () => {
   const { runs, said } = await runService('long-work,kill-holder', ...WORKER);
   expect(said).toMatch(/Another copy takes over .* A working holder loses its lock after/);
   expectRuns(runs, [{ verdict: 'violated', precaution: 'no-renewal' }, { verdict: 'holds' }]);

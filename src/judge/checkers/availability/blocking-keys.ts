@@ -1,4 +1,7 @@
-/** Until when a key without a running holder may rightly block a lock. Each reason has its evidence in the history, and an end. */
+/**
+ * Until when a key without a running holder may rightly block a lock. Each reason has its evidence
+ * in the history, and an end.
+ */
 
 import type { RunState } from '../../../history/run-state.ts';
 import { type EventOf, FOR_EVER } from '../../../model/event.ts';
@@ -11,16 +14,24 @@ const NEVER = Number.NEGATIVE_INFINITY;
 
 export class BlockingKeys {
   readonly #run: RunState;
-  /** Times of possible elections in a replicated quorum. A new leader restarts every lease and session. */
+  /**
+   * Times of possible elections in a replicated quorum. A new leader restarts every lease and
+   * session.
+   */
   readonly #elections: Nanos[] = [];
   #diedAt: Nanos = NEVER;
   /** The last line about a fault. */
   faultAt: Nanos = NEVER;
   /** The last moment at which a fault may have cut a client off from its session. */
   #orphanedAt: Nanos = NEVER;
-  /** What the last observation showed: a key that never expires, the key of a session, or neither. */
+  /**
+   * What the last observation showed: a key that never expires, the key of a session, or neither.
+   */
   #shown: 'endless' | 'session' | undefined;
-  /** A server's clock went back, so older keys may live longer than a lease. The next observation shows how long. */
+  /**
+   * A server's clock went back, so older keys may live longer than a lease. The next observation
+   * shows how long.
+   */
   #prolongedUntil: Nanos = NEVER;
 
   constructor(run: RunState) {
@@ -44,14 +55,24 @@ export class BlockingKeys {
   #fault({ fault, phase, nodes, at }: EventOf<'fault'>): void {
     const { losesKeys, movesNodeClock } = effectsOf(fault);
     this.faultAt = at;
-    // A dead server has no clients. If the others went on without it, its return cuts no client off.
-    const isReturn = losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
+    // A dead server has no clients. If the others went on without it, its return cuts no client
+    // off.
+    const isReturn =
+      losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
     if (!isReturn) this.#orphanedAt = at;
     // A server that restarts with its sessions counts them anew, as a new leader does.
-    if (nodes.length > 0)
-      this.#elected(at, losesKeys === true && this.#run.lock.session !== undefined && this.#run.lock.evidence === 'grants');
+    if (nodes.length > 0) {
+      this.#elected(
+        at,
+        losesKeys === true &&
+          this.#run.lock.session !== undefined &&
+          this.#run.lock.evidence === 'grants',
+      );
+    }
     // A leader whose clock goes back prolongs every lease.
-    if (movesNodeClock && (phase === 'healed' || this.#run.servers.isReplicatedQuorum)) this.#prolongedUntil = Number.POSITIVE_INFINITY;
+    if (movesNodeClock && (phase === 'healed' || this.#run.servers.isReplicatedQuorum)) {
+      this.#prolongedUntil = Number.POSITIVE_INFINITY;
+    }
   }
 
   #elected(at: Nanos, isRestart = false): void {
@@ -66,11 +87,15 @@ export class BlockingKeys {
     const isSession = this.#run.lock.lease === undefined && timesLeft.includes(undefined);
     this.#shown = timesLeft.includes(FOR_EVER) ? 'endless' : isSession ? 'session' : undefined;
     const isComplete = from >= this.faultAt && !keys.some((key) => key !== null && 'error' in key);
-    if (this.#prolongedUntil === Number.POSITIVE_INFINITY && isComplete)
+    if (this.#prolongedUntil === Number.POSITIVE_INFINITY && isComplete) {
       this.#prolongedUntil = at + nanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
+    }
   }
 
-  /** The latest end of a key whose owner gave its last sign at this time. Elections may have restarted it. */
+  /**
+   * The latest end of a key whose owner gave its last sign at this time. Elections may have
+   * restarted it.
+   */
   endAfter(lastSign: Nanos): Nanos {
     const { outlivesOwner } = this.#run.lock;
     const restarted = (end: Nanos, election: Nanos): Nanos =>
@@ -78,15 +103,23 @@ export class BlockingKeys {
     return this.#elections.reduce(restarted, lastSign + outlivesOwner);
   }
 
-  /** When the keys of dead contenders, and the keys that a clock step prolonged, are gone at the latest. */
+  /**
+   * When the keys of dead contenders, and the keys that a clock step prolonged, are gone at the
+   * latest.
+   */
   get until(): Nanos {
     return Math.max(this.endAfter(this.#diedAt), this.#prolongedUntil);
   }
 
-  /** Why a key may still have blocked the lock at this time; undefined if none can. A key that never expires has no excuse. */
+  /**
+   * Why a key may still have blocked the lock at this time; undefined if none can. A key that never
+   * expires has no excuse.
+   */
   excuseAt(at: Nanos): string | undefined {
     if (this.#shown === 'endless') return undefined;
-    if (at < this.endAfter(this.#diedAt)) return 'a contender that died may have left its key until then';
+    if (at < this.endAfter(this.#diedAt)) {
+      return 'a contender that died may have left its key until then';
+    }
     const mayBeOrphaned = this.#shown === 'session' && at < this.endAfter(this.#orphanedAt);
     return mayBeOrphaned
       ? 'a session that a fault had orphaned may have kept the lock until then. In a scenario file, raise `recovery.within`'

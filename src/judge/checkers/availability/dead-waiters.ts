@@ -25,7 +25,9 @@ export class DeadWaiters {
     // The kills at the end of the run leave entries too.
     if (this.#run.killedAtEnd.size > 0) return;
     this.#entries = deadInQueue;
-    if (deadInQueue.length > 0 && Object.values(nodes).every((look) => look === null)) this.#freeAt ??= from;
+    if (deadInQueue.length > 0 && Object.values(nodes).every((look) => look === null)) {
+      this.#freeAt ??= from;
+    }
   }
 
   granted(to: Nanos): void {
@@ -33,7 +35,9 @@ export class DeadWaiters {
     this.#freeAt = undefined;
     if (from === undefined) return;
     const { longest } = this;
-    if (!longest || to - from > longest.to - longest.from) this.#longest = { entries: this.#entries, from, to };
+    if (!longest || to - from > longest.to - longest.from) {
+      this.#longest = { entries: this.#entries, from, to };
+    }
   }
 
   /** The longest blockade that ended with a grant. */
@@ -49,7 +53,8 @@ export class DeadWaiters {
 }
 
 /** `c2 and c3`: the contenders that left these entries. */
-export const waitersOf = (entries: readonly QueueEntry[]): string => list([...new Set(entries.map(({ contender }) => contender))]);
+export const waitersOf = (entries: readonly QueueEntry[]): string =>
+  list([...new Set(entries.map(({ contender }) => contender))]);
 
 const ENTRIES_NAMED = 2;
 

@@ -1,4 +1,7 @@
-/** A histogram of durations with buckets one per cent wide, so that any number of them fits into a few kilobytes. A duration may be a lower bound. */
+/**
+ * A histogram of durations with buckets one per cent wide, so that any number of them fits into a
+ * few kilobytes. A duration may be a lower bound.
+ */
 import type { Millis } from '../../../model/time.ts';
 
 const STEP = Math.log(1.01);
@@ -34,8 +37,9 @@ export class Distribution {
   }
 
   /**
-   * The duration that this share of all durations does not exceed, rounded up by one per cent at most, so that rounding never hides a missed limit.
-   * A lower bound counts as longer than every shorter duration, and is ignored for longer ones. Undefined without durations.
+   * The duration that this share of all durations does not exceed, rounded up by one per cent at
+   * most, so that rounding never hides a missed limit. A lower bound counts as longer than every
+   * shorter duration, and is ignored for longer ones. Undefined without durations.
    */
   quantile(share: number): Millis | undefined {
     if (this.#count === 0) return undefined;
@@ -45,7 +49,9 @@ export class Distribution {
     for (const [at, bucket] of buckets) {
       shorter += bucket.exact;
       longer -= bucket.atLeast;
-      if (shorter > 0 && shorter >= Math.ceil(share * (exact + longer))) return Math.min(this.#max, Math.exp((at + 0.5) * STEP));
+      if (shorter > 0 && shorter >= Math.ceil(share * (exact + longer))) {
+        return Math.min(this.#max, Math.exp((at + 0.5) * STEP));
+      }
     }
     return this.#max;
   }

@@ -1,4 +1,7 @@
-/** Measures how long a lock went without a grant: in general, after each healing, and after a promotion. */
+/**
+ * Measures how long a lock went without a grant: in general, after each healing, and after a
+ * promotion.
+ */
 import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
@@ -68,7 +71,9 @@ export class GrantTimes {
   }
 
   #measureWait(until: Nanos): void {
-    if (this.#waitingSince !== undefined) this.#longestWait = Math.max(this.#longestWait, until - this.#waitingSince);
+    if (this.#waitingSince !== undefined) {
+      this.#longestWait = Math.max(this.#longestWait, until - this.#waitingSince);
+    }
   }
 
   #failed({ at }: Outcome): void {
@@ -81,16 +86,27 @@ export class GrantTimes {
     const { isReplicatedQuorum, promotion } = this.#run.servers;
     this.#lastGrant = grant;
     // The old primary may go on granting.
-    const byPromoted = isReplicatedQuorum || answers.length === 0 || answers.some(({ node }) => node === promotion?.node);
+    const byPromoted =
+      isReplicatedQuorum ||
+      answers.length === 0 ||
+      answers.some(({ node }) => node === promotion?.node);
     if (this.#promotion && byPromoted) this.#promotion.took ??= okAt - this.#promotion.since;
-    for (const healing of this.#healings.values()) if (okAt > healing.since) healing.took ??= okAt - healing.since;
+    for (const healing of this.#healings.values()) {
+      if (okAt > healing.since) healing.took ??= okAt - healing.since;
+    }
   }
 
   #milestone({ what, node, at }: EventOf<'milestone'>): void {
     if (what !== 'promoted') return;
-    // If the new primary granted a lock before this line, the promotion was noticed late, and its time is unknown.
-    const hasGranted = this.#lastGrant?.answers.some((answer) => answer.node === node && answer.said === 'granted');
-    this.#promotion = hasGranted && !this.#run.servers.isReplicatedQuorum ? undefined : { since: at, took: undefined };
+    // If the new primary granted a lock before this line, the promotion was noticed late, and its
+    // time is unknown.
+    const hasGranted = this.#lastGrant?.answers.some(
+      (answer) => answer.node === node && answer.said === 'granted',
+    );
+    this.#promotion =
+      hasGranted && !this.#run.servers.isReplicatedQuorum
+        ? undefined
+        : { since: at, took: undefined };
   }
 
   /** Call it after the last line. */
@@ -98,28 +114,47 @@ export class GrantTimes {
     if (this.#hasUnanswered) this.#measureWait(lastAt);
     // A recovery without a grant counts until the last failed attempt.
     const failedAt = this.#lastFailureAt;
-    const recoveries = [...this.#healings.values()].flatMap(({ since, took }) => took ?? (failedAt > since ? failedAt - since : []));
+    const recoveries = [...this.#healings.values()].flatMap(
+      ({ since, took }) => took ?? (failedAt > since ? failedAt - since : []),
+    );
     return {
       measured: this.#measured(),
       values: {
         longestWithoutGrantMillis: inMillis(this.#longestWait),
-        longestRecoveryMillis: inMillis(recoveries.length === 0 ? undefined : Math.max(...recoveries)),
+        longestRecoveryMillis: inMillis(
+          recoveries.length === 0 ? undefined : Math.max(...recoveries),
+        ),
         firstGrantAfterPromotionMillis: inMillis(this.#promotion?.took),
         firstGrantAfterHealingMillis: inMillis(this.#lastHealing?.took),
       },
-      by: Object.fromEntries([...this.#healings].map(([step, { took }]) => [step, { firstGrantAfterHealingMillis: inMillis(took) }])),
+      by: Object.fromEntries(
+        [...this.#healings].map(([step, { took }]) => [
+          step,
+          { firstGrantAfterHealingMillis: inMillis(took) },
+        ]),
+      ),
     };
   }
 
   #measured(): CheckResult['measured'] {
     const [afterPromotion, afterHealing] = [this.#promotion?.took, this.#lastHealing?.took];
-    if (!this.#lastGrant) return { what: 'grants', value: this.#run.holds.all.length > 0 ? 'not recorded' : 'none' };
+    if (!this.#lastGrant) {
+      return { what: 'grants', value: this.#run.holds.all.length > 0 ? 'not recorded' : 'none' };
+    }
     // Without recorded answers, the grant may be the old primary's.
     const nextGrant = this.#lastGrant.answers.length > 0 ? 'its first' : 'the next';
-    if (afterPromotion !== undefined) return { what: `from promotion to ${nextGrant} grant`, value: duration(millis(afterPromotion)) };
-    if (afterHealing !== undefined) return { what: 'first grant after the last fault', value: duration(millis(afterHealing)) };
+    if (afterPromotion !== undefined) {
+      return {
+        what: `from promotion to ${nextGrant} grant`,
+        value: duration(millis(afterPromotion)),
+      };
+    }
+    if (afterHealing !== undefined) {
+      return { what: 'first grant after the last fault', value: duration(millis(afterHealing)) };
+    }
     return { what: 'longest stretch without a grant', value: duration(millis(this.#longestWait)) };
   }
 }
 
-const inMillis = (length: Nanos | undefined): number | null => (length === undefined ? null : Math.round(millis(length)));
+const inMillis = (length: Nanos | undefined): number | null =>
+  length === undefined ? null : Math.round(millis(length));

@@ -1,4 +1,7 @@
-/** Tracks the owner of each key value, and when that owner was done with it by a release or a refused attempt. */
+/**
+ * Tracks the owner of each key value, and when that owner was done with it by a release or a
+ * refused attempt.
+ */
 
 import type { Grant } from '../../../history/holds.ts';
 import { earlyLossOf } from '../../../history/loss.ts';
@@ -23,7 +26,10 @@ interface Owner {
   readonly life: string;
   readonly grant: Grant;
   readonly acquiringSince: Nanos;
-  /** When it released the key or was refused. Undefined during its hold, its release and its next attempt. */
+  /**
+   * When it released the key or was refused. Undefined during its hold, its release and its next
+   * attempt.
+   */
   doneAt: Nanos | undefined;
   /** The start of a release with an unknown outcome. */
   unconfirmedReleaseAt: Nanos | undefined;
@@ -40,12 +46,18 @@ interface Attempt {
 /** A key value without a grant: it was set by an attempt that failed or is still in progress. */
 interface StrayKey {
   readonly key: string;
-  /** The contenders that were acquiring the key when the value was first seen. One of them may have set it. */
+  /**
+   * The contenders that were acquiring the key when the value was first seen. One of them may have
+   * set it.
+   */
   readonly suspects: Set<string>;
   settledAt: Nanos | undefined;
 }
 
-/** A stray key may stem from a request of any earlier time, since clients may queue requests while a server is down. */
+/**
+ * A stray key may stem from a request of any earlier time, since clients may queue requests while a
+ * server is down.
+ */
 const ANY_TIME: Nanos = 0;
 
 /** An observed key value. */
@@ -55,8 +67,9 @@ export interface ObservedValue {
 }
 
 /**
- * The owner was done with the key by `at`. `since` is the start of its attempt. A node without faults since then has received every command in order. On
- * any other node, a delayed command may have set the key after its release.
+ * The owner was done with the key by `at`. `since` is the start of its attempt. A node without
+ * faults since then has received every command in order. On any other node, a delayed command may
+ * have set the key after its release.
  */
 export interface KeyDone {
   readonly since: Nanos;
@@ -68,7 +81,10 @@ const idOf = (key: string, value: string): string => `${key}\n${value}`;
 
 export class KeyOwners {
   readonly #run: RunState;
-  /** By key and token. A token has several owners if the lock writes the same value for all contenders. */
+  /**
+   * By key and token. A token has several owners if the lock writes the same value for all
+   * contenders.
+   */
   readonly #owners = new Map<string, readonly Owner[]>();
   /** By process, then by key. */
   readonly #ownersByLife = new Map<string, Map<string, Owner>>();
@@ -78,7 +94,10 @@ export class KeyOwners {
   readonly #attempts = new Map<string, Attempt>();
   /** When contenders died during an attempt. Nobody can release the keys that they set. */
   readonly #diedAcquiring = new Map<string, Nanos>();
-  /** This includes the kills at the end of the run, which may leave a key but are no cause of anything. */
+  /**
+   * This includes the kills at the end of the run, which may leave a key but are no cause of
+   * anything.
+   */
   #anyDiedAcquiring = false;
   /** By key: the start of the first attempt with a missing answer. */
   readonly #unansweredSince = new Map<string, Nanos>();
@@ -104,7 +123,10 @@ export class KeyOwners {
     owned.set(key, owner);
     const id = idOf(key, token);
     // Keys of dead owners have expired. Otherwise this grant would have been impossible.
-    const otherOwners = this.#owners.get(id)?.filter((other) => other.life !== life && this.#ownersByLife.has(other.life)) ?? [];
+    const otherOwners =
+      this.#owners
+        .get(id)
+        ?.filter((other) => other.life !== life && this.#ownersByLife.has(other.life)) ?? [];
     this.#owners.set(id, [...otherOwners, owner]);
     this.#strays.delete(id);
   }
@@ -138,26 +160,44 @@ export class KeyOwners {
     const owner = this.#releasingOwner(answered?.event ?? event);
     if (!owner) return;
     owner.doneAt = event.at;
-    owner.unconfirmedReleaseAt = event.type === 'info' ? (answered?.event.at ?? event.at) : undefined;
+    owner.unconfirmedReleaseAt =
+      event.type === 'info' ? (answered?.event.at ?? event.at) : undefined;
     if (event.type === 'ok') owner.releasedAt ??= event.at;
   }
 
-  /** An attempt got its outcome. A refusal also ends an earlier ownership of the key, except during a hold. */
+  /**
+   * An attempt got its outcome. A refusal also ends an earlier ownership of the key, except during
+   * a hold.
+   */
   answered(event: Outcome): void {
     const { type, key, at, answers = [] } = event;
     const life = incarnationOf(event);
-    if (type === 'info' || (type === 'fail' && answers.some(({ said }) => UNANSWERED.has(said))))
-      this.#unansweredSince.set(key, Math.min(this.#unansweredSince.get(key) ?? at, this.#run.holds.endedOperation?.event.at ?? at));
+    if (type === 'info' || (type === 'fail' && answers.some(({ said }) => UNANSWERED.has(said)))) {
+      this.#unansweredSince.set(
+        key,
+        Math.min(
+          this.#unansweredSince.get(key) ?? at,
+          this.#run.holds.endedOperation?.event.at ?? at,
+        ),
+      );
+    }
     const owner = type === 'ok' ? undefined : this.#ownerOf(event);
-    if (owner && !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === life)) owner.doneAt = at;
+    if (owner && !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === life)) {
+      owner.doneAt = at;
+    }
     // A lock that retries internally may keep its keys between two tries.
     if (type === 'fail' && event.waits) return;
     this.#attempts.delete(life);
     if (this.#strays.size === 0) return;
-    for (const stray of this.#strays.values()) if (stray.suspects.delete(life) && stray.suspects.size === 0) stray.settledAt = at;
+    for (const stray of this.#strays.values()) {
+      if (stray.suspects.delete(life) && stray.suspects.size === 0) stray.settledAt = at;
+    }
   }
 
-  /** Keys of a dead contender expire by themselves. Stray keys that it may have set are not reported. */
+  /**
+   * Keys of a dead contender expire by themselves. Stray keys that it may have set are not
+   * reported.
+   */
   died(event: EventOf<'death'>): void {
     const { contender } = event;
     const life = endedIncarnation(event);
@@ -167,22 +207,33 @@ export class KeyOwners {
     }
     this.#attempts.delete(life);
     this.#ownersByLife.delete(life);
-    for (const [id, { suspects }] of this.#strays) if (suspects.has(life)) this.#strays.delete(id);
+    for (const [id, { suspects }] of this.#strays) {
+      if (suspects.has(life)) this.#strays.delete(id);
+    }
   }
 
   /** Call it with every observation of a key: it begins to track values without a grant. */
   observed({ key, from }: EventOf<'observed'>, values: readonly ObservedValue[]): void {
     const ids = new Set(values.map(({ value }) => idOf(key, value)));
-    for (const [id, stray] of this.#strays) if (stray.key === key && !ids.has(id)) this.#strays.delete(id);
+    for (const [id, stray] of this.#strays) {
+      if (stray.key === key && !ids.has(id)) this.#strays.delete(id);
+    }
     for (const { value } of values) {
       const id = idOf(key, value);
       if (this.#owners.has(id) || this.#strays.has(id) || this.#anyDiedAcquiring) continue;
-      const suspects = new Set([...this.#attempts.entries()].flatMap(([life, attempt]) => (attempt.key === key ? [life] : [])));
+      const suspects = new Set(
+        [...this.#attempts.entries()].flatMap(([life, attempt]) =>
+          attempt.key === key ? [life] : [],
+        ),
+      );
       this.#strays.set(id, { key, suspects, settledAt: suspects.size === 0 ? from : undefined });
     }
   }
 
-  /** When the last owner of this value was done with it; undefined if one is not done, or that is unknown. */
+  /**
+   * When the last owner of this value was done with it; undefined if one is not done, or that is
+   * unknown.
+   */
   doneWith(key: string, value: string): KeyDone | undefined {
     const id = idOf(key, value);
     const owners = this.#owners.get(id);
@@ -199,7 +250,10 @@ export class KeyOwners {
   }
 
   /** The only owner of this value, if the outcome of its release is unknown. */
-  unconfirmedReleaseOf(key: string, value: string): { readonly contender: string; readonly since: Nanos } | undefined {
+  unconfirmedReleaseOf(
+    key: string,
+    value: string,
+  ): { readonly contender: string; readonly since: Nanos } | undefined {
     const [owner, ...otherOwners] = this.#owners.get(idOf(key, value)) ?? [];
     return owner?.unconfirmedReleaseAt === undefined || otherOwners.length > 0
       ? undefined
@@ -213,30 +267,44 @@ export class KeyOwners {
   }
 
   /**
-   * Whether a value that was set `age` before `from` certainly has no owner: it was never granted, every attempt of that time has an outcome, and no
-   * holder can have changed its own key to this value.
+   * Whether a value that was set `age` before `from` certainly has no owner: it was never granted,
+   * every attempt of that time has an outcome, and no holder can have changed its own key to this
+   * value.
    */
   isOwnerless({ key, from }: EventOf<'observed'>, value: string, age: Nanos): boolean {
     const [id, setAt] = [idOf(key, value), from - age];
     if (this.#owners.has(id) || this.#anyDiedAcquiring) return false;
-    const isBeingAcquired = [...this.#attempts.values()].some((attempt) => attempt.key === key && attempt.since <= setAt);
+    const isBeingAcquired = [...this.#attempts.values()].some(
+      (attempt) => attempt.key === key && attempt.since <= setAt,
+    );
     const mayBeRenamed = [...this.#ownersByLife.values()].some((owners) => {
       const owner = owners.get(key);
       const hold = owner?.grant.hold;
-      return owner !== undefined && Math.min(owner.releasedAt ?? NEVER, (hold && earlyLossOf(hold, this.#run)?.at) ?? NEVER) > from;
+      return (
+        owner !== undefined &&
+        Math.min(owner.releasedAt ?? NEVER, (hold && earlyLossOf(hold, this.#run)?.at) ?? NEVER) >
+          from
+      );
     });
     return !isBeingAcquired && !mayBeRenamed;
   }
 
-  /** Whether a request for this key was unanswered at `moment`, so that it may have been applied later. */
+  /**
+   * Whether a request for this key was unanswered at `moment`, so that it may have been applied
+   * later.
+   */
   wasUnanswered(key: string, moment: Nanos): boolean {
     return (this.#unansweredSince.get(key) ?? Number.POSITIVE_INFINITY) <= moment;
   }
 
   ownerInWords(key: string, value: string): string {
     const owners = this.#owners.get(idOf(key, value));
-    if (owners) return `set by ${[...new Set(owners.map(({ contender }) => contender))].join(' or ')}`;
+    if (owners) {
+      return `set by ${[...new Set(owners.map(({ contender }) => contender))].join(' or ')}`;
+    }
     const died = [...this.#diedAcquiring.keys()];
-    return died.length > 0 ? `set by a contender that died while acquiring: ${list(died)}` : 'no contender was granted it';
+    return died.length > 0
+      ? `set by a contender that died while acquiring: ${list(died)}`
+      : 'no contender was granted it';
   }
 }

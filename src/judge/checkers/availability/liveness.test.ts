@@ -5,39 +5,80 @@ import { runChecker } from '../run-checker.fixture.ts';
 import { Liveness } from './liveness.ts';
 
 const check = (story: HistoryBuilder, topology = 'independent') =>
-  runChecker(Liveness, story.finish(), { ttl: 1_000, topology, nodes: ['redis-1', 'redis-2', 'redis-3'] });
+  runChecker(Liveness, story.finish(), {
+    ttl: 1_000,
+    topology,
+    nodes: ['redis-1', 'redis-2', 'redis-3'],
+  });
 
 describe('liveness', () => {
   it('passes, and tells the first grant after a promotion', () => {
     const story = new HistoryBuilder()
       .turn('c1')
-      .line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node: 'redis-7', detail: '' })
+      .line('nemesis', {
+        type: 'milestone',
+        step: 'promotion',
+        what: 'promoted',
+        node: 'redis-7',
+        detail: '',
+      })
       .wait(97)
       .turn('c2');
-    expect(check(story)).toMatchObject({ verdict: 'pass', measured: { what: 'from promotion to the next grant', value: '99 ms' } });
+    expect(check(story)).toMatchObject({
+      verdict: 'pass',
+      measured: { what: 'from promotion to the next grant', value: '99 ms' },
+    });
   });
 
   it('says that it was the new primary that granted, and measures nothing where its promotion was seen too late', () => {
     const promoted = (story: HistoryBuilder): HistoryBuilder =>
-      story.line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node: 'redis-7', detail: '' });
+      story.line('nemesis', {
+        type: 'milestone',
+        step: 'promotion',
+        what: 'promoted',
+        node: 'redis-7',
+        detail: '',
+      });
     const by = (story: HistoryBuilder, who: string, node: string): HistoryBuilder =>
       story
         .wait(90)
         .acquireAndEnter(who, { nodes: [node] })
         .exitAndRelease(who);
     // The old primary goes on granting for a while.
-    const old = by(by(promoted(by(new HistoryBuilder(), 'c1', 'redis-6')), 'c2', 'redis-6'), 'c1', 'redis-7');
-    expect(check(old).measured).toEqual({ what: 'from promotion to its first grant', value: '188 ms' });
-    expect(check(by(promoted(new HistoryBuilder()), 'c1', 'redis-7'), 'etcd').measured).toMatchObject({
+    const old = by(
+      by(promoted(by(new HistoryBuilder(), 'c1', 'redis-6')), 'c2', 'redis-6'),
+      'c1',
+      'redis-7',
+    );
+    expect(check(old).measured).toEqual({
+      what: 'from promotion to its first grant',
+      value: '188 ms',
+    });
+    expect(
+      check(by(promoted(new HistoryBuilder()), 'c1', 'redis-7'), 'etcd').measured,
+    ).toMatchObject({
       what: 'from promotion to its first grant',
     });
-    const late = by(promoted(by(by(new HistoryBuilder(), 'c1', 'redis-6'), 'c2', 'redis-7')), 'c1', 'redis-7');
+    const late = by(
+      promoted(by(by(new HistoryBuilder(), 'c1', 'redis-6'), 'c2', 'redis-7')),
+      'c1',
+      'redis-7',
+    );
     expect(check(late)).toMatchObject({ values: { firstGrantAfterPromotionMillis: null } });
   });
 
   it('tells how soon after the last healing the lock worked again', () => {
-    const story = new HistoryBuilder().turn('c1').fault('cut', 'healed').turn('c2').fault('kill', 'healed').wait(250).turn('c3');
-    expect(check(story)).toMatchObject({ verdict: 'pass', measured: { what: 'first grant after the last fault' } });
+    const story = new HistoryBuilder()
+      .turn('c1')
+      .fault('cut', 'healed')
+      .turn('c2')
+      .fault('kill', 'healed')
+      .wait(250)
+      .turn('c3');
+    expect(check(story)).toMatchObject({
+      verdict: 'pass',
+      measured: { what: 'first grant after the last fault' },
+    });
     expect(Number(check(story).values['firstGrantAfterHealingMillis'])).toBeGreaterThanOrEqual(250);
   });
 
@@ -73,7 +114,12 @@ describe('liveness', () => {
 
   it('blames nobody for what a dead one may have left, nor for the time in which an asker did not run', () => {
     const dying = new HistoryBuilder().acquireAndEnter('c1').death('c1');
-    dying.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail: '0 of 2 grants' });
+    dying.line('nemesis', {
+      type: 'milestone',
+      step: 'recovery',
+      what: 'missed',
+      detail: '0 of 2 grants',
+    });
     expect(check(dying)).toMatchObject({
       verdict: 'inconclusive',
       findings: [{ counts: false, why: expect.stringContaining('that died') }],
@@ -84,7 +130,12 @@ describe('liveness', () => {
       .death('c1')
       .fault('crash', 'inject', { nodes: ['redis-1', 'redis-2'] })
       .fault('crash', 'proved');
-    const missed = { type: 'milestone', step: 'recovery', what: 'missed', detail: '0 of 2 grants' } as const;
+    const missed = {
+      type: 'milestone',
+      step: 'recovery',
+      what: 'missed',
+      detail: '0 of 2 grants',
+    } as const;
     expect(check(down.line('nemesis', missed)).verdict).toBe('fail');
     const stopped = new HistoryBuilder();
     const op = stopped.invoke('c1', 'acquire');
@@ -95,60 +146,101 @@ describe('liveness', () => {
   });
 
   describe('with the key of a session', () => {
-    const missed = { type: 'milestone', step: 'recovery', what: 'missed', detail: '0 of 2 grants' } as const;
+    const missed = {
+      type: 'milestone',
+      step: 'recovery',
+      what: 'missed',
+      detail: '0 of 2 grants',
+    } as const;
     const blocked = (cause: 'fault' | 'death' | 'nothing', pttl?: number) => {
       const nodes = { 'node-1': { value: 'a session', ...(pttl !== undefined && { pttl }) } };
       const story = new HistoryBuilder({ ttl: null })
         .turn('c1')
         .line('conductor', { type: 'observed', on: 'test', key: KEY, from: 0, nodes });
-      if (cause === 'fault')
+      if (cause === 'fault') {
         story
           .fault('hit', 'inject', { fault: 'refuse', targets: ['c1>node-1'], nodes: ['node-1'] })
           .fault('hit', 'healed', { fault: 'refuse' });
+      }
       if (cause === 'death') story.death('c1');
       return story;
     };
     const verdictOf = (story: HistoryBuilder, begin: Partial<Begin>) =>
       runChecker(Liveness, story.finish(), { session: 6_000, nodes: ['node-1'], ...begin }).verdict;
-    const verdictAfter = (wait: number, begin: Partial<Begin>, cause: 'fault' | 'death' | 'nothing' = 'fault', pttl?: number) =>
-      verdictOf(blocked(cause, pttl).wait(wait).line('nemesis', missed), begin);
+    const verdictAfter = (
+      wait: number,
+      begin: Partial<Begin>,
+      cause: 'fault' | 'death' | 'nothing' = 'fault',
+      pttl?: number,
+    ) => verdictOf(blocked(cause, pttl).wait(wait).line('nemesis', missed), begin);
     const [zookeeper, consul] = [{ topology: 'zookeeper-single' }, { topology: 'consul-single' }];
 
-    it.each(['fault', 'death'] as const)('is excused for two sessions after a %s, and no longer', (cause) => {
-      expect([11_000, 13_000].map((wait) => verdictAfter(wait, zookeeper, cause))).toEqual(['inconclusive', 'fail']);
-    });
+    it.each(['fault', 'death'] as const)(
+      'is excused for two sessions after a %s, and no longer',
+      (cause) => {
+        expect([11_000, 13_000].map((wait) => verdictAfter(wait, zookeeper, cause))).toEqual([
+          'inconclusive',
+          'fail',
+        ]);
+      },
+    );
 
     it("adds the servers' lock delay: the recorded one, or else their default", () => {
-      expect([26_000, 28_000].map((wait) => verdictAfter(wait, consul))).toEqual(['inconclusive', 'fail']);
-      expect([45_000, 47_000].map((wait) => verdictAfter(wait, { ...consul, lockDelay: 40_000 }))).toEqual(['inconclusive', 'fail']);
+      expect([26_000, 28_000].map((wait) => verdictAfter(wait, consul))).toEqual([
+        'inconclusive',
+        'fail',
+      ]);
+      expect(
+        [45_000, 47_000].map((wait) => verdictAfter(wait, { ...consul, lockDelay: 40_000 })),
+      ).toEqual(['inconclusive', 'fail']);
     });
 
     it('decides an excused miss by the second wait, which undoes no failure', () => {
       const recovered = { ...missed, what: 'recovered', detail: '2 more grants' } as const;
-      const afterMiss = (cause: 'fault' | 'nothing') => blocked(cause).wait(5_000).line('nemesis', missed);
-      expect(verdictOf(afterMiss('fault').wait(6_000).turn('c2').line('nemesis', recovered), zookeeper)).toBe('pass');
-      expect(verdictOf(afterMiss('fault').wait(15_000).line('nemesis', missed), zookeeper)).toBe('fail');
-      expect(verdictOf(afterMiss('nothing').wait(6_000).turn('c2').line('nemesis', recovered), zookeeper)).toBe('fail');
+      const afterMiss = (cause: 'fault' | 'nothing') =>
+        blocked(cause).wait(5_000).line('nemesis', missed);
+      expect(
+        verdictOf(afterMiss('fault').wait(6_000).turn('c2').line('nemesis', recovered), zookeeper),
+      ).toBe('pass');
+      expect(verdictOf(afterMiss('fault').wait(15_000).line('nemesis', missed), zookeeper)).toBe(
+        'fail',
+      );
+      expect(
+        verdictOf(
+          afterMiss('nothing').wait(6_000).turn('c2').line('nemesis', recovered),
+          zookeeper,
+        ),
+      ).toBe('fail');
     });
 
     it('has no excuse without a fault, or if the key never expires', () => {
-      expect([verdictAfter(0, consul, 'nothing'), verdictAfter(0, consul, 'fault', -1)]).toEqual(['fail', 'fail']);
+      expect([verdictAfter(0, consul, 'nothing'), verdictAfter(0, consul, 'fault', -1)]).toEqual([
+        'fail',
+        'fail',
+      ]);
     });
   });
 
   it('fails where the lock did not work again', () => {
-    const story = new HistoryBuilder()
-      .turn('c1')
-      .line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail: '0 of 2 grants' });
+    const story = new HistoryBuilder().turn('c1').line('nemesis', {
+      type: 'milestone',
+      step: 'recovery',
+      what: 'missed',
+      detail: '0 of 2 grants',
+    });
     expect(check(story).verdict).toBe('fail');
   });
 
   it('speaks of no healing where nothing was broken', () => {
     const story = new HistoryBuilder().turn('c1');
     const detail = '3 of 25 grants within 30000 ms after everything was healed';
-    expect(check(story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail }))).toMatchObject({
+    expect(
+      check(story.line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail })),
+    ).toMatchObject({
       measured: { what: 'working to the end', value: 'no' },
-      findings: [{ text: 'The lock stopped working, and no fault had hit it: 3 of 25 grants came in 30 s.' }],
+      findings: [
+        { text: 'The lock stopped working, and no fault had hit it: 3 of 25 grants came in 30 s.' },
+      ],
     });
   });
 
@@ -163,28 +255,56 @@ describe('liveness', () => {
     /** c1 is inside for so long, and extends in time. */
     const inside = (story: HistoryBuilder, seconds: number): HistoryBuilder => {
       story.acquireAndEnter('c1');
-      for (let second = 0; second < seconds; second += 1) story.wait(900).extend('c1').refused('c2');
+      for (let second = 0; second < seconds; second += 1) {
+        story.wait(900).extend('c1').refused('c2');
+      }
       return story;
     };
 
     it('passes if somebody was inside with a running lease for most of that time', () => {
-      expect(check(missed(inside(new HistoryBuilder(), 6)))).toMatchObject({ verdict: 'pass', findings: [] });
+      expect(check(missed(inside(new HistoryBuilder(), 6)))).toMatchObject({
+        verdict: 'pass',
+        findings: [],
+      });
       expect(
-        check(missed(inside(new HistoryBuilder().fault('cut', 'inject').fault('cut', 'healed'), 4).exitAndRelease('c1'))),
+        check(
+          missed(
+            inside(
+              new HistoryBuilder().fault('cut', 'inject').fault('cut', 'healed'),
+              4,
+            ).exitAndRelease('c1'),
+          ),
+        ),
       ).toMatchObject({
         verdict: 'pass',
       });
     });
 
     it('counts the time from the grant on, and not only from when its holder entered', () => {
-      const story = new HistoryBuilder({ ttl: 9_000 }).fault('cut', 'healed').acquire('c1').wait(4_500).enter('c1').wait(400).refused('c2');
-      const result = runChecker(Liveness, missed(story).finish(), { ttl: 9_000, topology: 'independent', nodes: ['redis-1'] });
+      const story = new HistoryBuilder({ ttl: 9_000 })
+        .fault('cut', 'healed')
+        .acquire('c1')
+        .wait(4_500)
+        .enter('c1')
+        .wait(400)
+        .refused('c2');
+      const result = runChecker(Liveness, missed(story).finish(), {
+        ttl: 9_000,
+        topology: 'independent',
+        nodes: ['redis-1'],
+      });
       expect(result).toMatchObject({ verdict: 'pass', findings: [] });
     });
 
     it('fails if nobody was for most of it, or whose lease had ended', () => {
-      expect(check(missed(inside(new HistoryBuilder(), 2).exitAndRelease('c1').wait(2_900).refused('c2'))).verdict).toBe('fail');
-      expect(check(missed(new HistoryBuilder().acquireAndEnter('c1').wait(5_000).refused('c2'))).verdict).toBe('fail');
+      expect(
+        check(
+          missed(inside(new HistoryBuilder(), 2).exitAndRelease('c1').wait(2_900).refused('c2')),
+        ).verdict,
+      ).toBe('fail');
+      expect(
+        check(missed(new HistoryBuilder().acquireAndEnter('c1').wait(5_000).refused('c2'))).verdict,
+      ).toBe('fail');
     });
 
     it('is inconclusive if the lock has neither granted nor extended anything since the last fault', () => {
@@ -192,7 +312,11 @@ describe('liveness', () => {
         .fault('cut', 'inject')
         .fault('cut', 'healed')
         .wait(5_000);
-      const result = runChecker(Liveness, missed(story).finish(), { ttl: 9_000, topology: 'independent', nodes: ['redis-1'] });
+      const result = runChecker(Liveness, missed(story).finish(), {
+        ttl: 9_000,
+        topology: 'independent',
+        nodes: ['redis-1'],
+      });
       expect(result).toMatchObject({
         verdict: 'inconclusive',
         findings: [{ counts: false, why: expect.stringContaining('running lease') }],
@@ -204,7 +328,8 @@ describe('liveness', () => {
         story.death('c1').restart('c1').wait(startsFor).invoke('c1', 'acquire');
         return story;
       };
-      const story = () => new HistoryBuilder().turn('c1').fault('crash', 'inject').fault('crash', 'healed');
+      const story = () =>
+        new HistoryBuilder().turn('c1').fault('crash', 'inject').fault('crash', 'healed');
       expect(check(missed(restarted(story(), 4_500)))).toMatchObject({
         verdict: 'inconclusive',
         findings: [{ why: 'its programs had been restarted, and had only just asked for it' }],
@@ -216,7 +341,11 @@ describe('liveness', () => {
     it('takes no step of the story for the recovery, whatever its name', () => {
       const detail = 'the moment of step "recovery" did not come within 10000 ms';
       expect(
-        check(new HistoryBuilder().turn('c1').line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail })),
+        check(
+          new HistoryBuilder()
+            .turn('c1')
+            .line('nemesis', { type: 'milestone', step: 'recovery', what: 'missed', detail }),
+        ),
       ).toMatchObject({
         verdict: 'pass',
         findings: [],
@@ -234,7 +363,10 @@ describe('liveness', () => {
   it('lets an attempt wait for as long as another is inside', () => {
     const story = new HistoryBuilder().acquireAndEnter('c2');
     const op = story.invoke('c1', 'acquire');
-    story.wait(5_000).exitAndRelease('c2').line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
+    story
+      .wait(5_000)
+      .exitAndRelease('c2')
+      .line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
     expect(check(story).verdict).toBe('pass');
   });
 
@@ -250,7 +382,9 @@ describe('liveness', () => {
       const story = new HistoryBuilder().acquire('c2');
       const op = story.invoke('c1', 'acquire');
       for (let extended = 0; extended < extensions; extended += 1) story.wait(900).extend('c2');
-      return story.wait(3_500 - 900 * extensions).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
+      return story
+        .wait(3_500 - 900 * extensions)
+        .line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'late' });
     };
     expect(check(waits(3)).verdict).toBe('pass');
     expect(check(waits(0).wait(4_000)).verdict).toBe('pass');
@@ -259,7 +393,9 @@ describe('liveness', () => {
     story.wait(4_500).line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
     const result = check(story);
     expect(result).toMatchObject({ verdict: 'fail', values: { hanging: 1 } });
-    expect(result.findings[0]?.text).toMatch(/took 4\.5 s, 3\.5 s of it while nobody else held it\.$/);
+    expect(result.findings[0]?.text).toMatch(
+      /took 4\.5 s, 3\.5 s of it while nobody else held it\.$/,
+    );
   });
 
   it('fails for one that is still pending at the end', () => {

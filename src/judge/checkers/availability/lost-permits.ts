@@ -1,4 +1,7 @@
-/** Finds permits that are lost for good: at the end of the run the semaphore kept refusing contenders, and never became full. */
+/**
+ * Finds permits that are lost for good: at the end of the run the semaphore kept refusing
+ * contenders, and never became full.
+ */
 import { ALL_PERMITS } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -18,7 +21,10 @@ export class LostPermits {
   #mostInside = 0;
   /** The latest attempt that failed although a permit was free. */
   #refusal: { readonly key: string; readonly at: Nanos; readonly line: number } | undefined;
-  /** Undefined if no permit was lost, or the run does not show it. Then the missed step leaves it inconclusive. */
+  /**
+   * Undefined if no permit was lost, or the run does not show it. Then the missed step leaves it
+   * inconclusive.
+   */
   finding: StallFinding | undefined;
 
   constructor(run: RunState, blockingKeys: BlockingKeys) {
@@ -30,7 +36,9 @@ export class LostPermits {
   readonly on: Handlers = {
     opened: (hold) => {
       this.#polls?.opened(hold);
-      if (this.#start) this.#mostInside = Math.max(this.#mostInside, this.#run.holds.open(hold.key).length);
+      if (this.#start) {
+        this.#mostInside = Math.max(this.#mostInside, this.#run.holds.open(hold.key).length);
+      }
     },
     'fail acquire': ({ key, at }, line) => this.#refused(key, at, line),
     closed: (hold) => this.#polls?.closed(hold),
@@ -53,7 +61,10 @@ export class LostPermits {
     const [start, refusal] = [this.#start, this.#refusal];
     const { permits = 1 } = this.#run.contract;
     if (!start || !refusal || this.#mostInside >= permits) return;
-    const blockedUntil = Math.max(this.#blockingKeys.until, this.#blockingKeys.endAfter(this.#blockingKeys.faultAt));
+    const blockedUntil = Math.max(
+      this.#blockingKeys.until,
+      this.#blockingKeys.endAfter(this.#blockingKeys.faultAt),
+    );
     if (refusal.at - Math.max(start.at, blockedUntil) < BACKOFF) return;
     const lost = plural(permits - this.#mostInside, 'permit', 'permits');
     this.finding = {

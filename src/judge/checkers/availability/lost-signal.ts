@@ -1,4 +1,7 @@
-/** Measures how long a holder that had lost its lock went on before it was told. A threshold may limit that time. */
+/**
+ * Measures how long a holder that had lost its lock went on before it was told. A threshold may
+ * limit that time.
+ */
 
 import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { earlyLossOf } from '../../../history/loss.ts';
@@ -11,8 +14,8 @@ import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 
 /**
- * A lock is lost when its lease ends during the hold, or when another contender is granted the lock. The holder is told by a refused extension, or by a
- * signal of the lock.
+ * A lock is lost when its lease ends during the hold, or when another contender is granted the
+ * lock. The holder is told by a refused extension, or by a signal of the lock.
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
@@ -36,19 +39,27 @@ export class LostSignal implements Checker {
       const hold = this.#run.holds.latestGrantOf(event)?.hold;
       if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
     },
-    // A successful extension revokes an earlier signal, unless the lock had already been granted to another contender.
+    // A successful extension revokes an earlier signal, unless the lock had already been granted to
+    // another contender.
     'ok extend': (event) => {
       const hold = this.#toldAt.size > 0 ? this.#run.holds.latestGrantOf(event)?.hold : undefined;
       if (hold && (this.#toldAt.get(hold) ?? 0) < this.#takenAt(hold)) this.#toldAt.delete(hold);
     },
   };
 
-  /** When another contender was granted the lock during this hold. If the key has several holders, that takes nothing from the first. */
+  /**
+   * When another contender was granted the lock during this hold. If the key has several holders,
+   * that takes nothing from the first.
+   */
   #takenAt({ grant, key, enterLine }: Hold): Nanos {
     const { holds, contract } = this.#run;
     if (!grant || !hasOneHolder(contract)) return NEVER;
-    const since = holds.grants.slice(holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1);
-    return since.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ?? NEVER;
+    const since = holds.grants.slice(
+      holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
+    );
+    return (
+      since.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ?? NEVER
+    );
   }
 
   #closed(hold: Hold): void {
@@ -56,11 +67,16 @@ export class LostSignal implements Checker {
     this.#toldAt.delete(hold);
     if (!hold.grant) return;
     const until = hold.lossReported ? hold.endAt : hold.certainAt;
-    const lostAt = Math.min(possibleLeaseEnd(hold.grant, until), this.#takenAt(hold), earlyLossOf(hold, this.#run)?.at ?? NEVER);
+    const lostAt = Math.min(
+      possibleLeaseEnd(hold.grant, until),
+      this.#takenAt(hold),
+      earlyLossOf(hold, this.#run)?.at ?? NEVER,
+    );
     if (hold.lossReported && lostAt >= until) this.#toldEarly(hold, lostAt);
     if (lostAt >= until) return;
-    if (toldAt === undefined) this.#neverTold(hold, lostAt);
-    else {
+    if (toldAt === undefined) {
+      this.#neverTold(hold, lostAt);
+    } else {
       this.#told += 1;
       this.#longest = Math.max(this.#longest ?? 0, millis(Math.max(0, toldAt - lostAt)));
     }
@@ -68,7 +84,9 @@ export class LostSignal implements Checker {
 
   #toldEarly({ contender, key, enterLine, endLine, endAt }: Hold, leaseEnd: Nanos): void {
     this.#early += 1;
-    const left = Number.isFinite(leaseEnd) ? `${duration(millis(leaseEnd - endAt))} before its lease ended` : 'though nobody else had it';
+    const left = Number.isFinite(leaseEnd)
+      ? `${duration(millis(leaseEnd - endAt))} before its lease ended`
+      : 'though nobody else had it';
     this.#findings.add({
       check: this.name,
       text: `${contender} was told that it had lost ${key} ${left}.`,
@@ -96,8 +114,11 @@ export class LostSignal implements Checker {
   }
 
   #signalsInWords(): string {
-    const notifiedWithin = this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
-    if (this.#never === 1 && this.#told === 0 && this.#early === 0) return 'no lost signal before its exit';
+    const notifiedWithin =
+      this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
+    if (this.#never === 1 && this.#told === 0 && this.#early === 0) {
+      return 'no lost signal before its exit';
+    }
     const never = this.#never === 0 ? [] : [`${this.#never} without a lost signal`];
     const early = this.#early === 0 ? [] : [`${this.#early} notified too early`];
     return [...never, ...notifiedWithin, ...early].join(', ') || 'no loss to report';

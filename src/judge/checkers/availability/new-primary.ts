@@ -1,4 +1,7 @@
-/** Follows a promoted primary until a contender uses it. Contenders that never do are still asking the old one. */
+/**
+ * Follows a promoted primary until a contender uses it. Contenders that never do are still asking
+ * the old one.
+ */
 import { grantingNodes } from '../../../history/grant.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -29,7 +32,9 @@ export class NewPrimary {
 
   readonly on: Handlers = {
     milestone: ({ what, node, at }, line) => {
-      if (what !== 'promoted' || node === undefined || this.#run.servers.needs !== 'primary') return;
+      if (what !== 'promoted' || node === undefined || this.#run.servers.needs !== 'primary') {
+        return;
+      }
       this.unused = { node, line, old: this.#granting, servesSince: undefined, freeAt: 0 };
       this.#serversChanged(at);
     },
@@ -52,11 +57,17 @@ export class NewPrimary {
   };
 
   #serversChanged(at: Nanos): void {
-    if (this.unused) this.unused.servesSince = this.#run.servers.primaryServes ? (this.unused.servesSince ?? at) : undefined;
+    if (this.unused) {
+      this.unused.servesSince = this.#run.servers.primaryServes
+        ? (this.unused.servesSince ?? at)
+        : undefined;
+    }
   }
 
   #refused({ answers = [] }: EventOf<'fail' | 'info'>): void {
-    const answered = answers.filter(({ said }) => said !== 'timeout' && said !== 'error' && said !== 'unsent');
+    const answered = answers.filter(
+      ({ said }) => said !== 'timeout' && said !== 'error' && said !== 'unsent',
+    );
     if (answered.some(({ node }) => node === this.unused?.node)) this.unused = undefined;
   }
 }

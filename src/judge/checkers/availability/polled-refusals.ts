@@ -1,7 +1,8 @@
 /**
- * Infers the refusals of self-driven programs, which report only their holds. The acquire is the request that most often comes last before an `enter`.
- * A copy that holds nothing and keeps repeating that request is waiting. It waits for a permit, and not for work, if most entries follow right on an
- * exit.
+ * Infers the refusals of self-driven programs, which report only their holds. The acquire is the
+ * request that most often comes last before an `enter`. A copy that holds nothing and keeps
+ * repeating that request is waiting. It waits for a permit, and not for work, if most entries
+ * follow right on an exit.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -9,12 +10,18 @@ import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-/** Idle workers that poll for work rarely enter right after an exit, and waiters for a permit nearly always do. */
+/**
+ * Idle workers that poll for work rarely enter right after an exit, and waiters for a permit nearly
+ * always do.
+ */
 const PROMPT_SHARE_OF_WAITERS = 0.75;
 
 export class PolledRefusals {
   readonly #run: RunState;
-  /** Undefined before the first hold, and null if the programs use several keys: a request need not show its key. */
+  /**
+   * Undefined before the first hold, and null if the programs use several keys: a request need not
+   * show its key.
+   */
   #key: string | null | undefined;
   /** By copy: the shape of its latest request. */
   readonly #latestShapes = new Map<string, string>();
@@ -55,11 +62,19 @@ export class PolledRefusals {
     const key = this.#key;
     if (copy === undefined) return undefined;
     this.#latestShapes.set(copy, shape);
-    if (!key || shape !== this.#acquireShape || holds.open(key).some(({ contender }) => processOf(contender) === copy)) return undefined;
+    if (
+      !key ||
+      shape !== this.#acquireShape ||
+      holds.open(key).some(({ contender }) => processOf(contender) === copy)
+    ) {
+      return undefined;
+    }
     const attempts = (this.#attempts.get(copy) ?? 0) + 1;
     this.#attempts.set(copy, attempts);
     // The threads of one copy may release and take every permit before the first `enter` is read.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
-    return isWaiting && this.#promptEntries > PROMPT_SHARE_OF_WAITERS * this.#entries ? key : undefined;
+    return isWaiting && this.#promptEntries > PROMPT_SHARE_OF_WAITERS * this.#entries
+      ? key
+      : undefined;
   }
 }

@@ -23,18 +23,26 @@ describe('residue', () => {
 
   it('does not blame the lock for a key while the machine hardly ran the tap', () => {
     const story = new HistoryBuilder().turn('c1').wait(600);
-    story.line('tap', { type: 'gap', from: story.now - 400e6, to: story.now, cpu: 0 }).observed({ 'redis-1': 'c1' });
+    story
+      .line('tap', { type: 'gap', from: story.now - 400e6, to: story.now, cpu: 0 })
+      .observed({ 'redis-1': 'c1' });
     expect(check(story).values).toMatchObject({ left: 0 });
   });
 
   it('takes no key for left behind that stays when the lock is free', () => {
-    const story = left(new HistoryBuilder()).observed({ 'redis-1': 'nobody' }).wait(600).observed({ 'redis-1': 'nobody' }).finish();
+    const story = left(new HistoryBuilder())
+      .observed({ 'redis-1': 'nobody' })
+      .wait(600)
+      .observed({ 'redis-1': 'nobody' })
+      .finish();
     const result = runChecker(Residue, story, { topology: 'single', staysWhenFree: true });
     expect(result).toMatchObject({ verdict: 'info', findings: [] });
   });
 
   it('finds a key half a second after its owner has released it, once for each node', () => {
-    const result = check(left(new HistoryBuilder()).wait(10).observed({ 'redis-1': 'c1', 'redis-2': 'c1' }, 300));
+    const result = check(
+      left(new HistoryBuilder()).wait(10).observed({ 'redis-1': 'c1', 'redis-2': 'c1' }, 300),
+    );
     expect(result).toMatchObject({ verdict: 'fail', values: { left: 2, withoutTtl: 0 } });
     expect(result.findings[0]?.text).toMatch(
       /^lock:orders was still on redis-1 60\d ms after its owner was done with it, and stays for another 1000 ms: set by c1\.$/,
@@ -42,25 +50,44 @@ describe('residue', () => {
   });
 
   it('asks the primary where others copy it: these may be late', () => {
-    const late = (nodes: Readonly<Record<string, string>>, missing: Readonly<Record<string, null>>): HistoryBuilder => {
+    const late = (
+      nodes: Readonly<Record<string, string>>,
+      missing: Readonly<Record<string, null>>,
+    ): HistoryBuilder => {
       const story = new HistoryBuilder()
         .acquireAndEnter('c1', { nodes: ['redis-1'] })
         .exitAndRelease('c1')
         .wait(600);
-      const there = Object.fromEntries(Object.entries(nodes).map(([node, value]) => [node, { value, pttl: 900 }]));
-      return story.line('conductor', { type: 'observed', on: 'end', key: KEY, from: story.now, nodes: { ...there, ...missing } });
+      const there = Object.fromEntries(
+        Object.entries(nodes).map(([node, value]) => [node, { value, pttl: 900 }]),
+      );
+      return story.line('conductor', {
+        type: 'observed',
+        on: 'end',
+        key: KEY,
+        from: story.now,
+        nodes: { ...there, ...missing },
+      });
     };
     // redis-1 gave the grant.
-    expect(check(late({ 'redis-2': 'c1' }, { 'redis-1': null }), 'sentinel').values).toMatchObject({ left: 0 });
-    expect(check(late({ 'redis-1': 'c1' }, { 'redis-2': null }), 'sentinel').values).toMatchObject({ left: 1 });
+    expect(check(late({ 'redis-2': 'c1' }, { 'redis-1': null }), 'sentinel').values).toMatchObject({
+      left: 0,
+    });
+    expect(check(late({ 'redis-1': 'c1' }, { 'redis-2': null }), 'sentinel').values).toMatchObject({
+      left: 1,
+    });
     expect(check(late({ 'redis-2': 'c1' }, { 'redis-1': null })).values).toMatchObject({ left: 1 });
   });
 
   it('finds what a refused attempt has left', () => {
     const story = new HistoryBuilder();
     const op = story.invoke('c1', 'acquire');
-    story.observed({ 'redis-1': 'ghost' }).line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no majority' });
-    expect(check(story.wait(600).observed({ 'redis-1': 'ghost' })).findings[0]?.text).toContain('no contender was granted it');
+    story
+      .observed({ 'redis-1': 'ghost' })
+      .line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no majority' });
+    expect(check(story.wait(600).observed({ 'redis-1': 'ghost' })).findings[0]?.text).toContain(
+      'no contender was granted it',
+    );
   });
 
   it('does not blame one that goes on waiting inside its lock, and finds what that has left when it gives up', () => {
@@ -69,7 +96,14 @@ describe('residue', () => {
       for (const then of each) {
         const op = story.invoke('c1', 'acquire');
         story.observed({ 'redis-1': 'x' });
-        story.line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no majority', ...(then === 'waits' && { waits: true }) });
+        story.line('c1', {
+          type: 'fail',
+          op,
+          f: 'acquire',
+          key: KEY,
+          reason: 'no majority',
+          ...(then === 'waits' && { waits: true }),
+        });
         story.observed({ 'redis-1': 'x' }).wait(600);
       }
       return story.observed({ 'redis-1': 'x' });
@@ -81,7 +115,9 @@ describe('residue', () => {
   it('waits for the attempt that may be its owner', () => {
     const story = new HistoryBuilder();
     story.invoke('c1', 'acquire');
-    expect(check(story.observed({ 'redis-1': 'x' }).wait(900).observed({ 'redis-1': 'x' })).verdict).toBe('pass');
+    expect(
+      check(story.observed({ 'redis-1': 'x' }).wait(900).observed({ 'redis-1': 'x' })).verdict,
+    ).toBe('pass');
   });
 
   it('finds a key without a TTL at the end, and says whose it may be', () => {
@@ -97,14 +133,21 @@ describe('residue', () => {
   it('does not name a contender that was killed at the end of the run', () => {
     const story = new HistoryBuilder();
     for (const contender of ['c1', 'c2']) story.invoke(contender, 'acquire');
-    story.death('c1').line('conductor', { type: 'kill', contender: 'c2', of: 1, reason: 'did not end' }).death('c2');
-    expect(check(story.observed({ 'redis-1': 'x' }, -1)).findings[0]?.text).toMatch(/died while acquiring: c1\.$/);
+    story
+      .death('c1')
+      .line('conductor', { type: 'kill', contender: 'c2', of: 1, reason: 'did not end' })
+      .death('c2');
+    expect(check(story.observed({ 'redis-1': 'x' }, -1)).findings[0]?.text).toMatch(
+      /died while acquiring: c1\.$/,
+    );
   });
 
   it('finds a key without a TTL of whichever lock was looked at last', () => {
-    const looked = (...looks: readonly (readonly [key: string, value: string | null])[]): HistoryBuilder => {
+    const looked = (
+      ...looks: readonly (readonly [key: string, value: string | null])[]
+    ): HistoryBuilder => {
       const story = new HistoryBuilder().turn('c1');
-      for (const [key, value] of looks)
+      for (const [key, value] of looks) {
         story.line('conductor', {
           type: 'observed',
           on: 'end',
@@ -112,15 +155,24 @@ describe('residue', () => {
           from: story.now,
           nodes: { 'redis-1': value === null ? null : { value, pttl: -1 } },
         });
+      }
       return story;
     };
-    expect(check(looked(['lock:a', 'x'], ['lock:b', null]))).toMatchObject({ verdict: 'fail', values: { left: 1, withoutTtl: 1 } });
-    expect(check(looked(['lock:a', 'x'], ['lock:b', 'x'])).values).toMatchObject({ left: 2, withoutTtl: 2 });
+    expect(check(looked(['lock:a', 'x'], ['lock:b', null]))).toMatchObject({
+      verdict: 'fail',
+      values: { left: 1, withoutTtl: 1 },
+    });
+    expect(check(looked(['lock:a', 'x'], ['lock:b', 'x'])).values).toMatchObject({
+      left: 2,
+      withoutTtl: 2,
+    });
     expect(check(looked(['lock:a', 'x'], ['lock:b', null], ['lock:a', null])).verdict).toBe('pass');
   });
 
   it('does not know what became of a key without a TTL that was released after the last look at it', () => {
-    const story = new HistoryBuilder({ ttl: null }).acquireAndEnter('c1').observed({ 'redis-1': 'c1' }, -1);
+    const story = new HistoryBuilder({ ttl: null })
+      .acquireAndEnter('c1')
+      .observed({ 'redis-1': 'c1' }, -1);
     expect(check(story.exitAndRelease('c1')).verdict).toBe('pass');
   });
 
@@ -134,10 +186,18 @@ describe('residue', () => {
         .wait(600)
         .observed({ 'redis-1': token(KEY) });
       const nodes = { 'redis-1': { value: token('lock:a'), pttl: 900 } };
-      return story.line('conductor', { type: 'observed', on: 'end', key: 'lock:a', from: story.now, nodes });
+      return story.line('conductor', {
+        type: 'observed',
+        on: 'end',
+        key: 'lock:a',
+        from: story.now,
+        nodes,
+      });
     };
     expect(check(both(() => 'c1')).values).toMatchObject({ left: 2 });
-    const story = new HistoryBuilder().acquireAndEnter('c1', { token: 'one' }).acquireAndEnter('c1', { key: 'lock:b', token: 'two' });
+    const story = new HistoryBuilder()
+      .acquireAndEnter('c1', { token: 'one' })
+      .acquireAndEnter('c1', { key: 'lock:b', token: 'two' });
     story.exit('c1');
     for (const [key, token] of [[KEY, 'one'] as const, ['lock:b', 'two'] as const]) {
       const op = story.invoke('c1', 'release', { key, token });
@@ -159,32 +219,59 @@ describe('residue', () => {
     ],
     [
       'one that was refused because it is inside itself',
-      new HistoryBuilder().acquireAndEnter('c1').refused('c1').wait(600).observed({ 'redis-1': 'c1' }),
+      new HistoryBuilder()
+        .acquireAndEnter('c1')
+        .refused('c1')
+        .wait(600)
+        .observed({ 'redis-1': 'c1' }),
       'independent',
     ],
     [
       'one whose release of an earlier grant was answered late',
       (() => {
-        const s = new HistoryBuilder().acquireAndEnter('c1', { token: 'one' }).exit('c1').acquireAndEnter('c1', { token: 'two' });
+        const s = new HistoryBuilder()
+          .acquireAndEnter('c1', { token: 'one' })
+          .exit('c1')
+          .acquireAndEnter('c1', { token: 'two' });
         const op = s.invoke('c1', 'release', { token: 'one' });
-        return s.line('c1', { type: 'ok', op, f: 'release', key: KEY }).wait(600).observed({ 'redis-1': 'two' });
+        return s
+          .line('c1', { type: 'ok', op, f: 'release', key: KEY })
+          .wait(600)
+          .observed({ 'redis-1': 'two' });
       })(),
       'independent',
     ],
     [
       'one that shares its value with another, who died inside',
       (() => {
-        const s = new HistoryBuilder().acquireAndEnter('c1', { token: '1' }).acquireAndEnter('c2', { token: '1' });
+        const s = new HistoryBuilder()
+          .acquireAndEnter('c1', { token: '1' })
+          .acquireAndEnter('c2', { token: '1' });
         s.exit('c2');
         const op = s.invoke('c2', 'release', { token: '1' });
-        return s.line('c2', { type: 'ok', op, f: 'release', key: KEY }).death('c1').wait(600).observed({ 'redis-1': '1' });
+        return s
+          .line('c2', { type: 'ok', op, f: 'release', key: KEY })
+          .death('c1')
+          .wait(600)
+          .observed({ 'redis-1': '1' });
       })(),
       'independent',
     ],
-    ['a dead holder', new HistoryBuilder().acquireAndEnter('c1').death('c1').wait(600).observed({ 'redis-1': 'c1' }), 'independent'],
+    [
+      'a dead holder',
+      new HistoryBuilder()
+        .acquireAndEnter('c1')
+        .death('c1')
+        .wait(600)
+        .observed({ 'redis-1': 'c1' }),
+      'independent',
+    ],
     [
       'one whose node a fault had',
-      left(new HistoryBuilder().fault('f', 'inject')).fault('f', 'healed').wait(600).observed({ 'redis-1': 'c1' }),
+      left(new HistoryBuilder().fault('f', 'inject'))
+        .fault('f', 'healed')
+        .wait(600)
+        .observed({ 'redis-1': 'c1' }),
       'independent',
     ],
     [
@@ -215,7 +302,16 @@ describe('residue', () => {
       (() => {
         const story = new HistoryBuilder().fault('f', 'inject');
         const op = story.invoke('c1', 'acquire');
-        story.line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no majority', waits: true }).fault('f', 'healed');
+        story
+          .line('c1', {
+            type: 'fail',
+            op,
+            f: 'acquire',
+            key: KEY,
+            reason: 'no majority',
+            waits: true,
+          })
+          .fault('f', 'healed');
         return left(story);
       })(),
       'independent',
@@ -223,7 +319,11 @@ describe('residue', () => {
     [
       'one whose client sends what it could not send before, once its node is back',
       (() => {
-        const story = new HistoryBuilder().fault('f', 'inject').refused('c1').fault('f', 'healed').observed({ 'redis-1': null });
+        const story = new HistoryBuilder()
+          .fault('f', 'inject')
+          .refused('c1')
+          .fault('f', 'healed')
+          .observed({ 'redis-1': null });
         return story.observed({ 'redis-1': 'ghost' }).wait(600).observed({ 'redis-1': 'ghost' });
       })(),
       'independent',
@@ -259,7 +359,10 @@ describe('residue', () => {
       (() => {
         const s = new HistoryBuilder().acquireAndEnter('c1');
         const op = s.invoke('c1', 'acquire', { key: 'lock:b' });
-        return s.line('c1', { type: 'fail', op, f: 'acquire', key: 'lock:b', reason: 'held' }).wait(600).observed({ 'redis-1': 'c1' });
+        return s
+          .line('c1', { type: 'fail', op, f: 'acquire', key: 'lock:b', reason: 'held' })
+          .wait(600)
+          .observed({ 'redis-1': 'c1' });
       })(),
       'independent',
     ],
@@ -275,14 +378,25 @@ describe('residue', () => {
       })(),
       'independent',
     ],
-    ['a primary that was lost with its release', left(new HistoryBuilder().fault('f', 'inject', { nodes: ['redis-6'] })), 'sentinel'],
+    [
+      'a primary that was lost with its release',
+      left(new HistoryBuilder().fault('f', 'inject', { nodes: ['redis-6'] })),
+      'sentinel',
+    ],
   ])('does not blame %s', (_, story, topology) => {
     expect(check(story, topology).verdict).toBe('pass');
   });
 
   it('a fault of another node, or of a contender, is no excuse', () => {
-    expect(check(left(new HistoryBuilder().fault('f', 'inject', { nodes: ['redis-2'] }))).verdict).toBe('fail');
-    expect(check(left(new HistoryBuilder().fault('f', 'inject', { nodes: [], targets: ['c2'] })), 'sentinel').verdict).toBe('fail');
+    expect(
+      check(left(new HistoryBuilder().fault('f', 'inject', { nodes: ['redis-2'] }))).verdict,
+    ).toBe('fail');
+    expect(
+      check(
+        left(new HistoryBuilder().fault('f', 'inject', { nodes: [], targets: ['c2'] })),
+        'sentinel',
+      ).verdict,
+    ).toBe('fail');
   });
 
   it('informs where nobody looked', () => {
@@ -293,12 +407,21 @@ describe('residue', () => {
     const story = (after: number): HistoryBuilder => {
       const held = new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').exit('c1');
       const op = held.invoke('c1', 'release', { token: 'c1' });
-      held.wait(1_000).line('c1', { type: 'info', op, f: 'release', key: KEY, reason: 'it did not say that it had given the lock back' });
+      held.wait(1_000).line('c1', {
+        type: 'info',
+        op,
+        f: 'release',
+        key: KEY,
+        reason: 'it did not say that it had given the lock back',
+      });
       return held.wait(after).observed({ 'redis-1': 'c1' }, 2_900);
     };
     const textOf = (after: number): string | undefined =>
-      runChecker(Residue, story(after).finish(), { topology: 'single', ttl: 3_000 }).findings[0]?.text;
-    expect(textOf(1_000)).toBe('c1 was to release lock:orders 2.0 s ago, and has not: its key is still on redis-1.');
+      runChecker(Residue, story(after).finish(), { topology: 'single', ttl: 3_000 }).findings[0]
+        ?.text;
+    expect(textOf(1_000)).toBe(
+      'c1 was to release lock:orders 2.0 s ago, and has not: its key is still on redis-1.',
+    );
     expect(textOf(9_000)).toBe(
       'c1 was to release lock:orders 10 s ago, and has not: its key is still on redis-1, and something renews it.',
     );
@@ -321,8 +444,12 @@ describe('residue', () => {
 
   describe('where a fault may have held up a request', () => {
     const TTL = 10_000;
-    const judged = (story: HistoryBuilder) => runChecker(Residue, story.finish(), { topology: 'single', ttl: TTL });
-    /** c1 asked and was not answered; the server is back since, and has a key that was set so long ago. */
+    const judged = (story: HistoryBuilder) =>
+      runChecker(Residue, story.finish(), { topology: 'single', ttl: TTL });
+    /**
+     * c1 asked and was not answered; the server is back since, and has a key that was set so long
+     * ago.
+     */
     const strayed = (story: HistoryBuilder, age = 3_000): HistoryBuilder => {
       const op = story.invoke('c1', 'acquire');
       const answers = [{ node: 'redis-1', said: 'timeout', at: story.now } as const];
@@ -335,10 +462,19 @@ describe('residue', () => {
     };
 
     it('shows a key that nobody was granted, with its cause, and does not count it', () => {
-      const result = judged(strayed(new HistoryBuilder({ ttl: TTL })).observed({ 'redis-1': 'late' }, TTL - 3_001));
-      expect(result).toMatchObject({ verdict: 'info', values: { left: 0, strays: 1 }, measured: { value: '1 key never granted' } });
+      const result = judged(
+        strayed(new HistoryBuilder({ ttl: TTL })).observed({ 'redis-1': 'late' }, TTL - 3_001),
+      );
+      expect(result).toMatchObject({
+        verdict: 'info',
+        values: { left: 0, strays: 1 },
+        measured: { value: '1 key never granted' },
+      });
       expect(result.findings).toMatchObject([
-        { counts: false, text: `redis-1 had a key ${KEY} for 3.0 s that nobody was granted: a request that had timed out arrived late.` },
+        {
+          counts: false,
+          text: `redis-1 had a key ${KEY} for 3.0 s that nobody was granted: a request that had timed out arrived late.`,
+        },
       ]);
     });
 
@@ -347,8 +483,12 @@ describe('residue', () => {
       const asking = new HistoryBuilder({ ttl: TTL });
       asking.invoke('c2', 'acquire');
       expect(judged(strayed(asking)).verdict).toBe('pass');
-      expect(judged(strayed(new HistoryBuilder({ ttl: TTL }).acquireAndEnter('c2'))).verdict).toBe('pass');
-      expect(judged(strayed(new HistoryBuilder({ ttl: TTL }).turn('c2'))).values).toMatchObject({ strays: 1 });
+      expect(judged(strayed(new HistoryBuilder({ ttl: TTL }).acquireAndEnter('c2'))).verdict).toBe(
+        'pass',
+      );
+      expect(judged(strayed(new HistoryBuilder({ ttl: TTL }).turn('c2'))).values).toMatchObject({
+        strays: 1,
+      });
     });
 
     it('knows that the key of a holder that has lost its lock is not its own', () => {

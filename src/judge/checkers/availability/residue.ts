@@ -39,7 +39,10 @@ export class Residue implements Checker {
   readonly #lastObserved = new Map<string, KeyObservation>();
   readonly #staysWhenFree: boolean;
   readonly #ttl: Millis | undefined;
-  /** Findings about keys that were never granted, by key and value. They do not count, since a fault may have delayed the request that set them. */
+  /**
+   * Findings about keys that were never granted, by key and value. They do not count, since a fault
+   * may have delayed the request that set them.
+   */
   readonly #strays = new Map<string, Finding>();
   /** With a primary: the node that granted the lock last, or was promoted since. */
   #primary: readonly string[] = [];
@@ -79,15 +82,25 @@ export class Residue implements Checker {
     const copies = copiesIn(observed);
     this.#keyOwners.observed(observed, copies);
     // Replicas may lag behind, so that the primary decides whether the key is free.
-    const isFreed = this.#run.servers.needs === 'primary' && this.#primary.some((node) => observed.nodes[node] === null);
+    const isFreed =
+      this.#run.servers.needs === 'primary' &&
+      this.#primary.some((node) => observed.nodes[node] === null);
     const left = isFreed ? [] : copies;
     this.#lastObserved.set(key, { copies: left, from, line });
     for (const copy of left) {
-      const text = this.#isReported(key, copy) ? undefined : (this.#leftBehind(key, copy, from) ?? this.#leftByTheDead(key, copy, from));
+      const text = this.#isReported(key, copy)
+        ? undefined
+        : (this.#leftBehind(key, copy, from) ?? this.#leftByTheDead(key, copy, from));
       if (text === undefined) continue;
       const id = idOf(key, copy.value);
       const copies = this.#reported.get(id) ?? new Map<string, LeftKey>();
-      this.#reported.set(id, copies.set(copy.node, { from, finding: this.#findings.add(this.#finding(key, line, text)) }));
+      this.#reported.set(
+        id,
+        copies.set(copy.node, {
+          from,
+          finding: this.#findings.add(this.#finding(key, line, text)),
+        }),
+      );
       this.#left += 1;
     }
     this.#findStrays(observed, left, line);
@@ -97,7 +110,10 @@ export class Residue implements Checker {
     return this.#reported.get(idOf(key, value))?.has(node) === true;
   }
 
-  /** Some locks write the same value for everybody. Then the key may have been that of an attempt in progress, as its grant shows. */
+  /**
+   * Some locks write the same value for everybody. Then the key may have been that of an attempt in
+   * progress, as its grant shows.
+   */
   #takeBack({ key, token, invokedAt }: Grant): void {
     const copies = this.#reported.get(idOf(key, token));
     for (const [node, { from, finding }] of copies ?? []) {
@@ -111,39 +127,65 @@ export class Residue implements Checker {
   /** A key whose owner is done with it, or has tried to release it. */
   #leftBehind(key: string, { node, value, pttl }: ObservedCopy, from: Nanos): string | undefined {
     const done = this.#keyOwners.doneWith(key, value);
-    if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) return undefined;
+    if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) {
+      return undefined;
+    }
     // A request that timed out in the tap may have arrived after its release.
-    if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) return undefined;
+    if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) {
+      return undefined;
+    }
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
-      const isRenewed = this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + CLEANUP_TIME;
+      const isRenewed =
+        this.#ttl !== undefined && from - unconfirmed.since > nanos(this.#ttl) + CLEANUP_TIME;
       const renewed = isRenewed ? ', and something renews it' : '';
       return `${unconfirmed.contender} was to release ${key} ${span(unconfirmed.since, from)} ago, and has not: its key is still on ${node}${renewed}.`;
     }
-    const stays = pttl === undefined ? 'until its lease ends' : pttl === FOR_EVER ? 'for ever' : `for another ${pttl} ms`;
+    const stays =
+      pttl === undefined
+        ? 'until its lease ends'
+        : pttl === FOR_EVER
+          ? 'for ever'
+          : `for another ${pttl} ms`;
     return `${key} was still on ${node} ${Math.round((from - done.at) / 1e6)} ms after its owner was done with it, and stays ${stays}: ${this.#keyOwners.ownerInWords(key, value)}.`;
   }
 
-  /** Servers that decide together answer a release with an error while they elect a leader. On a busy machine that needs no fault. */
+  /**
+   * Servers that decide together answer a release with an error while they elect a leader. On a
+   * busy machine that needs no fault.
+   */
   #lackedLeader(doneAt: Nanos): boolean {
     const { begin, servers, traffic } = this.#run;
     const gotError = (process: string): boolean =>
-      traffic.lockRequestsOf(process, doneAt - CLEANUP_TIME, doneAt).some(({ reply }) => reply?.error);
+      traffic
+        .lockRequestsOf(process, doneAt - CLEANUP_TIME, doneAt)
+        .some(({ reply }) => reply?.error);
     return servers.isReplicatedQuorum && begin.contenders.some(gotError);
   }
 
-  /** A key that a node kept because of a fault is not the lock's residue. Replicas copy a primary, so there a fault of one node concerns all. */
+  /**
+   * A key that a node kept because of a fault is not the lock's residue. Replicas copy a primary,
+   * so there a fault of one node concerns all.
+   */
   #isHealthySince(node: string, moment: Nanos): boolean {
     const { faults, servers } = this.#run;
     const since = faults.all.filter(({ healedAt }) => healedAt >= moment);
     // Servers that decide together delete nothing without their majority.
-    if (servers.isReplicatedQuorum && (servers.enoughSince ?? Number.POSITIVE_INFINITY) > moment) return false;
-    if (servers.areIndependent || servers.isReplicatedQuorum) return !since.some(({ nodes }) => nodes.includes(node));
+    if (servers.isReplicatedQuorum && (servers.enoughSince ?? Number.POSITIVE_INFINITY) > moment) {
+      return false;
+    }
+    if (servers.areIndependent || servers.isReplicatedQuorum) {
+      return !since.some(({ nodes }) => nodes.includes(node));
+    }
     return !since.some(({ nodes, healedAt }) => nodes.length > 0 || Number.isFinite(healedAt));
   }
 
   /** A dead contender's key may stay for one lease, and no longer. */
-  #leftByTheDead(key: string, { node, value, pttl = 0 }: ObservedCopy, from: Nanos): string | undefined {
+  #leftByTheDead(
+    key: string,
+    { node, value, pttl = 0 }: ObservedCopy,
+    from: Nanos,
+  ): string | undefined {
     if (this.#ttl === undefined || pttl <= MOST_PROLONGED * this.#ttl) return undefined;
     const owners = this.#keyOwners.deadOwnersOf(key, value, from - CLEANUP_TIME);
     if (owners.length === 0) return undefined;
@@ -152,17 +194,33 @@ export class Residue implements Checker {
   }
 
   /** Finds keys that were never granted. Their remaining time to live tells when they were set. */
-  #findStrays(observed: EventOf<'observed'>, copiesLeft: readonly ObservedCopy[], line: number): void {
+  #findStrays(
+    observed: EventOf<'observed'>,
+    copiesLeft: readonly ObservedCopy[],
+    line: number,
+  ): void {
     const { key, from } = observed;
     for (const value of new Set(copiesLeft.map((copy) => copy.value))) {
       const copies = copiesLeft.filter((copy) => copy.value === value);
       const age = nanos((this.#ttl ?? 0) - Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl)));
       const id = idOf(key, value);
-      if (this.#ttl === undefined || copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) || age <= CLEANUP_TIME) continue;
+      if (
+        this.#ttl === undefined ||
+        copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) ||
+        age <= CLEANUP_TIME
+      ) {
+        continue;
+      }
       if (this.#strays.has(id) || !this.#keyOwners.isOwnerless(observed, value, age)) continue;
-      const cause = this.#keyOwners.wasUnanswered(key, from - age) ? ': a request that had timed out arrived late' : '';
+      const cause = this.#keyOwners.wasUnanswered(key, from - age)
+        ? ': a request that had timed out arrived late'
+        : '';
       const text = `${list(copies.map(({ node }) => node))} had a key ${key} for ${duration(millis(age))} that nobody was granted${cause}.`;
-      this.#strays.set(id, { ...this.#finding(key, line, text), counts: false, why: 'a fault may have held up the request' });
+      this.#strays.set(id, {
+        ...this.#finding(key, line, text),
+        counts: false,
+        why: 'a fault may have held up the request',
+      });
     }
   }
 
@@ -170,14 +228,21 @@ export class Residue implements Checker {
     return { check: this.name, text, key, contenders: [], lines: [line], counts: true };
   }
 
-  /** Leaves out keys whose owner was done with them after the last observation, since they may be gone by now. */
+  /**
+   * Leaves out keys whose owner was done with them after the last observation, since they may be
+   * gone by now.
+   */
   #neverFreed(): Finding[] {
     return [...this.#lastObserved].flatMap(([key, { copies, from, line }]) =>
       copies
         .filter((copy) => copy.pttl === FOR_EVER && !this.#isReported(key, copy))
         .filter(({ value }) => (this.#keyOwners.doneWith(key, value)?.at ?? from) <= from)
         .map(({ node, value }) =>
-          this.#finding(key, line, `${key} on ${node} has no TTL (-1) and is never freed: ${this.#keyOwners.ownerInWords(key, value)}.`),
+          this.#finding(
+            key,
+            line,
+            `${key} on ${node} has no TTL (-1) and is never freed: ${this.#keyOwners.ownerInWords(key, value)}.`,
+          ),
         ),
     );
   }
@@ -188,7 +253,8 @@ export class Residue implements Checker {
     const left = this.#left + neverFreed.length;
     // Stray keys are only reported if no other key was left.
     const strays = left > 0 ? [] : [...this.#strays.values()];
-    const verdict: CheckVerdict = left > 0 ? 'fail' : this.#lastObserved.size > 0 && strays.length === 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict =
+      left > 0 ? 'fail' : this.#lastObserved.size > 0 && strays.length === 0 ? 'pass' : 'info';
     return {
       name: this.name,
       verdict,
@@ -214,6 +280,8 @@ interface ObservedCopy extends ObservedValue {
 }
 
 const copiesIn = ({ nodes }: EventOf<'observed'>): ObservedCopy[] =>
-  Object.entries(nodes).flatMap(([node, look]) => (look === null || 'error' in look ? [] : [{ node, ...look }]));
+  Object.entries(nodes).flatMap(([node, look]) =>
+    look === null || 'error' in look ? [] : [{ node, ...look }],
+  );
 
 const idOf = (key: string, value: string): string => `${key}\n${value}`;

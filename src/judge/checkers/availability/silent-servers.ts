@@ -1,7 +1,8 @@
 /**
- * Finds attempts that failed because servers without a fault did not answer in time. Either the machine was too slow or the lock's timeout is too short.
- * A history cannot distinguish these causes, so a timed-out attempt is no evidence of a standstill.
- * A built-in lock reports its timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
+ * Finds attempts that failed because servers without a fault did not answer in time. Either the
+ * machine was too slow or the lock's timeout is too short. A history cannot distinguish these
+ * causes, so a timed-out attempt is no evidence of a standstill. A built-in lock reports its
+ * timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
  */
 
 import { awaitsHandshake } from '../../../history/ignored-handshake.ts';
@@ -13,8 +14,10 @@ import type { Handlers } from '../checker.ts';
 
 const SILENCE =
   "most attempts were not answered in time, by servers without a fault. Run it again with --jobs 1, or raise the lock's timeout";
-const NO_HANDSHAKE = 'the server accepted the connections of all contenders, and never answered them. Run it again';
-const STARVATION = 'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
+const NO_HANDSHAKE =
+  'the server accepted the connections of all contenders, and never answered them. Run it again';
+const STARVATION =
+  'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
 
 /** The end of an attempt or a request. */
 interface Sample {
@@ -57,11 +60,19 @@ export class SilentServers {
 
   #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
-    // A fault may have broken the lock's connection, which the lock must restore by itself. A later reply shows that it has.
+    // A fault may have broken the lock's connection, which the lock must restore by itself. A later
+    // reply shows that it has.
     const wasHit = (node: string): boolean =>
-      faults.all.some((fault) => servers.hitBy(fault).includes(node) && fault.healedAt > (this.#heardAt.get(`${writer} ${node}`) ?? 0));
+      faults.all.some(
+        (fault) =>
+          servers.hitBy(fault).includes(node) &&
+          fault.healedAt > (this.#heardAt.get(`${writer} ${node}`) ?? 0),
+      );
     const silent = answers.filter(({ node, said }) => said === 'timeout' && !wasHit(node));
-    this.#attempts.push({ at, dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded });
+    this.#attempts.push({
+      at,
+      dueToSilence: silent.length > 0 && answers.length - silent.length < servers.grantsNeeded,
+    });
   }
 
   #settled(event: EventOf<'reply' | 'connection'>): void {
@@ -70,18 +81,33 @@ export class SilentServers {
     if (sentAt === undefined) return;
     this.#pending.delete(event.connection);
     const isAbandoned = event.type === 'connection';
-    if (isAbandoned && faults.all.some((fault) => fault.healedAt >= sentAt && servers.hitBy(fault).includes(event.node))) return;
+    if (
+      isAbandoned &&
+      faults.all.some(
+        (fault) => fault.healedAt >= sentAt && servers.hitBy(fault).includes(event.node),
+      )
+    ) {
+      return;
+    }
     this.#requests.push({ at: event.at, dueToSilence: isAbandoned });
   }
 
-  /** Why missing grants between `from` and `to` do not count; undefined if the servers were heard. */
+  /**
+   * Why missing grants between `from` and `to` do not count; undefined if the servers were heard.
+   */
   excuse(from: Nanos, to: Nanos): string | undefined {
     if (this.#run.pauses.starvedTap(from, to)) return STARVATION;
     const { contenders } = this.#run.begin;
-    if (contenders.length > 0 && contenders.every((name) => awaitsHandshake(processOf(name), from, to, this.#run))) return NO_HANDSHAKE;
+    if (
+      contenders.length > 0 &&
+      contenders.every((name) => awaitsHandshake(processOf(name), from, to, this.#run))
+    ) {
+      return NO_HANDSHAKE;
+    }
     // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
     const halfway = (from + to) / 2;
-    const keptTimingOut = wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
+    const keptTimingOut =
+      wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
     return keptTimingOut || wereMostSilent(this.#attempts, from, to) ? SILENCE : undefined;
   }
 }

@@ -1,7 +1,10 @@
 /**
- * Finds stalls: times in which contenders waited for a free lock for too long. There are three bounds.
- * - A standstill: nobody was granted the lock for longer than a waiter may sleep, although enough servers were running.
- * - An unused primary: contenders did not follow a promotion in time. That counts as a standstill too.
+ * Finds stalls: times in which contenders waited for a free lock for too long. There are three
+ * bounds.
+ * - A standstill: nobody was granted the lock for longer than a waiter may sleep, although enough
+ *   servers were running.
+ * - An unused primary: contenders did not follow a promotion in time. That counts as a standstill
+ *   too.
  * - A hanging attempt: one attempt stayed pending for several leases.
  */
 
@@ -23,7 +26,11 @@ import type { SilentServers } from './silent-servers.ts';
 
 export const HANGING_LEASES = 3;
 
-const SERVERS_NEEDED = { majority: 'a majority of servers was up', primary: 'a primary was up', one: 'the server was up' } as const;
+const SERVERS_NEEDED = {
+  majority: 'a majority of servers was up',
+  primary: 'a primary was up',
+  one: 'the server was up',
+} as const;
 
 interface Stall {
   readonly key: string;
@@ -35,7 +42,13 @@ interface Stall {
 }
 
 /** A contender has waited in vain from `from` until this line. */
-const prolonged = (stall: Stall | undefined, { contender, key }: PendingAcquire, from: Nanos, to: Nanos, line: number): Stall => ({
+const prolonged = (
+  stall: Stall | undefined,
+  { contender, key }: PendingAcquire,
+  from: Nanos,
+  to: Nanos,
+  line: number,
+): Stall => ({
   key,
   from: Math.min(stall?.from ?? from, from),
   to,
@@ -51,12 +64,26 @@ interface MissedStep {
   readonly line: number;
 }
 
-/** `circumstances`: why the lock should have been granted. `missed`: the steps that the stall explains. */
+/**
+ * `circumstances`: why the lock should have been granted. `missed`: the steps that the stall
+ * explains.
+ */
 const findingOf = (stall: Stall, circumstances: string, missed: readonly MissedStep[]) => {
   const { key, from, to, contenders, firstLine, lastLine } = stall;
-  const lines = [...new Set([firstLine, ...missed.map(({ line }) => line), lastLine])].toSorted((one, other) => one - other);
+  const lines = [...new Set([firstLine, ...missed.map(({ line }) => line), lastLine])].toSorted(
+    (one, other) => one - other,
+  );
   const text = `Nobody was granted ${key} for ${span(from, to)}, though ${circumstances}`;
-  return { check: 'liveness', text, key, contenders: [...contenders].toSorted(), from, to, lines, counts: true } as const;
+  return {
+    check: 'liveness',
+    text,
+    key,
+    contenders: [...contenders].toSorted(),
+    from,
+    to,
+    lines,
+    counts: true,
+  } as const;
 };
 
 const waitersIn = ({ contenders }: Stall): string => list([...contenders].toSorted());
@@ -76,7 +103,10 @@ export class Stalls {
   readonly #blockingKeys: BlockingKeys;
   readonly #deadWaiters: DeadWaiters;
   readonly #newPrimary: NewPrimary;
-  /** By key: when a lease last began or may have been extended. That also matters after a release, which may not have reached every node. */
+  /**
+   * By key: when a lease last began or may have been extended. That also matters after a release,
+   * which may not have reached every node.
+   */
   readonly #leasedAt = new Map<string, Nanos>();
   /** By key: since when every attempt found the key on no server. */
   readonly #unheldSince = new Map<string, Nanos>();
@@ -122,7 +152,9 @@ export class Stalls {
   #milestone(event: EventOf<'milestone'>, line: number): void {
     if (event.what !== 'missed') return;
     this.#missed.push({ step: missedRecovery(event) ? undefined : event.step, at: event.at, line });
-    for (const pending of this.#run.acquires.all) this.#checkStandstill(pending, pending.answeredAt ?? event.at, line);
+    for (const pending of this.#run.acquires.all) {
+      this.#checkStandstill(pending, pending.answeredAt ?? event.at, line);
+    }
   }
 
   #refused(event: EventOf<'fail' | 'info'>, line: number): void {
@@ -138,25 +170,43 @@ export class Stalls {
 
   #answered(key: string, at: Nanos, line: number): void {
     const { holds } = this.#run;
-    if (holds.endedOperation && holds.isFree(key)) this.#checkHanging(holds.endedOperation, at, line);
+    if (holds.endedOperation && holds.isFree(key)) {
+      this.#checkHanging(holds.endedOperation, at, line);
+    }
   }
 
   #checkStandstill(pending: PendingAcquire, at: Nanos, line: number): void {
     const { key, since } = pending;
     const { lock, servers, holds } = this.#run;
     // Without a lease, nothing shows when a released lock is free.
-    if (lock.lease === undefined || at - since <= lock.longestWait || servers.enoughSince === undefined) return;
+    if (
+      lock.lease === undefined ||
+      at - since <= lock.longestWait ||
+      servers.enoughSince === undefined
+    ) {
+      return;
+    }
     // A holder keeps others out, unless its lease has ended and no server has its key.
-    const unheldSince = holds.open(key).length > 0 ? (this.#unheldSince.get(key) ?? Number.POSITIVE_INFINITY) : 0;
+    const unheldSince =
+      holds.open(key).length > 0 ? (this.#unheldSince.get(key) ?? Number.POSITIVE_INFINITY) : 0;
     const leaseEnd = this.#blockedAfter(this.#leasedAt.get(key) ?? Number.NEGATIVE_INFINITY);
-    const from = Math.max(since, servers.enoughSince, unheldSince, this.#blockingKeys.until, leaseEnd);
+    const from = Math.max(
+      since,
+      servers.enoughSince,
+      unheldSince,
+      this.#blockingKeys.until,
+      leaseEnd,
+    );
     if (at - from <= lock.longestWait) return;
     if ((this.#current.get(key)?.to ?? from) < from) this.#endStandstill(key);
     const standstill = this.#current.get(key);
     this.#current.set(key, prolonged(standstill, pending, standstill?.from ?? from, at, line));
   }
 
-  /** Work that is due once in each period keeps the lock for the rest of that period, and timers fire only in the course of the next. */
+  /**
+   * Work that is due once in each period keeps the lock for the rest of that period, and timers
+   * fire only in the course of the next.
+   */
   #blockedAfter(leasedAt: Nanos): Nanos {
     const { periods } = this.#run.holds;
     const leaseEnd = this.#blockingKeys.endAfter(leasedAt);
@@ -172,16 +222,24 @@ export class Stalls {
     const sentences = [
       `${waitersIn(stall)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.`,
       this.#deadWaiters.inWords,
-      ...missed.map(({ step }) => step && `The moment of step "${step}" did not come because of that.`),
+      ...missed.map(
+        ({ step }) => step && `The moment of step "${step}" did not come because of that.`,
+      ),
     ];
     const why = this.#silent.excuse(stall.from, stall.to);
-    this.#standstills.push({ ...findingOf(stall, sentences.filter(Boolean).join(' '), missed), lasts, ...(why && { counts: false, why }) });
+    this.#standstills.push({
+      ...findingOf(stall, sentences.filter(Boolean).join(' '), missed),
+      lasts,
+      ...(why && { counts: false, why }),
+    });
   }
 
   #checkUnusedPrimary(pending: PendingAcquire, at: Nanos, line: number): void {
     const { unused } = this.#newPrimary;
     const from = Math.max(pending.since, unused?.servesSince ?? at);
-    if (unused && at - from > TIME_TO_FOLLOW) this.#current.set(unused, prolonged(this.#current.get(unused), pending, from, at, line));
+    if (unused && at - from > TIME_TO_FOLLOW) {
+      this.#current.set(unused, prolonged(this.#current.get(unused), pending, from, at, line));
+    }
   }
 
   #unusedPrimaryFinding(): Standstill | undefined {
@@ -197,29 +255,53 @@ export class Stalls {
     );
   }
 
-  #checkHanging({ event: { writer, key, at }, line }: InvokedOperation, until: Nanos, lastLine: number): void {
+  #checkHanging(
+    { event: { writer, key, at }, line }: InvokedOperation,
+    until: Nanos,
+    lastLine: number,
+  ): void {
     const { lock, holds, pauses } = this.#run;
     const limit = HANGING_LEASES * (lock.lease ?? Number.POSITIVE_INFINITY);
-    const isTooLong = (since: Nanos): boolean => until - since > limit && until - since - pauses.total(writer, since, until) > limit;
+    const isTooLong = (since: Nanos): boolean =>
+      until - since > limit && until - since - pauses.total(writer, since, until) > limit;
     // The record is searched only for the rare attempt that still looks too long.
     if (!isTooLong(at)) return;
     const grant = holds.grants.findLast((one) => one.key === key && one.invokeLine !== line);
     // An unanswered extension may have been applied.
-    const leasedUntil = Math.max(at, grant ? Math.min(grant.releasedAt ?? until, possibleLeaseEnd(grant, until)) : at);
+    const leasedUntil = Math.max(
+      at,
+      grant ? Math.min(grant.releasedAt ?? until, possibleLeaseEnd(grant, until)) : at,
+    );
     if (!isTooLong(leasedUntil)) return;
-    const freeSince = holds.all.reduce((since, hold) => (hold.key === key ? Math.max(since, hold.certainAt) : since), leasedUntil);
+    const freeSince = holds.all.reduce(
+      (since, hold) => (hold.key === key ? Math.max(since, hold.certainAt) : since),
+      leasedUntil,
+    );
     if (!isTooLong(freeSince)) return;
     const text = `${writer}'s attempt on ${key} took ${span(at, until)}, ${span(freeSince, until)} of it while nobody else held it.`;
-    this.#hanging.push({ check: 'liveness', text, key, contenders: [writer], from: at, to: until, lines: [line, lastLine], counts: true });
+    this.#hanging.push({
+      check: 'liveness',
+      text,
+      key,
+      contenders: [writer],
+      from: at,
+      to: until,
+      lines: [line, lastLine],
+      counts: true,
+    });
   }
 
   /** Call it after the last line. */
   conclude(lastAt: Nanos): StallSummary {
     for (const invoked of this.#unanswered) this.#checkHanging(invoked, lastAt, invoked.line);
-    for (const key of [...this.#current.keys()]) if (typeof key === 'string') this.#endStandstill(key, true);
+    for (const key of [...this.#current.keys()]) {
+      if (typeof key === 'string') this.#endStandstill(key, true);
+    }
     const unused = this.#unusedPrimaryFinding();
     // An unused primary explains the standstills of its time.
-    const standstills = unused ? [unused, ...this.#standstills.filter(({ to }) => to < unused.from)] : this.#standstills;
+    const standstills = unused
+      ? [unused, ...this.#standstills.filter(({ to }) => to < unused.from)]
+      : this.#standstills;
     return { hanging: this.#hanging, standstills };
   }
 }

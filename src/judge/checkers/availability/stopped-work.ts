@@ -9,7 +9,10 @@ const SIGN_WORDS: Readonly<Record<Standstill['sign'], string>> = {
   unstarted: 'Its servers were new, so the work was still to be done.',
 };
 
-export const stoppedWork = ({ from, at, sign, printed }: EventOf<'standstill'>, line: number): StallFinding => {
+export const stoppedWork = (
+  { from, at, sign, printed }: EventOf<'standstill'>,
+  line: number,
+): StallFinding => {
   const output = printed
     ? `The copies printed "${printed.line}" ${printed.times === 1 ? 'once' : `${printed.times} times`}.`
     : 'The copies printed nothing.';

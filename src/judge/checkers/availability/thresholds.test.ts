@@ -6,7 +6,8 @@ import { runChecker } from '../run-checker.fixture.ts';
 import { Distribution } from './distribution.ts';
 import { ThresholdsCheck } from './thresholds.ts';
 
-const check = (story: HistoryBuilder, ...thresholds: readonly string[]) => runChecker(ThresholdsCheck, story.finish(), { thresholds });
+const check = (story: HistoryBuilder, ...thresholds: readonly string[]) =>
+  runChecker(ThresholdsCheck, story.finish(), { thresholds });
 
 const lost = (values: CheckResult['values']): CheckResult => ({
   name: 'lost-signal',
@@ -26,7 +27,10 @@ const late = (): HistoryBuilder => {
 
 describe('thresholds', () => {
   it('informs where none is set', () => {
-    expect(check(late())).toMatchObject({ verdict: 'info', values: { waits: 1, successPercent: 50 } });
+    expect(check(late())).toMatchObject({
+      verdict: 'info',
+      values: { waits: 1, successPercent: 50 },
+    });
   });
 
   it('tells waits of each contender, and grants per second', () => {
@@ -43,7 +47,10 @@ describe('thresholds', () => {
       verdict: 'fail',
       findings: [{ text: expect.stringMatching(/wait.p99 < 300 ms: it was 4\d\d ms/) }],
     });
-    expect(check(late(), 'success > 60 %', 'wait.max < 1 s')).toMatchObject({ verdict: 'fail', measured: { value: '1 of 2 missed' } });
+    expect(check(late(), 'success > 60 %', 'wait.max < 1 s')).toMatchObject({
+      verdict: 'fail',
+      measured: { value: '1 of 2 missed' },
+    });
   });
 
   it('counts whoever still waits once it has waited for longer than the others', () => {
@@ -55,15 +62,31 @@ describe('thresholds', () => {
 
   it('compares with what was measured, and not with what is shown of it', () => {
     const slow = new HistoryBuilder().turn('c1').wait(16_000).turn('c1');
-    expect(check(slow, 'rate > 0.09 /s')).toMatchObject({ verdict: 'fail', values: { grantsPerSecond: 0.1 } });
+    expect(check(slow, 'rate > 0.09 /s')).toMatchObject({
+      verdict: 'fail',
+      values: { grantsPerSecond: 0.1 },
+    });
   });
 
   it('counts who was told to finish while it waited, and not the time at a gate', () => {
-    const keptWaiting = new HistoryBuilder().turn('c1').refused('c2').line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
-    expect(check(keptWaiting.wait(5_000).line('c2', { type: 'stopped', pid: 2 })).values['maxMillis']).toBeLessThan(10);
-    const held = new HistoryBuilder().turn('c1').refused('c2').wait(5_000).line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
+    const keptWaiting = new HistoryBuilder()
+      .turn('c1')
+      .refused('c2')
+      .line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
+    expect(
+      check(keptWaiting.wait(5_000).line('c2', { type: 'stopped', pid: 2 })).values['maxMillis'],
+    ).toBeLessThan(10);
+    const held = new HistoryBuilder()
+      .turn('c1')
+      .refused('c2')
+      .wait(5_000)
+      .line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
     expect(check(held.turn('c2')).values['maxMillis']).toBeGreaterThan(4_900);
-    const waiting = new HistoryBuilder().turn('c1').refused('c2').wait(5_000).line('c2', { type: 'stopped', pid: 2 });
+    const waiting = new HistoryBuilder()
+      .turn('c1')
+      .refused('c2')
+      .wait(5_000)
+      .line('c2', { type: 'stopped', pid: 2 });
     expect(check(waiting).values['maxMillis']).toBeGreaterThan(4_900);
   });
 
@@ -72,7 +95,9 @@ describe('thresholds', () => {
     for (const name of ['c2', 'c3', 'c4', 'c5']) story.invoke(name, 'acquire');
     const { verdict, by } = check(story.wait(5_000).turn('c1'), 'wait.p50 < 1 s');
     expect(verdict).toBe('fail');
-    for (const name of ['c2', 'c3', 'c4', 'c5']) expect(by?.[name]?.['p50Millis'], name).toBeGreaterThanOrEqual(5_000);
+    for (const name of ['c2', 'c3', 'c4', 'c5']) {
+      expect(by?.[name]?.['p50Millis'], name).toBeGreaterThanOrEqual(5_000);
+    }
   });
 
   it('takes nobody for quick who has only just begun to wait', () => {
@@ -82,18 +107,30 @@ describe('thresholds', () => {
   });
 
   it('neither keeps nor misses a limit on what did not happen', () => {
-    for (const limit of ['wait.p99 < 1 s', 'rate > 0.01 /s', 'lost.max < 1 s', 'recovery.max < 1 s'])
+    for (const limit of [
+      'wait.p99 < 1 s',
+      'rate > 0.01 /s',
+      'lost.max < 1 s',
+      'recovery.max < 1 s',
+    ]) {
       expect([limit, check(new HistoryBuilder(), limit)]).toMatchObject([
         limit,
         { verdict: 'info', measured: { value: '1 threshold, nothing to measure' } },
       ]);
-    expect(check(late(), 'wait.p99 < 9 s', 'lost.max < 1 s').measured.value).toBe('1 limit kept, 1 with nothing to measure');
-    expect(check(late(), 'wait.p99 < 9 ms', 'lost.max < 1 s').measured.value).toBe('1 of 2 missed, 1 with nothing to measure');
+    }
+    expect(check(late(), 'wait.p99 < 9 s', 'lost.max < 1 s').measured.value).toBe(
+      '1 limit kept, 1 with nothing to measure',
+    );
+    expect(check(late(), 'wait.p99 < 9 ms', 'lost.max < 1 s').measured.value).toBe(
+      '1 of 2 missed, 1 with nothing to measure',
+    );
   });
 
   it('limits how long a holder was not told that it had lost the lock: never is more than any limit', () => {
     const limited = (values: CheckResult['values']) =>
-      runChecker(ThresholdsCheck, late().finish(), { thresholds: ['lost.max < 1 s'] }, [lost(values)]).verdict;
+      runChecker(ThresholdsCheck, late().finish(), { thresholds: ['lost.max < 1 s'] }, [
+        lost(values),
+      ]).verdict;
     expect(
       [
         { never: 0, longestMillis: 20 },
@@ -110,7 +147,11 @@ describe('thresholds', () => {
 
 describe('parseThreshold', () => {
   it('reads units', () => {
-    expect(parseThreshold('wait.p99<2 s')).toMatchObject({ metric: 'wait.p99', below: true, limit: 2_000 });
+    expect(parseThreshold('wait.p99<2 s')).toMatchObject({
+      metric: 'wait.p99',
+      below: true,
+      limit: 2_000,
+    });
     expect(parseThreshold('success > 12.5 %')).toMatchObject({ below: false, limit: 12.5 });
     expect(parseThreshold('rate > 5 /s')).toMatchObject({ metric: 'rate', limit: 5 });
   });

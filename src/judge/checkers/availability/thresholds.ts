@@ -1,11 +1,20 @@
-/** Measures waits, grants and their rate, and compares them and the figures of other checks with the run's thresholds. */
+/**
+ * Measures waits, grants and their rate, and compares them and the figures of other checks with the
+ * run's thresholds.
+ */
 
 import type { AcquireWait } from '../../../history/pending-acquires.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { METRICS, type Metric, parseThreshold, type Threshold } from '../../../model/threshold.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
-import { type CheckResult, type CheckVerdict, type Figure, type Finding, figureIn } from '../../../model/verdict.ts';
+import {
+  type CheckResult,
+  type CheckVerdict,
+  type Figure,
+  type Finding,
+  figureIn,
+} from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { Distribution } from './distribution.ts';
 
@@ -62,7 +71,10 @@ export class ThresholdsCheck implements Checker {
     for (const waits of [ownWaits, this.#waits]) waits.add(millis(to - from), granted);
   }
 
-  /** Grants per second from the first grant to the last answer. The first grant itself does not count. */
+  /**
+   * Grants per second from the first grant to the last answer. The first grant itself does not
+   * count.
+   */
   #rate(): number | null {
     if (this.#grants === 0) return this.#attempts === 0 ? null : 0;
     const length = this.#lastAnswerAt - (this.#firstGrantAt ?? this.#lastAnswerAt);
@@ -76,7 +88,10 @@ export class ThresholdsCheck implements Checker {
       grantsPerSecond: this.#rate(),
     };
     const measured: readonly Measured[] = [...before, { name: this.name, values: figures }];
-    const limits = this.#thresholds.map((threshold) => ({ threshold, value: measuredBy(threshold.metric, measured) }));
+    const limits = this.#thresholds.map((threshold) => ({
+      threshold,
+      value: measuredBy(threshold.metric, measured),
+    }));
     const findings = limits.flatMap(({ threshold, value }) => findingsOf(threshold, value));
     const missed = findings.filter(({ counts }) => counts).length;
     const met = limits.length - findings.length;
@@ -87,38 +102,67 @@ export class ThresholdsCheck implements Checker {
       name: this.name,
       verdict,
       measured: {
-        what: p50 === null || p99 === null ? 'no wait was measured' : `wait p50 ${duration(p50)}, p99 ${duration(p99)}`,
+        what:
+          p50 === null || p99 === null
+            ? 'no wait was measured'
+            : `wait p50 ${duration(p50)}, p99 ${duration(p99)}`,
         value: limitsInWords({ limits: limits.length, met, missed }),
       },
       values,
-      by: Object.fromEntries([...this.#waitsOf].map(([contender, waits]) => [contender, rounded(waitsIn(waits))])),
+      by: Object.fromEntries(
+        [...this.#waitsOf].map(([contender, waits]) => [contender, rounded(waitsIn(waits))]),
+      ),
       findings,
     } as const;
   }
 }
 
 /** A limit without a measurement is neither met nor missed. */
-const limitsInWords = ({ limits, met, missed }: Readonly<Record<'limits' | 'met' | 'missed', number>>): string => {
+const limitsInWords = ({
+  limits,
+  met,
+  missed,
+}: Readonly<Record<'limits' | 'met' | 'missed', number>>): string => {
   if (limits === 0) return 'no threshold set';
   const unmeasured = limits - met - missed;
   const rest = unmeasured > 0 ? `, ${unmeasured} with nothing to measure` : '';
   if (missed > 0) return `${missed} of ${limits} missed${rest}`;
-  return met > 0 ? `${plural(met, 'limit')} kept${rest}` : `${plural(limits, 'threshold')}, nothing to measure`;
+  return met > 0
+    ? `${plural(met, 'limit')} kept${rest}`
+    : `${plural(limits, 'threshold')}, nothing to measure`;
 };
 
 /** Undefined if there was nothing to measure. */
 export const measuredBy = (metric: Metric, measured: readonly Measured[]): number | undefined => {
   // A holder that was never told exceeds every limit.
-  if (metric === 'lost.max' && figureIn(measured, ['lost-signal', 'never'])) return Number.POSITIVE_INFINITY;
+  if (metric === 'lost.max' && figureIn(measured, ['lost-signal', 'never'])) {
+    return Number.POSITIVE_INFINITY;
+  }
   return figureIn(measured, FIGURES[metric]);
 };
 
-const findingsOf = ({ metric, below, limit, text }: Threshold, value: number | undefined): Finding[] => {
-  if (value === undefined)
-    return [{ check: 'thresholds', text: `${text}: there was nothing to measure.`, contenders: [], lines: [], counts: false }];
+const findingsOf = (
+  { metric, below, limit, text }: Threshold,
+  value: number | undefined,
+): Finding[] => {
+  if (value === undefined) {
+    return [
+      {
+        check: 'thresholds',
+        text: `${text}: there was nothing to measure.`,
+        contenders: [],
+        lines: [],
+        counts: false,
+      },
+    ];
+  }
   if (below ? value < limit : value > limit) return [];
-  const actual = Number.isFinite(value) ? `it was ${inWords(metric, value)}` : 'a holder was never told';
-  return [{ check: 'thresholds', text: `${text}: ${actual}.`, contenders: [], lines: [], counts: true }];
+  const actual = Number.isFinite(value)
+    ? `it was ${inWords(metric, value)}`
+    : 'a holder was never told';
+  return [
+    { check: 'thresholds', text: `${text}: ${actual}.`, contenders: [], lines: [], counts: true },
+  ];
 };
 
 const waitsIn = (waits: Distribution) => ({
@@ -132,7 +176,12 @@ const waitsIn = (waits: Distribution) => ({
 
 /** Rounds figures for the report. Limits are compared with the exact figures. */
 const rounded = <T extends Readonly<Record<string, number | null>>>(figures: T): T =>
-  Object.fromEntries(Object.entries(figures).map(([name, value]) => [name, value === null ? null : Math.round(value * 10) / 10])) as T;
+  Object.fromEntries(
+    Object.entries(figures).map(([name, value]) => [
+      name,
+      value === null ? null : Math.round(value * 10) / 10,
+    ]),
+  ) as T;
 
 const inWords = (metric: Metric, value: number): string => {
   if (METRICS[metric] === 'time') return duration(value);

@@ -6,13 +6,24 @@ import { Liveness } from './liveness.ts';
 
 const NODES = ['redis-1', 'redis-2'];
 
-/** c2 asks for 50 s after redis-2 has become the primary. `said`: its answer to the last attempt. */
-const afterFailover = (said: NodeAnswer['said'], observed: string | null = null): HistoryBuilder => {
+/**
+ * c2 asks for 50 s after redis-2 has become the primary. `said`: its answer to the last attempt.
+ */
+const afterFailover = (
+  said: NodeAnswer['said'],
+  observed: string | null = null,
+): HistoryBuilder => {
   const story = new HistoryBuilder({ topology: 'sentinel', ttl: 60_000 })
     .acquireAndEnter('c1', { nodes: ['redis-1'] })
     .fault('cut', 'inject', { fault: 'cut-replication', nodes: NODES })
     .fault('kill', 'inject', { nodes: ['redis-1'] })
-    .line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node: 'redis-2', detail: '' });
+    .line('nemesis', {
+      type: 'milestone',
+      step: 'promotion',
+      what: 'promoted',
+      node: 'redis-2',
+      detail: '',
+    });
   const ask = (node: string, answer: NodeAnswer['said']): void => {
     const op = story.invoke('c2', 'acquire');
     const answers = [{ node, said: answer, at: story.now }];
@@ -27,7 +38,11 @@ const afterFailover = (said: NodeAnswer['said'], observed: string | null = null)
 };
 
 const findingsOf = (story: HistoryBuilder): readonly string[] =>
-  runChecker(Liveness, story.finish(), { ttl: 60_000, topology: 'sentinel', nodes: NODES }).findings.map(({ text }) => text);
+  runChecker(Liveness, story.finish(), {
+    ttl: 60_000,
+    topology: 'sentinel',
+    nodes: NODES,
+  }).findings.map(({ text }) => text);
 
 it('names contenders that never ask the new primary', () => {
   expect(findingsOf(afterFailover('timeout'))).toEqual([
@@ -38,8 +53,14 @@ it('names contenders that never ask the new primary', () => {
 it.each([
   ['answered somebody', afterFailover('refused')],
   ['had a key', afterFailover('timeout', 'somebody')],
-  ['granted the lock later', afterFailover('timeout').acquireAndEnter('c2', { nodes: ['redis-2'] })],
-  ['was hit by a fault too', afterFailover('timeout').fault('pause', 'inject', { fault: 'pause', nodes: ['redis-2'] })],
+  [
+    'granted the lock later',
+    afterFailover('timeout').acquireAndEnter('c2', { nodes: ['redis-2'] }),
+  ],
+  [
+    'was hit by a fault too',
+    afterFailover('timeout').fault('pause', 'inject', { fault: 'pause', nodes: ['redis-2'] }),
+  ],
 ])('blames nobody if the new primary %s', (_, story) => {
   expect(findingsOf(story)).toEqual([]);
 });

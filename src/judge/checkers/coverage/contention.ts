@@ -1,4 +1,6 @@
-/** Whether other contenders held the key during an attempt to acquire it, and left no room for it. */
+/**
+ * Whether other contenders held the key during an attempt to acquire it, and left no room for it.
+ */
 
 import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -6,7 +8,10 @@ import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
 
-/** The last holder of a key, the last line of its hold, and the last line of any other contender's hold. */
+/**
+ * The last holder of a key, the last line of its hold, and the last line of any other contender's
+ * hold.
+ */
 interface LastHolds {
   contender: string;
   line: number;
@@ -21,7 +26,9 @@ export class Contention {
     exclusive: new Map<string, LastHolds>(),
     shared: new Map<string, LastHolds>(),
   };
-  /** Killed contenders whose death is not recorded yet. They may be dead from the `kill` line on. */
+  /**
+   * Killed contenders whose death is not recorded yet. They may be dead from the `kill` line on.
+   */
   readonly #killed = new Set<string>();
 
   constructor({ holds, contract }: RunState) {
@@ -42,7 +49,14 @@ export class Contention {
   }
 
   closed(hold: Hold): void {
-    if (blockersOf(this.#contract, {}, [hold, ...this.#holds.open(hold.key).filter((open) => open !== hold)]).length === 0) return;
+    if (
+      blockersOf(this.#contract, {}, [
+        hold,
+        ...this.#holds.open(hold.key).filter((open) => open !== hold),
+      ]).length === 0
+    ) {
+      return;
+    }
     this.#remember(hold, this.#lastHolds.exclusive);
     if (this.#contract.readWrite && !hold.shared) this.#remember(hold, this.#lastHolds.shared);
   }
@@ -51,10 +65,13 @@ export class Contention {
     const { key, contender } = hold;
     const line = this.#isKilled(hold) ? hold.certainLine : hold.endLine;
     const last = lastHolds.get(key);
-    if (!last) lastHolds.set(key, { contender, line, othersLine: 0 });
-    else if (last.contender === contender) last.line = Math.max(last.line, line);
-    else if (line < last.line) last.othersLine = Math.max(last.othersLine, line);
-    else {
+    if (!last) {
+      lastHolds.set(key, { contender, line, othersLine: 0 });
+    } else if (last.contender === contender) {
+      last.line = Math.max(last.line, line);
+    } else if (line < last.line) {
+      last.othersLine = Math.max(last.othersLine, line);
+    } else {
       last.othersLine = last.line;
       last.contender = contender;
       last.line = line;
@@ -65,7 +82,11 @@ export class Contention {
   during({ event: { writer, key, shared }, line }: InvokedOperation): boolean {
     const last = this.#lastHolds[shared ? 'shared' : 'exclusive'].get(key);
     const othersLine = last?.contender === writer ? last.othersLine : last?.line;
-    const isRival = (hold: Hold): boolean => hold.contender !== writer && (hold.certainLine > line || !this.#isKilled(hold));
-    return (othersLine ?? 0) > line || blockersOf(this.#contract, { shared }, this.#holds.open(key).filter(isRival)).length > 0;
+    const isRival = (hold: Hold): boolean =>
+      hold.contender !== writer && (hold.certainLine > line || !this.#isKilled(hold));
+    return (
+      (othersLine ?? 0) > line ||
+      blockersOf(this.#contract, { shared }, this.#holds.open(key).filter(isRival)).length > 0
+    );
   }
 }

@@ -1,4 +1,7 @@
-/** Whether a run used its lock as the contract describes: a semaphore was full, and a read-write lock had both readers and writers. */
+/**
+ * Whether a run used its lock as the contract describes: a semaphore was full, and a read-write
+ * lock had both readers and writers.
+ */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 
@@ -22,10 +25,16 @@ export class ContractUse {
   get missing(): string[] {
     const { permits, readWrite } = this.#run.contract;
     if (!this.#hadReader && !this.#hadWriter) return [];
-    if (permits && !this.#wasFull) return [`The ${permits} permits were never all taken, so their limit was not tested. Check --permits.`];
+    if (permits && !this.#wasFull) {
+      return [
+        `The ${permits} permits were never all taken, so their limit was not tested. Check --permits.`,
+      ];
+    }
     if (!readWrite || (this.#hadReader && this.#hadWriter)) return [];
     return this.#hadReader
       ? ['Only readers entered, so nothing was tested. A program writes unless LOCK_SHARED is set.']
-      : ['No reader entered, so only the write lock was tested. A program reads if LOCK_SHARED is set, and reports `shared`.'];
+      : [
+          'No reader entered, so only the write lock was tested. A program reads if LOCK_SHARED is set, and reports `shared`.',
+        ];
   }
 }

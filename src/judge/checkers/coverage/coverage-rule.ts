@@ -1,11 +1,17 @@
-/** What shows that a run has tested its lock. That depends on what the history can show of the lock, so each kind of run has a rule. */
+/**
+ * What shows that a run has tested its lock. That depends on what the history can show of the lock,
+ * so each kind of run has a rule.
+ */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { CoverageDemand } from '../../../model/event.ts';
 import type { CheckName } from '../../../model/failures.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 
-/** A reason why the run proves nothing. A sentence is enough where it is about no lines of the history. */
+/**
+ * A reason why the run proves nothing. A sentence is enough where it is about no lines of the
+ * history.
+ */
 export type CoverageGap = string | Finding;
 
 export interface FaultOutcome {
@@ -26,7 +32,11 @@ export interface FaultCoverage {
 
 export interface Assessment extends Pick<CheckResult, 'measured'> {
   /** `attempts` is null if the history does not record them. */
-  readonly values: CheckResult['values'] & { readonly grants: number; readonly attempts: number | null; readonly contended: number };
+  readonly values: CheckResult['values'] & {
+    readonly grants: number;
+    readonly attempts: number | null;
+    readonly contended: number;
+  };
   /** Empty if the run has tested the lock. */
   readonly gaps: readonly CoverageGap[];
 }
@@ -40,8 +50,10 @@ export interface CoverageRule {
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment;
 }
 
-export const mustMeet = ({ faultsMeetLiveLock: required }: CoverageDemand, step: string): boolean =>
-  typeof required === 'boolean' ? required : required.includes(step);
+export const mustMeet = (
+  { faultsMeetLiveLock: required }: CoverageDemand,
+  step: string,
+): boolean => (typeof required === 'boolean' ? required : required.includes(step));
 
 export const gapAt = (lines: readonly number[], text: string): Finding => ({
   check: 'coverage',
@@ -55,4 +67,5 @@ export const hasCheckFailed = (results: readonly CheckResult[], check: CheckName
   results.some(({ name, verdict }) => name === check && verdict === 'fail');
 
 /** The remedy for a fault that came while the lock was free. */
-export const AIM_AT_A_HOLDER = 'In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.';
+export const AIM_AT_A_HOLDER =
+  'In a scenario file, aim it at a holder with `when: { on: event, type: enter }`.';

@@ -10,7 +10,11 @@ import { Coverage } from './coverage.ts';
 const NODES = ['redis-1', 'redis-2', 'redis-3'];
 
 const check = (story: HistoryBuilder, faultsMeetLiveLock: boolean | readonly string[] = true) =>
-  runChecker(Coverage, story.finish(), { coverage: { faultsMeetLiveLock }, topology: 'independent', nodes: NODES });
+  runChecker(Coverage, story.finish(), {
+    coverage: { faultsMeetLiveLock },
+    topology: 'independent',
+    nodes: NODES,
+  });
 
 describe('coverage', () => {
   it('passes with a grant, contention, and a fault that met a live lock', () => {
@@ -38,40 +42,70 @@ describe('coverage', () => {
     const reads = (...all: readonly (readonly [writer: string, value: string])[]) => {
       const story = new HistoryBuilder();
       for (const [writer, value] of all) story.read(writer, value);
-      const begin = { coverage: { faultsMeetLiveLock: false }, topology: 'postgresql-single', nodes: NODES, stores: 'compare' } as const;
+      const begin = {
+        coverage: { faultsMeetLiveLock: false },
+        topology: 'postgresql-single',
+        nodes: NODES,
+        stores: 'compare',
+      } as const;
       return runChecker(Coverage, story.acquire('c1').finish(), begin);
     };
 
     it('two contend who have read the same', () => {
-      expect(reads(['c1', 'a'], ['c2', 'a'], ['c2', 'b'])).toMatchObject({ verdict: 'pass', values: { contended: 1 } });
+      expect(reads(['c1', 'a'], ['c2', 'a'], ['c2', 'b'])).toMatchObject({
+        verdict: 'pass',
+        values: { contended: 1 },
+      });
     });
 
     it('nobody does who reads the same again, or something else', () => {
-      expect(reads(['c1', 'a'], ['c1', 'a'], ['c2', 'b'])).toMatchObject({ verdict: 'inconclusive', values: { contended: 0 } });
+      expect(reads(['c1', 'a'], ['c1', 'a'], ['c2', 'b'])).toMatchObject({
+        verdict: 'inconclusive',
+        values: { contended: 0 },
+      });
     });
   });
 
   it('is inconclusive where a contender wanted it only while it was inside itself', () => {
-    expect(check(new HistoryBuilder().acquireAndEnter('c1').refused('c1').exitAndRelease('c1')).verdict).toBe('inconclusive');
+    expect(
+      check(new HistoryBuilder().acquireAndEnter('c1').refused('c1').exitAndRelease('c1')).verdict,
+    ).toBe('inconclusive');
     const unanswered = new HistoryBuilder().acquireAndEnter('c1');
     unanswered.invoke('c1', 'acquire');
     expect(check(unanswered)).toMatchObject({ verdict: 'inconclusive', values: { contended: 0 } });
     const grantedNext = new HistoryBuilder().acquireAndEnter('c1');
     const op = grantedNext.invoke('c1', 'acquire');
-    grantedNext.exitAndRelease('c1').line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
+    grantedNext
+      .exitAndRelease('c1')
+      .line('c1', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c1' });
     expect(check(grantedNext.enter('c1').exitAndRelease('c1')).verdict).toBe('inconclusive');
   });
 
   it('remembers that another was inside, also where the contender itself was later', () => {
     const story = new HistoryBuilder().acquireAndEnter('c2').acquireAndEnter('c1');
     const op = story.invoke('c1', 'acquire');
-    story.exitAndRelease('c2').exit('c1').line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held' });
+    story
+      .exitAndRelease('c2')
+      .exit('c1')
+      .line('c1', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held' });
     expect(check(story)).toMatchObject({ verdict: 'pass', values: { contended: 2 } });
   });
 
   it('takes nobody for a rival of one that had been killed', () => {
-    expect(check(new HistoryBuilder().acquireAndEnter('c1').kill('c1').refused('c2').death('c1')).verdict).toBe('inconclusive');
-    expect(check(new HistoryBuilder().acquireAndEnter('c1').refused('c2').kill('c1').refused('c2').death('c1'))).toMatchObject({
+    expect(
+      check(new HistoryBuilder().acquireAndEnter('c1').kill('c1').refused('c2').death('c1'))
+        .verdict,
+    ).toBe('inconclusive');
+    expect(
+      check(
+        new HistoryBuilder()
+          .acquireAndEnter('c1')
+          .refused('c2')
+          .kill('c1')
+          .refused('c2')
+          .death('c1'),
+      ),
+    ).toMatchObject({
       verdict: 'pass',
       values: { contended: 1 },
     });
@@ -83,7 +117,9 @@ describe('coverage', () => {
         .acquire('c1', { nodes: ['redis-1'] })
         .enter('c1')
         .refused('c2');
-    expect(check(story().exitAndRelease('c1').fault('kill', 'inject').fault('kill', 'healed')).verdict).toBe('inconclusive');
+    expect(
+      check(story().exitAndRelease('c1').fault('kill', 'inject').fault('kill', 'healed')).verdict,
+    ).toBe('inconclusive');
     expect(
       check(
         story()
@@ -117,7 +153,9 @@ describe('coverage', () => {
     const leaves = (lost: boolean) => {
       const story = new HistoryBuilder().acquire('c1', { nodes: ['redis-1'] }).enter('c1');
       story.fault('kill', 'inject').fault('kill', 'proved').wait(50);
-      return story.line('c1', { type: 'exit', op: 1, key: KEY, ...(lost && { lost }) }).fault('kill', 'healed');
+      return story
+        .line('c1', { type: 'exit', op: 1, key: KEY, ...(lost && { lost }) })
+        .fault('kill', 'healed');
     };
     expect(check(leaves(true)).verdict).toBe('pass');
     expect(check(leaves(false)).verdict).toBe('inconclusive');
@@ -130,15 +168,26 @@ describe('coverage', () => {
         .refused('c2')
         .exitAndRelease('c1')
         .fault('cut', 'inject')
-        .line('nemesis', { type: 'milestone', step: 'kill', what, detail: 'the lock refused everybody 5 times' })
+        .line('nemesis', {
+          type: 'milestone',
+          step: 'kill',
+          what,
+          detail: 'the lock refused everybody 5 times',
+        })
         .fault('kill', 'inject');
-    expect(check(historyWith('refused'))).toMatchObject({ verdict: 'pass', measured: { value: 'none: it was refused' } });
+    expect(check(historyWith('refused'))).toMatchObject({
+      verdict: 'pass',
+      measured: { value: 'none: it was refused' },
+    });
     expect(check(historyWith('missed')).verdict).toBe('inconclusive');
   });
 
   it('is missed where work was to outlast the lease, and the lock gave it up long before', () => {
     const works = (length: number) => {
-      const story = new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').refused('c2').wait(length);
+      const story = new HistoryBuilder({ ttl: 3_000 })
+        .acquireAndEnter('c1')
+        .refused('c2')
+        .wait(length);
       const begin = {
         coverage: { faultsMeetLiveLock: false },
         topology: 'single',
@@ -146,7 +195,11 @@ describe('coverage', () => {
         ttl: 3_000,
         longWork: true,
       } as const;
-      return runChecker(Coverage, story.line('c1', { type: 'exit', op: 1, key: KEY, lost: true }).finish(), begin);
+      return runChecker(
+        Coverage,
+        story.line('c1', { type: 'exit', op: 1, key: KEY, lost: true }).finish(),
+        begin,
+      );
     };
     expect(works(1_000).findings.map(({ text }) => text)).toEqual([
       'c1 had to stop its work after 1.0 s: its lock said that it had lost lock:orders, and still had it. So no work outlasted a lease. Check how the lock renews its lease.',
@@ -166,23 +219,43 @@ describe('coverage', () => {
   });
 
   it('asks for no such meeting where the scenario does not', () => {
-    const story = new HistoryBuilder().acquireAndEnter('c1').refused('c2').exitAndRelease('c1').fault('kill', 'inject');
+    const story = new HistoryBuilder()
+      .acquireAndEnter('c1')
+      .refused('c2')
+      .exitAndRelease('c1')
+      .fault('kill', 'inject');
     expect(check(story, false).verdict).toBe('pass');
   });
 
   it('is inconclusive where a fault that was to meet a live lock never came', () => {
-    const story = () => new HistoryBuilder().acquireAndEnter('c1').refused('c2').exitAndRelease('c1');
-    expect(check(story(), ['crash'])).toMatchObject({ verdict: 'inconclusive', findings: [{ text: expect.stringContaining('"crash"') }] });
+    const story = () =>
+      new HistoryBuilder().acquireAndEnter('c1').refused('c2').exitAndRelease('c1');
+    expect(check(story(), ['crash'])).toMatchObject({
+      verdict: 'inconclusive',
+      findings: [{ text: expect.stringContaining('"crash"') }],
+    });
     expect(check(story(), []).verdict).toBe('pass');
   });
 
   describe('where the work is to last longer than the lease', () => {
     const working = (longWork?: true, expectation: Expectation = HOLDS) => {
-      const begin = { coverage: { faultsMeetLiveLock: false }, topology: 'single' as const, nodes: ['redis-1'], ttl: 3_000, expectation };
-      return (story: HistoryBuilder) => runChecker(Coverage, story.finish(), { ...begin, ...(longWork && { longWork }) });
+      const begin = {
+        coverage: { faultsMeetLiveLock: false },
+        topology: 'single' as const,
+        nodes: ['redis-1'],
+        ttl: 3_000,
+        expectation,
+      };
+      return (story: HistoryBuilder) =>
+        runChecker(Coverage, story.finish(), { ...begin, ...(longWork && { longWork }) });
     };
     const outlived = (): HistoryBuilder =>
-      new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').refused('c2').wait(5_000).exitAndRelease('c1').turn('c2');
+      new HistoryBuilder({ ttl: 3_000 })
+        .acquireAndEnter('c1')
+        .refused('c2')
+        .wait(5_000)
+        .exitAndRelease('c1')
+        .turn('c2');
 
     it('is inconclusive where nothing renewed the lease, and nobody came', () => {
       const result = working(true)(outlived());
@@ -194,8 +267,17 @@ describe('coverage', () => {
 
     it('is also inconclusive where the holder was to leave before its lease ended', () => {
       const expecting = (avoidable: boolean) => {
-        const reference = { lock: 'single', expectation: { ...violates('mutual-exclusion:overrun', ''), avoidable } };
-        const begin = { coverage: { faultsMeetLiveLock: false }, topology: 'single', nodes: ['redis-1'], ttl: 3_000, reference };
+        const reference = {
+          lock: 'single',
+          expectation: { ...violates('mutual-exclusion:overrun', ''), avoidable },
+        };
+        const begin = {
+          coverage: { faultsMeetLiveLock: false },
+          topology: 'single',
+          nodes: ['redis-1'],
+          ttl: 3_000,
+          reference,
+        };
         return runChecker(Coverage, outlived().finish(), begin).verdict;
       };
       expect([expecting(true), expecting(false)]).toEqual(['inconclusive', 'pass']);
@@ -203,8 +285,13 @@ describe('coverage', () => {
 
     it('takes the word of the servers where they were asked at the end of the work', () => {
       const attemptBegunLate = (late: number): HistoryBuilder => {
-        const story = new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').refused('c2').wait(3_300);
-        return story.line('c1', { type: 'exit', op: 1, key: KEY, leaseEnd: story.now - nanos(late) }).turn('c2');
+        const story = new HistoryBuilder({ ttl: 3_000 })
+          .acquireAndEnter('c1')
+          .refused('c2')
+          .wait(3_300);
+        return story
+          .line('c1', { type: 'exit', op: 1, key: KEY, leaseEnd: story.now - nanos(late) })
+          .turn('c2');
       };
       expect(working(true)(attemptBegunLate(200)).findings.map(({ text }) => text)).toEqual([
         'c1 worked for 3.3 s, and its lease of lock:orders had ended at least 201 ms before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.',
@@ -216,10 +303,17 @@ describe('coverage', () => {
       expect(working()(outlived()).verdict).toBe('pass');
       expect(
         working(true)(
-          new HistoryBuilder({ ttl: 3_000 }).acquireAndEnter('c1').refused('c2').wait(5_000).acquireAndEnter('c2').exitAndRelease('c1'),
+          new HistoryBuilder({ ttl: 3_000 })
+            .acquireAndEnter('c1')
+            .refused('c2')
+            .wait(5_000)
+            .acquireAndEnter('c2')
+            .exitAndRelease('c1'),
         ).verdict,
       ).toBe('pass');
-      expect(working(true, mayViolate('mutual-exclusion:overrun', ''))(outlived()).verdict).toBe('pass');
+      expect(working(true, mayViolate('mutual-exclusion:overrun', ''))(outlived()).verdict).toBe(
+        'pass',
+      );
     });
   });
 
@@ -231,11 +325,20 @@ describe('coverage', () => {
         .refused('c2')
         .observed({ 'redis-1': null })
         .wait(2_000);
-    const checkLoss = (story: HistoryBuilder, expectation: Expectation = HOLDS, before: readonly CheckResult[] = []) =>
+    const checkLoss = (
+      story: HistoryBuilder,
+      expectation: Expectation = HOLDS,
+      before: readonly CheckResult[] = [],
+    ) =>
       runChecker(
         Coverage,
         story.finish(),
-        { coverage: { faultsMeetLiveLock: false }, topology: 'single', nodes: ['redis-1'], expectation },
+        {
+          coverage: { faultsMeetLiveLock: false },
+          topology: 'single',
+          nodes: ['redis-1'],
+          expectation,
+        },
         before,
       );
 
@@ -248,24 +351,60 @@ describe('coverage', () => {
     });
 
     it('leaves it to the other checks where somebody did, whoever else was lucky', () => {
-      const overlap: Finding = { check: 'mutual-exclusion', class: 'split-brain', text: '', contenders: [], lines: [], counts: true };
+      const overlap: Finding = {
+        check: 'mutual-exclusion',
+        class: 'split-brain',
+        text: '',
+        contenders: [],
+        lines: [],
+        counts: true,
+      };
       const failedBy = (finding: Finding): CheckResult[] => [
-        { name: 'mutual-exclusion', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [finding] },
+        {
+          name: 'mutual-exclusion',
+          verdict: 'fail',
+          measured: { what: '', value: '' },
+          values: {},
+          findings: [finding],
+        },
       ];
-      expect(checkLoss(losing().exitAndRelease('c1'), HOLDS, failedBy(overlap)).verdict).toBe('pass');
-      expect(checkLoss(losing().exitAndRelease('c1'), HOLDS, failedBy({ ...overlap, class: 'overrun' })).verdict).toBe('inconclusive');
+      expect(checkLoss(losing().exitAndRelease('c1'), HOLDS, failedBy(overlap)).verdict).toBe(
+        'pass',
+      );
+      expect(
+        checkLoss(losing().exitAndRelease('c1'), HOLDS, failedBy({ ...overlap, class: 'overrun' }))
+          .verdict,
+      ).toBe('inconclusive');
       // It counts only if it is the loser that was met.
       const met = losing().acquireAndEnter('c2').exitAndRelease('c1').exitAndRelease('c2');
       const overrunIn = (story: HistoryBuilder): CheckResult[] =>
-        runChecker(MutualExclusion, story.finish()).findings.flatMap((finding) => failedBy({ ...finding, class: 'overrun' }));
-      const later = losing().exitAndRelease('c1').acquireAndEnter('c2').acquireAndEnter('c3').exitAndRelease('c2').exitAndRelease('c3');
-      expect([met, later].map((story) => checkLoss(story, HOLDS, overrunIn(story)).verdict)).toEqual(['pass', 'inconclusive']);
+        runChecker(MutualExclusion, story.finish()).findings.flatMap((finding) =>
+          failedBy({ ...finding, class: 'overrun' }),
+        );
+      const later = losing()
+        .exitAndRelease('c1')
+        .acquireAndEnter('c2')
+        .acquireAndEnter('c3')
+        .exitAndRelease('c2')
+        .exitAndRelease('c3');
+      expect(
+        [met, later].map((story) => checkLoss(story, HOLDS, overrunIn(story)).verdict),
+      ).toEqual(['pass', 'inconclusive']);
     });
 
     it('accepts it where two may be inside at once, and not where they must', () => {
-      expect(checkLoss(losing().exitAndRelease('c1'), mayViolate('mutual-exclusion:split-brain', '')).verdict).toBe('pass');
-      expect(checkLoss(losing().exitAndRelease('c1'), mayViolate('mutual-exclusion:overrun', '')).verdict).toBe('inconclusive');
-      expect(checkLoss(losing().exitAndRelease('c1'), violates('mutual-exclusion:split-brain', '')).verdict).toBe('inconclusive');
+      expect(
+        checkLoss(losing().exitAndRelease('c1'), mayViolate('mutual-exclusion:split-brain', ''))
+          .verdict,
+      ).toBe('pass');
+      expect(
+        checkLoss(losing().exitAndRelease('c1'), mayViolate('mutual-exclusion:overrun', ''))
+          .verdict,
+      ).toBe('inconclusive');
+      expect(
+        checkLoss(losing().exitAndRelease('c1'), violates('mutual-exclusion:split-brain', ''))
+          .verdict,
+      ).toBe('inconclusive');
     });
 
     it('finds nothing wrong where the holder leaves in time because it was told', () => {
@@ -296,9 +435,13 @@ describe('coverage', () => {
   it('remembers who had which of thousands of locks', () => {
     const had = (...contenders: readonly string[]): HistoryBuilder => {
       const story = new HistoryBuilder({ ttl: null });
-      for (const contender of contenders)
-        for (let key = 0; key < 2_500; key += 1)
-          story.line(contender, { type: 'enter', op: key, key: `k${key}` }).line(contender, { type: 'exit', op: key, key: `k${key}` });
+      for (const contender of contenders) {
+        for (let key = 0; key < 2_500; key += 1) {
+          story
+            .line(contender, { type: 'enter', op: key, key: `k${key}` })
+            .line(contender, { type: 'exit', op: key, key: `k${key}` });
+        }
+      }
       return story;
     };
     expect(check(had('a', 'b')).verdict).toBe('pass');

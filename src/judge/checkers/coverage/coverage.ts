@@ -1,4 +1,7 @@
-/** Whether the run has tested the lock: rivals contended for it, and each required fault met it. Otherwise the run is inconclusive. */
+/**
+ * Whether the run has tested the lock: rivals contended for it, and each required fault met it.
+ * Otherwise the run is inconclusive.
+ */
 import type { RunState } from '../../../history/run-state.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../../model/verdict.ts';
@@ -40,22 +43,38 @@ export class Coverage implements Checker {
       name: this.name,
       verdict: gaps.length > 0 ? 'inconclusive' : 'pass',
       measured,
-      values: { grants, attempts, contended, faults: faults.required, met: faults.met, injected, lostUnmet: 0, ...more },
+      values: {
+        grants,
+        attempts,
+        contended,
+        faults: faults.required,
+        met: faults.met,
+        injected,
+        lostUnmet: 0,
+        ...more,
+      },
       findings: gaps.map((gap) => (typeof gap === 'string' ? gapAt([], gap) : gap)),
     };
   }
 
   #faultCoverage(before: readonly CheckResult[]): FaultCoverage {
     const { begin, faults } = this.#run;
-    const outcomes = faults.all.filter(({ step }) => mustMeet(begin.coverage, step)).map((fault) => this.#rule.outcomeOf(fault, before));
+    const outcomes = faults.all
+      .filter(({ step }) => mustMeet(begin.coverage, step))
+      .map((fault) => this.#rule.outcomeOf(fault, before));
     const { faultsMeetLiveLock: steps } = begin.coverage;
     return {
       required: outcomes.length,
       met: outcomes.filter(({ met }) => met).length,
-      gaps: outcomes.toSorted((one, other) => Number(one.met) - Number(other.met)).flatMap(({ gap }) => gap ?? []),
+      gaps: outcomes
+        .toSorted((one, other) => Number(one.met) - Number(other.met))
+        .flatMap(({ gap }) => gap ?? []),
       neverInjected: (typeof steps === 'boolean' ? [] : steps)
         .filter((step) => !faults.of(step))
-        .map((step) => `The fault of step "${step}" never came, and it was to meet ${this.#rule.target}.`),
+        .map(
+          (step) =>
+            `The fault of step "${step}" never came, and it was to meet ${this.#rule.target}.`,
+        ),
     };
   }
 }

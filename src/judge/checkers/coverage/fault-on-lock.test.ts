@@ -20,12 +20,26 @@ class Servers {
 
   /** Granted by these, or by all. */
   inside = (story: HistoryBuilder, who: string, ...on: readonly number[]): HistoryBuilder =>
-    story.acquire(who, { nodes: on.length > 0 ? on.map((node) => `redis-${node}`) : this.#nodes }).enter(who);
+    story
+      .acquire(who, { nodes: on.length > 0 ? on.map((node) => `redis-${node}`) : this.#nodes })
+      .enter(who);
 
   /** A refused attempt. */
-  asks = (story: HistoryBuilder, who: string, said: Said = this.#all('refused'), detail?: string): HistoryBuilder => {
+  asks = (
+    story: HistoryBuilder,
+    who: string,
+    said: Said = this.#all('refused'),
+    detail?: string,
+  ): HistoryBuilder => {
     const op = story.invoke(who, 'acquire');
-    return story.line(who, { type: 'fail', op, f: 'acquire', key: KEY, reason: 'no', answers: this.answers(story, said, detail) });
+    return story.line(who, {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'no',
+      answers: this.answers(story, said, detail),
+    });
   };
 
   answers = (story: HistoryBuilder, said: Said, detail?: string): NodeAnswer[] =>
@@ -36,12 +50,18 @@ class Servers {
       ...(detail !== undefined && { detail }),
     }));
 
-  #all = (how: NodeAnswer['said']): Said => Object.fromEntries(this.#nodes.map((_, at) => [at + 1, how]));
+  #all = (how: NodeAnswer['said']): Said =>
+    Object.fromEntries(this.#nodes.map((_, at) => [at + 1, how]));
 
   /** Others take turns, and contend. */
-  turns = (story: HistoryBuilder, said?: Said): HistoryBuilder => this.asks(this.inside(story, 'c2'), 'c3', said).exitAndRelease('c2');
+  turns = (story: HistoryBuilder, said?: Said): HistoryBuilder =>
+    this.asks(this.inside(story, 'c2'), 'c3', said).exitAndRelease('c2');
 
-  fault = (story: HistoryBuilder, phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[], nodes = this.#nodes): HistoryBuilder => {
+  fault = (
+    story: HistoryBuilder,
+    phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[],
+    nodes = this.#nodes,
+  ): HistoryBuilder => {
     for (const phase of phases) story.fault('kill', phase, { nodes });
     return story;
   };
@@ -55,7 +75,11 @@ class Servers {
     );
 
   judged = (story: HistoryBuilder) =>
-    runChecker(Coverage, story.finish(), { coverage: { faultsMeetLiveLock: true }, topology: this.#topology, nodes: this.#nodes });
+    runChecker(Coverage, story.finish(), {
+      coverage: { faultsMeetLiveLock: true },
+      topology: this.#topology,
+      nodes: this.#nodes,
+    });
 
   verdict = (story: HistoryBuilder) => this.judged(story).verdict;
 }
@@ -63,8 +87,13 @@ class Servers {
 describe("a fault on one contender's own link", () => {
   const one = new Servers('single', 1);
   const { asks, inside, newHistory, turns, verdict } = one;
-  const cut = (story: HistoryBuilder, ...phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[]): HistoryBuilder => {
-    for (const phase of phases) story.fault('cut', phase, { fault: 'cut', targets: ['c1>redis-1'] });
+  const cut = (
+    story: HistoryBuilder,
+    ...phases: readonly ('inject' | 'proved' | 'heal' | 'healed')[]
+  ): HistoryBuilder => {
+    for (const phase of phases) {
+      story.fault('cut', phase, { fault: 'cut', targets: ['c1>redis-1'] });
+    }
     return story;
   };
 
@@ -82,7 +111,15 @@ describe("a fault on one contender's own link", () => {
   });
 
   it('has if that contender asked meanwhile', () => {
-    expect(verdict(cut(asks(turns(cut(newHistory(), 'inject', 'proved')), 'c1', { 1: 'timeout' }), 'heal', 'healed'))).toBe('pass');
+    expect(
+      verdict(
+        cut(
+          asks(turns(cut(newHistory(), 'inject', 'proved')), 'c1', { 1: 'timeout' }),
+          'heal',
+          'healed',
+        ),
+      ),
+    ).toBe('pass');
   });
 
   it('has if its request was under way', () => {
@@ -92,9 +129,15 @@ describe("a fault on one contender's own link", () => {
   });
 
   it('has if it held the lock', () => {
-    expect(verdict(cut(asks(cut(inside(newHistory(), 'c1'), 'inject', 'proved'), 'c2'), 'heal', 'healed').exitAndRelease('c1'))).toBe(
-      'pass',
-    );
+    expect(
+      verdict(
+        cut(
+          asks(cut(inside(newHistory(), 'c1'), 'inject', 'proved'), 'c2'),
+          'heal',
+          'healed',
+        ).exitAndRelease('c1'),
+      ),
+    ).toBe('pass');
   });
 });
 
@@ -103,11 +146,19 @@ describe('a fault that takes away the only server', () => {
   const { asks, fault, inside, killed, newHistory, turns, verdict } = one;
 
   it('has tested the lock if somebody was refused when the server was back, while the holder was inside', () => {
-    expect(verdict(asks(fault(killed(), ['proved', 'healed']), 'c2').exitAndRelease('c1'))).toBe('pass');
+    expect(verdict(asks(fault(killed(), ['proved', 'healed']), 'c2').exitAndRelease('c1'))).toBe(
+      'pass',
+    );
   });
 
   it('has not if nobody was answered, whoever contended later', () => {
-    const result = one.judged(turns(fault(asks(fault(killed(), ['proved']), 'c3', { 1: 'unsent' }).exitAndRelease('c1'), ['healed'])));
+    const result = one.judged(
+      turns(
+        fault(asks(fault(killed(), ['proved']), 'c3', { 1: 'unsent' }).exitAndRelease('c1'), [
+          'healed',
+        ]),
+      ),
+    );
     expect(result).toMatchObject({
       verdict: 'inconclusive',
       values: { met: 1 },
@@ -121,7 +172,9 @@ describe('a fault that takes away the only server', () => {
 
   it('has not met who came when it was being healed', () => {
     const story = fault(fault(killed(), ['proved']).exit('c1').wait(9_000), ['heal']);
-    expect(verdict(asks(fault(inside(story, 'c2'), ['healed']), 'c3').exitAndRelease('c2'))).toBe('inconclusive');
+    expect(verdict(asks(fault(inside(story, 'c2'), ['healed']), 'c3').exitAndRelease('c2'))).toBe(
+      'inconclusive',
+    );
   });
 
   describe('while the key that the holder left behind', () => {
@@ -135,7 +188,14 @@ describe('a fault that takes away the only server', () => {
       const story = gone();
       const op = story.invoke('c2', 'acquire');
       const answers = one.answers(story, { 1: 'granted' });
-      asks(story, 'c3').line('c2', { type: 'ok', op, f: 'acquire', key: KEY, token: 'c2', answers });
+      asks(story, 'c3').line('c2', {
+        type: 'ok',
+        op,
+        f: 'acquire',
+        key: KEY,
+        token: 'c2',
+        answers,
+      });
       expect(verdict(story.enter('c2').exitAndRelease('c2'))).toBe('inconclusive');
     });
 
@@ -156,14 +216,36 @@ describe('a fault that takes away the only server', () => {
     expect(verdict(asks(back(), 'c2', {}).exitAndRelease('c1'))).toBe('inconclusive');
     const story = back();
     const op = story.invoke('c2', 'acquire');
-    story.line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'it still waits for the lock', answers: [], waits: true });
+    story.line('c2', {
+      type: 'fail',
+      op,
+      f: 'acquire',
+      key: KEY,
+      reason: 'it still waits for the lock',
+      answers: [],
+      waits: true,
+    });
     expect(verdict(story.exitAndRelease('c1'))).toBe('inconclusive');
   });
 
   it('leaves no doubt where the lock was of no use: that is what was found', () => {
-    const unavailable = { name: 'liveness', verdict: 'fail', measured: { what: '', value: '' }, values: {}, findings: [] } as const;
-    const begin = { coverage: { faultsMeetLiveLock: true }, topology: 'single', nodes: ['redis-1'] };
-    expect(runChecker(Coverage, fault(killed(), ['proved']).exitAndRelease('c1').finish(), begin, [unavailable]).verdict).toBe('pass');
+    const unavailable = {
+      name: 'liveness',
+      verdict: 'fail',
+      measured: { what: '', value: '' },
+      values: {},
+      findings: [],
+    } as const;
+    const begin = {
+      coverage: { faultsMeetLiveLock: true },
+      topology: 'single',
+      nodes: ['redis-1'],
+    };
+    expect(
+      runChecker(Coverage, fault(killed(), ['proved']).exitAndRelease('c1').finish(), begin, [
+        unavailable,
+      ]).verdict,
+    ).toBe('pass');
   });
 });
 
@@ -174,7 +256,9 @@ it('a fault meets no lock whose holder had died with its session', () => {
       .kill('c1')
       .death('c1'),
   );
-  for (const phase of ['inject', 'proved', 'healed'] as const) story.fault('stop', phase, { nodes: [], targets: ['c2'] });
+  for (const phase of ['inject', 'proved', 'healed'] as const) {
+    story.fault('stop', phase, { nodes: [], targets: ['c2'] });
+  }
   expect(judged(turns(story))).toMatchObject({ verdict: 'inconclusive', values: { met: 0 } });
 });
 
@@ -183,19 +267,39 @@ it('a fault meets no lock without a lease that was seen to be gone', () => {
   const story = asks(inside(newHistory(null), 'c1'), 'c2')
     .observed({ 'redis-1': 'c1' })
     .observed({ 'redis-1': null });
-  expect(judged(story.fault('stop', 'inject').fault('stop', 'proved'))).toMatchObject({ verdict: 'inconclusive', values: { met: 0 } });
+  expect(judged(story.fault('stop', 'inject').fault('stop', 'proved'))).toMatchObject({
+    verdict: 'inconclusive',
+    values: { met: 0 },
+  });
 });
 
 describe('a fault that takes away the primary', () => {
   const { answers, asks, fault, killed, verdict } = new Servers('sentinel', 3);
 
   it('has tested the lock if another refused somebody while the holder was inside', () => {
-    expect(verdict(asks(fault(killed(1), ['proved'], ['redis-1']), 'c2', { 2: 'refused' }).exitAndRelease('c1'))).toBe('pass');
+    expect(
+      verdict(
+        asks(fault(killed(1), ['proved'], ['redis-1']), 'c2', { 2: 'refused' }).exitAndRelease(
+          'c1',
+        ),
+      ),
+    ).toBe('pass');
   });
 
   it('has not if the answer came before the fault had acted, or only said what the server may not do', () => {
-    expect(verdict(fault(asks(killed(1), 'c2', { 1: 'refused' }), ['proved'], ['redis-1']).exitAndRelease('c1'))).toBe('inconclusive');
-    const readonly = asks(fault(killed(1), ['proved'], ['redis-1']), 'c2', { 2: 'refused' }, "READONLY You can't write");
+    expect(
+      verdict(
+        fault(asks(killed(1), 'c2', { 1: 'refused' }), ['proved'], ['redis-1']).exitAndRelease(
+          'c1',
+        ),
+      ),
+    ).toBe('inconclusive');
+    const readonly = asks(
+      fault(killed(1), ['proved'], ['redis-1']),
+      'c2',
+      { 2: 'refused' },
+      "READONLY You can't write",
+    );
     expect(verdict(readonly.exitAndRelease('c1'))).toBe('inconclusive');
   });
 
@@ -207,7 +311,13 @@ describe('a fault that takes away the primary', () => {
         .refused('c2')
         .fault('hit', 'inject', hit)
         .fault('hit', 'proved', hit);
-      story.exitAndRelease('c1').line('nemesis', { type: 'milestone', step: 'promotion', what: 'promoted', node: 'redis-2', detail: '' });
+      story.exitAndRelease('c1').line('nemesis', {
+        type: 'milestone',
+        step: 'promotion',
+        what: 'promoted',
+        node: 'redis-2',
+        detail: '',
+      });
       return story.acquireAndEnter('c2').refused('c3').exitAndRelease('c2');
     };
 
@@ -224,16 +334,26 @@ describe('a fault that takes away the primary', () => {
     const story = fault(killed(1), ['proved'], ['redis-1']);
     const op = story.invoke('c2', 'acquire');
     const said = answers(story, { 2: 'refused' });
-    story.exitAndRelease('c1').line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held', answers: said });
+    story
+      .exitAndRelease('c1')
+      .line('c2', { type: 'fail', op, f: 'acquire', key: KEY, reason: 'held', answers: said });
     expect(verdict(story)).toBe('pass');
   });
 });
 
 it('a fault that takes away the majority of members has tested nothing while the last one only tells what it knows', () => {
   const { asks, fault, inside, newHistory, turns, verdict } = new Servers('etcd', 3);
-  const story = fault(asks(inside(newHistory(), 'c1'), 'c2', { 1: 'refused' }), ['inject', 'proved'], ['redis-1', 'redis-2']);
-  const refused = asks(story, 'c2', { 1: 'timeout', 2: 'timeout', 3: 'refused' }).exitAndRelease('c1');
-  expect(verdict(turns(fault(refused, ['healed'], ['redis-1', 'redis-2']), { 1: 'refused' }))).toBe('inconclusive');
+  const story = fault(
+    asks(inside(newHistory(), 'c1'), 'c2', { 1: 'refused' }),
+    ['inject', 'proved'],
+    ['redis-1', 'redis-2'],
+  );
+  const refused = asks(story, 'c2', { 1: 'timeout', 2: 'timeout', 3: 'refused' }).exitAndRelease(
+    'c1',
+  );
+  expect(verdict(turns(fault(refused, ['healed'], ['redis-1', 'redis-2']), { 1: 'refused' }))).toBe(
+    'inconclusive',
+  );
 });
 
 describe('a fault on independent servers', () => {
@@ -242,7 +362,9 @@ describe('a fault on independent servers', () => {
 
   it('need only leave a majority: others can go on asking', () => {
     const story = fault(killed(1), ['proved'], ['redis-1']).exitAndRelease('c1');
-    expect(verdict(turns(story, { 1: 'unsent', 2: 'refused', 3: 'refused', 4: 'refused' }))).toBe('pass');
+    expect(verdict(turns(story, { 1: 'unsent', 2: 'refused', 3: 'refused', 4: 'refused' }))).toBe(
+      'pass',
+    );
   });
 
   it('has not tested the lock where only a minority was there to refuse: it could not have granted it', () => {
@@ -253,7 +375,9 @@ describe('a fault on independent servers', () => {
       4: 'refused',
       5: 'refused',
     });
-    expect(verdict(turns(fault(refused.exitAndRelease('c1'), ['healed'], LOST)))).toBe('inconclusive');
+    expect(verdict(turns(fault(refused.exitAndRelease('c1'), ['healed'], LOST)))).toBe(
+      'inconclusive',
+    );
   });
 
   it('has not where all had answered before it acted', () => {
@@ -264,42 +388,83 @@ describe('a fault on independent servers', () => {
       4: 'refused',
       5: 'refused',
     });
-    expect(verdict(turns(fault(fault(early, ['proved']).exit('c1'), ['healed']).wait(9_000)))).toBe('inconclusive');
+    expect(verdict(turns(fault(fault(early, ['proved']).exit('c1'), ['healed']).wait(9_000)))).toBe(
+      'inconclusive',
+    );
   });
 
   it('has tested it where two refused, and those were free of which a program does not tell', () => {
-    const story = fault(asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-1']);
-    expect(verdict(asks(story, 'c2', { 1: 'timeout', 2: 'refused', 3: 'refused' }).exitAndRelease('c1'))).toBe('pass');
+    const story = fault(
+      asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'),
+      ['inject', 'proved'],
+      ['redis-1'],
+    );
+    expect(
+      verdict(asks(story, 'c2', { 1: 'timeout', 2: 'refused', 3: 'refused' }).exitAndRelease('c1')),
+    ).toBe('pass');
   });
 
   it('has not where a program says that it was refused, and most were free', () => {
-    const story = fault(asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'), ['inject', 'proved'], ['redis-3']);
-    expect(verdict(asks(story, 'c2', { 1: 'refused', 2: 'refused' }).exitAndRelease('c1'))).toBe('inconclusive');
+    const story = fault(
+      asks(inside(newHistory(), 'c1', 1, 2, 3), 'c2'),
+      ['inject', 'proved'],
+      ['redis-3'],
+    );
+    expect(verdict(asks(story, 'c2', { 1: 'refused', 2: 'refused' }).exitAndRelease('c1'))).toBe(
+      'inconclusive',
+    );
   });
 
   it('has tested a lock that asks nobody, and lets another in', () => {
-    const story = fault(newHistory().acquireAndEnter('c1'), ['inject', 'proved']).acquireAndEnter('c2').exitAndRelease('c1');
+    const story = fault(newHistory().acquireAndEnter('c1'), ['inject', 'proved'])
+      .acquireAndEnter('c2')
+      .exitAndRelease('c1');
     expect(verdict(story)).toBe('pass');
   });
 
   it('has met whoever was inside, also when a broken lock had let others in and out meanwhile', () => {
     const story = turns(inside(newHistory(), 'c1'));
-    expect(verdict(asks(fault(story, ['inject', 'proved'], ['redis-1']), 'c2').exitAndRelease('c1'))).toBe('pass');
+    expect(
+      verdict(asks(fault(story, ['inject', 'proved'], ['redis-1']), 'c2').exitAndRelease('c1')),
+    ).toBe('pass');
   });
 
   describe('after which the holder, who had left, had its keys on some', () => {
     /** c1 left while all were cut off, and they are back with its keys, or some of them without. */
     const left = (...held: readonly number[]): HistoryBuilder =>
-      fault(fault(asks(inside(newHistory(), 'c1', ...held), 'c2'), ['inject', 'proved']).exit('c1'), ['healed']);
+      fault(
+        fault(asks(inside(newHistory(), 'c1', ...held), 'c2'), ['inject', 'proved']).exit('c1'),
+        ['healed'],
+      );
 
     it('has tested the lock if a majority still refused, whatever those said that the holder never had', () => {
-      expect(verdict(asks(left(3, 4, 5), 'c2', { 1: 'granted', 2: 'granted', 3: 'refused', 4: 'refused', 5: 'refused' }))).toBe('pass');
+      expect(
+        verdict(
+          asks(left(3, 4, 5), 'c2', {
+            1: 'granted',
+            2: 'granted',
+            3: 'refused',
+            4: 'refused',
+            5: 'refused',
+          }),
+        ),
+      ).toBe('pass');
     });
 
     it('has not if so many had lost its keys that another could have had the lock', () => {
-      const some = { 1: 'refused', 2: 'refused', 3: 'granted', 4: 'granted', 5: 'granted' } as const;
+      const some = {
+        1: 'refused',
+        2: 'refused',
+        3: 'granted',
+        4: 'granted',
+        5: 'granted',
+      } as const;
       expect(verdict(asks(left(1, 2, 3, 4, 5), 'c2', some))).toBe('inconclusive');
-      expect(verdict(asks(left(3, 4, 5), 'c2', { 1: 'refused', 2: 'refused', 3: 'refused', 4: 'refused' }))).toBe('inconclusive');
+      expect(
+        verdict(
+          asks(left(3, 4, 5), 'c2', { 1: 'refused', 2: 'refused', 3: 'refused', 4: 'refused' }),
+        ),
+      ).toBe('inconclusive');
     });
   });
 });

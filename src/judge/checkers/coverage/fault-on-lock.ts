@@ -1,4 +1,7 @@
-/** Decides for one fault whether it hit a live lock, and whether another contender could then have overlapped with the holder. */
+/**
+ * Decides for one fault whether it hit a live lock, and whether another contender could then have
+ * overlapped with the holder.
+ */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Grant, Hold } from '../../../history/holds.ts';
@@ -9,7 +12,10 @@ import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
-/** Each attempt is compared with the holds that the fault hit. An older hold's keys are gone, and comparing all would take quadratic time. */
+/**
+ * Each attempt is compared with the holds that the fault hit. An older hold's keys are gone, and
+ * comparing all would take quadratic time.
+ */
 const HOLDS_COMPARED = 16;
 
 interface ServerAnswer {
@@ -28,8 +34,10 @@ interface HitHold {
 }
 
 /**
- * A fault may take away the deciding servers: the only one, the primary, or a majority. Then the lock is tested only in two cases. Either enough servers
- * to grant the lock answered another contender during a hold that the fault hit. Or the keys left by that hold still kept another contender out.
+ * A fault may take away the deciding servers: the only one, the primary, or a majority. Then the
+ * lock is tested only in two cases. Either enough servers to grant the lock answered another
+ * contender during a hold that the fault hit. Or the keys left by that hold still kept another
+ * contender out.
  */
 export class FaultOnLock {
   readonly fault: FaultSpan;
@@ -56,14 +64,21 @@ export class FaultOnLock {
     return this.#metLease && this.#bystanders.length === 0;
   }
 
-  /** The contenders whose own links the fault hit, if none of them has held or asked for a lock while it acted. */
+  /**
+   * The contenders whose own links the fault hit, if none of them has held or asked for a lock
+   * while it acted.
+   */
   get bystanders(): readonly string[] {
     return this.#bystanders;
   }
 
-  /** Call it for each request that is under way at the start of the fault, and for each later one. */
+  /**
+   * Call it for each request that is under way at the start of the fault, and for each later one.
+   */
   checkUse(contender: string, since: Nanos): void {
-    if (since < this.fault.healAt && this.#bystanders.includes(processOf(contender))) this.#bystanders = [];
+    if (since < this.fault.healAt && this.#bystanders.includes(processOf(contender))) {
+      this.#bystanders = [];
+    }
   }
 
   get tested(): boolean {
@@ -81,28 +96,38 @@ export class FaultOnLock {
     this.#metLease ||= grant.okAt < this.fault.healAt && this.#concerns(grant);
   }
 
-  /** Whether the fault can affect this grant. Without recorded answers, its key may be on any node, or on the new primary after a failover. */
+  /**
+   * Whether the fault can affect this grant. Without recorded answers, its key may be on any node,
+   * or on the new primary after a failover.
+   */
   #concerns({ answers }: Grant): boolean {
     const { nodes, kind } = this.fault;
     const { isReplicatedQuorum, primary } = this.#servers;
     if (nodes.length === 0 || isReplicatedQuorum) return true;
-    if (answers.length === 0) return !effectsOf(kind).silencesNode || primary === undefined || nodes.includes(primary);
+    if (answers.length === 0) {
+      return !effectsOf(kind).silencesNode || primary === undefined || nodes.includes(primary);
+    }
     return answers.some(({ node, said }) => said === 'granted' && nodes.includes(node));
   }
 
   /** Call it for each open hold at the start of the fault, and for each later one. */
   checkHold(hold: Hold): void {
     this.checkUse(hold.contender, hold.enterAt);
-    const isHit = hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#concerns(hold.grant);
+    const isHit =
+      hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#concerns(hold.grant);
     if (this.#isTested || !(this.#leavesEnough || isHit)) return;
     this.#hitHolds.push({ hold, keys: new LeftoverKeys() });
     const forgotten = this.#hitHolds.length > HOLDS_COMPARED ? this.#hitHolds.shift() : undefined;
     if (forgotten && this.#keptOut(forgotten)) this.#setTested();
   }
 
-  /** A holder that leaves because the lock reports a possible loss passes the test: no overlap can follow. */
+  /**
+   * A holder that leaves because the lock reports a possible loss passes the test: no overlap can
+   * follow.
+   */
   left(hold: Hold): void {
-    const wasHit = hold.endAt > this.fault.injectAt && hold.grant !== undefined && this.#concerns(hold.grant);
+    const wasHit =
+      hold.endAt > this.fault.injectAt && hold.grant !== undefined && this.#concerns(hold.grant);
     if (!hold.lossReported || !wasHit) return;
     this.leftInTime = true;
     this.#setTested();
@@ -121,22 +146,32 @@ export class FaultOnLock {
         return;
       }
       const refusals =
-        this.#servers.areIndependent || this.#wasDecided(event, counted.length) ? counted.filter(({ granted }) => !granted) : [];
-      for (const { node, at } of refusals) if (isRefusedFor(hold, node, at)) keys.refused(node, at);
-      for (const { node, granted } of answers) if (granted) keys.granted(node, since);
+        this.#servers.areIndependent || this.#wasDecided(event, counted.length)
+          ? counted.filter(({ granted }) => !granted)
+          : [];
+      for (const { node, at } of refusals) {
+        if (isRefusedFor(hold, node, at)) keys.refused(node, at);
+      }
+      for (const { node, granted } of answers) {
+        if (granted) keys.granted(node, since);
+      }
       if (event.type === 'ok') keys.granted(EVERYWHERE, since);
     }
   }
 
   /**
-   * Whether this many answers were enough to decide the attempt. Servers without a recorded answer had no key that could refuse it. If that is
-   * true of most, the servers refused nobody, whatever a program reports.
+   * Whether this many answers were enough to decide the attempt. Servers without a recorded answer
+   * had no key that could refuse it. If that is true of most, the servers refused nobody, whatever
+   * a program reports.
    */
   #wasDecided({ type, answers = [] }: Outcome, answered: number): boolean {
     const { areIndependent, toKeepOut } = this.#servers;
     if (toKeepOut === undefined || answers.length === 0) return true;
     const withoutGrant = answers.filter(({ said }) => said !== 'granted').length;
-    return answers.length - answered < toKeepOut && (!areIndependent || type === 'ok' || withoutGrant >= toKeepOut);
+    return (
+      answers.length - answered < toKeepOut &&
+      (!areIndependent || type === 'ok' || withoutGrant >= toKeepOut)
+    );
   }
 
   #setTested(): void {
@@ -151,12 +186,17 @@ export class FaultOnLock {
   /** The answers to this attempt that could have granted it. */
   #answers(event: Outcome): readonly ServerAnswer[] {
     const { type, at, answers = [] } = event;
-    if (answers.length === 0)
-      return type === 'ok' || this.#isRefusal(event) ? [{ node: EVERYWHERE, at, granted: type === 'ok', counts: true }] : [];
+    if (answers.length === 0) {
+      return type === 'ok' || this.#isRefusal(event)
+        ? [{ node: EVERYWHERE, at, granted: type === 'ok', counts: true }]
+        : [];
+    }
     const { nodes, provedAt } = this.fault;
     const { isReplicatedQuorum, areIndependent } = this.#servers;
     return answers
-      .filter(({ said, detail }) => said === 'granted' || (said === 'refused' && detail === undefined))
+      .filter(
+        ({ said, detail }) => said === 'granted' || (said === 'refused' && detail === undefined),
+      )
       .map(({ node, said, at }) => ({
         node: areIndependent ? node : EVERYWHERE,
         at,
@@ -170,8 +210,12 @@ export class FaultOnLock {
   #isRefusal(event: Outcome): boolean {
     // A program that is still waiting without a blocking key may hang on a dead connection.
     if (event.type !== 'fail' || event.waits || !this.#servers.enough) return false;
-    // So may a program that gave up. An empty list of answers means that the servers were checked and had no blocking key.
-    return event.answers === undefined || !this.#hitHolds.some(({ hold }) => hold.grant !== undefined && hold.grant.answers.length > 0);
+    // So may a program that gave up. An empty list of answers means that the servers were checked
+    // and had no blocking key.
+    return (
+      event.answers === undefined ||
+      !this.#hitHolds.some(({ hold }) => hold.grant !== undefined && hold.grant.answers.length > 0)
+    );
   }
 
   /** Holders that no other contender could have met. */
@@ -180,10 +224,16 @@ export class FaultOnLock {
   }
 }
 
-/** Whether the node refused an attempt because of this holder's key. Without recorded answers, the key may be on any node. */
+/**
+ * Whether the node refused an attempt because of this holder's key. Without recorded answers, the
+ * key may be on any node.
+ */
 const isRefusedFor = ({ grant }: Hold, node: string, at: Nanos): boolean =>
   grant !== undefined &&
   at < grant.leaseEnd &&
-  (node === EVERYWHERE || grant.answers.length === 0 || grant.answers.some((answer) => answer.node === node && answer.said === 'granted'));
+  (node === EVERYWHERE ||
+    grant.answers.length === 0 ||
+    grant.answers.some((answer) => answer.node === node && answer.said === 'granted'));
 
-const endOf = ({ end, endAt, certainAt }: Hold): Nanos => (end === 'open' ? Number.POSITIVE_INFINITY : end === 'exit' ? endAt : certainAt);
+const endOf = ({ end, endAt, certainAt }: Hold): Nanos =>
+  end === 'open' ? Number.POSITIVE_INFINITY : end === 'exit' ? endAt : certainAt;

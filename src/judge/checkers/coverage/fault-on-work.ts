@@ -1,4 +1,7 @@
-/** Decides for one fault whether it hit a program at work, and whether another copy could then have taken over that work. */
+/**
+ * Decides for one fault whether it hit a program at work, and whether another copy could then have
+ * taken over that work.
+ */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -27,10 +30,16 @@ interface Situation {
 
 export class FaultOnWork {
   readonly fault: FaultSpan;
-  /** It can harm only the locks that existed at its start. Later ones are granted by the new clock, or by servers that it did not hit. */
+  /**
+   * It can harm only the locks that existed at its start. Later ones are granted by the new clock,
+   * or by servers that it did not hit.
+   */
   readonly #hitsOnce: boolean;
   readonly #silences: boolean;
-  /** A queue may hand out a job that lost its lock only at its next check. Without the keys, such a loss stays unnoticed. */
+  /**
+   * A queue may hand out a job that lost its lock only at its next check. Without the keys, such a
+   * loss stays unnoticed.
+   */
   readonly #mayLoseUnseen: boolean;
   readonly #needsRival: boolean;
   /** An outage tests the copies that ask during it, whether or not one was at work. */
@@ -50,7 +59,10 @@ export class FaultOnWork {
   readonly #orphanedKeys = new Set<string>();
   #isTested = false;
 
-  constructor(fault: FaultSpan, { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation) {
+  constructor(
+    fault: FaultSpan,
+    { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation,
+  ) {
     this.#isOutage = isOutage;
     this.fault = fault;
     const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
@@ -65,7 +77,11 @@ export class FaultOnWork {
   }
 
   get met(): boolean {
-    return (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) && this.#unstarted.length === 0 && this.#idle.length === 0;
+    return (
+      (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) &&
+      this.#unstarted.length === 0 &&
+      this.#idle.length === 0
+    );
   }
 
   started(contender: string, at: Nanos): void {
@@ -79,7 +95,9 @@ export class FaultOnWork {
   tookNewWork(hold: Hold): void {
     const { kind, provedAt, healAt } = this.fault;
     // A clock that is set right again revives the expired keys that nobody has read.
-    if (hold.enterAt > provedAt && (!effectsOf(kind).movesNodeClock || hold.enterAt < healAt)) this.#newWork.taken(hold);
+    if (hold.enterAt > provedAt && (!effectsOf(kind).movesNodeClock || hold.enterAt < healAt)) {
+      this.#newWork.taken(hold);
+    }
   }
 
   /** Another copy was waiting for this key when its holder left, so the lock had kept it out. */
@@ -95,7 +113,9 @@ export class FaultOnWork {
     else if (!this.#rivals.has(hold)) this.#rivals.set(hold, rival);
   }
 
-  /** Call it after the last line. A rival that got the key just as its holder left decides nothing. */
+  /**
+   * Call it after the last line. A rival that got the key just as its holder left decides nothing.
+   */
   weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
     this.#isTested ||= [...this.#rivals.values()].some(isDecisive);
   }
@@ -105,14 +125,22 @@ export class FaultOnWork {
     return enterAt < (this.#hitsOnce ? Math.min(provedAt, healedAt) : healedAt);
   }
 
-  /** `showsRivals`: the history has the requests for the hold's key, so a prompt handover need not stand in for them. */
+  /**
+   * `showsRivals`: the history has the requests for the hold's key, so a prompt handover need not
+   * stand in for them.
+   */
   closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {
     this.#leftKeys.delete(hold.key);
     const { injectAt, provedAt } = this.fault;
     if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
     if (this.#idle.includes(processOf(hold.contender))) this.#idle = [];
-    if (hold.end === 'death' && effectsOf(this.fault.kind).terminates && this.fault.targets.includes(processOf(hold.contender)))
+    if (
+      hold.end === 'death' &&
+      effectsOf(this.fault.kind).terminates &&
+      this.fault.targets.includes(processOf(hold.contender))
+    ) {
       this.#orphanedKeys.add(hold.key);
+    }
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
@@ -121,19 +149,25 @@ export class FaultOnWork {
     this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
   }
 
-  /** In words; undefined if the fault has tested the lock. An unproved fault is reported elsewhere. */
+  /**
+   * In words; undefined if the fault has tested the lock. An unproved fault is reported elsewhere.
+   */
   get whyUntested(): string | undefined {
     const { words, provedAt } = this.fault;
-    if (this.#unstarted.length > 0)
+    if (this.#unstarted.length > 0) {
       return `"${words}" came while no copy was working: ${list(this.#unstarted)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
+    }
     if (!this.met) return `"${words}" came while no copy was working. ${AIM_AT_A_HOLDER}`;
-    if (this.#mayLoseUnseen)
+    if (this.#mayLoseUnseen) {
       return `Nothing shows whether the jobs kept their locks through "${words}". Give \`key\` or \`who\` the name that stands in the lock's key on Redis, such as the job's id.`;
+    }
     if (this.#isOutage || this.#isTested || !Number.isFinite(provedAt)) return undefined;
-    if (this.#orphanedKeys.size > 0)
+    if (this.#orphanedKeys.size > 0) {
       return `After "${words}" no copy took over ${list([...this.#orphanedKeys].slice(0, 3))} before the run ended. Add --delivery to wait for each job.`;
-    if (this.#needsRival)
+    }
+    if (this.#needsRival) {
       return `After "${words}" no other copy was refused a key that was held, so nothing shows whether its holder kept it. Add a --load that asks for the same key each time, or use a longer lease.`;
+    }
     return `After "${words}" nobody else took new work before ${list([...this.#hitJobs].slice(0, 3))} had left: is the work too short? Let a job last about 10 s.`;
   }
 }

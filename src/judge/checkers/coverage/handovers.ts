@@ -1,6 +1,7 @@
 /**
- * Finds contention for a key among self-driven programs, which do not report their attempts. A copy that takes a key right after another copy has
- * left it was waiting for it. One that comes later proves nothing: it would have got a broken lock too.
+ * Finds contention for a key among self-driven programs, which do not report their attempts. A copy
+ * that takes a key right after another copy has left it was waiting for it. One that comes later
+ * proves nothing: it would have got a broken lock too.
  */
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
@@ -15,7 +16,9 @@ export interface KeyHolders {
   last: { readonly copy: string; readonly enterAt: Nanos; exitAt: Nanos | undefined } | undefined;
 }
 
-/** Whether the next holder came so soon, for the length of the hold, that it must have been waiting. */
+/**
+ * Whether the next holder came so soon, for the length of the hold, that it must have been waiting.
+ */
 export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nanos): boolean =>
   nextEnterAt - exitAt < (exitAt - enterAt) / 2;
 
@@ -30,7 +33,10 @@ export class Handovers {
   /** The key that the most copies held. */
   mostShared: KeyHolders | undefined;
 
-  /** Holds that another copy waited for. Timers may follow each other by chance. So if no copy repeats a key, most handovers must be prompt. */
+  /**
+   * Holds that another copy waited for. Timers may follow each other by chance. So if no copy
+   * repeats a key, most handovers must be prompt.
+   */
   get contended(): number {
     return this.#hasRepeats || 2 * this.#prompt >= this.#all ? this.#prompt : 0;
   }
@@ -38,7 +44,9 @@ export class Handovers {
   /** The key of each copy, if every copy has repeated one key and used no other. */
   get ownKeys(): string[] {
     const keys = [...this.#keysOfCopy.values()];
-    return keys.every((own) => own.length > 1 && own.every((key) => key === own[0])) ? keys.flatMap((own) => own.slice(0, 1)) : [];
+    return keys.every((own) => own.length > 1 && own.every((key) => key === own[0]))
+      ? keys.flatMap((own) => own.slice(0, 1))
+      : [];
   }
 
   /** @returns whether this copy had waited for the previous holder */
@@ -48,7 +56,8 @@ export class Handovers {
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;
-    const isPrompt = isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
+    const isPrompt =
+      isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
     if (isHandover) this.#all += 1;
     if (isPrompt) this.#prompt += 1;
     this.#hasRepeats ||= copies.has(copy);

@@ -1,6 +1,6 @@
 /**
- * Counts the periods in which a second copy wanted the work. It entered too, or it was refused. A self-driven program reports no refusal, so there
- * any request to the servers counts.
+ * Counts the periods in which a second copy wanted the work. It entered too, or it was refused. A
+ * self-driven program reports no refusal, so there any request to the servers counts.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -29,10 +29,14 @@ export class LateCopies {
 
   #askerOf(event: HistoryEvent): string | undefined {
     if (event.type === 'request') return this.#isSelfDriven ? event.by : undefined;
-    return event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire') ? event.writer : undefined;
+    return event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire')
+      ? event.writer
+      : undefined;
   }
 
   get contendedPeriods(): number {
-    return [...this.#byPeriod.values()].filter(({ copies, hasBegun }) => hasBegun && copies.size > 1).length;
+    return [...this.#byPeriod.values()].filter(
+      ({ copies, hasBegun }) => hasBegun && copies.size > 1,
+    ).length;
   }
 }

@@ -1,13 +1,20 @@
-/** The keys that a holder has left behind on the nodes, and whether they kept other contenders out. */
+/**
+ * The keys that a holder has left behind on the nodes, and whether they kept other contenders out.
+ */
 import type { Nanos } from '../../../model/time.ts';
 
-/** Stands for all nodes, if they decide as one or the lock does not report which of them answered. */
+/**
+ * Stands for all nodes, if they decide as one or the lock does not report which of them answered.
+ */
 export const EVERYWHERE = '';
 
 export class LeftoverKeys {
   /** By node: the first refusal. */
   readonly #refusedAt = new Map<string, Nanos>();
-  /** By node: the start of the first attempt that was granted there. Later refusals may be due to that attempt's key. */
+  /**
+   * By node: the start of the first attempt that was granted there. Later refusals may be due to
+   * that attempt's key.
+   */
   readonly #grantedSince = new Map<string, Nanos>();
 
   refused(node: string, at: Nanos): void {

@@ -1,6 +1,7 @@
 /**
- * Coverage of a lock whose attempts are recorded: the lock was granted, and others tried to acquire it during a hold. Every fault hit a live lock while another contender
- * could have got in. And no holder lost its lock unnoticed.
+ * Coverage of a lock whose attempts are recorded: the lock was granted, and others tried to acquire
+ * it during a hold. Every fault hit a live lock while another contender could have got in. And no
+ * holder lost its lock unnoticed.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -51,7 +52,9 @@ export class LockCoverage implements CoverageRule {
   readonly #outlivedLeases: OutlivedLeases;
   readonly #spoiledRenewals: SpoiledRenewals;
   readonly #unreadyServers = new UnreadyServers();
-  /** Steps before which the lock refused every acquire, so that their faults could hit no live lock. */
+  /**
+   * Steps before which the lock refused every acquire, so that their faults could hit no live lock.
+   */
   readonly #refusedSteps = new Set<string>();
   #attempts = 0;
   #contended = 0;
@@ -116,8 +119,11 @@ export class LockCoverage implements CoverageRule {
 
   /** A lock without a ttl ends with its holder's session. */
   #died(life: string): void {
-    for (const [name, grant] of this.#live.entries())
-      if (holderIncarnation(grant) === life && grant.leaseEnd === Number.POSITIVE_INFINITY) this.#live.delete(name);
+    for (const [name, grant] of this.#live.entries()) {
+      if (holderIncarnation(grant) === life && grant.leaseEnd === Number.POSITIVE_INFINITY) {
+        this.#live.delete(name);
+      }
+    }
   }
 
   #opened(hold: Hold): void {
@@ -130,17 +136,37 @@ export class LockCoverage implements CoverageRule {
     const { endedOperation } = this.#run.holds;
     const isContended = this.#attempted(endedOperation);
     // A grant beside other holders tests nothing while the contract has room for it.
-    if (this.#open.length === 0 || (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))) return;
+    if (
+      this.#open.length === 0 ||
+      (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))
+    ) {
+      return;
+    }
     const since = endedOperation?.event.at ?? event.at;
-    for (const fault of this.#open) fault.attempted(this.#withRefusedStatement(event, since), since);
+    for (const fault of this.#open) {
+      fault.attempted(this.#withRefusedStatement(event, since), since);
+    }
     this.#open = this.#open.filter(({ settled }) => !settled);
   }
 
-  /** By the server's clock a row may look free, while a lock on its clients' clocks is still refused. */
+  /**
+   * By the server's clock a row may look free, while a lock on its clients' clocks is still
+   * refused.
+   */
   #withRefusedStatement(event: Outcome, since: Nanos): Outcome {
-    if (event.type !== 'fail' || event.answers?.length !== 0 || lockNameOf(event.key)?.form !== 'lease-row') return event;
-    const reply = this.#run.traffic.lockRequestsOf(processOf(event.writer), since, event.at).findLast((sent) => sent.reply?.refused)?.reply;
-    return reply ? { ...event, answers: [{ node: reply.node, said: 'refused', at: reply.at }] } : event;
+    if (
+      event.type !== 'fail' ||
+      event.answers?.length !== 0 ||
+      lockNameOf(event.key)?.form !== 'lease-row'
+    ) {
+      return event;
+    }
+    const reply = this.#run.traffic
+      .lockRequestsOf(processOf(event.writer), since, event.at)
+      .findLast((sent) => sent.reply?.refused)?.reply;
+    return reply
+      ? { ...event, answers: [{ node: reply.node, said: 'refused', at: reply.at }] }
+      : event;
   }
 
   /** @returns whether holders left no room for the attempt */
@@ -158,13 +184,18 @@ export class LockCoverage implements CoverageRule {
     const span = faults.of(event.step);
     if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
     const fault = new FaultOnLock(span, servers);
-    for (const grant of this.#live.values()) if (isLive(grant, event.at, this.#run)) fault.checkGrant(grant);
+    for (const grant of this.#live.values()) {
+      if (isLive(grant, event.at, this.#run)) fault.checkGrant(grant);
+    }
     const unfinished = holds.unfinished();
     for (const hold of unfinished.holds) fault.checkHold(hold);
-    for (const { event: request } of unfinished.operations) fault.checkUse(request.writer, request.at);
+    for (const { event: request } of unfinished.operations) {
+      fault.checkUse(request.writer, request.at);
+    }
     this.#faults.set(span, fault);
     if (begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other')) {
-      // Nothing shows which server granted a later lock, so later holds say nothing about this fault.
+      // Nothing shows which server granted a later lock, so later holds say nothing about this
+      // fault.
       if (this.#refusedSteps.has(event.step)) return;
       this.#unreadyServers.injected(span, unfinished.holds);
     }
@@ -177,7 +208,10 @@ export class LockCoverage implements CoverageRule {
     return { met: fault?.met === true, gap: text && gapAt([span.injectLine], text) };
   }
 
-  #whyUntested({ fault, met, bystanders, tested, unchallenged }: FaultOnLock, before: readonly CheckResult[]): string | undefined {
+  #whyUntested(
+    { fault, met, bystanders, tested, unchallenged }: FaultOnLock,
+    before: readonly CheckResult[],
+  ): string | undefined {
     if (!met) return this.#refused ? undefined : unmetInWords(fault.words, bystanders);
     // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
     if (hasCheckFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
@@ -185,7 +219,8 @@ export class LockCoverage implements CoverageRule {
     if (effectsOf(fault.kind).terminates) return undefined;
     const early = this.#unreadyServers.releasedEarly(fault);
     if (early !== undefined) return unreadyInWords(fault.words, early);
-    const during = unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
+    const during =
+      unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
     return tested
       ? undefined
       : `After "${fault.words}" no other contender reached a server ${during}, so the fault tested nothing. Try a longer --ttl, or \`detain\` in a scenario file.`;
@@ -197,24 +232,39 @@ export class LockCoverage implements CoverageRule {
     if (this.#attempts === 0 && all.length > 0) {
       const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
       const isShared = all.some(({ key, contender }) => lastHolders.get(key) !== contender);
-      return isShared ? undefined : 'No two contenders ever had the same lock, so nothing was tested. Let them use one key.';
+      return isShared
+        ? undefined
+        : 'No two contenders ever had the same lock, so nothing was tested. Let them use one key.';
     }
-    if (grants.length === 0)
+    if (grants.length === 0) {
       return "Nobody was ever granted the lock, so nothing was tested. Run `baseline`, and read `logs` in the run's folder.";
-    if (this.#contended > 0 || [...this.#faults.values()].some(({ leftInTime }) => leftInTime)) return undefined;
-    const reason = this.#compares ? 'No two ever changed the same' : 'Nobody ever wanted the lock while another was inside';
+    }
+    if (this.#contended > 0 || [...this.#faults.values()].some(({ leftInTime }) => leftInTime)) {
+      return undefined;
+    }
+    const reason = this.#compares
+      ? 'No two ever changed the same'
+      : 'Nobody ever wanted the lock while another was inside';
     return `${reason}, so nothing was tested. Try more --contenders, or a longer \`hold\` in a scenario file.`;
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    const losses = [...unmetLossesOfGrants(this.#run, before), ...this.#outlivedLeases.findings(before)];
+    const losses = [
+      ...unmetLossesOfGrants(this.#run, before),
+      ...this.#outlivedLeases.findings(before),
+    ];
     const uncontended = this.#whyUncontended();
     // A lock that lets nobody in cannot get through its story.
     const isAvailable = !hasCheckFailed(before, 'liveness');
     const grants = this.#run.holds.grants.length;
     return {
       measured: this.#measured(faults, grants),
-      values: { grants, attempts: this.#attempts, contended: this.#contended, lostUnmet: losses.length },
+      values: {
+        grants,
+        attempts: this.#attempts,
+        contended: this.#contended,
+        lostUnmet: losses.length,
+      },
       gaps: [
         ...losses,
         ...this.#spoiledRenewals.gaps,
@@ -227,13 +277,16 @@ export class LockCoverage implements CoverageRule {
   }
 
   #measured({ required, met }: FaultCoverage, grants: number): CheckResult['measured'] {
-    if (required > 0)
+    if (required > 0) {
       return {
         what: 'faults while the lock was in use',
         value: this.#refused && met === 0 ? 'none: it was refused' : `${met} of ${required}`,
       };
+    }
     if (this.#attempts === 0) return { what: 'attempts', value: 'not recorded' };
-    const what = this.#compares ? 'attempts on what another was changing' : 'attempts while another was inside';
+    const what = this.#compares
+      ? 'attempts on what another was changing'
+      : 'attempts while another was inside';
     return { what, value: `${this.#contended} for ${plural(grants, 'grant')}` };
   }
 }
@@ -245,5 +298,11 @@ const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;
 
 /** A holder relies on its running lease even after a fault has removed its key. */
-const isLive = ({ releasedAt, firstLeaseEnd, leaseEnd, hold }: Grant, at: Nanos, run: RunState): boolean =>
-  releasedAt === undefined && leaseEnd > at && !(firstLeaseEnd === NEVER && hold && (lossOf(hold, run)?.at ?? NEVER) <= at);
+const isLive = (
+  { releasedAt, firstLeaseEnd, leaseEnd, hold }: Grant,
+  at: Nanos,
+  run: RunState,
+): boolean =>
+  releasedAt === undefined &&
+  leaseEnd > at &&
+  !(firstLeaseEnd === NEVER && hold && (lossOf(hold, run)?.at ?? NEVER) <= at);

@@ -1,4 +1,7 @@
-/** A failover may lose the lock of a period. Only a copy that asks the new primary within that period can show it. */
+/**
+ * A failover may lose the lock of a period. Only a copy that asks the new primary within that
+ * period can show it.
+ */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
@@ -30,7 +33,9 @@ export class LostPeriod {
   readonly on: Handlers = {
     enter: ({ at, writer }) => {
       const { begin, faults, traffic } = this.#run;
-      const isCut = faults.all.some(({ kind, step }) => effectsOf(kind).cutsReplication && mustMeet(begin.coverage, step));
+      const isCut = faults.all.some(
+        ({ kind, step }) => effectsOf(kind).cutsReplication && mustMeet(begin.coverage, step),
+      );
       this.#asked(at);
       if (!isCut || this.#isPromoted || this.#period !== undefined) return;
       this.#period = this.#periods.numberAt(at);
@@ -43,11 +48,19 @@ export class LostPeriod {
       this.#isPromoted ||= what === 'promoted';
     },
     'fail acquire': ({ at }) => this.#asked(at),
-    // A self-driven program reports no refusal, and also sends requests as it starts. So only an acquire at the late timer counts.
+    // A self-driven program reports no refusal, and also sends requests as it starts. So only an
+    // acquire at the late timer counts.
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
-      const delay = at - this.#periods.startOf(this.#period) - nanos(lateTimerOf(this.#periods.period));
-      if (delay >= 0 && delay < BUSY_DELAY && (this.#acquire.length === 0 || this.#acquire.includes(shape))) this.#asked(at);
+      const delay =
+        at - this.#periods.startOf(this.#period) - nanos(lateTimerOf(this.#periods.period));
+      if (
+        delay >= 0 &&
+        delay < BUSY_DELAY &&
+        (this.#acquire.length === 0 || this.#acquire.includes(shape))
+      ) {
+        this.#asked(at);
+      }
     },
   };
 

@@ -1,6 +1,7 @@
 /**
- * Finds holders that worked past the end of their lease without an overlap, or had to stop long before that end. If a run tests whether the lock lasts
- * as long as the work, neither is a pass. If it tests whether a holder leaves in time, the first is none.
+ * Finds holders that worked past the end of their lease without an overlap, or had to stop long
+ * before that end. If a run tests whether the lock lasts as long as the work, neither is a pass. If
+ * it tests whether a holder leaves in time, the first is none.
  */
 
 import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
@@ -14,7 +15,10 @@ import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
-/** The lock's own renewals are observed on the servers, four times in each lease. Only a look at the end of the hold is exact (`leaseEnd`). */
+/**
+ * The lock's own renewals are observed on the servers, four times in each lease. Only a look at the
+ * end of the hold is exact (`leaseEnd`).
+ */
 const OBSERVATION_INTERVAL = 1 / 4;
 
 export class OutlivedLeases {
@@ -30,7 +34,10 @@ export class OutlivedLeases {
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#isTested = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
-    this.#tolerance = Math.max(nanos(ttl) * OBSERVATION_INTERVAL, this.#isLongWork ? 0 : SERVER_DELAY);
+    this.#tolerance = Math.max(
+      nanos(ttl) * OBSERVATION_INTERVAL,
+      this.#isLongWork ? 0 : SERVER_DELAY,
+    );
   }
 
   closed(hold: Hold, line: number): void {
@@ -41,13 +48,24 @@ export class OutlivedLeases {
       return;
     }
     const end = Math.max(possibleLeaseEnd(grant, certainAt), lastSeenAlive(hold, this.#run));
-    if (this.#isLongWork && hold.lossReported && !earlyLossOf(hold, this.#run) && end - endAt > this.#tolerance)
+    if (
+      this.#isLongWork &&
+      hold.lossReported &&
+      !earlyLossOf(hold, this.#run) &&
+      end - endAt > this.#tolerance
+    ) {
       this.#stoppedEarly(hold, line);
+    }
     if (certainAt - end > this.#tolerance) this.#outlived(hold, line, [end, certainAt]);
   }
 
   /** `late`: from the end of the lease to the end of the work. */
-  #outlived({ contender, key, enterAt, enterLine }: Hold, line: number, late: readonly [Nanos, Nanos], atLeast = ''): void {
+  #outlived(
+    { contender, key, enterAt, enterLine }: Hold,
+    line: number,
+    late: readonly [Nanos, Nanos],
+    atLeast = '',
+  ): void {
     const [end, left] = late;
     this.#findings.add({
       check: 'coverage',
@@ -90,5 +108,6 @@ export const allowsOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
   (expectation.kind === 'violations' &&
     [...expectation.allowed, ...(expectation.accepted?.violations ?? [])].some(
-      (violation) => violation.check === 'mutual-exclusion' && (violation.class ?? 'overrun') === 'overrun',
+      (violation) =>
+        violation.check === 'mutual-exclusion' && (violation.class ?? 'overrun') === 'overrun',
     ));

@@ -1,4 +1,7 @@
-/** Coverage of work that is due once in each period: a second copy asked for work that had begun, and every fault met such work. */
+/**
+ * Coverage of work that is due once in each period: a second copy asked for work that had begun,
+ * and every fault met such work.
+ */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
@@ -46,35 +49,58 @@ export class PeriodCoverage implements CoverageRule {
 
   /** A job began while the fault acted, or earlier in the period in which it came. */
   #hasMetWork({ injectAt, healAt }: FaultSpan): boolean {
-    const from = Math.min(this.#periods.startOf(this.#periods.numberAt(injectAt)), this.#scheduledSince(injectAt));
+    const from = Math.min(
+      this.#periods.startOf(this.#periods.numberAt(injectAt)),
+      this.#scheduledSince(injectAt),
+    );
     return this.#run.holds.all.some(({ enterAt }) => enterAt >= from && enterAt < healAt);
   }
 
-  /** An application's timer need not follow the calendar, and it stands still while an earlier fault holds its copy back. */
+  /**
+   * An application's timer need not follow the calendar, and it stands still while an earlier fault
+   * holds its copy back.
+   */
   #scheduledSince(at: Nanos): Nanos {
     const { begin, faults } = this.#run;
     if (!begin.application) return at;
-    const holdUp = faults.all.find(({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt);
+    const holdUp = faults.all.find(
+      ({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt,
+    );
     return (holdUp?.injectAt ?? at) - nanos(this.#periods.period.length);
   }
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
-    if (!this.#hasMetWork(fault)) return { met: false, gap: `"${fault.words}" came in a period without work.` };
-    const wasKilled = ({ end, abandoned }: Hold): boolean => end === 'death' || abandoned === 'killed';
+    if (!this.#hasMetWork(fault)) {
+      return { met: false, gap: `"${fault.words}" came in a period without work.` };
+    }
+    const wasKilled = ({ end, abandoned }: Hold): boolean =>
+      end === 'death' || abandoned === 'killed';
     const hasMissed = effectsOf(fault.kind).killsContender && !this.#run.holds.all.some(wasKilled);
-    if (hasMissed) return { met: true, gap: `"${fault.words}" came while no copy was working: is the work too short?` };
+    if (hasMissed) {
+      return {
+        met: true,
+        gap: `"${fault.words}" came while no copy was working: is the work too short?`,
+      };
+    }
     return {
       met: true,
-      gap: this.#lacksRival(fault) ? `No copy was answered after "${fault.words}", so none could repeat the job.` : undefined,
+      gap: this.#lacksRival(fault)
+        ? `No copy was answered after "${fault.words}", so none could repeat the job.`
+        : undefined,
     };
   }
 
-  /** The late request of an application may die with its server, and its paused timer may skip the period. */
+  /**
+   * The late request of an application may die with its server, and its paused timer may skip the
+   * period.
+   */
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
     const { begin, traffic, servers } = this.#run;
     if (!begin.application || !effectsOf(kind).losesKeys) return false;
     const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, 0, NEVER));
-    return !requests.some(({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt));
+    return !requests.some(
+      ({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt),
+    );
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
@@ -84,16 +110,28 @@ export class PeriodCoverage implements CoverageRule {
     // A lock that has failed needs no further proof that it was tested.
     const needsRival = !hasCheckFailed(before, 'liveness') && !hasCheckFailed(before, 'once-per');
     const gaps: CoverageGap[] = [];
-    if (!hasFinished) gaps.push('No job was finished, so nothing was tested.');
-    else if (needsRival && contendedPeriods === 0)
-      gaps.push('No second copy was seen to ask for work that had begun, so nothing was tested. Check that every copy has the timer.');
-    if (needsRival && this.#lostPeriod.isUntested)
+    if (!hasFinished) {
+      gaps.push('No job was finished, so nothing was tested.');
+    } else if (needsRival && contendedPeriods === 0) {
+      gaps.push(
+        'No second copy was seen to ask for work that had begun, so nothing was tested. Check that every copy has the timer.',
+      );
+    }
+    if (needsRival && this.#lostPeriod.isUntested) {
       gaps.push(
         'The period ended before a copy asked the new primary for its work, so the failover tested nothing. Give --once-per a longer period, and delay your timer by TIMER_OFFSET_MS.',
       );
+    }
     return {
-      measured: { what: 'periods in which a second copy asked', value: `${contendedPeriods}, with ${plural(holds.all.length, 'job')}` },
-      values: { grants: holds.all.length, attempts: begin.work ? null : this.#attempts, contended: contendedPeriods },
+      measured: {
+        what: 'periods in which a second copy asked',
+        value: `${contendedPeriods}, with ${plural(holds.all.length, 'job')}`,
+      },
+      values: {
+        grants: holds.all.length,
+        attempts: begin.work ? null : this.#attempts,
+        contended: contendedPeriods,
+      },
       gaps: [...gaps, ...faults.gaps, ...faults.neverInjected],
     };
   }

@@ -1,4 +1,7 @@
-/** What the tap shows of a service's keys: which of them another copy asked for during a hold, and how near the holds came to the end of their leases. */
+/**
+ * What the tap shows of a service's keys: which of them another copy asked for during a hold, and
+ * how near the holds came to the end of their leases.
+ */
 
 import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -51,7 +54,10 @@ export class ServiceKeys {
     this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));
   }
 
-  /** Whether the hold's own key refused the request. The end of a hold may be read late, so ask after the last line. */
+  /**
+   * Whether the hold's own key refused the request. The end of a hold may be read late, so ask
+   * after the last line.
+   */
   wasKeptOut({ hold, answeredAt }: AnsweredRival): boolean {
     return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
   }
@@ -69,11 +75,15 @@ export class ServiceKeys {
       return lease?.renewals.length === 0 ? hold.certainAt - lease.grantedAt : 0;
     };
     // In a run with faults, the test makes holds longer.
-    const longest = faults.all.length > 0 ? 0 : holds.all.reduce((most, hold) => Math.max(most, unrenewedLength(hold)), 0);
+    const longest =
+      faults.all.length > 0
+        ? 0
+        : holds.all.reduce((most, hold) => Math.max(most, unrenewedLength(hold)), 0);
     return {
       keys: countKeys(holds.all),
       contendedKeys: countKeys([...this.#contendedHolds]),
-      ...(ttl !== undefined && longest > 0 && { longestHoldMillis: Math.round(millis(longest)), leaseMillis: ttl }),
+      ...(ttl !== undefined &&
+        longest > 0 && { longestHoldMillis: Math.round(millis(longest)), leaseMillis: ttl }),
     };
   }
 }

@@ -1,4 +1,7 @@
-/** Finds values that two contenders have read. With an optimistic lock, which keeps nobody out, that is contention. */
+/**
+ * Finds values that two contenders have read. With an optimistic lock, which keeps nobody out, that
+ * is contention.
+ */
 import type { EventOf } from '../../../model/event.ts';
 
 export class SharedReads {

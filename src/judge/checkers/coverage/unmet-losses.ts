@@ -1,4 +1,7 @@
-/** Finds holders that lost their lock and worked on without an overlap: others could have entered, and only luck kept them out. */
+/**
+ * Finds holders that lost their lock and worked on without an overlap: others could have entered,
+ * and only luck kept them out.
+ */
 
 import { leaseOf } from '../../../history/held-key.ts';
 import { type Hold, leaseEndAt } from '../../../history/holds.ts';
@@ -19,7 +22,11 @@ import { allowsOverrun } from './outlived-leases.ts';
 const findingsOf = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
   results.flatMap(({ name, findings }) => (name === check ? findings : []));
 
-const findingOf = ({ key, contender, enterLine, certainAt, certainLine }: Hold, { at, line }: Loss, text: string): Finding => ({
+const findingOf = (
+  { key, contender, enterLine, certainAt, certainLine }: Hold,
+  { at, line }: Loss,
+  text: string,
+): Finding => ({
   check: 'coverage',
   text,
   key,
@@ -41,15 +48,33 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
     ? `${list(loss.without)} had become the primary without its key`
     : `its key was gone from ${list(loss.without)}`;
   const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
-  return { ...findingOf(hold, loss, text), loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) } };
+  return {
+    ...findingOf(hold, loss, text),
+    loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) },
+  };
 };
 
-/** `before`: earlier results. These findings are superfluous if a lost lock caused an overlap, or if nobody could get the lock anyway. */
-export const unmetLossesOfGrants = (run: RunState, before: readonly CheckResult[]): readonly Finding[] => {
+/**
+ * `before`: earlier results. These findings are superfluous if a lost lock caused an overlap, or if
+ * nobody could get the lock anyway.
+ */
+export const unmetLossesOfGrants = (
+  run: RunState,
+  before: readonly CheckResult[],
+): readonly Finding[] => {
   const overlaps = findingsOf('mutual-exclusion', before);
-  if (allowsOverlaps(run.begin.expectation) || overlaps.some((overlap) => overlap.counts && overlap.class !== 'overrun')) return [];
+  if (
+    allowsOverlaps(run.begin.expectation) ||
+    overlaps.some((overlap) => overlap.counts && overlap.class !== 'overrun')
+  ) {
+    return [];
+  }
   const met = new Set(
-    overlaps.filter(isOverlap).flatMap(({ class: name, overlap }) => (name ? [overlap.inside.enterLine, overlap.entering.enterLine] : [])),
+    overlaps
+      .filter(isOverlap)
+      .flatMap(({ class: name, overlap }) =>
+        name ? [overlap.inside.enterLine, overlap.entering.enterLine] : [],
+      ),
   );
   const standstills = findingsOf('liveness', before).filter(({ counts }) => counts);
   return run.holds.all
@@ -75,17 +100,32 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
   const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
   if (why !== undefined) return { ...findingOf(hold, loss, text), counts: false, why };
-  return findingOf(hold, loss, `${text} ${hasRunOut ? 'Renew the lease, or make it longer.' : 'Treat it as an overlap.'}`);
+  return findingOf(
+    hold,
+    loss,
+    `${text} ${hasRunOut ? 'Renew the lease, or make it longer.' : 'Treat it as an overlap.'}`,
+  );
 };
 
-/** For self-driven programs. An overlap that counts makes these findings superfluous, and so does a run that allows one. */
-export const unmetLossesOfWork = (run: RunState, before: readonly CheckResult[]): readonly Finding[] => {
+/**
+ * For self-driven programs. An overlap that counts makes these findings superfluous, and so does a
+ * run that allows one.
+ */
+export const unmetLossesOfWork = (
+  run: RunState,
+  before: readonly CheckResult[],
+): readonly Finding[] => {
   const { expectation } = run.begin;
-  if (hasCountingOverlap(before) || allowsOverlaps(expectation) || allowsOverrun(expectation)) return [];
+  if (hasCountingOverlap(before) || allowsOverlaps(expectation) || allowsOverrun(expectation)) {
+    return [];
+  }
   return run.holds.all.flatMap((hold) => lossOfWork(hold, run) ?? []).slice(0, MOST_FINDINGS);
 };
 
-/** Whether the standstill lasted for most of the time in which a rival could have entered beside the holder. */
+/**
+ * Whether the standstill lasted for most of the time in which a rival could have entered beside the
+ * holder.
+ */
 const isDuring = (loss: Finding, standstill: Finding): boolean => {
   const { from = 0, to = from } = loss;
   return 2 * (Math.min(to, standstill.to ?? 0) - Math.max(from, standstill.from ?? 0)) > to - from;
@@ -96,4 +136,6 @@ const allowsOverlaps = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
   (expectation.kind === 'violations' &&
     expectation.required.length === 0 &&
-    expectation.allowed.some((violation) => violation.check === 'mutual-exclusion' && violation.class !== 'overrun'));
+    expectation.allowed.some(
+      (violation) => violation.check === 'mutual-exclusion' && violation.class !== 'overrun',
+    ));

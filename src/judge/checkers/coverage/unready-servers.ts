@@ -1,6 +1,8 @@
 /**
- * Finds holds that a kill did not test, on servers whose protocol is not known. Such servers answer a knock during an election too, when they would
- * grant the lock to nobody. Only clients show that they were ready: another contender is refused, or the lock is granted again soon after its release.
+ * Finds holds that a kill did not test, on servers whose protocol is not known. Such servers answer
+ * a knock during an election too, when they would grant the lock to nobody. Only clients show that
+ * they were ready: another contender is refused, or the lock is granted again soon after its
+ * release.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -24,7 +26,14 @@ export class UnreadyServers {
   /** `holds`: the holds that are open when the fault begins. */
   injected(fault: FaultSpan, holds: readonly Hold[]): void {
     if (!effectsOf(fault.kind).losesKeys) return;
-    for (const hold of holds) this.#hitHolds.push({ fault, hold, wasRefused: false, nextEnterAt: Number.POSITIVE_INFINITY });
+    for (const hold of holds) {
+      this.#hitHolds.push({
+        fault,
+        hold,
+        wasRefused: false,
+        nextEnterAt: Number.POSITIVE_INFINITY,
+      });
+    }
   }
 
   get #open(): readonly HitHold[] {
@@ -36,17 +45,25 @@ export class UnreadyServers {
   }
 
   failed({ waits }: EventOf<'fail'>): void {
-    if (!waits) for (const hit of this.#open) hit.wasRefused = true;
+    if (!waits) {
+      for (const hit of this.#open) hit.wasRefused = true;
+    }
   }
 
   opened({ enterAt }: Hold): void {
     for (const hit of this.#hitHolds) hit.nextEnterAt = Math.min(hit.nextEnterAt, enterAt);
   }
 
-  /** The holder that the test released before the servers were seen to be ready after this fault, if any. */
+  /**
+   * The holder that the test released before the servers were seen to be ready after this fault, if
+   * any.
+   */
   releasedEarly(fault: FaultSpan): string | undefined {
     const isEarly = ({ hold, wasRefused, nextEnterAt }: HitHold): boolean =>
-      hold.end === 'exit' && !hold.lossReported && !wasRefused && nextEnterAt > hold.endAt + SERVER_DELAY;
+      hold.end === 'exit' &&
+      !hold.lossReported &&
+      !wasRefused &&
+      nextEnterAt > hold.endAt + SERVER_DELAY;
     return this.#hitHolds.find((hit) => hit.fault === fault && isEarly(hit))?.hold.contender;
   }
 }

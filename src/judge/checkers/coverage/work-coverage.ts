@@ -1,6 +1,7 @@
 /**
- * Coverage of self-driven programs. A key is contended if another copy waited for it. A queue also prefers released jobs to new ones, so a copy
- * that took a new job would have taken another copy's job if that had been free.
+ * Coverage of self-driven programs. A key is contended if another copy waited for it. A queue also
+ * prefers released jobs to new ones, so a copy that took a new job would have taken another copy's
+ * job if that had been free.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -14,7 +15,14 @@ import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 import { ContractUse } from './contract-use.ts';
-import { type Assessment, type CoverageGap, type CoverageRule, type FaultCoverage, type FaultOutcome, mustMeet } from './coverage-rule.ts';
+import {
+  type Assessment,
+  type CoverageGap,
+  type CoverageRule,
+  type FaultCoverage,
+  type FaultOutcome,
+  mustMeet,
+} from './coverage-rule.ts';
 import { FaultOnWork } from './fault-on-work.ts';
 import { Handovers } from './handovers.ts';
 import { whyLateGrantIsUntested } from './late-grants.ts';
@@ -50,13 +58,17 @@ export class WorkCoverage implements CoverageRule {
     opened: (hold) => this.#opened(hold),
     closed: (hold) => this.#closed(hold),
     enter: (event) => {
-      if (this.#handovers.entered(event)) for (const fault of this.#faults) fault.waitedFor(event.key);
+      if (this.#handovers.entered(event)) {
+        for (const fault of this.#faults) fault.waitedFor(event.key);
+      }
     },
     exit: (event) => this.#handovers.exited(event),
     request: (event) => this.#serviceKeys?.requested(event),
     reply: (event) => {
       const rival = this.#serviceKeys?.answered(event);
-      if (rival) for (const fault of this.#faults) fault.askedDuring(rival);
+      if (rival) {
+        for (const fault of this.#faults) fault.askedDuring(rival);
+      }
     },
     change: (event) => this.#serviceKeys?.changed(event),
     fault: (event) => this.#fault(event),
@@ -80,14 +92,22 @@ export class WorkCoverage implements CoverageRule {
       this.#keys.add(hold.key);
       this.#newWork.taken(hold);
     }
-    // A copy that takes over work under way has tested its lock too. Where copies choose their keys, any grant shows that the servers answer.
+    // A copy that takes over work under way has tested its lock too. Where copies choose their
+    // keys, any grant shows that the servers answer.
     const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
-    if (isNew || isTakeover || this.#run.begin.lockPer === 'key') for (const fault of this.#faults) fault.tookNewWork(hold);
+    if (isNew || isTakeover || this.#run.begin.lockPer === 'key') {
+      for (const fault of this.#faults) fault.tookNewWork(hold);
+    }
   }
 
   #closed(hold: Hold): void {
-    for (const fault of this.#faults)
-      fault.closed(hold, this.#run.servers.enough, this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined);
+    for (const fault of this.#faults) {
+      fault.closed(
+        hold,
+        this.#run.servers.enough,
+        this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined,
+      );
+    }
     if (hold.end !== 'exit') return;
     this.#holds += 1;
     if (this.#newWork.wasTakenDuring(hold)) this.#besideNewWork += 1;
@@ -95,7 +115,9 @@ export class WorkCoverage implements CoverageRule {
 
   #fault(event: EventOf<'fault'>): void {
     const fault = this.#run.faults.of(event.step);
-    if (!fault || event.phase !== 'inject' || !mustMeet(this.#run.begin.coverage, event.step)) return;
+    if (!fault || event.phase !== 'inject' || !mustMeet(this.#run.begin.coverage, event.step)) {
+      return;
+    }
     const { servers, begin } = this.#run;
     const isUnwatched = begin.unwatched === true;
     this.#faults.push(
@@ -110,8 +132,9 @@ export class WorkCoverage implements CoverageRule {
   }
 
   /**
-   * How many holds at least another copy wanted. Each source sees only some of them: a queue shows no rival's request, and a copy that polls shows no prompt
-   * handover. One hold may be seen by several, so they are not added up.
+   * How many holds at least another copy wanted. Each source sees only some of them: a queue shows
+   * no rival's request, and a copy that polls shows no prompt handover. One hold may be seen by
+   * several, so they are not added up.
    */
   get #contention(): number {
     const besideNewWork = this.#run.begin.lockPer === 'key' ? 0 : this.#besideNewWork;
@@ -120,11 +143,17 @@ export class WorkCoverage implements CoverageRule {
 
   #uncontendedInWords(): string {
     const shared = this.#handovers.mostShared;
-    if (shared)
+    if (shared) {
       return `${shared.key} was done ${shared.holds} times, by ${list([...shared.copies].toSorted())} in turn. No copy was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
+    }
     const { ownKeys } = this.#handovers;
-    if (this.#run.begin.witness && ownKeys.length > 1 && ownKeys.length <= this.#run.begin.contenders.length)
+    if (
+      this.#run.begin.witness &&
+      ownKeys.length > 1 &&
+      ownKeys.length <= this.#run.begin.contenders.length
+    ) {
       return `Each copy took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
+    }
     return this.#run.begin.lockPer === 'key'
       ? 'No two copies ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one copy was at work at a time, and no two had the same lock, so nothing was tested.';
@@ -132,20 +161,31 @@ export class WorkCoverage implements CoverageRule {
 
   outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
     const fault = this.#faults.find((one) => one.fault === span);
-    fault?.weighRivals((rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true);
+    fault?.weighRivals(
+      (rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true,
+    );
     return { met: fault?.met === true, gap: fault?.whyUntested };
   }
 
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
     if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contention === 0) return [this.#uncontendedInWords()];
-    const lateGrant = this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
-    return [...this.#contractUse.missing, ...faults.gaps, ...(lateGrant ? [lateGrant] : []), ...faults.neverInjected];
+    const lateGrant =
+      this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
+    return [
+      ...this.#contractUse.missing,
+      ...faults.gaps,
+      ...(lateGrant ? [lateGrant] : []),
+      ...faults.neverInjected,
+    ];
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const losses = unmetLossesOfWork(this.#run, before);
-    const what = this.#run.begin.lockPer === 'key' ? 'holds that another copy waited for' : 'holds while another copy took new work';
+    const what =
+      this.#run.begin.lockPer === 'key'
+        ? 'holds that another copy waited for'
+        : 'holds while another copy took new work';
     return {
       measured: { what, value: `${Math.min(this.#contention, this.#holds)} of ${this.#holds}` },
       values: {

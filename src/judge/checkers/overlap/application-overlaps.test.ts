@@ -7,11 +7,19 @@ import { nanos } from '../../../model/time.ts';
 import { classOfApplication } from './application-overlaps.ts';
 
 const application = (): HistoryBuilder =>
-  new HistoryBuilder({ work: true, ttl: null, witness: 'work', session: 5_000, application: { interval: 500 } });
+  new HistoryBuilder({
+    work: true,
+    ttl: null,
+    witness: 'work',
+    session: 5_000,
+    application: { interval: 500 },
+  });
 
 /** The class of the overlap, if these copies now enter one right after the other. */
 const classOfEntries = (story: HistoryBuilder, copies: readonly string[]): string => {
-  for (const [index, copy] of copies.entries()) story.line(`${copy}/1`, { type: 'enter', op: 10 + index, key: 'job' });
+  for (const [index, copy] of copies.entries()) {
+    story.line(`${copy}/1`, { type: 'enter', op: 10 + index, key: 'job' });
+  }
   const run = new RunState(story.events[0] as Begin);
   for (const [index, event] of story.events.entries()) run.observe(event, index + 1);
   return classOfApplication(...(run.holds.all.slice(-2) as [Hold, Hold]), run);
@@ -37,27 +45,60 @@ it.each([
   ['c2', 'c1', 6_000, 'undetermined'],
   ['c1', 'c2', 250, 'split-brain'],
   ['c2', 'c3', 6_000, 'split-brain'],
-])('classifies entries of %s and %s after a reply to c1 was held back for %i ms', (first, second, length, expected) => {
-  const fault = ofC1('late-reply');
-  const story = application().fault('late', 'inject', fault).fault('late', 'proved', fault).wait(length).fault('late', 'healed', fault);
-  expect(classOfEntries(story, [first, second])).toBe(expected);
-});
+])(
+  'classifies entries of %s and %s after a reply to c1 was held back for %i ms',
+  (first, second, length, expected) => {
+    const fault = ofC1('late-reply');
+    const story = application()
+      .fault('late', 'inject', fault)
+      .fault('late', 'proved', fault)
+      .wait(length)
+      .fault('late', 'healed', fault);
+    expect(classOfEntries(story, [first, second])).toBe(expected);
+  },
+);
 
 it.each([
   ['no request', false, 'split-brain'],
   ['a request', true, 'undetermined'],
-])('classifies the next entry of a holder that was cut off with %s waiting in the server', (_, isWaiting, expected) => {
-  const [story, fault] = [application().line('c1/1', { type: 'enter', op: 1, key: 'job' }), ofC1('cut')];
-  if (isWaiting)
-    story.line('tap', { type: 'request', by: 'c1', node: 'redis-1', connection: 1, id: 1, topic: 'other', text: 'BRPOP', shape: 'BRPOP' });
-  story.fault('cut', 'inject', fault).fault('cut', 'proved', fault).line('c1/1', { type: 'exit', op: 1, key: 'job' });
-  expect(classOfEntries(story.wait(6_000).fault('cut', 'healed', fault), ['c2', 'c1'])).toBe(expected);
-});
+])(
+  'classifies the next entry of a holder that was cut off with %s waiting in the server',
+  (_, isWaiting, expected) => {
+    const [story, fault] = [
+      application().line('c1/1', { type: 'enter', op: 1, key: 'job' }),
+      ofC1('cut'),
+    ];
+    if (isWaiting) {
+      story.line('tap', {
+        type: 'request',
+        by: 'c1',
+        node: 'redis-1',
+        connection: 1,
+        id: 1,
+        topic: 'other',
+        text: 'BRPOP',
+        shape: 'BRPOP',
+      });
+    }
+    story
+      .fault('cut', 'inject', fault)
+      .fault('cut', 'proved', fault)
+      .line('c1/1', { type: 'exit', op: 1, key: 'job' });
+    expect(classOfEntries(story.wait(6_000).fault('cut', 'healed', fault), ['c2', 'c1'])).toBe(
+      expected,
+    );
+  },
+);
 
 it('allows that a lock without a lease ends with its connection before the call', () => {
   const [story, fault] = [
     new HistoryBuilder({ work: true, ttl: null, witness: 'work', application: { interval: 500 } }),
     ofC1('close-after'),
   ];
-  expect(classOfEntries(story.fault('lost', 'inject', fault).fault('lost', 'proved', fault).wait(50), ['c2', 'c1'])).toBe('overrun');
+  expect(
+    classOfEntries(story.fault('lost', 'inject', fault).fault('lost', 'proved', fault).wait(50), [
+      'c2',
+      'c1',
+    ]),
+  ).toBe('overrun');
 });

@@ -1,4 +1,7 @@
-/** Judges overlaps of an application's holds. Where no watch shows its lease, the measured one decides whether the first lock can have ended. */
+/**
+ * Judges overlaps of an application's holds. Where no watch shows its lease, the measured one
+ * decides whether the first lock can have ended.
+ */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
@@ -17,12 +20,14 @@ import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.
 /** The faults that kept the holder's copy from renewing its lock at this moment. */
 const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
   faultsHoldingUp(processOf(contender), run).filter(
-    ({ kind, injectAt, healedAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at <= healedAt,
+    ({ kind, injectAt, healedAt }) =>
+      effectsOf(kind).stallsHolder && injectAt <= at && at <= healedAt,
   );
 
 /**
- * The faults after which this hold may rest on a lock that has ended. Its copy stayed at work through them, as a leader does, and it has one lease to
- * notice its loss. A copy that left in time must ask again, so it has no such excuse.
+ * The faults after which this hold may rest on a lock that has ended. Its copy stayed at work
+ * through them, as a leader does, and it has one lease to notice its loss. A copy that left in time
+ * must ask again, so it has no such excuse.
  */
 const staleAfter = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
   const { session } = run.lock;
@@ -31,10 +36,16 @@ const staleAfter = ({ contender, enterAt }: Hold, run: RunState): readonly Fault
   const workedThrough = ({ provedAt, healAt }: FaultSpan): boolean =>
     run.holds.all.some(
       (hold) =>
-        processOf(hold.contender) === copy && hold.enterAt < healAt && Math.min(hold.endAt, healAt) - provedAt > renewalInterval(session),
+        processOf(hold.contender) === copy &&
+        hold.enterAt < healAt &&
+        Math.min(hold.endAt, healAt) - provedAt > renewalInterval(session),
     );
   return faultsHoldingUp(copy, run).filter(
-    (fault) => effectsOf(fault.kind).stallsHolder && fault.injectAt < enterAt && enterAt < fault.healedAt + session && workedThrough(fault),
+    (fault) =>
+      effectsOf(fault.kind).stallsHolder &&
+      fault.injectAt < enterAt &&
+      enterAt < fault.healedAt + session &&
+      workedThrough(fault),
   );
 };
 
@@ -45,18 +56,28 @@ export const holdUpsOf = (earlier: Hold, later: Hold, run: RunState): readonly F
 ];
 
 /** Jobs may queue up behind long work, and outlive their own leases there. */
-const followsLongWork = ({ key, enterAt }: Hold, { begin, holds, lock: { session } }: RunState): boolean =>
+const followsLongWork = (
+  { key, enterAt }: Hold,
+  { begin, holds, lock: { session } }: RunState,
+): boolean =>
   begin.longWork === true &&
   session !== undefined &&
   holds.all.some(
-    (hold) => hold.key === key && hold.endAt - hold.enterAt > session && hold.endAt <= enterAt && enterAt < hold.endAt + session,
+    (hold) =>
+      hold.key === key &&
+      hold.endAt - hold.enterAt > session &&
+      hold.endAt <= enterAt &&
+      enterAt < hold.endAt + session,
   );
 
 /**
- * A job may have been locked when it was queued, and have waited longer than its lease for a copy to start. If such jobs have overlapped, their backlog
- * gets one more lease.
+ * A job may have been locked when it was queued, and have waited longer than its lease for a copy
+ * to start. If such jobs have overlapped, their backlog gets one more lease.
  */
-export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, earliestExpiry } }: RunState): boolean => {
+export const isOfSlowStart = (
+  later: Hold,
+  { readyAt, holds, lock: { session, earliestExpiry } }: RunState,
+): boolean => {
   if (session === undefined || later.enterAt > readyAt + session) return false;
   const isEarly = ({ enterAt }: Hold): boolean => enterAt > earliestExpiry && enterAt < readyAt;
   const metHolder = ({ key, enterAt }: Hold): boolean =>
@@ -66,38 +87,57 @@ export const isOfSlowStart = (later: Hold, { readyAt, holds, lock: { session, ea
 
 /** Whether the watch shows the lease on which this hold alone rested. */
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
-  run.begin.application?.isLeaseSeen === true && run.begin.foundLock?.tenure !== 'term' && leaseOf(hold, run) !== undefined;
+  run.begin.application?.isLeaseSeen === true &&
+  run.begin.foundLock?.tenure !== 'term' &&
+  leaseOf(hold, run) !== undefined;
 
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
   // A lock without a lease may have ended with its connection, between the grant and the call.
-  if (run.lock.session === undefined && holdUpsAt(later, earlier.enterAt, run).length > 0) return 'overrun';
+  if (run.lock.session === undefined && holdUpsAt(later, earlier.enterAt, run).length > 0) {
+    return 'overrun';
+  }
   if ([earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
   const name = classOfUnseen(earlier, later, run);
-  // One experiment has shown that the lease is renewed, which does not prove that it always is. A lease that is not renewed counts from the claim of
-  // the job, which may come long before its call. A fault that takes locks away is the likelier cause within the stay that stories allow.
+  // One experiment has shown that the lease is renewed, which does not prove that it always is. A
+  // lease that is not renewed counts from the claim of the job, which may come long before its
+  // call. A fault that takes locks away is the likelier cause within the stay that stories allow.
   const { session, renews, earliestExpiry } = run.lock;
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
     .some(({ kind }) => effectsOf(kind).losesKeys || effectsOf(kind).movesNodeClock);
   const age = later.enterAt - earliestGrantOf(earlier, run);
-  const mayHaveEnded = session !== undefined && age > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
+  const mayHaveEnded =
+    session !== undefined &&
+    age > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
   return name === 'split-brain' && mayHaveEnded ? 'overrun' : name;
 };
 
-/** Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy up, are what the scenario tests. */
-export const excuseOfApplication = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
+/**
+ * Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy
+ * up, are what the scenario tests.
+ */
+export const excuseOfApplication = (
+  earlier: Hold,
+  later: Hold,
+  run: RunState,
+): string | undefined => {
   const { begin, lock } = run;
   const late = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
-  if (!late && isOfSlowStart(later, run)) return 'a lease may have ended while the copies were starting';
+  if (!late && isOfSlowStart(later, run)) {
+    return 'a lease may have ended while the copies were starting';
+  }
   // Where the watch shows whose lease had ended, a fault of the other copy explains nothing.
   const holdUps = late
     ? run.faults
         .disturbing(processOf(late.contender), 'links', run.turns.of(late).from, later.enterAt)
         .filter(({ kind }) => effectsOf(kind).stallsHolder)
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
-  const isKeptTooLong = begin.witness === 'work' && !begin.longWork && !lock.renews && holdUps.length === 0;
-  if (isKeptTooLong) return `the test kept ${processOf(earlier.contender)} inside until its lease may have ended`;
+  const isKeptTooLong =
+    begin.witness === 'work' && !begin.longWork && !lock.renews && holdUps.length === 0;
+  if (isKeptTooLong) {
+    return `the test kept ${processOf(earlier.contender)} inside until its lease may have ended`;
+  }
   return late && lock.renews ? excuseOfService(earlier, later, run) : undefined;
 };

@@ -1,4 +1,7 @@
-/** Dates a grant that no server shows. A lease counts from the grant, which may be much older than the recorded entry. */
+/**
+ * Dates a grant that no server shows. A lease counts from the grant, which may be much older than
+ * the recorded entry.
+ */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -9,27 +12,51 @@ import type { Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 
-/** A copy may reconnect, or do other work, before it uses a delayed grant. It gets as long for that as the fault lasted. */
-const mayHaveDelayedGrant = ({ kind, injectAt, provedAt, healAt, healedAt }: FaultSpan, hold: Hold, run: RunState): boolean => {
-  if (!effectsOf(kind).stallsHolder || hold.enterAt < healAt || hold.enterAt > healedAt + (healAt - injectAt)) return false;
+/**
+ * A copy may reconnect, or do other work, before it uses a delayed grant. It gets as long for that
+ * as the fault lasted.
+ */
+const mayHaveDelayedGrant = (
+  { kind, injectAt, provedAt, healAt, healedAt }: FaultSpan,
+  hold: Hold,
+  run: RunState,
+): boolean => {
+  if (
+    !effectsOf(kind).stallsHolder ||
+    hold.enterAt < healAt ||
+    hold.enterAt > healedAt + (healAt - injectAt)
+  ) {
+    return false;
+  }
   const copy = processOf(hold.contender);
   const hadLock = run.holds.all.some(
-    ({ contender, key, enterAt, endAt }) => processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
+    ({ contender, key, enterAt, endAt }) =>
+      processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
   );
   // A holder has no next grant on its way, unless a request for it is already waiting in a server.
-  return !hadLock || run.traffic.sentBy(copy, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt);
+  return (
+    !hadLock ||
+    run.traffic.sentBy(copy, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
+  );
 };
 
 /**
- * The earliest time at which the grant of a hold can have been made. It came with the last reply to its process, or before a delay that ended just
- * before the entry: a fault, a pause of the process, or a pause of the test, which records the calls to the work address.
+ * The earliest time at which the grant of a hold can have been made. It came with the last reply to
+ * its process, or before a delay that ended just before the entry: a fault, a pause of the process,
+ * or a pause of the test, which records the calls to the work address.
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;
   const copy = processOf(contender);
-  const precedesEntry = ({ from, to }: TimeSpan): boolean => from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
-  const pauses = [...run.pauses.of(copy), ...(run.begin.witness === 'work' ? run.pauses.of('conductor') : [])].filter(precedesEntry);
-  const faults = faultsHoldingUp(copy, run).filter((fault) => mayHaveDelayedGrant(fault, hold, run));
+  const precedesEntry = ({ from, to }: TimeSpan): boolean =>
+    from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
+  const pauses = [
+    ...run.pauses.of(copy),
+    ...(run.begin.witness === 'work' ? run.pauses.of('conductor') : []),
+  ].filter(precedesEntry);
+  const faults = faultsHoldingUp(copy, run).filter((fault) =>
+    mayHaveDelayedGrant(fault, hold, run),
+  );
   const [askedAt, answeredAt] = [grant?.askedAt ?? -NEVER, run.answeredBefore.get(hold) ?? enterAt];
   const earliest = Math.min(
     // An attempt that got no reply has no grant, however long it took.

@@ -1,4 +1,7 @@
-/** Safety: no certain holds of one key overlap unless the contract allows it. Order in the file proves an overlap; clocks only name its class. */
+/**
+ * Safety: no certain holds of one key overlap unless the contract allows it. Order in the file
+ * proves an overlap; clocks only name its class.
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
@@ -16,7 +19,13 @@ import { absorptionOf } from '../safety/safeguards.ts';
 import { isOfSlowStart } from './application-overlaps.ts';
 import { CLASSIFIERS, inGrantOrder } from './overlap-class.ts';
 import { countInWords, crowdInWords, forSpan, hasDied, pairInWords } from './overlap-in-words.ts';
-import { type Crowd, decidingPair, type HoldPair, type OverlapKind, overlapsAmong } from './overlapping-holds.ts';
+import {
+  type Crowd,
+  decidingPair,
+  type HoldPair,
+  type OverlapKind,
+  overlapsAmong,
+} from './overlapping-holds.ts';
 import { excuseOfOverrun } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
 
@@ -53,7 +62,9 @@ export class MutualExclusion implements Checker {
     this.#run = run;
     this.#overrunExpected =
       expectation.kind === 'violations' &&
-      [...expectation.required, ...expectation.allowed].some((violation) => violation.class === 'overrun');
+      [...expectation.required, ...expectation.allowed].some(
+        (violation) => violation.class === 'overrun',
+      );
   }
 
   readonly on: Handlers = { clock: ({ at }) => this.#clockMoves.push(at) };
@@ -76,24 +87,40 @@ export class MutualExclusion implements Checker {
     const unfinished = this.#unfinished(holds);
     const absorption = absorptionOf(holds, this.#run);
     const excuse =
-      absorption ?? (this.#clockMovedDuring(holds, from) ? "the host's wall clock moved before it" : this.#excuseOf(kind, holds));
+      absorption ??
+      (this.#clockMovedDuring(holds, from)
+        ? "the host's wall clock moved before it"
+        : this.#excuseOf(kind, holds));
     this.#counts[kind] += 1;
     if (excuse === undefined) {
       this.#counted += 1;
       this.#longestNanos = Math.max(this.#longestNanos, to - from);
-    } else if (absorption !== undefined) this.#absorbed += 1;
-    else if (this.#leavesDoubt(kind, holds)) this.#inconclusive += 1;
+    } else if (absorption !== undefined) {
+      this.#absorbed += 1;
+    } else if (this.#leavesDoubt(kind, holds)) {
+      this.#inconclusive += 1;
+    }
     this.#report(kind, inside.key, to - from, () => ({
       check: this.name,
       ...(kind !== 'indeterminate' && { class: kind }),
       text: crowd
         ? crowdInWords(crowd, entering)
-        : pairInWords(kind === 'indeterminate' && unfinished ? 'unfinished' : kind, earlier, later, from, to),
+        : pairInWords(
+            kind === 'indeterminate' && unfinished ? 'unfinished' : kind,
+            earlier,
+            later,
+            from,
+            to,
+          ),
       key: inside.key,
       contenders: [earlier.contender, later.contender],
       from,
       to,
-      lines: [inside.enterLine, entering.enterLine, ...(certain ? [Math.min(inside.certainLine, entering.certainLine)] : [])],
+      lines: [
+        inside.enterLine,
+        entering.enterLine,
+        ...(certain ? [Math.min(inside.certainLine, entering.certainLine)] : []),
+      ],
       counts: excuse === undefined,
       ...(excuse !== undefined && { why: excuse }),
       overlap: { ...pair, earlier, later, ...(crowd && { crowd }) },
@@ -119,27 +146,48 @@ export class MutualExclusion implements Checker {
   }
 
   #classOf({ inside, entering }: HoldPair): OverlapClass {
-    return CLASSIFIERS[this.#run.lock.evidence](...inGrantOrder(inside, entering, this.#run), this.#run);
+    return CLASSIFIERS[this.#run.lock.evidence](
+      ...inGrantOrder(inside, entering, this.#run),
+      this.#run,
+    );
   }
 
   /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
   #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
     // The story begins after the start.
-    if (holds.every((hold) => hold.enterAt < this.#run.readyAt) && holds.some((hold) => isOfSlowStart(hold, this.#run))) return false;
-    // A death is always recorded after the lock that it frees can be granted again.
-    if (kind === 'indeterminate' && holds.some(hasDied)) return this.#unfinished(holds) !== undefined;
-    // So is the end of a copy that exits at SIGTERM.
-    if (kind === 'indeterminate' && holds.some(({ contender, endAt }) => this.#run.faults.shutdownOf(processOf(contender), endAt)))
+    if (
+      holds.every((hold) => hold.enterAt < this.#run.readyAt) &&
+      holds.some((hold) => isOfSlowStart(hold, this.#run))
+    ) {
       return false;
+    }
+    // A death is always recorded after the lock that it frees can be granted again.
+    if (kind === 'indeterminate' && holds.some(hasDied)) {
+      return this.#unfinished(holds) !== undefined;
+    }
+    // So is the end of a copy that exits at SIGTERM.
+    if (
+      kind === 'indeterminate' &&
+      holds.some(({ contender, endAt }) => this.#run.faults.shutdownOf(processOf(contender), endAt))
+    ) {
+      return false;
+    }
     // A contender that a fault stopped inside its acquire cannot know when it was granted the lock.
-    const wasStopped = (hold: Hold): boolean => hold.grant?.pausedInAcquire === true && metFault(hold, this.#run);
+    const wasStopped = (hold: Hold): boolean =>
+      hold.grant?.pausedInAcquire === true && metFault(hold, this.#run);
     return !(kind === 'undetermined' && holds.some(wasStopped));
   }
 
-  /** The hold without a recorded end, if it may explain the overlap. Only the first to enter can, unless programs have work of their own. */
+  /**
+   * The hold without a recorded end, if it may explain the overlap. Only the first to enter can,
+   * unless programs have work of their own.
+   */
   #unfinished(holds: readonly Hold[]): Hold | undefined {
     const firstLine = Math.min(...holds.map(({ enterLine }) => enterLine));
-    return holds.find(({ end, enterLine }) => end === 'open' && (this.#run.lock.evidence === 'self-driven' || enterLine === firstLine));
+    return holds.find(
+      ({ end, enterLine }) =>
+        end === 'open' && (this.#run.lock.evidence === 'self-driven' || enterLine === firstLine),
+    );
   }
 
   /** Why an overlap does not count; undefined if it counts. */
@@ -147,14 +195,25 @@ export class MutualExclusion implements Checker {
     const unfinished = this.#unfinished(holds);
     switch (kind) {
       case 'indeterminate':
-        if (unfinished && this.#run.lock.evidence !== 'self-driven')
+        if (unfinished && this.#run.lock.evidence !== 'self-driven') {
           return `${unfinished.contender} entered in line ${unfinished.enterLine}, and no line says that it left or died: add that line if it was lost`;
+        }
         if (unfinished) return `${unfinished.contender} never reported that it had finished`;
-        if (this.#run.begin.witness && holds.every(({ certainLine, endLine }) => certainLine === endLine))
+        if (
+          this.#run.begin.witness &&
+          holds.every(({ certainLine, endLine }) => certainLine === endLine)
+        ) {
           return 'it is so short that a late line could explain it';
-        if (holds.some(hasDied)) return 'it lies between the last certain moment of a dead holder and its recorded death';
-        if (this.#run.begin.witness === 'work')
-          return this.#overlongFaultAt(holds[1].enterAt) ?? 'one of them hung up so soon that it may have stopped its work in time';
+        }
+        if (holds.some(hasDied)) {
+          return 'it lies between the last certain moment of a dead holder and its recorded death';
+        }
+        if (this.#run.begin.witness === 'work') {
+          return (
+            this.#overlongFaultAt(holds[1].enterAt) ??
+            'one of them hung up so soon that it may have stopped its work in time'
+          );
+        }
         return this.#run.lock.evidence === 'self-driven'
           ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
           : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';
@@ -181,19 +240,33 @@ export class MutualExclusion implements Checker {
 
   conclude() {
     const { holds, contract } = this.#run;
-    for (const overlap of overlapsAmong(holds.all, contract))
+    for (const overlap of overlapsAmong(holds.all, contract)) {
       if ('pairs' in overlap) this.#judgeCrowd(overlap);
       else this.#judge(overlap);
-    const reported = [...this.#reported.values()].flatMap(({ first, longest = [] }) => [...new Set([first, longest].flat())]);
+    }
+    const reported = [...this.#reported.values()].flatMap(({ first, longest = [] }) => [
+      ...new Set([first, longest].flat()),
+    ]);
     const findings = reported.sort(
       ({ overlap: one }, { overlap: other }) =>
-        one.entering.enterLine - other.entering.enterLine || endLineOf(one.inside) - endLineOf(other.inside),
+        one.entering.enterLine - other.entering.enterLine ||
+        endLineOf(one.inside) - endLineOf(other.inside),
     );
-    const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) => countInWords(name, this.#counts[name]));
+    const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) =>
+      countInWords(name, this.#counts[name]),
+    );
     const { permits } = contract;
-    const overlong = this.#inconclusive > 0 && findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
+    const overlong =
+      this.#inconclusive > 0 &&
+      findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
     const verdict: CheckVerdict =
-      this.#counted > 0 ? 'fail' : this.#inconclusive > 0 ? 'inconclusive' : holds.all.length > 0 ? 'pass' : 'info';
+      this.#counted > 0
+        ? 'fail'
+        : this.#inconclusive > 0
+          ? 'inconclusive'
+          : holds.all.length > 0
+            ? 'pass'
+            : 'info';
     return {
       name: this.name,
       verdict,
@@ -220,6 +293,7 @@ export class MutualExclusion implements Checker {
   }
 }
 
-const endLineOf = ({ end, endLine }: Hold): number => (end === 'open' ? Number.MAX_SAFE_INTEGER : endLine);
+const endLineOf = ({ end, endLine }: Hold): number =>
+  end === 'open' ? Number.MAX_SAFE_INTEGER : endLine;
 
 const lengthOf = ({ from = 0, to = 0 }: Finding): Nanos => to - from;

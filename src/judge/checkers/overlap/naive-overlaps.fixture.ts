@@ -1,6 +1,7 @@
 /**
- * A second implementation of the overlap rules, to test the checkers against. It is slow and simple: each question searches all lines again. It shares
- * no code with the checkers, so that it does not share their mistakes.
+ * A second implementation of the overlap rules, to test the checkers against. It is slow and
+ * simple: each question searches all lines again. It shares no code with the checkers, so that it
+ * does not share their mistakes.
  */
 import type { EventOf, HistoryEvent, Outcome } from '../../../model/event.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -30,9 +31,14 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
   const [begin] = events;
   const ttl: Millis | undefined = begin?.type === 'begin' ? begin.ttl : undefined;
   const lines = new Map<string, Numbered<HistoryEvent['type']>[]>();
-  events.forEach((event, index) => void lines.set(event.type, [...(lines.get(event.type) ?? []), { ...event, line: index + 1 }]));
-  const all = <T extends HistoryEvent['type']>(type: T, fits: (event: Numbered<T>) => boolean = () => true): Numbered<T>[] =>
-    (lines.get(type) as Numbered<T>[] | undefined)?.filter(fits) ?? [];
+  events.forEach(
+    (event, index) =>
+      void lines.set(event.type, [...(lines.get(event.type) ?? []), { ...event, line: index + 1 }]),
+  );
+  const all = <T extends HistoryEvent['type']>(
+    type: T,
+    fits: (event: Numbered<T>) => boolean = () => true,
+  ): Numbered<T>[] => (lines.get(type) as Numbered<T>[] | undefined)?.filter(fits) ?? [];
   const isOf =
     (one: HistoryEvent) =>
     (other: HistoryEvent): boolean =>
@@ -51,40 +57,83 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     const own = events.findLastIndex(isOf(enter)) + 1;
     const kill = all('kill', ended(enter))[0]?.line ?? 0;
     const death = all('death', ended(enter))[0]?.line ?? events.length;
-    return { enter, certain: exit ?? Math.max(own, kill), endLine: exit ?? death, ok: all('ok', sameOp)[0] };
+    return {
+      enter,
+      certain: exit ?? Math.max(own, kill),
+      endLine: exit ?? death,
+      ok: all('ok', sameOp)[0],
+    };
   };
 
   const invoked = (outcome: Outcome): Numbered<'invoke'> | undefined =>
     all('invoke', (event) => isOf(outcome)(event) && event.op === outcome.op)[0];
   const startOf = (ok: EventOf<'ok'>): Nanos => ok.start ?? invoked(ok)?.at ?? ok.at;
-  const leaseEnd = (ok: EventOf<'ok'>): Nanos => Math.min(startOf(ok) + nanos(ttl ?? Infinity), ok.until ?? Infinity);
+  const leaseEnd = (ok: EventOf<'ok'>): Nanos =>
+    Math.min(startOf(ok) + nanos(ttl ?? Infinity), ok.until ?? Infinity);
 
   const outcome = (sent: Numbered<'invoke'>): Numbered<'ok' | 'fail' | 'info'> | undefined =>
-    (['ok', 'fail', 'info'] as const).flatMap((type) => all(type, (event) => isOf(sent)(event) && event.op === sent.op))[0];
+    (['ok', 'fail', 'info'] as const).flatMap((type) =>
+      all(type, (event) => isOf(sent)(event) && event.op === sent.op),
+    )[0];
   /** The extensions of this grant, with their answers and possible lease ends. */
   const extensions = (ok: Numbered<'ok'>) => {
-    const next = all('ok', (event) => isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line)[0];
+    const next = all(
+      'ok',
+      (event) =>
+        isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line,
+    )[0];
     return all('invoke', (event) => isOf(ok)(event) && event.f === 'extend' && event.key === ok.key)
       .filter(({ line }) => line > ok.line && line < (next?.line ?? Infinity))
       .map((sent) => {
         const answer = outcome(sent);
-        return { sent, answer, end: Math.min(sent.at + nanos(ttl ?? Infinity), (answer?.type === 'ok' && answer.until) || Infinity) };
+        return {
+          sent,
+          answer,
+          end: Math.min(
+            sent.at + nanos(ttl ?? Infinity),
+            (answer?.type === 'ok' && answer.until) || Infinity,
+          ),
+        };
       });
   };
-  const needed = begin?.type === 'begin' && begin.topology === 'independent' ? Math.floor(begin.nodes.length / 2) + 1 : 1;
+  const needed =
+    begin?.type === 'begin' && begin.topology === 'independent'
+      ? Math.floor(begin.nodes.length / 2) + 1
+      : 1;
   const saying = (wanted: string, answers: Numbered<'ok'>['answers'] = []): string[] =>
     answers.filter(({ said }) => said === wanted).map(({ node }) => node);
-  /** Whether an unconfirmed extension may have reached enough nodes. A node that granted the other lock did not have it. */
-  const possible = (ok: Numbered<'ok'>, other: Numbered<'ok'>, answer: Numbered<'ok' | 'fail' | 'info'> | undefined): boolean => {
+  /**
+   * Whether an unconfirmed extension may have reached enough nodes. A node that granted the other
+   * lock did not have it.
+   */
+  const possible = (
+    ok: Numbered<'ok'>,
+    other: Numbered<'ok'>,
+    answer: Numbered<'ok' | 'fail' | 'info'> | undefined,
+  ): boolean => {
     const nodes = saying('granted', ok.answers);
     if (nodes.length === 0) return true;
     const all = [...new Set([...nodes, ...(answer?.answers ?? []).map(({ node }) => node)])];
-    const silent = all.filter((node) => !answer?.answers?.some((one) => one.node === node && !['timeout', 'error'].includes(one.said)));
+    const silent = all.filter(
+      (node) =>
+        !answer?.answers?.some(
+          (one) => one.node === node && !['timeout', 'error'].includes(one.said),
+        ),
+    );
     const could = silent.filter((node) => !saying('granted', other.answers).includes(node));
     return saying('1', answer?.answers).length + could.length >= needed;
   };
-  /** The lease end with the extensions sent by `moment`: only the confirmed ones, or with `all` also those that may have been applied. */
-  const extendedEnd = (ok: Numbered<'ok'>, end: Nanos, other: Numbered<'ok'>, moment: Nanos, all: boolean): Nanos =>
+  /**
+   * The lease end with the extensions sent by `moment`: only the confirmed ones, or with `all` also
+   * those that may have been applied.
+   */
+  const extendedEnd = (
+    ok: Numbered<'ok'>,
+    end: Nanos,
+    other: Numbered<'ok'>,
+    moment: Nanos,
+    all: boolean,
+  ): Nanos =>
     Math.max(
       end,
       ...extensions(ok)
@@ -94,55 +143,100 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     );
   /** When a holder's release was sent, or when it was confirmed. */
   const releasedAt = (ok: Numbered<'ok'>, sent: boolean): Nanos => {
-    const next = all('ok', (event) => isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line)[0];
-    const releases = all('invoke', (event) => isOf(ok)(event) && event.f === 'release' && event.key === ok.key).filter(
-      ({ line }) => line > ok.line && line < (next?.line ?? Infinity),
-    );
+    const next = all(
+      'ok',
+      (event) =>
+        isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line,
+    )[0];
+    const releases = all(
+      'invoke',
+      (event) => isOf(ok)(event) && event.f === 'release' && event.key === ok.key,
+    ).filter(({ line }) => line > ok.line && line < (next?.line ?? Infinity));
     return Math.min(
-      ...releases.map((release) => (sent ? release.at : outcome(release)?.type === 'ok' ? (outcome(release)?.at ?? 0) : Infinity)),
+      ...releases.map((release) =>
+        sent
+          ? release.at
+          : outcome(release)?.type === 'ok'
+            ? (outcome(release)?.at ?? 0)
+            : Infinity,
+      ),
     );
   };
 
-  /** Until when a node certainly kept the key: with the last extension that took effect there, as had been told by then. */
+  /**
+   * Until when a node certainly kept the key: with the last extension that took effect there, as
+   * had been told by then.
+   */
   const certainEnd = (ok: Numbered<'ok'>, node: string, line: number): Nanos =>
     extensions(ok).findLast(({ answer }) => {
       if (!answer || answer.type === 'fail' || answer.line > line) return false;
-      return answer.answers?.length ? saying('1', answer.answers).includes(node) : answer.type === 'ok';
+      return answer.answers?.length
+        ? saying('1', answer.answers).includes(node)
+        : answer.type === 'ok';
     })?.end ?? leaseEnd(ok);
 
-  /** When the lock decided and until when the lease ran, if it was as early as can be, or as late. */
-  const decided = (ok: Numbered<'ok'>, early: boolean): { readonly at: Nanos; readonly end: Nanos } => {
+  /**
+   * When the lock decided and until when the lease ran, if it was as early as can be, or as late.
+   */
+  const decided = (
+    ok: Numbered<'ok'>,
+    early: boolean,
+  ): { readonly at: Nanos; readonly end: Nanos } => {
     const invokedAt = invoked(ok)?.at ?? ok.at;
     const replies = (ok.answers ?? []).map(({ at }) => at);
-    const [first, last] = replies.length > 0 ? [Math.min(...replies), Math.max(...replies)] : [ok.at, invokedAt];
+    const [first, last] =
+      replies.length > 0 ? [Math.min(...replies), Math.max(...replies)] : [ok.at, invokedAt];
     const stoodStill = (from: Nanos, to: Nanos): boolean =>
       all('gap', isOf(ok)).some((gap) => Math.min(gap.to, to) - Math.max(gap.from, from) > TICKS);
-    const stopped = stoodStill(last, ok.at) || (ok.start === undefined && stoodStill(invokedAt, first));
+    const stopped =
+      stoodStill(last, ok.at) || (ok.start === undefined && stoodStill(invokedAt, first));
     if (!early || !stopped) return { at: ok.at, end: leaseEnd(ok) };
     const began = ok.start ?? first;
     return { at: last, end: Math.min(began + nanos(ttl ?? Infinity), ok.until ?? Infinity) };
   };
 
-  /** Somebody else's release or extension took effect on a node that this grant held, before the second was inside. */
+  /**
+   * Somebody else's release or extension took effect on a node that this grant held, before the
+   * second was inside.
+   */
   const robbed = (ok: Numbered<'ok'>, before: Nanos): boolean =>
     [...all('ok'), ...all('fail'), ...all('info')].some((by) => {
       const sent = invoked(by);
-      if (isOf(ok)(by) || !sent || by.key !== ok.key || (by.f !== 'release' && by.f !== 'extend')) return false;
+      if (isOf(ok)(by) || !sent || by.key !== ok.key || (by.f !== 'release' && by.f !== 'extend')) {
+        return false;
+      }
       return (by.answers ?? []).some(
-        ({ node, said, at }) => said === '1' && at < before && holdsAllAlong(ok, node, sent.at, { at, line: by.line }),
+        ({ node, said, at }) =>
+          said === '1' && at < before && holdsAllAlong(ok, node, sent.at, { at, line: by.line }),
       );
     });
 
   /** Whether a node certainly had this grant's key from one moment to another. */
-  const holdsAllAlong = (ok: Numbered<'ok'>, node: string, from: Nanos, to: { readonly at: Nanos; readonly line: number }): boolean => {
-    const grantOfNode = ok.answers?.find((answer) => answer.node === node && answer.said === 'granted');
+  const holdsAllAlong = (
+    ok: Numbered<'ok'>,
+    node: string,
+    from: Nanos,
+    to: { readonly at: Nanos; readonly line: number },
+  ): boolean => {
+    const grantOfNode = ok.answers?.find(
+      (answer) => answer.node === node && answer.said === 'granted',
+    );
     const saidAt = (one: Numbered<'ok' | 'fail' | 'info'>): Nanos =>
       one.answers?.find((answer) => answer.node === node && answer.said === 'granted')?.at ?? -1;
     const owner = [...all('ok'), ...all('fail'), ...all('info')]
-      .filter((event) => event.f === 'acquire' && event.key === ok.key && event.line < to.line && saidAt(event) >= 0)
+      .filter(
+        (event) =>
+          event.f === 'acquire' &&
+          event.key === ok.key &&
+          event.line < to.line &&
+          saidAt(event) >= 0,
+      )
       .sort((one, other) => saidAt(one) - saidAt(other) || one.line - other.line)
       .at(-1);
-    const released = all('invoke', (event) => isOf(ok)(event) && event.f === 'release' && event.line > ok.line)[0];
+    const released = all(
+      'invoke',
+      (event) => isOf(ok)(event) && event.f === 'release' && event.line > ok.line,
+    )[0];
     return (
       grantOfNode !== undefined &&
       owner?.line === ok.line &&
@@ -153,14 +247,23 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
   };
 
   const classOf = (one: NaiveHold, other: NaiveHold): OverlapClass => {
-    const [earlier, later] = [one.ok, other.ok].sort((first, second) => (first?.line ?? 0) - (second?.line ?? 0));
+    const [earlier, later] = [one.ok, other.ok].sort(
+      (first, second) => (first?.line ?? 0) - (second?.line ?? 0),
+    );
     if (!earlier || !later) return ttl === undefined ? 'split-brain' : 'undetermined';
     const secondIn = Math.max(one.enter.at, other.enter.at);
     const classes = [0, 1, 2, 3].map((bits): OverlapClass => {
       const [first, second] = [decided(earlier, bits < 2), decided(later, bits < 2)];
       if (first.end <= first.at || second.end <= second.at) return 'expired-grant';
       const late = bits % 2 === 1;
-      if (Math.min(extendedEnd(earlier, first.end, later, second.at, late), releasedAt(earlier, !late)) <= second.at) return 'overrun';
+      if (
+        Math.min(
+          extendedEnd(earlier, first.end, later, second.at, late),
+          releasedAt(earlier, !late),
+        ) <= second.at
+      ) {
+        return 'overrun';
+      }
       return [earlier, later].some((ok) => robbed(ok, secondIn)) ? 'chained' : 'split-brain';
     });
     const [any = 'undetermined'] = classes;

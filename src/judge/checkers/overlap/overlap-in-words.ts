@@ -25,10 +25,20 @@ const WITHOUT_LEASE: Readonly<Partial<Record<OverlapKind | 'unfinished', string>
 };
 
 /** A history may lack times and grants. */
-export const pairInWords = (kind: OverlapKind | 'unfinished', earlier: Hold, later: Hold, from: Nanos, to: Nanos): string => {
+export const pairInWords = (
+  kind: OverlapKind | 'unfinished',
+  earlier: Hold,
+  later: Hold,
+  from: Nanos,
+  to: Nanos,
+): string => {
   const isLeaving = kind === 'indeterminate' && ![earlier, later].some(hasDied);
-  const intruder = kind === 'split-brain' ? [earlier, later].find(({ keylessSince }) => keylessSince !== undefined) : undefined;
-  const endless = earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? WITHOUT_LEASE[kind] : undefined;
+  const intruder =
+    kind === 'split-brain'
+      ? [earlier, later].find(({ keylessSince }) => keylessSince !== undefined)
+      : undefined;
+  const endless =
+    earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? WITHOUT_LEASE[kind] : undefined;
   const meaning =
     kind === 'split-brain' && !earlier.grant && !later.grant
       ? ''
@@ -36,7 +46,8 @@ export const pairInWords = (kind: OverlapKind | 'unfinished', earlier: Hold, lat
   return `${list([earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)))} were both inside ${keyInProse(earlier.key)}${forSpan(from, to)}${meaning}.`;
 };
 
-export const forSpan = (from: Nanos, to: Nanos): string => (to > from ? ` for ${span(from, to)}` : ' at once');
+export const forSpan = (from: Nanos, to: Nanos): string =>
+  to > from ? ` for ${span(from, to)}` : ' at once';
 
 const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
   hasReader ? `${contender} (${shared ? 'reading' : 'writing'})` : contender;
@@ -52,4 +63,5 @@ const CIRCUMSTANCES: Readonly<Record<OverlapClass, string>> = {
   'split-brain': 'despite a valid lock',
 };
 
-export const countInWords = (kind: OverlapClass, count: number): string => `${plural(count, 'overlap')} ${CIRCUMSTANCES[kind]}`;
+export const countInWords = (kind: OverlapClass, count: number): string =>
+  `${plural(count, 'overlap')} ${CIRCUMSTANCES[kind]}`;

@@ -13,7 +13,11 @@ const found = (events: readonly HistoryEvent[]): string[] => {
   const [begin] = events;
   if (begin?.type !== 'begin') throw new Error('a story begins');
   const { findings } = runChecker(MutualExclusion, events, begin);
-  return findings.map(({ class: name = 'indeterminate', lines: [first, second] }) => `${name}: ${first}, ${second}`).toSorted();
+  return findings
+    .map(
+      ({ class: name = 'indeterminate', lines: [first, second] }) => `${name}: ${first}, ${second}`,
+    )
+    .toSorted();
 };
 
 describe('overlaps in histories that nobody wrote by hand', () => {
@@ -22,17 +26,24 @@ describe('overlaps in histories that nobody wrote by hand', () => {
     for (const seed of seeds) {
       const { events } = randomHistory(seed, { early: 0.1, deaths: true, unusual: true });
       const naive = naiveOverlaps(events);
-      expect(found(events), `seed ${seed}`).toEqual(naive.map(({ kind, lines }) => `${kind}: ${lines.join(', ')}`).toSorted());
+      expect(found(events), `seed ${seed}`).toEqual(
+        naive.map(({ kind, lines }) => `${kind}: ${lines.join(', ')}`).toSorted(),
+      );
       for (const { kind } of naive) seen.set(kind, (seen.get(kind) ?? 0) + 1);
     }
-    for (const kind of [...OVERLAP_CLASSES, 'indeterminate']) expect(seen.get(kind), kind).toBeGreaterThan(seeds.length / 15);
+    for (const kind of [...OVERLAP_CLASSES, 'indeterminate']) {
+      expect(seen.get(kind), kind).toBeGreaterThan(seeds.length / 15);
+    }
   });
 
   itForSeeds('are as many as were planted, and none where none was', SEEDS, (seeds) => {
     for (const seed of seeds) {
       const { events, overlaps: planted } = randomHistory(seed, { early: 0.1, deaths: false });
       expect(found(events), `seed ${seed}`).toHaveLength(planted);
-      expect(found(randomHistory(seed, { early: 0, deaths: false }).events), `seed ${seed}`).toEqual([]);
+      expect(
+        found(randomHistory(seed, { early: 0, deaths: false }).events),
+        `seed ${seed}`,
+      ).toEqual([]);
     }
   });
 });

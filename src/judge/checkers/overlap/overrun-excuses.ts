@@ -1,4 +1,7 @@
-/** Decides whether an overrun is the test's or the machine's doing, and so proves nothing. Each excuse needs evidence in the history, and has an end. */
+/**
+ * Decides whether an overrun is the test's or the machine's doing, and so proves nothing. Each
+ * excuse needs evidence in the history, and has an end.
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import { lapseOf, timedExpiryOf } from '../../../history/loss.ts';
@@ -7,7 +10,14 @@ import type { RunState } from '../../../history/run-state.ts';
 import { lengthWithin, NEVER } from '../../../history/time-span.ts';
 import { duration } from '../../../model/phrases.ts';
 import { millis, type Nanos } from '../../../model/time.ts';
-import { ASSUMED_LEASE, leastRemaining, OUTPUT_DELAY, renewalInterval, SAMPLING_DELAY, SHORTEST_GAP } from '../../../model/tolerances.ts';
+import {
+  ASSUMED_LEASE,
+  leastRemaining,
+  OUTPUT_DELAY,
+  renewalInterval,
+  SAMPLING_DELAY,
+  SHORTEST_GAP,
+} from '../../../model/tolerances.ts';
 import { metFault } from '../hold-ups.ts';
 import { excuseOfApplication } from './application-overlaps.ts';
 import { leaseBefore } from './free-periods.ts';
@@ -28,17 +38,29 @@ export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): stri
   if (overlong !== undefined) return overlong;
   if (run.begin.application) return excuseOfApplication(earlier, later, run);
   if (run.begin.witness) return excuseOfService(earlier, later, run);
-  // A fault that held the holder up is what the scenario tests. The class of a self-driven program's overlap has ruled out its pauses.
+  // A fault that held the holder up is what the scenario tests. The class of a self-driven
+  // program's overlap has ruled out its pauses.
   if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
   // A hold ends when its holder reports the loss.
-  if (earlier.lossReported && earlier.certainAt - Math.max(earlier.enterAt, later.enterAt) < OUTPUT_DELAY)
+  if (
+    earlier.lossReported &&
+    earlier.certainAt - Math.max(earlier.enterAt, later.enterAt) < OUTPUT_DELAY
+  ) {
     return `${earlier.contender} had just said that it had lost the lock. Report the loss some time before the lease can end`;
+  }
   const overrun = overrunOf(earlier, later, run);
   return slowMachine(overrun, run) ?? detention(overrun, run) ?? unrecordedPause(overrun, run);
 };
 
-/** A fault of the holder that was to be short, and lasted too long to prove anything against its lock. */
-const overlongFault = ({ contender, grant, keylessSince, enterAt }: Hold, until: Nanos, { faults, lock }: RunState): string | undefined => {
+/**
+ * A fault of the holder that was to be short, and lasted too long to prove anything against its
+ * lock.
+ */
+const overlongFault = (
+  { contender, grant, keylessSince, enterAt }: Hold,
+  until: Nanos,
+  { faults, lock }: RunState,
+): string | undefined => {
   const { timeout } = lock;
   if (timeout === undefined) return undefined;
   const during = faults.disturbing(contender, 'links', grant?.invokedAt ?? keylessSince ?? enterAt);
@@ -50,30 +72,54 @@ const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   const { grant, enterAt, certainAt } = hold;
   const { lease } = run.lock;
   const lostAt = Math.min(later.grant?.okAt ?? later.enterAt, timedExpiryOf(hold, run));
-  if (lease === undefined) return { hold, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
-  const leaseEnd = grant ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run)) : (leaseBefore(hold, run) ?? enterAt) + lease;
-  return { hold, leaseStart: Math.max(leaseEnd - lease, grant?.start ?? -NEVER), leaseEnd, until: grant ? certainAt : enterAt };
+  if (lease === undefined) {
+    return { hold, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
+  }
+  const leaseEnd = grant
+    ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run))
+    : (leaseBefore(hold, run) ?? enterAt) + lease;
+  return {
+    hold,
+    leaseStart: Math.max(leaseEnd - lease, grant?.start ?? -NEVER),
+    leaseEnd,
+    until: grant ? certainAt : enterAt,
+  };
 };
 
 /** All contenders use the same lock, so one extension shows that all of them renew. */
 const renews = ({ lock, turns }: RunState): boolean => lock.renews || turns.hasExtensions;
 
-/** The holder's process was paused for about as long as it was late, or for long enough to miss a renewal. */
-const slowMachine = ({ hold: { contender }, leaseStart, leaseEnd, until }: Overrun, run: RunState): string | undefined => {
+/**
+ * The holder's process was paused for about as long as it was late, or for long enough to miss a
+ * renewal.
+ */
+const slowMachine = (
+  { hold: { contender }, leaseStart, leaseEnd, until }: Overrun,
+  run: RunState,
+): string | undefined => {
   const { lease, session } = run.lock;
   const late = until - leaseEnd;
   const idle = run.pauses.longestIdle(contender, leaseStart, until);
   const enough =
-    lease !== undefined ? late : session !== undefined ? renewalInterval(session) : Math.min(late, renewalInterval(ASSUMED_LEASE));
+    lease !== undefined
+      ? late
+      : session !== undefined
+        ? renewalInterval(session)
+        : Math.min(late, renewalInterval(ASSUMED_LEASE));
   const missedRenewal =
-    renews(run) && lease !== undefined && run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
+    renews(run) &&
+    lease !== undefined &&
+    run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
   return idle > 0 && (idle + SHORTEST_GAP >= enough || missedRenewal)
     ? `the machine was too slow: ${contender} did not run for ${duration(millis(idle))}. Run it again with --jobs 1`
     : undefined;
 };
 
 /** The test kept a holder inside that does not renew its lock, for as long as it was late. */
-const detention = ({ hold, leaseStart, leaseEnd, until }: Overrun, run: RunState): string | undefined => {
+const detention = (
+  { hold, leaseStart, leaseEnd, until }: Overrun,
+  run: RunState,
+): string | undefined => {
   const { lease, session = NEVER } = run.lock;
   // Such a story asks whether a holder leaves by itself when it cannot reach its servers.
   const reference = run.begin.reference?.expectation;
@@ -81,20 +127,28 @@ const detention = ({ hold, leaseStart, leaseEnd, until }: Overrun, run: RunState
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
   const { detained } = run.turns.of(hold);
   const length = detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
-  const endsUnrenewed = !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
+  const endsUnrenewed =
+    !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
   return endsUnrenewed && length > 0 && length + SHORTEST_GAP >= until - leaseEnd
     ? `the test kept ${hold.contender} inside until its lease was over. Try a longer --ttl, or --jobs 1`
     : undefined;
 };
 
 /**
- * Some systems do not tell whether a program could run, and old histories do not record it. A short overrun may then be the machine's. A longer
- * pause would have stopped the contender too, which records its own pauses everywhere.
+ * Some systems do not tell whether a program could run, and old histories do not record it. A short
+ * overrun may then be the machine's. A longer pause would have stopped the contender too, which
+ * records its own pauses everywhere.
  */
-const unrecordedPause = ({ hold, leaseEnd, until }: Overrun, { begin, turns }: RunState): string | undefined => {
+const unrecordedPause = (
+  { hold, leaseEnd, until }: Overrun,
+  { begin, turns }: RunState,
+): string | undefined => {
   if (begin.allGaps || until - leaseEnd > SAMPLING_DELAY) return undefined;
-  // A holder that extends its lease on request, or releases it while inside, is no separate program.
-  const isExtended = turns.all.some(({ asker, isExtendedOnDemand }) => isExtendedOnDemand && asker === hold.contender);
+  // A holder that extends its lease on request, or releases it while inside, is no separate
+  // program.
+  const isExtended = turns.all.some(
+    ({ asker, isExtendedOnDemand }) => isExtendedOnDemand && asker === hold.contender,
+  );
   return isExtended || (hold.grant?.releaseConfirmedAt ?? until) < until
     ? undefined
     : 'nothing was done to the holder: the machine was too slow, or hold is longer than the ttl. Run it again with --jobs 1';

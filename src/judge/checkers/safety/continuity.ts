@@ -1,4 +1,7 @@
-/** Safety: an extension succeeds only if the lease was never interrupted: no other contender held the lock meanwhile, and the key was never gone. */
+/**
+ * Safety: an extension succeeds only if the lease was never interrupted: no other contender held
+ * the lock meanwhile, and the key was never gone.
+ */
 
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Grant } from '../../../history/holds.ts';
@@ -28,14 +31,18 @@ const areApart = (one: Grant, other: Grant): boolean => {
 };
 
 /**
- * The order of the lines proves an interruption. Either another contender began its attempt after this grant's `ok`, was granted the lock and entered
- * before the extension was invoked. Or an observation between grant and extension found the token on no node.
+ * The order of the lines proves an interruption. Either another contender began its attempt after
+ * this grant's `ok`, was granted the lock and entered before the extension was invoked. Or an
+ * observation between grant and extension found the token on no node.
  */
 export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
   readonly #run: RunState;
   readonly #hasTtl: boolean;
-  /** For each grant, the line of its program's latest report of a renewal. The next reported renewal began after it. */
+  /**
+   * For each grant, the line of its program's latest report of a renewal. The next reported renewal
+   * began after it.
+   */
   readonly #reportLines = new Map<Grant, number>();
   readonly #findings = new FirstFindings();
   #extensions = 0;
@@ -48,25 +55,46 @@ export class ContinuityCheck implements Checker {
 
   readonly on: Handlers = { 'ok extend': (event, line) => this.#extended(event, line) };
 
-  /** The first hold of a later grant. If the key has several holders, that does not show whose lease had ended. */
+  /**
+   * The first hold of a later grant. If the key has several holders, that does not show whose lease
+   * had ended.
+   */
   #laterHoldOf(grant: Grant): Interruption | undefined {
     const { holds, contract, servers } = this.#run;
     if (!hasOneHolder(contract)) return undefined;
-    const since = holds.all.slice(holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1);
+    const since = holds.all.slice(
+      holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1,
+    );
     for (const { grant: other, key, enterLine } of since) {
-      if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) continue;
+      if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) {
+        continue;
+      }
       // Of two primaries, the old one still has the key, and rightly extends it.
-      if (servers.isReplicatedQuorum || !areApart(grant, other))
-        return { words: `${other.contender} had held it`, contenders: [other.contender], line: enterLine, at: other.okAt };
+      if (servers.isReplicatedQuorum || !areApart(grant, other)) {
+        return {
+          words: `${other.contender} had held it`,
+          contenders: [other.contender],
+          line: enterLine,
+          at: other.okAt,
+        };
+      }
     }
     return undefined;
   }
 
-  /** A lock may mend the loss of some of its keys. It cannot rightly extend a key that no server has. */
+  /**
+   * A lock may mend the loss of some of its keys. It cannot rightly extend a key that no server
+   * has.
+   */
   #absenceOf({ hold }: Grant): Interruption | undefined {
     const empty = hold?.snapshots.find(isEmpty);
     if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
-    return { words: 'the key was gone from every node', contenders: [], line: empty.line, at: empty.at };
+    return {
+      words: 'the key was gone from every node',
+      contenders: [],
+      line: empty.line,
+      at: empty.at,
+    };
   }
 
   #extended(event: EventOf<'ok'>, line: number): void {
@@ -74,10 +102,18 @@ export class ContinuityCheck implements Checker {
     const { holds } = this.#run;
     const grant = holds.latestGrantOf(event);
     this.#extensions += 1;
-    if (!grant || grant.releaseInvokedAt !== undefined || (grant.hold && grant.hold.end !== 'open')) return;
+    if (
+      !grant ||
+      grant.releaseInvokedAt !== undefined ||
+      (grant.hold && grant.hold.end !== 'open')
+    ) {
+      return;
+    }
     const invoked = holds.endedOperation;
     // A program may be stopped between a true renewal and its report.
-    const beganAfter = invoked?.event.reported ? (this.#reportLines.get(grant) ?? grant.okLine) : (invoked?.line ?? 0);
+    const beganAfter = invoked?.event.reported
+      ? (this.#reportLines.get(grant) ?? grant.okLine)
+      : (invoked?.line ?? 0);
     if (invoked?.event.reported) this.#reportLines.set(grant, line);
     const [interruption] = [this.#laterHoldOf(grant) ?? [], this.#absenceOf(grant) ?? []]
       .flat()
@@ -97,7 +133,8 @@ export class ContinuityCheck implements Checker {
   }
 
   conclude() {
-    const verdict: CheckVerdict = this.#bridged > 0 ? 'fail' : this.#hasTtl && this.#extensions > 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict =
+      this.#bridged > 0 ? 'fail' : this.#hasTtl && this.#extensions > 0 ? 'pass' : 'info';
     return {
       name: this.name,
       verdict,

@@ -1,4 +1,7 @@
-/** Safety: fencing tokens never repeat, and an attempt that begins after a grant gets a higher token than that grant. */
+/**
+ * Safety: fencing tokens never repeat, and an attempt that begins after a grant gets a higher token
+ * than that grant.
+ */
 import type { Grant } from '../../../history/holds.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -38,12 +41,13 @@ export class FencingCheck implements Checker {
     this.#tokens.set(granted.key, tokens);
     const before = this.#highestBefore(granted);
     const same = tokens.get(token);
-    if (same)
+    if (same) {
       this.#found(
         same,
         granted,
         `${same.contender} and ${granted.contender} were both given the fencing token ${token} of ${granted.key}.`,
       );
+    }
     tokens.set(token, granted);
     this.#checkOrder({ token, grant: granted }, before);
   }
@@ -53,17 +57,21 @@ export class FencingCheck implements Checker {
     return this.#highest.get(key)?.findLast(({ grant }) => grant.okLine < invokeLine);
   }
 
-  /** An attempt that began after another's `ok` needs a higher token. Concurrent grants only need different ones. */
+  /**
+   * An attempt that began after another's `ok` needs a higher token. Concurrent grants only need
+   * different ones.
+   */
   #checkOrder(tokenGrant: TokenGrant, before: TokenGrant | undefined): void {
     const { token, grant } = tokenGrant;
     const highest = this.#highest.get(grant.key) ?? [];
     this.#highest.set(grant.key, highest);
-    if (before && before.token > token)
+    if (before && before.token > token) {
       this.#found(
         before.grant,
         grant,
         `${grant.contender} was given the fencing token ${token} of ${grant.key} after ${before.grant.contender} had been given ${before.token}.`,
       );
+    }
     const last = highest.at(-1);
     if (!last || last.token < token) highest.push(tokenGrant);
   }
@@ -97,7 +105,8 @@ export class FencingCheck implements Checker {
               value: this.#bad > 0 ? `${this.#bad} out of order` : 'none out of order',
             },
       values: { given: this.#tokenCount, bad: this.#bad, ...(this.#fenced && { checked: 1 }) },
-      // A resource that checks tokens relies on them during an overlap, so that no overlap excuses a wrong token.
+      // A resource that checks tokens relies on them during an overlap, so that no overlap excuses
+      // a wrong token.
       findings: this.#findings.all(this.#fenced ? [] : before),
     } as const;
   }

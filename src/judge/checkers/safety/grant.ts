@@ -31,7 +31,9 @@ export class GrantCheck implements Checker {
 
   readonly on: Handlers = {
     closed: ({ end, endAt, grant }) => {
-      if (end === 'exit' && grant) this.#leastLeftAtExit = Math.min(this.#leastLeftAtExit, millis(grant.leaseEnd - endAt));
+      if (end === 'exit' && grant) {
+        this.#leastLeftAtExit = Math.min(this.#leastLeftAtExit, millis(grant.leaseEnd - endAt));
+      }
     },
   };
 
@@ -45,15 +47,22 @@ export class GrantCheck implements Checker {
     this.#leastLeft = Math.min(this.#leastLeft, left);
     if (left <= 0) {
       this.#expired += 1;
-      this.#found(grant, `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-left)}.`);
+      this.#found(
+        grant,
+        `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-left)}.`,
+      );
     }
-    const excess = grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
+    const excess =
+      grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
     // After a pause, the attempt began later than its `invoke`.
     const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : millis(SHORTEST_GAP);
     if (excess <= (grant.startReported ? 0 : tolerance)) return;
     this.#overstated += 1;
     this.#longestOverstatement = Math.max(this.#longestOverstatement, excess);
-    this.#found(grant, `The lock reported to ${grant.contender} a lease of ${grant.key} that is ${duration(excess)} longer than its ttl.`);
+    this.#found(
+      grant,
+      `The lock reported to ${grant.contender} a lease of ${grant.key} that is ${duration(excess)} longer than its ttl.`,
+    );
   }
 
   #found(grant: Grant, text: string): void {
@@ -85,15 +94,23 @@ export class GrantCheck implements Checker {
             }
           : {
               what:
-                this.#expired > 0 ? `${this.#expired} of ${this.#grants.length} granted with no time left` : 'least time left at a grant',
-              value: known ? (this.#leastLeft > 0 ? duration(this.#leastLeft) : 'none') : 'not known',
+                this.#expired > 0
+                  ? `${this.#expired} of ${this.#grants.length} granted with no time left`
+                  : 'least time left at a grant',
+              value: known
+                ? this.#leastLeft > 0
+                  ? duration(this.#leastLeft)
+                  : 'none'
+                : 'not known',
             },
       values: {
         grants: this.#grants.length,
         bad,
         undetermined: this.#undetermined,
         leastLeftMillis: known ? Math.round(this.#leastLeft) : null,
-        leastLeftAtExitMillis: Number.isFinite(this.#leastLeftAtExit) ? Math.round(this.#leastLeftAtExit) : null,
+        leastLeftAtExitMillis: Number.isFinite(this.#leastLeftAtExit)
+          ? Math.round(this.#leastLeftAtExit)
+          : null,
       },
       findings: this.#findings.all,
     } as const;

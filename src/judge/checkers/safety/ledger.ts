@@ -29,8 +29,8 @@ interface Write {
   /** Its writer is in the critical section. */
   duringHold: boolean;
   /**
-   * `certain` after the writer's `exit`. `indeterminate` if the writer died or got no answer before that. A write outside of any hold, or one that
-   * the release commits, is settled by its answer.
+   * `certain` after the writer's `exit`. `indeterminate` if the writer died or got no answer before
+   * that. A write outside of any hold, or one that the release commits, is settled by its answer.
    */
   state: 'open' | 'certain' | 'indeterminate';
   /** The first and last certain line of the writer's hold. */
@@ -41,8 +41,9 @@ interface Write {
 }
 
 /**
- * Each write has a basis, the value that its writer had read, and the value that it replaced. If they differ, the write was stale, and the updates in
- * between are lost. The chain of replaced values gives the ledger's own order, so that neither clocks nor the order of answers matter.
+ * Each write has a basis, the value that its writer had read, and the value that it replaced. If
+ * they differ, the write was stale, and the updates in between are lost. The chain of replaced
+ * values gives the ledger's own order, so that neither clocks nor the order of answers matter.
  */
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
@@ -54,14 +55,24 @@ export class LedgerCheck implements Checker {
   /** Keys that have had a value. */
   readonly #filled = new Set<string>();
   /** The last read of each writer. */
-  readonly #reads = new Map<string, { readonly value: string | undefined; readonly line: number }>();
+  readonly #reads = new Map<
+    string,
+    { readonly value: string | undefined; readonly line: number }
+  >();
   /** Writes whose state is still `open`. */
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
   readonly #waiting = new Map<string, Write[]>();
   readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
-  readonly #counts = { acknowledged: 0, lost: 0, forgotten: 0, fencedOff: 0, rolledBack: 0, indeterminate: 0 };
+  readonly #counts = {
+    acknowledged: 0,
+    lost: 0,
+    forgotten: 0,
+    fencedOff: 0,
+    rolledBack: 0,
+    indeterminate: 0,
+  };
 
   constructor({ begin, holds }: RunState) {
     this.#holds = holds;
@@ -110,7 +121,9 @@ export class LedgerCheck implements Checker {
       readLine: read?.value === basis ? read.line : undefined,
       replaced: undefined,
       okLine: undefined,
-      duringHold: this.#holds.open(key).some((hold) => hold.contender === writer && hold.incarnation === incarnation),
+      duringHold: this.#holds
+        .open(key)
+        .some((hold) => hold.contender === writer && hold.incarnation === incarnation),
       state: 'open',
       holdLines: NEVER,
       lost: false,
@@ -134,7 +147,10 @@ export class LedgerCheck implements Checker {
     this.#rejected();
   }
 
-  /** Only these two kinds of resource reject stale requests. Failures of other resources mean nothing. */
+  /**
+   * Only these two kinds of resource reject stale requests. Failures of other resources mean
+   * nothing.
+   */
   #rejected(): void {
     if (this.#fenced) this.#counts.fencedOff += 1;
     else if (this.#stores === 'commit') this.#counts.rolledBack += 1;
@@ -146,17 +162,29 @@ export class LedgerCheck implements Checker {
     const ofHolder = (write: Write): boolean => write.life === life && write.key === hold.key;
     // Writes of an earlier hold whose `enter` or `exit` is missing.
     this.#settle((write) => ofHolder(write) && write.line < hold.enterLine);
-    const isPending = (write: Write): boolean => this.#ownsData && hold.end === 'exit' && write.okLine === undefined;
-    for (const write of this.#unsettled) if (ofHolder(write) && isPending(write)) leave(write, hold);
+    const isPending = (write: Write): boolean =>
+      this.#ownsData && hold.end === 'exit' && write.okLine === undefined;
+    for (const write of this.#unsettled) {
+      if (ofHolder(write) && isPending(write)) leave(write, hold);
+    }
     this.#settle((write) => ofHolder(write) && !isPending(write), hold);
   }
 
-  /** `hold`: the writer's hold, if it has ended. A write is certain only with an answer and, during a hold, an `exit`. */
+  /**
+   * `hold`: the writer's hold, if it has ended. A write is certain only with an answer and, during
+   * a hold, an `exit`.
+   */
   #settle(which: (write: Write) => boolean, hold?: Hold): void {
-    for (let at = this.#unsettled.findIndex(which); at !== -1; at = this.#unsettled.findIndex(which)) {
+    for (
+      let at = this.#unsettled.findIndex(which);
+      at !== -1;
+      at = this.#unsettled.findIndex(which)
+    ) {
       const write = this.#unsettled.splice(at, 1)[0] as Write;
       // A program may have left before its contender wrote.
-      const certain = write.okLine !== undefined && (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
+      const certain =
+        write.okLine !== undefined &&
+        (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
       write.state = certain ? 'certain' : 'indeterminate';
       if (hold) leave(write, hold);
       if (!certain) this.#counts.indeterminate += 1;
@@ -190,9 +218,15 @@ export class LedgerCheck implements Checker {
     for (const stale of waiting) this.#stale(stale);
   }
 
-  /** Follows the chain of writes from the replaced value back to the basis. All updates in between are lost. */
+  /**
+   * Follows the chain of writes from the replaced value back to the basis. All updates in between
+   * are lost.
+   */
   #stale(stale: Write): void {
-    for (let value = stale.replaced; value !== undefined && value !== stale.basis && value !== ''; ) {
+    for (
+      let value = stale.replaced;
+      value !== undefined && value !== stale.basis && value !== '';
+    ) {
       const overwritten = this.#writes.get(value);
       if (overwritten?.state === 'open') {
         this.#waiting.set(value, [...(this.#waiting.get(value) ?? []), stale]);
@@ -227,7 +261,9 @@ export class LedgerCheck implements Checker {
   #mistakeOf({ contender, holdLines, readLine }: Write): string {
     if (holdLines === NEVER) return this.#ownsData ? '' : `: ${contender} wrote without the lock`;
     const [enterLine] = holdLines;
-    return readLine !== undefined && readLine < enterLine ? `: ${contender} had read it before it got the lock` : '';
+    return readLine !== undefined && readLine < enterLine
+      ? `: ${contender} had read it before it got the lock`
+      : '';
   }
 
   #forgotten({ key, contender, line, okLine = line }: Write): void {
@@ -262,7 +298,8 @@ export class LedgerCheck implements Checker {
     // Without an overlap, the writer had left or died before its write arrived.
     const torn = hasCountingOverlap(before) ? this.#tornReads.findings : [];
     const nothing = acknowledged + fencedOff + rolledBack === 0;
-    const verdict: CheckVerdict = lost + torn.length > 0 ? 'fail' : forgotten > 0 ? 'inconclusive' : nothing ? 'info' : 'pass';
+    const verdict: CheckVerdict =
+      lost + torn.length > 0 ? 'fail' : forgotten > 0 ? 'inconclusive' : nothing ? 'info' : 'pass';
     const parts = [
       `${acknowledged - lost - forgotten} stored`,
       ...(lost > 0 ? [`${lost} lost`] : []),
@@ -291,5 +328,7 @@ const leave = (write: Write, { enterLine, certainLine }: Hold): void => {
 };
 
 /** Whether two holds overlapped for certain, in file order. */
-const overlap = ([oneFrom, oneTo]: Write['holdLines'], [otherFrom, otherTo]: Write['holdLines']): boolean =>
-  Math.max(oneFrom, otherFrom) < Math.min(oneTo, otherTo);
+const overlap = (
+  [oneFrom, oneTo]: Write['holdLines'],
+  [otherFrom, otherTo]: Write['holdLines'],
+): boolean => Math.max(oneFrom, otherFrom) < Math.min(oneTo, otherTo);

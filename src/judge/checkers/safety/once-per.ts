@@ -1,4 +1,7 @@
-/** Safety: the work of a key is done once in each period. A job counts when it has reached its `exit`, in the period of its `enter`. */
+/**
+ * Safety: the work of a key is done once in each period. A job counts when it has reached its
+ * `exit`, in the period of its `enter`.
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
@@ -52,45 +55,72 @@ export class OncePer implements Checker {
   };
 
   /**
-   * The job of an application may have waited in a queue, so it may belong to any earlier period in which its key had none. A timer that fires late in its period
-   * may have had its first job begin in the next one. Such a timer shows in a job that begins in the second half of a period.
+   * The job of an application may have waited in a queue, so it may belong to any earlier period in
+   * which its key had none. A timer that fires late in its period may have had its first job begin
+   * in the next one. Such a timer shows in a job that begins in the second half of a period.
    */
   #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
     const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
     const half = nanos(this.#periods.period.length) / 2;
-    const firesLate = this.#holds.some(({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half);
+    const firesLate = this.#holds.some(
+      ({ enterAt }) => enterAt - this.#periods.startOf(this.#periods.numberAt(enterAt)) > half,
+    );
     return this.#periods.numberAt(first) - Number(firesLate && second - first > half);
   }
 
-  /** A job that began at the very start of a period, or was held up since, may have been granted in the period before, if that had no job. */
+  /**
+   * A job that began at the very start of a period, or was held up since, may have been granted in
+   * the period before, if that had no job.
+   */
   #jobOf(hold: Hold, firstPeriod: number): Job {
     const { enterAt, enterLine, contender, grant } = hold;
-    if (this.#run.begin.application) return { hold, earliest: firstPeriod, latest: this.#periods.numberAt(enterAt) };
+    if (this.#run.begin.application) {
+      return { hold, earliest: firstPeriod, latest: this.#periods.numberAt(enterAt) };
+    }
     const since = this.#enteredSince.get(enterLine) ?? enterAt;
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
     const copy = processOf(contender);
-    const wasHeldUp = faultsHoldingUp(copy, this.#run).some(({ injectAt, healedAt }) => injectAt < since && healedAt > start);
+    const wasHeldUp = faultsHoldingUp(copy, this.#run).some(
+      ({ injectAt, healedAt }) => injectAt < since && healedAt > start,
+    );
     // A program that has just started loads code between its first grant and its job.
     const isCold =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
       since - start < Math.min(BUSY_DELAY, nanos(this.#periods.period.length) / 2) &&
       this.#run.traffic.sentBy(copy, start - BUSY_DELAY, start).length > 0;
-    const isEarly = wasHeldUp || isCold || since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
+    const isEarly =
+      wasHeldUp ||
+      isCold ||
+      since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
-    const mayBeLate = isEarly && wasAskedBefore && !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
-    return { hold, earliest: mayBeLate ? period - 1 : period, latest: this.#periods.numberAt(enterAt) };
+    const mayBeLate =
+      isEarly &&
+      wasAskedBefore &&
+      !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
+    return {
+      hold,
+      earliest: mayBeLate ? period - 1 : period,
+      latest: this.#periods.numberAt(enterAt),
+    };
   }
 
-  /** Each job takes the first free period that it may belong to. So two share a period only if no other reading is possible. */
+  /**
+   * Each job takes the first free period that it may belong to. So two share a period only if no
+   * other reading is possible.
+   */
   #repeats(done: readonly Job[]): Finding[] {
     const byPeriod = new Map<string, Hold[]>();
     for (const { hold, earliest, latest } of done) {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
-      // Jobs may pile up while an application starts, so such a job may belong to a period before the first one.
-      const others = byPeriod.get(`${period} ${hold.key}`)?.filter(({ enterAt }) => enterAt >= this.#run.readyAt) ?? [];
+      // Jobs may pile up while an application starts, so such a job may belong to a period before
+      // the first one.
+      const others =
+        byPeriod
+          .get(`${period} ${hold.key}`)
+          ?.filter(({ enterAt }) => enterAt >= this.#run.readyAt) ?? [];
       byPeriod.set(`${period} ${hold.key}`, [...others, hold]);
     }
     return [...byPeriod.values()].flatMap((jobs) => {
@@ -112,21 +142,28 @@ export class OncePer implements Checker {
   }
 
   /**
-   * Periods in which no job began, although a copy could have done it. That excludes a period in which a job was still at work, and one that a fault,
-   * a death or a pause may have cost its turn.
+   * Periods in which no job began, although a copy could have done it. That excludes a period in
+   * which a job was still at work, and one that a fault, a death or a pause may have cost its turn.
    */
   #skipped(jobs: readonly Job[]): Finding[] {
     const [first] = jobs;
-    // The job of an application may still be waiting in a queue. A lock that stays blocked fails the recovery.
+    // The job of an application may still be waiting in a queue. A lock that stays blocked fails
+    // the recovery.
     if (!first || this.#run.begin.application) return [];
     // Only a later job or attempt shows that the copies were still running.
     const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
     const findings: Finding[] = [];
-    for (let period = first.latest + 1; period < last && findings.length < FINDINGS_KEPT; period += 1) {
+    for (
+      let period = first.latest + 1;
+      period < last && findings.length < FINDINGS_KEPT;
+      period += 1
+    ) {
       const [from, to] = [this.#periods.startOf(period), this.#periods.startOf(period + 1)];
       const refusal = this.#refusals.get(period);
       const couldHave = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
-      const mayHaveBegun = jobs.some(({ earliest, latest }) => earliest <= period && period <= latest);
+      const mayHaveBegun = jobs.some(
+        ({ earliest, latest }) => earliest <= period && period <= latest,
+      );
       if (mayHaveBegun || !couldHave || this.#isDisturbed(from, to)) continue;
       const before = this.#holds.findLast(({ enterAt }) => enterAt < from) ?? first.hold;
       findings.push({
@@ -145,12 +182,18 @@ export class OncePer implements Checker {
 
   #isDisturbed(from: Nanos, to: Nanos): boolean {
     const { faults, lock, pauses, begin } = this.#run;
-    // The lease of a job that met a fault may last on, and a client needs up to a period to connect again.
+    // The lease of a job that met a fault may last on, and a client needs up to a period to connect
+    // again.
     const aftermath = lock.outlivesOwner + (to - from);
     return (
       faults.all.some(({ injectAt, healedAt }) => injectAt < to && healedAt + aftermath > from) ||
-      this.#holds.some(({ enterAt, end, endAt }) => enterAt < to && (end === 'open' || endAt + (end === 'death' ? aftermath : 0) > from)) ||
-      [...begin.contenders, TAP].some((name) => pauses.longest(name, from - (to - from), to) > (to - from) / 4)
+      this.#holds.some(
+        ({ enterAt, end, endAt }) =>
+          enterAt < to && (end === 'open' || endAt + (end === 'death' ? aftermath : 0) > from),
+      ) ||
+      [...begin.contenders, TAP].some(
+        (name) => pauses.longest(name, from - (to - from), to) > (to - from) / 4,
+      )
     );
   }
 
@@ -166,7 +209,11 @@ export class OncePer implements Checker {
     const effective = new Set(withEffect(work.pieces));
     return jobs.filter(({ hold }) => {
       const piece = work.of(hold);
-      return hold.end === 'exit' && !this.#wasEndedByTest(hold) && (!piece || piece.outcome === 'interrupted' || effective.has(piece));
+      return (
+        hold.end === 'exit' &&
+        !this.#wasEndedByTest(hold) &&
+        (!piece || piece.outcome === 'interrupted' || effective.has(piece))
+      );
     });
   }
 
@@ -174,8 +221,15 @@ export class OncePer implements Checker {
   #lost(jobs: readonly Job[], done: readonly Job[]): Finding[] {
     if (!this.#run.begin.application) return [];
     const lost = jobs.filter(({ hold, latest }) => {
-      const periods = done.filter((other) => other.hold.key === hold.key && other.latest >= latest).map((other) => other.latest);
-      return this.#wasEndedByTest(hold) && periods.length > 0 && !periods.includes(latest) && new Set(periods).size === periods.length;
+      const periods = done
+        .filter((other) => other.hold.key === hold.key && other.latest >= latest)
+        .map((other) => other.latest);
+      return (
+        this.#wasEndedByTest(hold) &&
+        periods.length > 0 &&
+        !periods.includes(latest) &&
+        new Set(periods).size === periods.length
+      );
     });
     return lost.map(({ hold: { key, contender, enterLine, endAt } }) => ({
       check: this.name,
@@ -190,7 +244,12 @@ export class OncePer implements Checker {
   }
 
   conclude() {
-    const firstPeriods = new Map([...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [key, this.#firstPeriodOf(holds)]));
+    const firstPeriods = new Map(
+      [...grouped(this.#holds, ({ key }) => key)].map(([key, holds]) => [
+        key,
+        this.#firstPeriodOf(holds),
+      ]),
+    );
     const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
     const done = this.#finished(jobs);
     const lost = this.#lost(jobs, done);

@@ -6,7 +6,10 @@ import { ReleaseCheck } from './release.ts';
 
 const check = (story: HistoryBuilder) => runChecker(ReleaseCheck, story.finish());
 
-/** c2 is granted on redis-1, and c1's release is answered 1 there. `invokedBefore`: it was sent before c2 had been told. */
+/**
+ * c2 is granted on redis-1, and c1's release is answered 1 there. `invokedBefore`: it was sent
+ * before c2 had been told.
+ */
 const releaseAround = (invokedBefore: boolean): HistoryBuilder => {
   const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', { nodes: ['redis-1'] }).wait(100);
   const send = (): number => story.invoke('c1', 'release', { token: 'c1' });
@@ -17,12 +20,19 @@ const releaseAround = (invokedBefore: boolean): HistoryBuilder => {
     .enter('c2')
     .wait(5);
   if (!invokedBefore) op = send();
-  return story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now + nanos(1) }] });
+  return story.line('c1', {
+    type: 'ok',
+    op,
+    f: 'release',
+    key: KEY,
+    answers: [{ node: 'redis-1', said: '1', at: story.now + nanos(1) }],
+  });
 };
 
 describe('release', () => {
   it('passes where an own key is released, though the next grant’s line stands before the answer', () => {
-    // Met on real servers: the DEL took effect, the next SET won, and its ok was written before the release's.
+    // Met on real servers: the DEL took effect, the next SET won, and its ok was written before the
+    // release's.
     expect(check(releaseAround(true)).verdict).toBe('pass');
   });
 
@@ -38,32 +48,63 @@ describe('release', () => {
     ['pass', 'c2'],
     ['fail', 'c1'],
   ])('is %s for the release of c1 if the tap saw %s delete the key', (verdict, by) => {
-    const story = new HistoryBuilder({ ttl: 10_000 }).acquireAndEnter('c2', { nodes: ['redis-1'] }).wait(5);
+    const story = new HistoryBuilder({ ttl: 10_000 })
+      .acquireAndEnter('c2', { nodes: ['redis-1'] })
+      .wait(5);
     const op = story.invoke('c1', 'release', { token: '' });
     story.line('tap', { type: 'change', node: 'redis-1', key: KEY, what: 'deleted', by });
-    story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c1', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     expect(check(story).verdict).toBe(verdict);
   });
 
   it('fails also where all give the lock the same token', () => {
-    const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', { nodes: ['redis-1'], token: '1' });
+    const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c1', {
+      nodes: ['redis-1'],
+      token: '1',
+    });
     const late = story.acquire('c2', { token: '1' }).invoke('c2', 'release', { token: '1' });
-    story.line('c2', { type: 'ok', op: late, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c2', {
+      type: 'ok',
+      op: late,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     expect(check(story).verdict).toBe('fail');
   });
 
   it('says nothing of a key whose owner had begun to release it: it may have been gone, and another’s', () => {
-    const story = new HistoryBuilder({ ttl: 10_000 }).acquire('c2', { nodes: ['redis-1'] }).wait(100);
+    const story = new HistoryBuilder({ ttl: 10_000 })
+      .acquire('c2', { nodes: ['redis-1'] })
+      .wait(100);
     story.invoke('c2', 'release', { token: 'c2' });
     const op = story.invoke('c1', 'release', { token: 'c1' });
-    story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c1', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     expect(check(story).verdict).toBe('pass');
   });
 
   it('says nothing of a key whose lease had ended: it may have been anybody’s', () => {
     const story = new HistoryBuilder({ ttl: 50 }).acquire('c2', { nodes: ['redis-1'] }).wait(100);
     const op = story.invoke('c1', 'release', { token: 'c1' });
-    story.line('c1', { type: 'ok', op, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c1', {
+      type: 'ok',
+      op,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     expect(check(story).verdict).toBe('pass');
   });
 
@@ -74,15 +115,29 @@ describe('release', () => {
       .death('c1');
     const op = story.invoke('c2', 'acquire');
     story
-      .line('c2', { type: 'info', op, f: 'acquire', key: KEY, reason: 'not every server told who has the lock' })
+      .line('c2', {
+        type: 'info',
+        op,
+        f: 'acquire',
+        key: KEY,
+        reason: 'not every server told who has the lock',
+      })
       .line('c2', { type: 'enter', op, key: KEY })
       .line('c2', { type: 'exit', op, key: KEY });
     const release = story.invoke('c2', 'release', { token: 'c2' });
-    story.line('c2', { type: 'ok', op: release, f: 'release', key: KEY, answers: [{ node: 'redis-1', said: '1', at: story.now }] });
+    story.line('c2', {
+      type: 'ok',
+      op: release,
+      f: 'release',
+      key: KEY,
+      answers: [{ node: 'redis-1', said: '1', at: story.now }],
+    });
     expect(check(story).verdict).toBe('pass');
   });
 
   it('does not say that nobody deleted a key of another where no server told', () => {
-    expect(check(new HistoryBuilder().turn('c1')).measured.value).toBe("none seen to be of somebody else's key");
+    expect(check(new HistoryBuilder().turn('c1')).measured.value).toBe(
+      "none seen to be of somebody else's key",
+    );
   });
 });

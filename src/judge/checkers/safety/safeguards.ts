@@ -13,15 +13,21 @@ import type { Checker } from '../checker.ts';
 export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string | undefined => {
   const [one, other] = holds.map((hold) => work.of(hold));
   if (!one || !other) return undefined;
-  if (one.idempotency !== undefined && one.idempotency === other.idempotency)
+  if (one.idempotency !== undefined && one.idempotency === other.idempotency) {
     return 'both calls had the same Idempotency-Key, so they took effect once';
-  if (one.fencing === undefined || other.fencing === undefined || one.fencing === other.fencing) return undefined;
+  }
+  if (one.fencing === undefined || other.fencing === undefined || one.fencing === other.fencing) {
+    return undefined;
+  }
   return (one.fencing < other.fencing ? one : other).outcome === 'done'
     ? undefined
     : 'the call with the lower Fencing-Token took no effect';
 };
 
-/** The first token that two copies had for one key. After the servers have lost data, one copy may also get an old token again. */
+/**
+ * The first token that two copies had for one key. After the servers have lost data, one copy may
+ * also get an old token again.
+ */
 const reusedToken = (run: RunState): Finding[] => {
   const fenced = run.work.pieces.filter(({ fencing }) => fencing !== undefined);
   for (const [key, pieces] of grouped(fenced, (piece) => piece.key)) {
@@ -66,7 +72,10 @@ export const callTokensCheck = (run: RunState): Checker => ({
       measured:
         tokenCount === 0
           ? { what: 'fencing tokens', value: 'the lock gives none' }
-          : { what: plural(tokenCount, 'fencing token'), value: findings.length > 0 ? 'some repeat' : 'none repeats' },
+          : {
+              what: plural(tokenCount, 'fencing token'),
+              value: findings.length > 0 ? 'some repeat' : 'none repeats',
+            },
       values: { given: tokenCount, bad: findings.length },
       findings,
     };

@@ -1,4 +1,7 @@
-/** Finds readers whose data changed while they held the lock. A reader reads at the start and at the end of its hold. */
+/**
+ * Finds readers whose data changed while they held the lock. A reader reads at the start and at the
+ * end of its hold.
+ */
 import type { Hold, Holds } from '../../../history/holds.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { holderIncarnation, incarnationOf } from '../../../model/life.ts';
@@ -20,8 +23,12 @@ export class TornReads {
   }
 
   read(event: EventOf<'ok'>, line: number): void {
-    const hold = this.#holds.open(event.key).find((open) => open.shared && holderIncarnation(open) === incarnationOf(event));
-    if (hold) this.#reads.set(hold, [...(this.#reads.get(hold) ?? []), { value: event.value, line }]);
+    const hold = this.#holds
+      .open(event.key)
+      .find((open) => open.shared && holderIncarnation(open) === incarnationOf(event));
+    if (hold) {
+      this.#reads.set(hold, [...(this.#reads.get(hold) ?? []), { value: event.value, line }]);
+    }
   }
 
   closed(hold: Hold): void {

@@ -1,4 +1,7 @@
-/** What the probes must not take for a bug. The recorded histories in tests/net have the bugs themselves. */
+/**
+ * What the probes must not take for a bug. The recorded histories in tests/net have the bugs
+ * themselves.
+ */
 import { describe, expect, it } from 'vitest';
 import type { RoundKind } from '../../../model/trial.ts';
 import { Talk } from '../talk.fixture.ts';
@@ -22,8 +25,19 @@ class Probe extends Talk {
   /** c1 dies, and c2 asks a lease later. It is refused for `refused`, and then sleeps. */
   takeover(round: RoundKind, refused: number, sleep = 500): this {
     this.ask('c1').enter('c1').round(round).wait(10);
-    this.during('c1', () => this.line('conductor', { type: 'kill', contender: 'c1', of: 1, reason: '' }), 'kill-contender');
-    return this.wait(3_000).ask('c2').wait(refused).send('c2', 'SET', 'nil').wait(sleep).enter('c2').give('c2').wait(10);
+    this.during(
+      'c1',
+      () => this.line('conductor', { type: 'kill', contender: 'c1', of: 1, reason: '' }),
+      'kill-contender',
+    );
+    return this.wait(3_000)
+      .ask('c2')
+      .wait(refused)
+      .send('c2', 'SET', 'nil')
+      .wait(sleep)
+      .enter('c2')
+      .give('c2')
+      .wait(10);
   }
 
   loss(meanwhile: (probe: this) => unknown = () => {}): this {
@@ -35,12 +49,27 @@ class Probe extends Talk {
 
 describe('a slow takeover after long work', () => {
   it.each([
-    ['is a bug if it grows with the work', { short: 3_000, fresh: 0, long: 9_000, sleep: 500 }, ['residue:growing-lease']],
+    [
+      'is a bug if it grows with the work',
+      { short: 3_000, fresh: 0, long: 9_000, sleep: 500 },
+      ['residue:growing-lease'],
+    ],
     ['is none if it does not grow', { short: 3_000, fresh: 0, long: 3_500, sleep: 500 }, []],
-    ['is none if the rival only slept for longer', { short: 3_000, fresh: 0, long: 3_000, sleep: 4_500 }, []],
-    ['is none within the spread of fresh takeovers', { short: 3_000, fresh: 2_000, long: 9_000, sleep: 500 }, []],
+    [
+      'is none if the rival only slept for longer',
+      { short: 3_000, fresh: 0, long: 3_000, sleep: 4_500 },
+      [],
+    ],
+    [
+      'is none within the spread of fresh takeovers',
+      { short: 3_000, fresh: 2_000, long: 9_000, sleep: 500 },
+      [],
+    ],
   ])('%s', (_, { short, fresh, long, sleep }, breaches) => {
-    const probe = new Probe().takeover('takeover-after-work', short).takeover('fresh-takeover', 0).takeover('fresh-takeover', fresh);
+    const probe = new Probe()
+      .takeover('takeover-after-work', short)
+      .takeover('fresh-takeover', 0)
+      .takeover('fresh-takeover', fresh);
     expect(probe.takeover('takeover-after-work', long, sleep).round().breaches).toEqual(breaches);
   });
 });

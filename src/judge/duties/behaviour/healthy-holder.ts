@@ -1,4 +1,7 @@
-/** A healthy holder keeps a lock that it renews. Once its release has returned, the lock is free and reports nothing more. */
+/**
+ * A healthy holder keeps a lock that it renews. Once its release has returned, the lock is free and
+ * reports nothing more.
+ */
 
 import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -7,7 +10,14 @@ import { span } from '../../../model/phrases.ts';
 import { nanos } from '../../../model/time.ts';
 import { BACKOFF, BUSY_DELAY, REACTION_TIME } from '../../../model/tolerances.ts';
 import { lossesIn } from '../losses.ts';
-import { type Accusation, askLine, changeLine, endLine, enterLine, exchangeLine } from '../proof.ts';
+import {
+  type Accusation,
+  askLine,
+  changeLine,
+  endLine,
+  enterLine,
+  exchangeLine,
+} from '../proof.ts';
 import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
 
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
@@ -36,7 +46,9 @@ const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | u
 const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusation | undefined => {
   const [first, second] = holds.flatMap((turn) => {
     const { lateReport: report, process, exited, to } = turn;
-    return report && exited?.how === 'done' && report.at - to - pauses.withTap(process, to, report.at) > REACTION_TIME
+    return report &&
+      exited?.how === 'done' &&
+      report.at - to - pauses.withTap(process, to, report.at) > REACTION_TIME
       ? [{ turn, report }]
       : [];
   });
@@ -54,16 +66,35 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
   };
 };
 
-/** The rival began to ask after the release, so no backoff or missed signal explains its wait. A lock may stay taken for a while on purpose. */
+/**
+ * The rival began to ask after the release, so no backoff or missed signal explains its wait. A
+ * lock may stay taken for a while on purpose.
+ */
 const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const [holder, next] = holdsIn(round, run);
-  const rival = holder && run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
-  if (holder?.exited?.how !== 'done' || !rival || run.faults.all.length > 0 || run.contract.leader || run.contract.oncePer)
+  const rival =
+    holder &&
+    run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
+  if (
+    holder?.exited?.how !== 'done' ||
+    !rival ||
+    run.faults.all.length > 0 ||
+    run.contract.leader ||
+    run.contract.oncePer
+  ) {
     return undefined;
+  }
   const end = next?.entered.at ?? round.to;
-  const request = run.traffic.sentBy(rival.process, rival.from, end - BUSY_DELAY).findLast(isAttempt);
-  if (!request || end - holder.to - run.pauses.longest(rival.process, holder.to, end) < BACKOFF + nanos(run.begin.lockDelay ?? 0))
+  const request = run.traffic
+    .sentBy(rival.process, rival.from, end - BUSY_DELAY)
+    .findLast(isAttempt);
+  if (
+    !request ||
+    end - holder.to - run.pauses.longest(rival.process, holder.to, end) <
+      BACKOFF + nanos(run.begin.lockDelay ?? 0)
+  ) {
     return undefined;
+  }
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {
     name: 'residue:still-held',

@@ -1,4 +1,7 @@
-/** Using one lock name never admits a second holder of another. The lock must keep a rival out before the other name is used. */
+/**
+ * Using one lock name never admits a second holder of another. The lock must keep a rival out
+ * before the other name is used.
+ */
 
 import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -10,8 +13,21 @@ import { holdsIn } from './calm-holds.ts';
 const intrusionIn = (round: Round, key: string, run: RunState) => {
   const holds = holdsIn(round, run);
   const [holder, intruder] = holds.filter((turn) => turn.key === key);
-  if (!holder?.exited || !intruder || holder.exited.how === 'left' || holder.exited.line < intruder.entered.line) return [];
-  return [{ holder, intruder, neighbour: holds.find((turn) => turn.key !== key && turn.from < intruder.entered.at) }];
+  if (
+    !holder?.exited ||
+    !intruder ||
+    holder.exited.how === 'left' ||
+    holder.exited.line < intruder.entered.line
+  ) {
+    return [];
+  }
+  return [
+    {
+      holder,
+      intruder,
+      neighbour: holds.find((turn) => turn.key !== key && turn.from < intruder.entered.at),
+    },
+  ];
 };
 
 export function* keepNamesApart(run: RunState): Generator<Accusation | undefined> {
@@ -22,7 +38,10 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
   const [first] = run.rounds
     .of('two-names')
     .flatMap((round) => intrusionIn(round, key, run))
-    .filter(({ holder, intruder: { entered } }) => entered.at - holder.from < lease && run.faults.between(0, entered.line).length === 0);
+    .filter(
+      ({ holder, intruder: { entered } }) =>
+        entered.at - holder.from < lease && run.faults.between(0, entered.line).length === 0,
+    );
   if (!first?.neighbour) return;
   const { holder, intruder, neighbour } = first;
   const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
@@ -37,9 +56,15 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
     text: `${intruder.asker} entered beside ${holder.asker} after ${neighbour.asker} had used the lock ${neighbour.key}. Before that, the lock had kept it out.`,
     proof: [
       ...enterLine(holder),
-      ...[...enterLine(neighbour), ...endLine(neighbour)].map((line) => ({ ...line, text: `${line.text} ${neighbour.key}` })),
+      ...[...enterLine(neighbour), ...endLine(neighbour)].map((line) => ({
+        ...line,
+        text: `${line.text} ${neighbour.key}`,
+      })),
       ...(grant ? [exchangeLine(grant)] : []),
-      ...enterLine(intruder).map((line) => ({ ...line, outcome: `and ${holder.asker} is still inside` })),
+      ...enterLine(intruder).map((line) => ({
+        ...line,
+        outcome: `and ${holder.asker} is still inside`,
+      })),
     ],
   };
 }

@@ -6,15 +6,24 @@ import type { Millis } from '../../../model/time.ts';
 import { pathOfKey } from '../../../servers/kinds/consul/key-path.ts';
 import { HttpClient, type HttpReply, type HttpRequest, type Refusal } from '../http-client.ts';
 
-/** Status codes that mean "not applied": a missing session or key, or a failed condition. After any other error the request may have been applied. */
+/**
+ * Status codes that mean "not applied": a missing session or key, or a failed condition. After any
+ * other error the request may have been applied.
+ */
 const CERTAIN = [404, 409];
 
 const refusalIn = (body: string, status: number): Refusal => ({
-  detail: /"What":"((?:\\.|[^"\\])*)"/.exec(body)?.[1]?.replaceAll('\\"', '"') ?? (body.trim() || `it answered ${status}`),
+  detail:
+    /"What":"((?:\\.|[^"\\])*)"/.exec(body)?.[1]?.replaceAll('\\"', '"') ??
+    (body.trim() || `it answered ${status}`),
   certain: CERTAIN.includes(status),
 });
 
-const put = (path: string, body?: object): HttpRequest => ({ method: 'PUT', path: `/v1/${path}`, ...(body && { body }) });
+const put = (path: string, body?: object): HttpRequest => ({
+  method: 'PUT',
+  path: `/v1/${path}`,
+  ...(body && { body }),
+});
 
 export interface ConsulKey {
   /** Missing if the key is not locked. */
@@ -65,11 +74,15 @@ export class ConsulClient extends HttpClient {
 
   /** Applies all operations in one transaction. */
   change(key: string, session: string, ...verbs: readonly Verb[]): Promise<HttpReply<Changed>> {
-    const operations = verbs.map((Verb) => ({ KV: { Verb, Key: key, Value: toBase64(session), Session: session } }));
+    const operations = verbs.map((Verb) => ({
+      KV: { Verb, Key: key, Value: toBase64(session), Session: session },
+    }));
     return this.send(put('txn', operations));
   }
 
-  /** Locks a key without a transaction. The status is always 200, and the body `true` or `false`. */
+  /**
+   * Locks a key without a transaction. The status is always 200, and the body `true` or `false`.
+   */
   acquire(key: string, session: string): Promise<HttpReply<boolean>> {
     return this.send(put(`${pathOfKey(key)}?acquire=${session}`));
   }

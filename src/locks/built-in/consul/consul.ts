@@ -1,16 +1,31 @@
 /**
- * The lock on Consul: a key that belongs to a session. It is locked in a transaction, which returns the fencing token, the ModifyIndex. Also
- * variants with common mistakes. https://developer.hashicorp.com/consul/docs/automate/session
+ * The lock on Consul: a key that belongs to a session. It is locked in a transaction, which returns
+ * the fencing token, the ModifyIndex. Also variants with common mistakes.
+ * https://developer.hashicorp.com/consul/docs/automate/session
  */
 import { UsageError } from '../../../model/errors.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../model/lock.ts';
 import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
 import { numberOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { ConsulClient, type ConsulKey, type SessionOptions, type Verb } from './consul-client.ts';
 
-const OPTIONS = { timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer, before the next server is asked') };
+const OPTIONS = {
+  timeout: numberOption(
+    'timeout',
+    1_000,
+    'milliseconds to wait for an answer, before the next server is asked',
+  ),
+};
 
 interface ConsulLockMistakes {
   /** The field that it uses as the fencing token. */
@@ -23,7 +38,10 @@ interface ConsulLockMistakes {
   readonly ignoresAnswer?: true;
 }
 
-/** A session lives at least for its TTL, and at most twice as long. So half of the wanted lease is the TTL. */
+/**
+ * A session lives at least for its TTL, and at most twice as long. So half of the wanted lease is
+ * the TTL.
+ */
 const ttlFor = (lease: Millis): Millis => lease / 2;
 
 class ConsulLock {
@@ -38,7 +56,11 @@ class ConsulLock {
   }
 
   get #session(): SessionOptions {
-    return { TTL: `${this.#ttl}ms`, LockDelay: '0s', ...(!this.#mistakes.nodeChecks && { NodeChecks: [] }) };
+    return {
+      TTL: `${this.#ttl}ms`,
+      LockDelay: '0s',
+      ...(!this.#mistakes.nodeChecks && { NodeChecks: [] }),
+    };
   }
 
   #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
@@ -46,26 +68,57 @@ class ConsulLock {
   }
 
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {
-    // Reads the key first, since most attempts come while the lock is held. That is cheaper than creating and destroying a session.
+    // Reads the key first, since most attempts come while the lock is held. That is cheaper than
+    // creating and destroying a session.
     const found = await this.#client.entry(key);
-    const isFree = found.failure === 'refused' || (found.failure === undefined && found.value[0]?.Session === undefined);
-    if (!isFree && !this.#mistakes.ignoresAnswer)
-      return { outcome: 'refused', reason: found.source.detail ?? 'held by another', answers: [answerOf(found, 'refused')] };
+    const isFree =
+      found.failure === 'refused' ||
+      (found.failure === undefined && found.value[0]?.Session === undefined);
+    if (!isFree && !this.#mistakes.ignoresAnswer) {
+      return {
+        outcome: 'refused',
+        reason: found.source.detail ?? 'held by another',
+        answers: [answerOf(found, 'refused')],
+      };
+    }
     const session = await this.#client.begin(this.#session);
-    if (session.failure !== undefined)
-      return { outcome: 'refused', reason: session.source.detail ?? 'no session', answers: [answerOf(session, 'refused')] };
+    if (session.failure !== undefined) {
+      return {
+        outcome: 'refused',
+        reason: session.source.detail ?? 'no session',
+        answers: [answerOf(session, 'refused')],
+      };
+    }
     const token = session.value.ID;
-    const reply = await (this.#mistakes.ignoresAnswer ? this.#client.acquire(key, token) : this.#client.change(key, token, 'lock'));
-    const answers = [answerOf(reply, reply.failure === undefined && reply.value !== false ? 'granted' : 'refused')];
-    if (reply.failure === undefined)
-      return { outcome: 'granted', token, start: session.sentAt, until: this.#until(session), ...this.#fencingIn(reply.value), answers };
+    const reply = await (this.#mistakes.ignoresAnswer
+      ? this.#client.acquire(key, token)
+      : this.#client.change(key, token, 'lock'));
+    const answers = [
+      answerOf(reply, reply.failure === undefined && reply.value !== false ? 'granted' : 'refused'),
+    ];
+    if (reply.failure === undefined) {
+      return {
+        outcome: 'granted',
+        token,
+        start: session.sentAt,
+        until: this.#until(session),
+        ...this.#fencingIn(reply.value),
+        answers,
+      };
+    }
     // The key may be locked all the same. Destroying the session releases it.
     const ended = (await this.#client.end(token)).failure === undefined;
     const reason = reply.source.detail ?? 'no answer';
-    return { outcome: ended || reply.failure === 'refused' ? 'refused' : 'unknown', reason, answers };
+    return {
+      outcome: ended || reply.failure === 'refused' ? 'refused' : 'unknown',
+      reason,
+      answers,
+    };
   }
 
-  #fencingIn(answer: boolean | { readonly Results: readonly { readonly KV: ConsulKey }[] }): Pick<Granted, 'fencing'> {
+  #fencingIn(
+    answer: boolean | { readonly Results: readonly { readonly KV: ConsulKey }[] },
+  ): Pick<Granted, 'fencing'> {
     const entry = typeof answer === 'boolean' ? undefined : answer.Results[0]?.KV;
     return entry ? { fencing: String(entry[this.#mistakes.fencing ?? 'ModifyIndex']) } : {};
   }
@@ -78,14 +131,30 @@ class ConsulLock {
 
   async extend(token: string): Promise<ReleaseOrExtension> {
     const reply = await this.#client.renew(token);
-    return outcomeOf(reply, 'the session is gone', reply.failure === undefined ? this.#until(reply) : undefined);
+    return outcomeOf(
+      reply,
+      'the session is gone',
+      reply.failure === undefined ? this.#until(reply) : undefined,
+    );
   }
 }
 
-const outcomeOf = (reply: HttpReply<unknown>, refusal: string, until?: Nanos): ReleaseOrExtension => {
-  if (reply.failure === undefined) return { outcome: 'done', ...(until !== undefined && { until }), answers: [answerOf(reply, '1')] };
+const outcomeOf = (
+  reply: HttpReply<unknown>,
+  refusal: string,
+  until?: Nanos,
+): ReleaseOrExtension => {
+  if (reply.failure === undefined) {
+    return {
+      outcome: 'done',
+      ...(until !== undefined && { until }),
+      answers: [answerOf(reply, '1')],
+    };
+  }
   const answers = [answerOf(reply, '0')];
-  if (reply.failure === 'refused' && !reply.uncertain) return { outcome: 'refused', reason: refusal, answers };
+  if (reply.failure === 'refused' && !reply.uncertain) {
+    return { outcome: 'refused', reason: refusal, answers };
+  }
   return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
 };
 
@@ -104,7 +173,8 @@ const connect =
 
 export const consul: LockDefinition = {
   name: 'consul',
-  sentence: 'A key on Consul that belongs to a session and is free when that ends; its ModifyIndex is a fencing token.',
+  sentence:
+    'A key on Consul that belongs to a session and is free when that ends; its ModifyIndex is a fencing token.',
   topologies: ['consul', 'consul-single'],
   lease: true,
   fenced: true,
@@ -127,6 +197,14 @@ export const BROKEN_CONSUL: readonly LockDefinition[] = [
     'its fencing token is the LockIndex, and it removes the key after use',
     connect({ fencing: 'LockIndex', release: ['unlock', 'delete'] }),
   ),
-  broken('consul-plain-delete', "a release deletes the key, even if it is another contender's", connect({ release: ['delete'] })),
-  broken('consul-node-checks', 'its sessions end with the server that they were made on', connect({ nodeChecks: true })),
+  broken(
+    'consul-plain-delete',
+    "a release deletes the key, even if it is another contender's",
+    connect({ release: ['delete'] }),
+  ),
+  broken(
+    'consul-node-checks',
+    'its sessions end with the server that they were made on',
+    connect({ nodeChecks: true }),
+  ),
 ];

@@ -2,18 +2,33 @@
 import { sendRequest } from '../../../model/http.ts';
 import type { LockContext } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
-import { HttpClient, type HttpClientOptions, type HttpReply, type HttpRequest, type Refusal } from '../http-client.ts';
+import {
+  HttpClient,
+  type HttpClientOptions,
+  type HttpReply,
+  type HttpRequest,
+  type Refusal,
+} from '../http-client.ts';
 
-/** Codes that mean "not applied": an invalid request, an unknown lease, or one that exists already. */
+/**
+ * Codes that mean "not applied": an invalid request, an unknown lease, or one that exists already.
+ */
 const CERTAIN = [3, 5, 9];
 
 const refusalIn = (body: string): Refusal => {
-  const { message, code = 0 } = JSON.parse(body) as { readonly message?: string; readonly code?: number };
+  const { message, code = 0 } = JSON.parse(body) as {
+    readonly message?: string;
+    readonly code?: number;
+  };
   return { detail: message, certain: CERTAIN.includes(code) };
 };
 
 /** In etcd's JSON, 64-bit numbers are strings. */
-const post = (path: string, body: object): HttpRequest => ({ method: 'POST', path: `/v3/${path}`, body });
+const post = (path: string, body: object): HttpRequest => ({
+  method: 'POST',
+  path: `/v3/${path}`,
+  body,
+});
 
 export class EtcdClient extends HttpClient {
   constructor(context: LockContext, options: Omit<HttpClientOptions, 'refusalIn'>) {
@@ -32,13 +47,24 @@ export class EtcdClient extends HttpClient {
     return this.sendToAny(post(path, body));
   }
 
-  /** Resolves when the key (in base64) has been deleted since a revision. Also after `limit`, or if the member does not answer. */
+  /**
+   * Resolves when the key (in base64) has been deleted since a revision. Also after `limit`, or if
+   * the member does not answer.
+   */
   async waitUntilDeleted(key: string, since: string, limit: Millis): Promise<void> {
     const late = AbortSignal.timeout(Math.max(1, Math.ceil(limit)));
-    const body = { create_request: { key, start_revision: String(BigInt(since) + 1n), filters: ['NOPUT'] } };
+    const body = {
+      create_request: { key, start_revision: String(BigInt(since) + 1n), filters: ['NOPUT'] },
+    };
     try {
-      const response = await sendRequest(`${this.server.url}/v3/watch`, { method: 'POST', body, signal: late });
-      for await (const chunk of response) if ((chunk as Buffer).includes('"events"')) return;
+      const response = await sendRequest(`${this.server.url}/v3/watch`, {
+        method: 'POST',
+        body,
+        signal: late,
+      });
+      for await (const chunk of response) {
+        if ((chunk as Buffer).includes('"events"')) return;
+      }
     } catch {
       // timeout, or the member is gone: the caller checks the queue again
     }

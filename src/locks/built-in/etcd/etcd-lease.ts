@@ -13,22 +13,44 @@ export class EtcdLeases {
     this.#ttl = ttl;
   }
 
-  /** Creates a lease. etcd chooses the id if none is given. The time counts from before this request. */
+  /**
+   * Creates a lease. etcd chooses the id if none is given. The time counts from before this
+   * request.
+   */
   grant(id?: string): Promise<HttpReply<{ readonly ID: string }>> {
-    return this.#client.askAny('lease/grant', { TTL: Math.ceil(this.#ttl / 1_000), ...(id !== undefined && { ID: id }) });
+    return this.#client.askAny('lease/grant', {
+      TTL: Math.ceil(this.#ttl / 1_000),
+      ...(id !== undefined && { ID: id }),
+    });
   }
 
   /** Starts the lease anew. etcd answers without a TTL if the lease has expired. */
   async renew(lease: string): Promise<ReleaseOrExtension> {
-    const reply = await this.#client.askAny<{ readonly result?: { readonly TTL?: string } }>('lease/keepalive', { ID: lease });
+    const reply = await this.#client.askAny<{ readonly result?: { readonly TTL?: string } }>(
+      'lease/keepalive',
+      { ID: lease },
+    );
     const answers = [answerOf(reply, '0')];
-    if (reply.failure === 'refused' || (reply.failure === undefined && reply.value.result?.TTL === undefined))
+    if (
+      reply.failure === 'refused' ||
+      (reply.failure === undefined && reply.value.result?.TTL === undefined)
+    ) {
       return { outcome: 'refused', reason: 'the lease is gone', answers };
-    if (reply.failure !== undefined) return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
-    return { outcome: 'done', until: reply.sentAt + nanos(this.#ttl), answers: [answerOf(reply, '1')] };
+    }
+    if (reply.failure !== undefined) {
+      return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
+    }
+    return {
+      outcome: 'done',
+      until: reply.sentAt + nanos(this.#ttl),
+      answers: [answerOf(reply, '1')],
+    };
   }
 
-  /** Ends the lease, which deletes its keys. A later put with this lease fails. @returns whether it has certainly ended */
+  /**
+   * Ends the lease, which deletes its keys. A later put with this lease fails.
+   * @returns whether it has certainly ended
+   */
   async drop(lease: string): Promise<boolean> {
     const { failure } = await this.#client.askAny('lease/revoke', { ID: lease });
     return failure === undefined || failure === 'refused';
@@ -39,7 +61,9 @@ export class EtcdLeases {
     const reply = await this.#client.askAny('lease/revoke', { ID: lease });
     if (reply.failure === undefined) return { outcome: 'done', answers: [answerOf(reply, '1')] };
     const answers = [answerOf(reply, '0')];
-    if (reply.failure === 'refused' && !reply.uncertain) return { outcome: 'refused', reason: 'no longer held', answers };
+    if (reply.failure === 'refused' && !reply.uncertain) {
+      return { outcome: 'refused', reason: 'no longer held', answers };
+    }
     return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
   }
 }

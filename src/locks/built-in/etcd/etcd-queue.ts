@@ -1,9 +1,17 @@
 /**
- * A queue on etcd: each contender has its own key in it, and the oldest key has the lock. Also variants with common mistakes.
+ * A queue on etcd: each contender has its own key in it, and the oldest key has the lock. Also
+ * variants with common mistakes.
  * https://github.com/etcd-io/etcd/blob/main/client/v3/concurrency/mutex.go
  */
 import { toBase64 } from '../../../model/base64.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  Unanswered,
+} from '../../../model/lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
 import { numberOption } from '../options.ts';
@@ -28,7 +36,9 @@ interface KeyRange {
 interface EtcdLockMistakes {
   /** All contenders use this lease. */
   readonly sharedLease?: string;
-  /** While it waits it does not renew its lease, and does not check that its own key still exists. */
+  /**
+   * While it waits it does not renew its lease, and does not check that its own key still exists.
+   */
   readonly skipsRenewal?: true;
   /** It leaves its key in the queue when it gives up waiting. */
   readonly keepsEntry?: true;
@@ -47,7 +57,11 @@ class Queue {
   readonly #context: LockContext;
   readonly #mistakes: EtcdLockMistakes;
 
-  constructor({ client, leases }: Awaited<ReturnType<typeof connectEtcd>>, context: LockContext, mistakes: EtcdLockMistakes) {
+  constructor(
+    { client, leases }: Awaited<ReturnType<typeof connectEtcd>>,
+    context: LockContext,
+    mistakes: EtcdLockMistakes,
+  ) {
     this.#client = client;
     this.#leases = leases;
     this.#context = context;
@@ -60,37 +74,67 @@ class Queue {
     const now = this.#context.clock.now();
     const lease = await this.#leases.grant(sharedLease);
     const start = lease.failure === undefined ? lease.sentAt : now;
-    const token = lease.failure === undefined ? lease.value.ID : lease.failure === 'refused' ? sharedLease : undefined;
-    if (token === undefined)
-      return { outcome: 'refused', reason: lease.source.detail ?? 'no lease', answers: [answerOf(lease, 'refused')] };
+    const token =
+      lease.failure === undefined
+        ? lease.value.ID
+        : lease.failure === 'refused'
+          ? sharedLease
+          : undefined;
+    if (token === undefined) {
+      return {
+        outcome: 'refused',
+        reason: lease.source.detail ?? 'no lease',
+        answers: [answerOf(lease, 'refused')],
+      };
+    }
     const ownKey = `${key}/${token}`;
-    const put = await this.#client.ask<{ readonly responses?: readonly { readonly response_range?: KeyRange }[] } & Revision>('kv/txn', {
+    const put = await this.#client.ask<
+      { readonly responses?: readonly { readonly response_range?: KeyRange }[] } & Revision
+    >('kv/txn', {
       compare: [{ key: toBase64(ownKey), target: 'CREATE', result: 'EQUAL', create_revision: '0' }],
       success: [{ request_put: { key: toBase64(ownKey), value: toBase64(token), lease: token } }],
       failure: [{ request_range: { key: toBase64(ownKey) } }],
     });
-    if (put.failure !== undefined) return this.#abandon(token, put, put.source.detail ?? 'no answer');
+    if (put.failure !== undefined) {
+      return this.#abandon(token, put, put.source.detail ?? 'no answer');
+    }
     const found = put.value.responses?.[0]?.response_range?.kvs?.[0];
-    return this.#waitForTurn({ key, ownKey, token, start, revision: found?.create_revision ?? put.value.header.revision }, signal);
+    return this.#waitForTurn(
+      { key, ownKey, token, start, revision: found?.create_revision ?? put.value.header.revision },
+      signal,
+    );
   }
 
-  async #waitForTurn(entry: EtcdQueueEntry, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
+  async #waitForTurn(
+    entry: EtcdQueueEntry,
+    signal: AbortSignal,
+  ): Promise<Granted | Refused | Unanswered> {
     const { clock, ttl, options } = this.#context;
     const [began, patience] = [clock.now(), QUEUE_OPTIONS.wait.read(options)];
     let renewed = entry.start;
     for (;;) {
       const predecessor = await this.#predecessor(entry);
-      if (predecessor.failure !== undefined) return this.#abandon(entry.token, predecessor, predecessor.source.detail ?? 'no answer');
+      if (predecessor.failure !== undefined) {
+        return this.#abandon(entry.token, predecessor, predecessor.source.detail ?? 'no answer');
+      }
       const [next] = predecessor.value.kvs ?? [];
       if (!next) return this.#takeTurn(entry, predecessor);
       const waited = millis(clock.now() - began);
-      if (waited >= patience || signal.aborted) return this.#abandon(entry.token, predecessor, 'others are before it');
+      if (waited >= patience || signal.aborted) {
+        return this.#abandon(entry.token, predecessor, 'others are before it');
+      }
       if (!this.#mistakes.skipsRenewal && millis(clock.now() - renewed) >= renewEvery(ttl)) {
         renewed = clock.now();
         await this.#leases.renew(entry.token);
       }
-      await this.#client.waitUntilDeleted(next.key, predecessor.value.header.revision, Math.min(patience - waited, renewEvery(ttl)));
-      if (this.#mistakes.skipsCheck && (await this.#hasGone(next.key))) return this.#takeTurn(entry, predecessor);
+      await this.#client.waitUntilDeleted(
+        next.key,
+        predecessor.value.header.revision,
+        Math.min(patience - waited, renewEvery(ttl)),
+      );
+      if (this.#mistakes.skipsCheck && (await this.#hasGone(next.key))) {
+        return this.#takeTurn(entry, predecessor);
+      }
     }
   }
 
@@ -111,20 +155,40 @@ class Queue {
     return found.failure === undefined && found.value.kvs === undefined;
   }
 
-  /** It is the first in the queue. If its lease has expired meanwhile, its key is gone, and it has lost its turn. */
-  async #takeTurn({ ownKey, token, start, revision }: EtcdQueueEntry, last: HttpReply<unknown>): Promise<Granted | Refused | Unanswered> {
-    const granted = { outcome: 'granted', token, fencing: revision, answers: [answerOf(last, 'granted')] } as const;
+  /**
+   * It is the first in the queue. If its lease has expired meanwhile, its key is gone, and it has
+   * lost its turn.
+   */
+  async #takeTurn(
+    { ownKey, token, start, revision }: EtcdQueueEntry,
+    last: HttpReply<unknown>,
+  ): Promise<Granted | Refused | Unanswered> {
+    const granted = {
+      outcome: 'granted',
+      token,
+      fencing: revision,
+      answers: [answerOf(last, 'granted')],
+    } as const;
     if (this.#mistakes.skipsRenewal) return { ...granted, start };
     const renewed = await this.#leases.renew(token);
     const found = await this.#client.ask<KeyRange>('kv/range', { key: toBase64(ownKey) });
     const [mine] = found.failure === undefined ? (found.value.kvs ?? []) : [];
-    if (renewed.outcome === 'done' && renewed.until !== undefined && mine?.create_revision === revision)
+    if (
+      renewed.outcome === 'done' &&
+      renewed.until !== undefined &&
+      mine?.create_revision === revision
+    ) {
       return { ...granted, start: renewed.until - nanos(this.#context.ttl) };
+    }
     return this.#abandon(token, found, 'it had lost its place');
   }
 
   /** Leaves the queue by ending the lease, which deletes the key. */
-  async #abandon(token: string, reply: HttpReply<unknown>, reason: string): Promise<Refused | Unanswered> {
+  async #abandon(
+    token: string,
+    reply: HttpReply<unknown>,
+    reason: string,
+  ): Promise<Refused | Unanswered> {
     const gone = this.#mistakes.keepsEntry ?? (await this.#leases.drop(token));
     return { outcome: gone ? 'refused' : 'unknown', reason, answers: [answerOf(reply, 'refused')] };
   }
@@ -146,7 +210,9 @@ interface EtcdQueueEntry {
 const connect =
   (mistakes: EtcdLockMistakes) =>
   async (context: LockContext): Promise<Lock> => {
-    const connected = await connectEtcd(mistakes.lease === undefined ? context : { ...context, ttl: mistakes.lease });
+    const connected = await connectEtcd(
+      mistakes.lease === undefined ? context : { ...context, ttl: mistakes.lease },
+    );
     const queue = new Queue(connected, context, mistakes);
     return {
       acquire: (key, signal) => queue.acquire(key, signal),
@@ -167,13 +233,26 @@ export const etcdQueue: LockDefinition = {
 const broken = withMistake(etcdQueue, 'A queue on etcd');
 
 export const BROKEN_ETCD: readonly LockDefinition[] = [
-  // The lock belongs to the lease, so every contender with this lease already has it (gluster/glusterd2 #1426).
+  // The lock belongs to the lease, so every contender with this lease already has it
+  // (gluster/glusterd2 #1426).
   broken('etcd-one-lease', 'everybody uses one lease', connect({ sharedLease: '4711' })),
   // etcd-io/etcd #9921, #11456.
-  broken('etcd-blind-turn', 'when its turn comes it does not look whether its lease has ended meanwhile', connect({ skipsRenewal: true })),
+  broken(
+    'etcd-blind-turn',
+    'when its turn comes it does not look whether its lease has ended meanwhile',
+    connect({ skipsRenewal: true }),
+  ),
   // etcd-io/jetcd #291.
   broken('etcd-stays-in-line', 'who gives up waiting stays in line', connect({ keepsEntry: true })),
   // redisson/redisson #4595.
-  broken('etcd-long-lease', 'its lease lasts for an hour, and so does the place of a dead waiter', connect({ lease: 3_600_000 })),
-  broken('etcd-trusts-the-one-before', 'when the one before it has gone, it takes that for its turn', connect({ skipsCheck: true })),
+  broken(
+    'etcd-long-lease',
+    'its lease lasts for an hour, and so does the place of a dead waiter',
+    connect({ lease: 3_600_000 }),
+  ),
+  broken(
+    'etcd-trusts-the-one-before',
+    'when the one before it has gone, it takes that for its turn',
+    connect({ skipsCheck: true }),
+  ),
 ];

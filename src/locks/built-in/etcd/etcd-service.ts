@@ -11,12 +11,28 @@ const connect = async (context: LockContext): Promise<Lock> => {
   return {
     async acquire(key) {
       const lease = await leases.grant();
-      if (lease.failure !== undefined)
-        return { outcome: 'refused', reason: lease.source.detail ?? 'no lease', answers: [answerOf(lease, 'refused')] };
+      if (lease.failure !== undefined) {
+        return {
+          outcome: 'refused',
+          reason: lease.source.detail ?? 'no lease',
+          answers: [answerOf(lease, 'refused')],
+        };
+      }
       const token = lease.value.ID;
       // Closing the connection leaves the queue.
-      const reply = await client.askPatiently('lock/lock', { name: toBase64(key), lease: token }, patience);
-      if (reply.failure === undefined) return { outcome: 'granted', token, start: lease.sentAt, answers: [answerOf(reply, 'granted')] };
+      const reply = await client.askPatiently(
+        'lock/lock',
+        { name: toBase64(key), lease: token },
+        patience,
+      );
+      if (reply.failure === undefined) {
+        return {
+          outcome: 'granted',
+          token,
+          start: lease.sentAt,
+          answers: [answerOf(reply, 'granted')],
+        };
+      }
       const gone = await leases.drop(token);
       const found = await client.ask<{ readonly count?: string }>('kv/range', {
         key: toBase64(`${key}/`),

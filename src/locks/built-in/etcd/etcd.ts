@@ -1,19 +1,42 @@
-/** The lock on etcd: a key with a lease, created in a transaction if it does not exist. Its create revision is the fencing token. */
+/**
+ * The lock on etcd: a key with a lease, created in a transaction if it does not exist. Its create
+ * revision is the fencing token.
+ */
 import { toBase64 } from '../../../model/base64.ts';
 import { UsageError } from '../../../model/errors.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  Unanswered,
+} from '../../../model/lock.ts';
 import { answerOf } from '../http-client.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { EtcdLeases } from './etcd-lease.ts';
 
-/** The timeout is longer than an election. A request that is pending when the leader dies gets no answer for seven seconds. */
+/**
+ * The timeout is longer than an election. A request that is pending when the leader dies gets no
+ * answer for seven seconds.
+ */
 export const ETCD_OPTIONS = {
-  timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer, before the next member is asked'),
-  members: choiceOption('members', ['stay', 'rotate'], 'with one member while it answers, or each request to the next'),
+  timeout: numberOption(
+    'timeout',
+    1_000,
+    'milliseconds to wait for an answer, before the next member is asked',
+  ),
+  members: choiceOption(
+    'members',
+    ['stay', 'rotate'],
+    'with one member while it answers, or each request to the next',
+  ),
 };
 
-export const connectEtcd = async (context: LockContext): Promise<{ client: EtcdClient; leases: EtcdLeases }> => {
+export const connectEtcd = async (
+  context: LockContext,
+): Promise<{ client: EtcdClient; leases: EtcdLeases }> => {
   if (context.servers.nodes.length === 0) throw new UsageError('this lock needs an etcd');
   const client = new EtcdClient(context, {
     timeout: ETCD_OPTIONS.timeout.read(context.options),
@@ -34,13 +57,27 @@ const connect = async (context: LockContext): Promise<Lock> => {
   const { client, leases } = await connectEtcd(context);
   return {
     async acquire(key): Promise<Granted | Refused | Unanswered> {
-      // Reads the key first, since most attempts come while the lock is held. That is cheaper than creating and revoking a lease.
-      const found = await client.askAny<{ readonly count?: string }>('kv/range', { key: toBase64(key), count_only: true });
-      if (found.failure !== undefined || found.value.count !== undefined)
-        return { outcome: 'refused', reason: found.source.detail ?? 'held by another', answers: [answerOf(found, 'refused')] };
+      // Reads the key first, since most attempts come while the lock is held. That is cheaper than
+      // creating and revoking a lease.
+      const found = await client.askAny<{ readonly count?: string }>('kv/range', {
+        key: toBase64(key),
+        count_only: true,
+      });
+      if (found.failure !== undefined || found.value.count !== undefined) {
+        return {
+          outcome: 'refused',
+          reason: found.source.detail ?? 'held by another',
+          answers: [answerOf(found, 'refused')],
+        };
+      }
       const lease = await leases.grant();
-      if (lease.failure !== undefined)
-        return { outcome: 'refused', reason: lease.source.detail ?? 'no lease', answers: [answerOf(lease, 'refused')] };
+      if (lease.failure !== undefined) {
+        return {
+          outcome: 'refused',
+          reason: lease.source.detail ?? 'no lease',
+          answers: [answerOf(lease, 'refused')],
+        };
+      }
       const token = lease.value.ID;
       const reply = await client.ask<Txn>('kv/txn', {
         compare: [{ key: toBase64(key), target: 'CREATE', result: 'EQUAL', create_revision: '0' }],
@@ -48,11 +85,25 @@ const connect = async (context: LockContext): Promise<Lock> => {
       });
       const taken = reply.failure === undefined && reply.value.succeeded === true;
       const answers = [answerOf(reply, taken ? 'granted' : 'refused')];
-      if (taken) return { outcome: 'granted', token, start: lease.sentAt, fencing: reply.value.header.revision, answers };
+      if (taken) {
+        return {
+          outcome: 'granted',
+          token,
+          start: lease.sentAt,
+          fencing: reply.value.header.revision,
+          answers,
+        };
+      }
       // The key may exist all the same. Ending the lease deletes it.
       const gone = await leases.drop(token);
-      if (reply.failure === undefined) return { outcome: 'refused', reason: 'held by another', answers };
-      return { outcome: gone ? 'refused' : 'unknown', reason: reply.source.detail ?? 'no answer', answers };
+      if (reply.failure === undefined) {
+        return { outcome: 'refused', reason: 'held by another', answers };
+      }
+      return {
+        outcome: gone ? 'refused' : 'unknown',
+        reason: reply.source.detail ?? 'no answer',
+        answers,
+      };
     },
     release: (_, token) => leases.revoke(token),
     extend: (_, token) => leases.renew(token),
@@ -62,7 +113,8 @@ const connect = async (context: LockContext): Promise<Lock> => {
 
 export const etcd: LockDefinition = {
   name: 'etcd',
-  sentence: 'A key under a lease on etcd, put in one transaction where there is none; its create revision is a fencing token.',
+  sentence:
+    'A key under a lease on etcd, put in one transaction where there is none; its create revision is a fencing token.',
   topologies: ['etcd', 'etcd-single'],
   lease: true,
   fenced: true,

@@ -1,9 +1,18 @@
-/** A row on PostgreSQL with the owner and the end of the lease, by the server's clock. It counts the grants, which gives the fencing token. */
+/**
+ * A row on PostgreSQL with the owner and the end of the lease, by the server's clock. It counts the
+ * grants, which gives the fencing token.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { withMistake } from '../with-mistake.ts';
-import { changed, POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
+import {
+  changed,
+  POSTGRES_OPTIONS,
+  POSTGRES_TOPOLOGIES,
+  PostgresNode,
+  unanswered,
+} from './postgres-node.ts';
 
 /** Without a ttl the lease never ends. */
 const UNTIL = "coalesce(clock_timestamp() + $3 * interval '1 ms', 'infinity')";
@@ -30,8 +39,16 @@ const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lo
         return unanswered(reply);
       }
       const [row] = reply.rows;
-      if (!row) return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
-      return { outcome: 'granted', token, start, fencing: String(row['token']), answers: [node.said('granted')] };
+      if (!row) {
+        return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
+      }
+      return {
+        outcome: 'granted',
+        token,
+        start,
+        fencing: String(row['token']),
+        answers: [node.said('granted')],
+      };
     },
     release: async (key, token) => changed(node, await node.askOrEndSession(RELEASE, key, token)),
     extend: async (key, token) => changed(node, await node.askOrEndSession(RENEW, key, token, ttl)),
@@ -41,7 +58,8 @@ const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lo
 
 export const postgresLease: LockDefinition = {
   name: 'postgres-lease',
-  sentence: "A row on PostgreSQL with an owner and an end by the server's clock; it counts its grants, which gives a fencing token.",
+  sentence:
+    "A row on PostgreSQL with an owner and an end by the server's clock; it counts its grants, which gives a fencing token.",
   topologies: POSTGRES_TOPOLOGIES,
   lease: true,
   fenced: true,

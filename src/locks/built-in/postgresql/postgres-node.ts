@@ -2,20 +2,35 @@
 import { until, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
-import type { LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
+import type {
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { PostgresClient, type Row } from '../../../servers/kinds/postgresql/client.ts';
 import { numberOption } from '../options.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
 
-export const POSTGRES_TOPOLOGIES: LockDefinition['topologies'] = ['postgresql-single', 'postgresql', 'postgresql-pooled'];
-export const POSTGRES_OPTIONS = { timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer') };
+export const POSTGRES_TOPOLOGIES: LockDefinition['topologies'] = [
+  'postgresql-single',
+  'postgresql',
+  'postgresql-pooled',
+];
+export const POSTGRES_OPTIONS = {
+  timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer'),
+};
 
 /** The rows, or the reason why there is no answer. */
 export type QueryReply =
   | { readonly rows: readonly Row[]; readonly answer?: never }
-  | { readonly rows?: never; readonly answer: NodeAnswer & { readonly said: 'unsent' | 'timeout' | 'error' } };
+  | {
+      readonly rows?: never;
+      readonly answer: NodeAnswer & { readonly said: 'unsent' | 'timeout' | 'error' };
+    };
 
 interface DatabaseServer {
   readonly name: string;
@@ -28,13 +43,19 @@ export class PostgresNode implements AsyncDisposable {
   /** The server in use, until its connection ends. */
   #current: DatabaseServer;
 
-  private constructor(context: LockContext, servers: readonly [DatabaseServer, ...DatabaseServer[]]) {
+  private constructor(
+    context: LockContext,
+    servers: readonly [DatabaseServer, ...DatabaseServer[]],
+  ) {
     this.#context = context;
     this.#servers = servers;
     this.#current = servers[0];
   }
 
-  /** Resolves when there is a connection. @throws UsageError or TooLateError */
+  /**
+   * Resolves when there is a connection.
+   * @throws UsageError or TooLateError
+   */
   static async connect(context: LockContext): Promise<PostgresNode> {
     const [first, ...others] = context.servers.nodes.map(
       ({ name, address }): DatabaseServer => ({ name, client: new PostgresClient(address) }),
@@ -46,7 +67,11 @@ export class PostgresNode implements AsyncDisposable {
         () => true,
         () => undefined,
       );
-    await until(CONNECT_LIMIT, `connecting to ${node.#servers.map(({ name }) => name).join(' or ')}`, connected);
+    await until(
+      CONNECT_LIMIT,
+      `connecting to ${node.#servers.map(({ name }) => name).join(' or ')}`,
+      connected,
+    );
     return node;
   }
 
@@ -54,13 +79,20 @@ export class PostgresNode implements AsyncDisposable {
     return POSTGRES_OPTIONS.timeout.read(this.#context.options);
   }
 
-  /** Connects to the first server that is no standby. @throws the error of the last server */
+  /**
+   * Connects to the first server that is no standby.
+   * @throws the error of the last server
+   */
   async #connected(): Promise<void> {
     if (this.#current.client.session !== undefined) return;
     let failure: unknown;
     for (const server of this.#servers) {
       try {
-        const [row] = await within(this.#timeout, server.name, server.client.query('select pg_is_in_recovery() as copies'));
+        const [row] = await within(
+          this.#timeout,
+          server.name,
+          server.client.query('select pg_is_in_recovery() as copies'),
+        );
         if (row?.['copies'] === false) {
           this.#current = server;
           return;
@@ -90,7 +122,12 @@ export class PostgresNode implements AsyncDisposable {
 
   async ask(text: string, ...values: readonly unknown[]): Promise<QueryReply> {
     const failed = (said: 'unsent' | 'timeout' | 'error', error: unknown): QueryReply => ({
-      answer: { node: this.#current.name, said, at: this.#context.clock.now(), detail: messageOf(error) },
+      answer: {
+        node: this.#current.name,
+        said,
+        at: this.#context.clock.now(),
+        detail: messageOf(error),
+      },
     });
     try {
       await this.#connected();
@@ -98,13 +135,22 @@ export class PostgresNode implements AsyncDisposable {
       return failed('unsent', error);
     }
     try {
-      return { rows: await within(this.#timeout, this.#current.name, this.#current.client.query(text, values)) };
+      return {
+        rows: await within(
+          this.#timeout,
+          this.#current.name,
+          this.#current.client.query(text, values),
+        ),
+      };
     } catch (error) {
       return failed(error instanceof InfrastructureError ? 'timeout' : 'error', error);
     }
   }
 
-  /** Ends the session after a timeout, since later queries on its connection would wait for this one. */
+  /**
+   * Ends the session after a timeout, since later queries on its connection would wait for this
+   * one.
+   */
   async askOrEndSession(text: string, ...values: readonly unknown[]): Promise<QueryReply> {
     const reply = await this.ask(text, ...values);
     if (reply.answer?.said === 'timeout') this.endSession();
@@ -117,12 +163,16 @@ export class PostgresNode implements AsyncDisposable {
 }
 
 /** The outcome of a query without an answer: unknown, unless it was never sent. */
-export const unanswered = ({ answer }: Extract<QueryReply, { readonly answer: NodeAnswer }>): Refused | Unanswered => {
+export const unanswered = ({
+  answer,
+}: Extract<QueryReply, { readonly answer: NodeAnswer }>): Refused | Unanswered => {
   const reason = answer.detail ?? answer.said;
   return { outcome: answer.said === 'unsent' ? 'refused' : 'unknown', reason, answers: [answer] };
 };
 
-/** The outcome of a release or an extension, whose query returns a row if the lock was still held. */
+/**
+ * The outcome of a release or an extension, whose query returns a row if the lock was still held.
+ */
 export const changed = (node: PostgresNode, reply: QueryReply): ReleaseOrExtension => {
   if (reply.rows === undefined) return unanswered(reply);
   if (reply.rows.length > 0) return { outcome: 'done', answers: [node.said('1')] };

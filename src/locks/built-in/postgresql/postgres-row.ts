@@ -1,15 +1,36 @@
-/** A row on PostgreSQL that is locked and changed in one transaction. COMMIT stores the change and releases the row. */
-import type { Lock, LockContext, LockDefinition, Refused, Stored, Unanswered } from '../../../model/lock.ts';
+/**
+ * A row on PostgreSQL that is locked and changed in one transaction. COMMIT stores the change and
+ * releases the row.
+ */
+import type {
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  Stored,
+  Unanswered,
+} from '../../../model/lock.ts';
 import { makeRow, quoted } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';
-import { POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
+import {
+  POSTGRES_OPTIONS,
+  POSTGRES_TOPOLOGIES,
+  PostgresNode,
+  unanswered,
+} from './postgres-node.ts';
 
-/** All statements in one message, which saves round trips. The row is created in a separate transaction. */
+/**
+ * All statements in one message, which saves round trips. The row is created in a separate
+ * transaction.
+ */
 const take = (key: string, begin: string): string =>
   `begin; ${makeRow(key)}; commit; ${begin} select 1 from redlock_chaos.resource where name = ${quoted(key)} for update skip locked`;
 const READ = 'select value from redlock_chaos.resource where name = $1';
-/** `replaced` gets the value before this update, even if another transaction has just changed it. */
-const WRITE = 'update redlock_chaos.resource set value = $2, replaced = value where name = $1 returning replaced as value';
+/**
+ * `replaced` gets the value before this update, even if another transaction has just changed it.
+ */
+const WRITE =
+  'update redlock_chaos.resource set value = $2, replaced = value where name = $1 returning replaced as value';
 
 /** `begin`: empty for autocommit, where each statement is a transaction. */
 const connectWith =
@@ -18,11 +39,22 @@ const connectWith =
     const node = await PostgresNode.connect(context);
     /** The session whose transaction has locked the row. */
     let holder: string | undefined;
-    const ended = (): Refused => ({ outcome: 'refused', reason: 'its transaction has ended', answers: [node.said('0')] });
+    const ended = (): Refused => ({
+      outcome: 'refused',
+      reason: 'its transaction has ended',
+      answers: [node.said('0')],
+    });
     const isHeldBy = (token: string): boolean => holder === token && node.session === token;
 
-    /** Queries only within the transaction that has locked the row: a new connection would not have the lock. */
-    const askFor = async (token: string, text: string, ...values: readonly unknown[]): Promise<Stored | Refused | Unanswered> => {
+    /**
+     * Queries only within the transaction that has locked the row: a new connection would not have
+     * the lock.
+     */
+    const askFor = async (
+      token: string,
+      text: string,
+      ...values: readonly unknown[]
+    ): Promise<Stored | Refused | Unanswered> => {
       if (!isHeldBy(token)) return ended();
       const reply = await node.ask(text, ...values);
       if (reply.rows === undefined) {
@@ -65,7 +97,9 @@ const connectWith =
       async extend(_, token) {
         const reply = isHeldBy(token) ? await node.ask('select 1') : undefined;
         if (reply === undefined || node.session !== token) return ended();
-        return reply.rows === undefined ? unanswered(reply) : { outcome: 'done', answers: [node.said('1')] };
+        return reply.rows === undefined
+          ? unanswered(reply)
+          : { outcome: 'done', answers: [node.said('1')] };
       },
 
       resource: {
@@ -79,7 +113,8 @@ const connectWith =
 
 export const postgresRow: LockDefinition = {
   name: 'postgres-row',
-  sentence: 'A row on PostgreSQL that is locked (SELECT … FOR UPDATE) and changed in one transaction; COMMIT stores and releases at once.',
+  sentence:
+    'A row on PostgreSQL that is locked (SELECT … FOR UPDATE) and changed in one transaction; COMMIT stores and releases at once.',
   topologies: POSTGRES_TOPOLOGIES,
   lease: false,
   stores: 'commit',

@@ -1,8 +1,17 @@
-/** An advisory lock on PostgreSQL. It belongs to a session, and ends with its connection. A sequence gives the fencing token. */
+/**
+ * An advisory lock on PostgreSQL. It belongs to a session, and ends with its connection. A sequence
+ * gives the fencing token.
+ */
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { ADVISORY_NUMBER, IS_HELD, SESSION } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';
-import { changed, POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
+import {
+  changed,
+  POSTGRES_OPTIONS,
+  POSTGRES_TOPOLOGIES,
+  PostgresNode,
+  unanswered,
+} from './postgres-node.ts';
 
 const ACQUIRE = `select case when pg_try_advisory_lock(${ADVISORY_NUMBER}) then nextval('redlock_chaos.fence') end as fencing, ${SESSION} as session
 from pg_stat_activity where pid = pg_backend_pid()`;
@@ -10,12 +19,20 @@ const IS_STILL_HELD = `select 1 from pg_locks where pid = pg_backend_pid() and $
 const RELEASE = `select 1 where pg_advisory_unlock(${ADVISORY_NUMBER})`;
 
 /** `detectsReconnect`: whether it notices that the connection has been replaced. */
-const connectWith = async (context: LockContext, { detectsReconnect }: { readonly detectsReconnect: boolean }): Promise<Lock> => {
+const connectWith = async (
+  context: LockContext,
+  { detectsReconnect }: { readonly detectsReconnect: boolean },
+): Promise<Lock> => {
   const node = await PostgresNode.connect(context);
-  /** Our connection at the time of the grant, and the server's session. Behind a pool, other clients share that session. */
+  /**
+   * Our connection at the time of the grant, and the server's session. Behind a pool, other clients
+   * share that session.
+   */
   let held: { readonly connection: string; readonly token: string } | undefined;
-  const isHeld = (token: string): boolean => held?.token === token && held.connection === node.session;
-  const ended = () => ({ outcome: 'refused', reason: 'its session has ended', answers: [node.said('0')] }) as const;
+  const isHeld = (token: string): boolean =>
+    held?.token === token && held.connection === node.session;
+  const ended = () =>
+    ({ outcome: 'refused', reason: 'its session has ended', answers: [node.said('0')] }) as const;
   return {
     async acquire(key) {
       const reply = await node.ask(ACQUIRE, key);
@@ -25,11 +42,18 @@ const connectWith = async (context: LockContext, { detectsReconnect }: { readonl
       }
       const fencing = reply.rows[0]?.['fencing'] ?? undefined;
       const connection = node.session;
-      if (fencing === undefined) return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
+      if (fencing === undefined) {
+        return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
+      }
       if (connection === undefined) return { ...ended(), answers: [node.said('error')] };
       const token = String(reply.rows[0]?.['session']);
       held = { connection, token };
-      return { outcome: 'granted', token, fencing: String(fencing), answers: [node.said('granted')] };
+      return {
+        outcome: 'granted',
+        token,
+        fencing: String(fencing),
+        answers: [node.said('granted')],
+      };
     },
 
     async release(key, token) {
@@ -52,7 +76,8 @@ const connectWith = async (context: LockContext, { detectsReconnect }: { readonl
 
 export const postgresSession: LockDefinition = {
   name: 'postgres-session',
-  sentence: 'The advisory lock of a session on PostgreSQL, which ends with its connection; a sequence gives the fencing token.',
+  sentence:
+    'The advisory lock of a session on PostgreSQL, which ends with its connection; a sequence gives the fencing token.',
   topologies: POSTGRES_TOPOLOGIES,
   lease: false,
   fenced: true,
@@ -61,8 +86,14 @@ export const postgresSession: LockDefinition = {
   connect: (context) => connectWith(context, { detectsReconnect: true }),
 };
 
-/** What happens with a client that reconnects automatically: the next statement succeeds, and the lock seems to be held. */
-export const postgresSessionReconnected = withMistake(postgresSession, 'The lock of a session on PostgreSQL')(
+/**
+ * What happens with a client that reconnects automatically: the next statement succeeds, and the
+ * lock seems to be held.
+ */
+export const postgresSessionReconnected = withMistake(
+  postgresSession,
+  'The lock of a session on PostgreSQL',
+)(
   'postgres-session-reconnected',
   'after a lost connection it goes on with another, which has no lock',
   (context) => connectWith(context, { detectsReconnect: false }),

@@ -1,12 +1,24 @@
-/** Optimistic locking on PostgreSQL: a change is stored only if the row still has the version that was read. */
+/**
+ * Optimistic locking on PostgreSQL: a change is stored only if the row still has the version that
+ * was read.
+ */
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { makeRow, quoted } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';
-import { POSTGRES_OPTIONS, POSTGRES_TOPOLOGIES, PostgresNode, unanswered } from './postgres-node.ts';
+import {
+  POSTGRES_OPTIONS,
+  POSTGRES_TOPOLOGIES,
+  PostgresNode,
+  unanswered,
+} from './postgres-node.ts';
 
-const READ = (key: string): string => `${makeRow(key)}; select value, version from redlock_chaos.resource where name = ${quoted(key)}`;
-/** `replaced` gets the value before this update, even if another transaction has just changed it. */
-const CHANGE = 'update redlock_chaos.resource set value = $2, replaced = value, version = version + 1 where name = $1';
+const READ = (key: string): string =>
+  `${makeRow(key)}; select value, version from redlock_chaos.resource where name = ${quoted(key)}`;
+/**
+ * `replaced` gets the value before this update, even if another transaction has just changed it.
+ */
+const CHANGE =
+  'update redlock_chaos.resource set value = $2, replaced = value, version = version + 1 where name = $1';
 const RETURNING = 'returning replaced as value';
 
 const connectWith =
@@ -21,7 +33,11 @@ const connectWith =
         if (reply.rows === undefined) return unanswered(reply);
         const [row] = reply.rows;
         value = String(row?.['value']);
-        return { outcome: 'granted', token: String(row?.['version']), answers: [node.said('granted')] };
+        return {
+          outcome: 'granted',
+          token: String(row?.['version']),
+          answers: [node.said('granted')],
+        };
       },
       release: async () => ({ outcome: 'done', answers: [] }),
       resource: {
@@ -34,7 +50,11 @@ const connectWith =
           if (reply.rows === undefined) return unanswered(reply);
           const [row] = reply.rows;
           if (row) return { outcome: 'done', value: String(row['value']) };
-          return { outcome: 'refused', reason: `another has changed it since version ${version}`, answers: [node.said('refused')] };
+          return {
+            outcome: 'refused',
+            reason: `another has changed it since version ${version}`,
+            answers: [node.said('refused')],
+          };
         },
       },
       [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),
@@ -43,7 +63,8 @@ const connectWith =
 
 export const postgresVersion: LockDefinition = {
   name: 'postgres-version',
-  sentence: 'No lock, but a version beside a row on PostgreSQL: a change is stored only where the version is still the one that was read.',
+  sentence:
+    'No lock, but a version beside a row on PostgreSQL: a change is stored only where the version is still the one that was read.',
   topologies: POSTGRES_TOPOLOGIES,
   lease: false,
   stores: 'compare',
@@ -53,7 +74,10 @@ export const postgresVersion: LockDefinition = {
 };
 
 /** What happens with an ORM that reads the version, but updates by id only. */
-export const postgresVersionUnchecked = withMistake(postgresVersion, 'A version beside a row on PostgreSQL')(
+export const postgresVersionUnchecked = withMistake(
+  postgresVersion,
+  'A version beside a row on PostgreSQL',
+)(
   'postgres-version-unchecked',
   'the version is counted, and nobody looks at it',
   connectWith({ compares: false }),

@@ -1,7 +1,15 @@
 /** Locks on one Redis with one mistake each. */
 import { randomBytes } from 'node:crypto';
 import { pause } from '../../../model/deadline.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../model/lock.ts';
 import { withMistake } from '../with-mistake.ts';
 import { failedOutcome, onePrimaryLock } from './one-primary.ts';
 import type { RedisNode } from './redis-node.ts';
@@ -17,21 +25,31 @@ const broken = (
   mistaken(name, mistake, async (context) => {
     const node = connectSingle(context);
     const lock = await onePrimaryLock(node, context);
-    return { ...lock, [Symbol.asyncDispose]: lock[Symbol.asyncDispose], ...differences(node, lock, context) };
+    return {
+      ...lock,
+      [Symbol.asyncDispose]: lock[Symbol.asyncDispose],
+      ...differences(node, lock, context),
+    };
   });
 
 /** Deletes the key even if another contender holds it now (redis/redis-py #416). */
-const plainDel = broken('single-plain-del', "a release deletes the key, even if it is another contender's", (node) => ({
-  async release(key): Promise<ReleaseOrExtension> {
-    const answer = await node.delete(key);
-    return answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
-  },
-}));
+const plainDel = broken(
+  'single-plain-del',
+  "a release deletes the key, even if it is another contender's",
+  (node) => ({
+    async release(key): Promise<ReleaseOrExtension> {
+      const answer = await node.delete(key);
+      return answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
+    },
+  }),
+);
 
 /** Milliseconds between the two commands. */
 const GAP = 20;
 
-/** If the process dies between the two commands, the lock is never free again (redis/redis-py #818). */
+/**
+ * If the process dies between the two commands, the lock is never free again (redis/redis-py #818).
+ */
 const setnxThenPexpire = broken(
   'single-setnx-pexpire',
   'the key is set first, and its time to live only then',
@@ -40,9 +58,16 @@ const setnxThenPexpire = broken(
       const token = randomBytes(16).toString('hex');
       const start = clock.now();
       const answer = await node.setForever(key, token);
-      if (answer.said === 'timeout' || answer.said === 'error')
+      if (answer.said === 'timeout' || answer.said === 'error') {
         return { outcome: 'unknown', reason: answer.detail ?? answer.said, answers: [answer] };
-      if (answer.said !== 'granted') return { outcome: 'refused', reason: answer.detail ?? 'held by another', answers: [answer] };
+      }
+      if (answer.said !== 'granted') {
+        return {
+          outcome: 'refused',
+          reason: answer.detail ?? 'held by another',
+          answers: [answer],
+        };
+      }
       await pause(GAP);
       await node.expire(key, ttl);
       return { outcome: 'granted', token, start, answers: [answer] };
@@ -61,23 +86,41 @@ const sameToken: LockDefinition = {
   fenced: true,
 };
 
-/** A holder that works longer than its lease loses the lock (ShedLock's lockAtMostFor, redis-py's timeout). */
+/**
+ * A holder that works longer than its lease loses the lock (ShedLock's lockAtMostFor, redis-py's
+ * timeout).
+ */
 const unrenewed = broken('single-unrenewed', 'nothing renews its lease', () => ({
   extend: async () => ({ outcome: 'refused', reason: 'it does not renew its lease', answers: [] }),
 }));
 
 /** After a restart the server answers NOSCRIPT (leandromoreira/redlock-rb #148). */
-const cachedScript = mistaken('single-cached-script', 'its script is loaded once, at the start', async (context) => {
-  const node = connectSingle(context);
-  await node.connected();
-  const script = await node.loadSet();
-  return onePrimaryLock(node, context, {
-    ask: async (key, token) => ({ answer: await node.setByScript(script, key, token, context.ttl) }),
-  });
-});
-
-const oneConnection = mistaken('single-one-connection', 'a connection that has ended is not made again', (context) =>
-  onePrimaryLock(connectSingle(context, { retryStrategy: () => null }), context),
+const cachedScript = mistaken(
+  'single-cached-script',
+  'its script is loaded once, at the start',
+  async (context) => {
+    const node = connectSingle(context);
+    await node.connected();
+    const script = await node.loadSet();
+    return onePrimaryLock(node, context, {
+      ask: async (key, token) => ({
+        answer: await node.setByScript(script, key, token, context.ttl),
+      }),
+    });
+  },
 );
 
-export const BROKEN_SINGLES: readonly LockDefinition[] = [plainDel, setnxThenPexpire, sameToken, unrenewed, cachedScript, oneConnection];
+const oneConnection = mistaken(
+  'single-one-connection',
+  'a connection that has ended is not made again',
+  (context) => onePrimaryLock(connectSingle(context, { retryStrategy: () => null }), context),
+);
+
+export const BROKEN_SINGLES: readonly LockDefinition[] = [
+  plainDel,
+  setnxThenPexpire,
+  sameToken,
+  unrenewed,
+  cachedScript,
+  oneConnection,
+];

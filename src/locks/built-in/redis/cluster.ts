@@ -1,4 +1,7 @@
-/** The lock on a Redis Cluster: SET NX PX on the master of its slot, compare-and-delete. Lost when a replica without the key is promoted. */
+/**
+ * The lock on a Redis Cluster: SET NX PX on the master of its slot, compare-and-delete. Lost when a
+ * replica without the key is promoted.
+ */
 import { Cluster } from 'ioredis';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -9,10 +12,14 @@ import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
 const OPTIONS = { timeout: numberOption('timeout', 500, 'milliseconds to wait for an answer') };
 
-/** The slot of the hash tag `{lock}`, which all keys of locks contain. So they are on one master, and a script can use several. */
+/**
+ * The slot of the hash tag `{lock}`, which all keys of locks contain. So they are on one master,
+ * and a script can use several.
+ */
 const SLOT = 8_718;
 
-const addressIn = (address: Address | undefined): string | undefined => address && `${address.host}:${address.port}`;
+const addressIn = (address: Address | undefined): string | undefined =>
+  address && `${address.host}:${address.port}`;
 
 export const connectCluster = (
   { servers: { nodes, natMap }, options, clock }: LockContext,
@@ -34,7 +41,10 @@ export const connectCluster = (
   const currentServerName = (): string => {
     // After a redirection, ioredis stores the announced address instead of the translated one.
     const [master = ''] = cluster.slots[SLOT] ?? [];
-    return nodes.find(({ address }) => [master, addressIn(natMap[master])].includes(addressIn(address)))?.name ?? 'primary';
+    return (
+      nodes.find(({ address }) => [master, addressIn(natMap[master])].includes(addressIn(address)))
+        ?.name ?? 'primary'
+    );
   };
   return new RedisNode(cluster, { clock, timeout, currentServerName });
 };

@@ -1,4 +1,7 @@
-/** Fencing tokens from a counter on the same Redis, incremented in the script that sets the key. If Redis loses the counter, tokens repeat. */
+/**
+ * Fencing tokens from a counter on the same Redis, incremented in the script that sets the key. If
+ * Redis loses the counter, tokens repeat.
+ */
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import { cluster, connectCluster } from './cluster.ts';
 import { onePrimaryLock } from './one-primary.ts';
@@ -7,7 +10,10 @@ import { connectSingle, single } from './single.ts';
 
 const counterOf = (key: string): string => `${key}:fence`;
 
-const fencedByCounter = (lock: LockDefinition, connect: (context: LockContext) => RedisNode): LockDefinition => ({
+const fencedByCounter = (
+  lock: LockDefinition,
+  connect: (context: LockContext) => RedisNode,
+): LockDefinition => ({
   ...lock,
   name: `${lock.name}-fenced`,
   sentence: `As ${lock.name}, and each grant comes with a fencing token: the next number of a counter on the same Redis.`,
@@ -15,7 +21,9 @@ const fencedByCounter = (lock: LockDefinition, connect: (context: LockContext) =
   permanentKeys: (key) => [counterOf(key)],
   connect(context) {
     const node = connect(context);
-    return onePrimaryLock(node, context, { ask: (key, token) => node.setAndCount(key, token, context.ttl, counterOf(key)) });
+    return onePrimaryLock(node, context, {
+      ask: (key, token) => node.setAndCount(key, token, context.ttl, counterOf(key)),
+    });
   },
 });
 

@@ -1,16 +1,31 @@
-/** SET NX PX on one server, and compare-and-delete. The locks `single`, `sentinel` and `cluster` share it. */
+/**
+ * SET NX PX on one server, and compare-and-delete. The locks `single`, `sentinel` and `cluster`
+ * share it.
+ */
 import { randomBytes } from 'node:crypto';
 import type { NodeAnswer } from '../../../model/event.ts';
-import type { Granted, Lock, LockContext, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../model/lock.ts';
 import type { RedisNode } from './redis-node.ts';
 
-/** Checks a grant before it is reported. @returns a reason to release the lock again, if there is one */
+/**
+ * Checks a grant before it is reported.
+ * @returns a reason to release the lock again, if there is one
+ */
 export type GrantValidator = () => Promise<string | undefined>;
 
 export const failedOutcome = (answer: NodeAnswer): ReleaseOrExtension => {
   const answers = [answer];
   if (answer.said === '0') return { outcome: 'refused', reason: 'no longer held', answers };
-  if (answer.said === 'refused' || answer.said === 'unsent') return { outcome: 'refused', reason: answer.detail ?? answer.said, answers };
+  if (answer.said === 'refused' || answer.said === 'unsent') {
+    return { outcome: 'refused', reason: answer.detail ?? answer.said, answers };
+  }
   return { outcome: 'unknown', reason: answer.detail ?? answer.said, answers };
 };
 
@@ -18,7 +33,10 @@ const outcomeOf = (answer: NodeAnswer): ReleaseOrExtension =>
   answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
 
 /** Requests the key, and for some locks a fencing token in the same step. */
-export type AcquireRequest = (key: string, token: string) => Promise<{ readonly answer: NodeAnswer; readonly fencing?: string }>;
+export type AcquireRequest = (
+  key: string,
+  token: string,
+) => Promise<{ readonly answer: NodeAnswer; readonly fencing?: string }>;
 
 interface PrimaryLockOptions {
   readonly checkGrant?: GrantValidator | undefined;
@@ -30,7 +48,8 @@ export const onePrimaryLock = async (
   { ttl, clock }: LockContext,
   { checkGrant, ask }: PrimaryLockOptions = {},
 ): Promise<Lock> => {
-  const acquireRequest: AcquireRequest = ask ?? (async (key, token) => ({ answer: await node.set(key, token, ttl) }));
+  const acquireRequest: AcquireRequest =
+    ask ?? (async (key, token) => ({ answer: await node.set(key, token, ttl) }));
   await node.connected().catch((error: unknown) => {
     node.close(); // or it would keep trying to connect
     throw error;
@@ -41,11 +60,21 @@ export const onePrimaryLock = async (
       const start = clock.now();
       const { answer, fencing } = await acquireRequest(key, token);
       const answers = [answer];
-      if (answer.said === 'refused') return { outcome: 'refused', reason: answer.detail ?? 'held by another', answers };
+      if (answer.said === 'refused') {
+        return { outcome: 'refused', reason: answer.detail ?? 'held by another', answers };
+      }
       if (answer.said === 'unsent') return { outcome: 'refused', reason: 'no connection', answers };
       if (answer.said === 'granted') {
         const objection = await checkGrant?.();
-        if (objection === undefined) return { outcome: 'granted', token, start, ...(fencing !== undefined && { fencing }), answers };
+        if (objection === undefined) {
+          return {
+            outcome: 'granted',
+            token,
+            start,
+            ...(fencing !== undefined && { fencing }),
+            answers,
+          };
+        }
         await node.compareAndDelete(key, token);
         return { outcome: 'refused', reason: objection, answers };
       }

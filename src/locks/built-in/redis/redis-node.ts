@@ -1,4 +1,7 @@
-/** A lock's connection to one Redis. It never queues or resends commands, and each command has a time limit. */
+/**
+ * A lock's connection to one Redis. It never queues or resends commands, and each command has a
+ * time limit.
+ */
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
@@ -6,12 +9,16 @@ import type { NodeAnswer } from '../../../model/event.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
-/** Longer than a handshake on a busy machine, and shorter than a standstill that counts against a lock. */
+/**
+ * Longer than a handshake on a busy machine, and shorter than a standstill that counts against a
+ * lock.
+ */
 const HANDSHAKE_LIMIT: Millis = 2_000;
 
 /**
- * Settings of ioredis for locks. By default it queues commands without a connection, and repeats unanswered ones after reconnecting. A SET
- * whose caller has given up would then take the lock later, without an owner.
+ * Settings of ioredis for locks. By default it queues commands without a connection, and repeats
+ * unanswered ones after reconnecting. A SET whose caller has given up would then take the lock
+ * later, without an owner.
  */
 export const LOCK_CONNECTION = {
   enableOfflineQueue: false,
@@ -23,7 +30,10 @@ export const LOCK_CONNECTION = {
   retryStrategy: () => 50,
 } as const satisfies RedisOptions;
 
-/** ioredis waits for the answer to its first INFO without a limit. So we close a connection that is silent, and it tries another. */
+/**
+ * ioredis waits for the answer to its first INFO without a limit. So we close a connection that is
+ * silent, and it tries another.
+ */
 const dropSilentConnections = (redis: Redis): void => {
   let late: NodeJS.Timeout | undefined;
   redis.on('connect', () => {
@@ -33,7 +43,10 @@ const dropSilentConnections = (redis: Redis): void => {
   redis.on('close', () => clearTimeout(late));
 };
 
-/** Compare-and-delete: deletes the key only if it belongs to the owner. https://redis.io/docs/latest/develop/use/patterns/distributed-locks/ */
+/**
+ * Compare-and-delete: deletes the key only if it belongs to the owner.
+ * https://redis.io/docs/latest/develop/use/patterns/distributed-locks/
+ */
 const RELEASE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end`;
 
 /** Compare-and-expire: extends the key only if it belongs to the owner. */
@@ -61,7 +74,11 @@ export class RedisNode {
   /** `currentServerName`: the server of the connection, which changes under Sentinel. */
   constructor(
     redis: Redis | Cluster,
-    options: { readonly clock: Clock; readonly timeout: Millis; readonly currentServerName: () => string },
+    options: {
+      readonly clock: Clock;
+      readonly timeout: Millis;
+      readonly currentServerName: () => string;
+    },
   ) {
     this.#redis = redis;
     this.#clock = options.clock;
@@ -81,7 +98,9 @@ export class RedisNode {
   /** Whether it answers within `limit`. */
   async reachable(limit: Millis): Promise<boolean> {
     const answered = async (): Promise<unknown> => {
-      if (this.#redis.status !== 'ready') await new Promise<void>((resolve) => this.#redis.once('ready', () => resolve()));
+      if (this.#redis.status !== 'ready') {
+        await new Promise<void>((resolve) => this.#redis.once('ready', () => resolve()));
+      }
       return this.#redis.ping();
     };
     return within(limit, this.#currentServerName(), answered()).then(
@@ -92,11 +111,18 @@ export class RedisNode {
 
   /** SET key token NX PX ttl. */
   async set(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
-    return this.#ask(async () => ((await this.#redis.set(key, token, 'PX', ttl, 'NX')) === 'OK' ? 'granted' : 'refused'));
+    return this.#ask(async () =>
+      (await this.#redis.set(key, token, 'PX', ttl, 'NX')) === 'OK' ? 'granted' : 'refused',
+    );
   }
 
   /** The same, with a fencing token if it was granted. */
-  async setAndCount(key: string, token: string, ttl: Millis, counter: string): Promise<{ answer: NodeAnswer; fencing: string }> {
+  async setAndCount(
+    key: string,
+    token: string,
+    ttl: Millis,
+    counter: string,
+  ): Promise<{ answer: NodeAnswer; fencing: string }> {
     let fencing = '';
     const answer = await this.#ask(async () => {
       fencing = String(await this.#redis.eval(SET_AND_COUNT, 2, key, counter, token, ttl));
@@ -105,17 +131,26 @@ export class RedisNode {
     return { answer, fencing };
   }
 
-  /** Loads the script for SET. It is lost when the server restarts. @returns its SHA */
+  /**
+   * Loads the script for SET. It is lost when the server restarts.
+   * @returns its SHA
+   */
   async loadSet(): Promise<string> {
     return String(await this.#redis.script('LOAD', SET));
   }
 
   async setByScript(script: string, key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
-    return this.#ask(async () => ((await this.#redis.evalsha(script, 1, key, token, ttl)) === 1 ? 'granted' : 'refused'));
+    return this.#ask(async () =>
+      (await this.#redis.evalsha(script, 1, key, token, ttl)) === 1 ? 'granted' : 'refused',
+    );
   }
 
   /** Runs a script that returns 1 or 0. */
-  async run(script: string, key: string, values: readonly (string | number)[]): Promise<NodeAnswer> {
+  async run(
+    script: string,
+    key: string,
+    values: readonly (string | number)[],
+  ): Promise<NodeAnswer> {
     return this.#ask(async () => booleanAnswer(await this.#redis.eval(script, 1, key, ...values)));
   }
 
@@ -125,7 +160,9 @@ export class RedisNode {
 
   /** SETNX: a key without a time to live. */
   async setForever(key: string, token: string): Promise<NodeAnswer> {
-    return this.#ask(async () => ((await this.#redis.setnx(key, token)) === 1 ? 'granted' : 'refused'));
+    return this.#ask(async () =>
+      (await this.#redis.setnx(key, token)) === 1 ? 'granted' : 'refused',
+    );
   }
 
   async delete(key: string): Promise<NodeAnswer> {
@@ -141,28 +178,46 @@ export class RedisNode {
   }
 
   async extendOrSet(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
-    return this.#ask(async () => booleanAnswer(await this.#redis.eval(EXTEND_OR_SET, 1, key, token, ttl)));
+    return this.#ask(async () =>
+      booleanAnswer(await this.#redis.eval(EXTEND_OR_SET, 1, key, token, ttl)),
+    );
   }
 
-  /** WAIT: the number of replicas that have all writes of this connection. @throws if there is no answer in time */
+  /**
+   * WAIT: the number of replicas that have all writes of this connection.
+   * @throws if there is no answer in time
+   */
   async replicated(replicas: number, limit: Millis): Promise<number> {
     // WAIT with a limit of 0 waits for ever, and blocks all later commands of this connection.
     const whole = Math.max(1, Math.ceil(limit));
-    return within(whole + this.#timeout, `WAIT on ${this.#currentServerName()}`, this.#redis.wait(replicas, whole));
+    return within(
+      whole + this.#timeout,
+      `WAIT on ${this.#currentServerName()}`,
+      this.#redis.wait(replicas, whole),
+    );
   }
 
   async #ask(request: () => Promise<NodeAnswer['said']>): Promise<NodeAnswer> {
     const node = this.#currentServerName();
-    if (this.#redis.status !== 'ready') return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
+    if (this.#redis.status !== 'ready') {
+      return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
+    }
     try {
       const said = await within(this.#timeout, node, request());
       // A cluster may have redirected the command to another server.
       return { node: this.#currentServerName(), said, at: this.#clock.now() };
     } catch (error) {
       const detail = messageOf(error);
-      if (detail.startsWith("Stream isn't writeable")) return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
+      if (detail.startsWith("Stream isn't writeable")) {
+        return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
+      }
       // An error reply means that the command was not applied (READONLY, MISCONF, NOREPLICAS, …).
-      const said = error instanceof InfrastructureError ? 'timeout' : /^[A-Z]+ /.test(detail) ? 'refused' : 'error';
+      const said =
+        error instanceof InfrastructureError
+          ? 'timeout'
+          : /^[A-Z]+ /.test(detail)
+            ? 'refused'
+            : 'error';
       return { node, said, at: this.#clock.now(), detail };
     }
   }

@@ -6,7 +6,14 @@ import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+} from '../../../model/lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { connectCluster } from './cluster.ts';
@@ -15,7 +22,10 @@ import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 export interface RedlockRules {
   /** The number of grants that a lock needs. Published: more than half of all nodes. */
   readonly quorum: (nodes: number) => number;
-  /** The nodes in use: all that are configured, or only the ones that were reachable at the start. `one cluster`: a Redis Cluster as the only node. */
+  /**
+   * The nodes in use: all that are configured, or only the ones that were reachable at the start.
+   * `one cluster`: a Redis Cluster as the only node.
+   */
   readonly nodes: 'configured' | 'reachable' | 'one cluster';
   /** The clock that measures the remaining validity after the quorum; `unchecked`: none. */
   readonly validity: 'monotonic' | 'wall' | 'unchecked';
@@ -23,7 +33,10 @@ export interface RedlockRules {
   readonly rollback: 'everywhere' | 'everywhere, blindly' | 'where granted' | 'nowhere';
   /** Whether a release checks the owner of the key. */
   readonly release: 'compared' | 'blind';
-  /** Whether an extension checks the owner of the key; `reacquiring`: it also sets missing keys again. */
+  /**
+   * Whether an extension checks the owner of the key; `reacquiring`: it also sets missing keys
+   * again.
+   */
   readonly extension: 'compared' | 'blind' | 'reacquiring';
   /** The number of nodes that must extend the lock. Published: the same as for a grant. */
   readonly extendedBy?: number;
@@ -51,15 +64,28 @@ const OPTIONS = {
 };
 
 /** The part of the ttl that is not used, since clocks may drift. */
-const driftOf = (ttl: Millis, options: LockContext['options']): Millis => ttl * OPTIONS.driftFactor.read(options) + DRIFT_CONSTANT;
+const driftOf = (ttl: Millis, options: LockContext['options']): Millis =>
+  ttl * OPTIONS.driftFactor.read(options) + DRIFT_CONSTANT;
 
 const connectEach = ({ servers, clock }: LockContext, timeout: Millis): RedisNode[] =>
   servers.nodes.map(
-    ({ name, address }) => new RedisNode(new Redis({ ...address, ...LOCK_CONNECTION }), { clock, timeout, currentServerName: () => name }),
+    ({ name, address }) =>
+      new RedisNode(new Redis({ ...address, ...LOCK_CONNECTION }), {
+        clock,
+        timeout,
+        currentServerName: () => name,
+      }),
   );
 
-const connectNodes = async (rules: RedlockRules, context: LockContext, timeout: Millis): Promise<RedisNode[]> => {
-  const nodes = rules.nodes === 'one cluster' ? [connectCluster(context, timeout)] : connectEach(context, timeout);
+const connectNodes = async (
+  rules: RedlockRules,
+  context: LockContext,
+  timeout: Millis,
+): Promise<RedisNode[]> => {
+  const nodes =
+    rules.nodes === 'one cluster'
+      ? [connectCluster(context, timeout)]
+      : connectEach(context, timeout);
   const reachedWithin = async (limit: Millis): Promise<RedisNode[]> => {
     const reachable = await Promise.all(nodes.map((node) => node.reachable(limit)));
     return nodes.filter((_, index) => reachable[index]);
@@ -68,15 +94,20 @@ const connectNodes = async (rules: RedlockRules, context: LockContext, timeout: 
   if (rules.nodes !== 'reachable') {
     // A minority may be down at the start. ioredis connects to it later.
     const quorum = rules.quorum(nodes.length);
-    if (found.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) return nodes;
+    if (found.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) {
+      return nodes;
+    }
     for (const node of nodes) node.close();
     throw new InfrastructureError(`only ${found.length} of ${nodes.length} nodes could be reached`);
   }
-  for (const node of nodes) if (!found.includes(node)) node.close();
+  for (const node of nodes) {
+    if (!found.includes(node)) node.close();
+  }
   return found;
 };
 
-const count = (answers: readonly NodeAnswer[], said: NodeAnswer['said']): number => answers.filter((answer) => answer.said === said).length;
+const count = (answers: readonly NodeAnswer[], said: NodeAnswer['said']): number =>
+  answers.filter((answer) => answer.said === said).length;
 
 class Redlock implements Lock {
   readonly #rules: RedlockRules;
@@ -100,9 +131,14 @@ class Redlock implements Lock {
     const answers = await this.#ask(this.#nodes, (node) => node.set(key, token, ttl));
     const grants = count(answers, 'granted');
     const needed = this.#rules.quorum(this.#nodes.length);
-    if (grants >= needed && lease.left() > 0) return { outcome: 'granted', token, start: lease.start, ...lease.claim, answers };
+    if (grants >= needed && lease.left() > 0) {
+      return { outcome: 'granted', token, start: lease.start, ...lease.claim, answers };
+    }
     await this.#ask(this.#nodesToRollBack(answers), (node) => this.#rollBack(node, key, token));
-    const reason = grants >= needed ? 'no validity left after the quorum' : `${grants} of ${this.#nodes.length} granted, ${needed} needed`;
+    const reason =
+      grants >= needed
+        ? 'no validity left after the quorum'
+        : `${grants} of ${this.#nodes.length} granted, ${needed} needed`;
     return { outcome: 'refused', reason, answers };
   }
 
@@ -118,9 +154,13 @@ class Redlock implements Lock {
     const lease = this.#startLease();
     const answers = await this.#ask(this.#nodes, (node) => this.#extend(node, key, token, ttl));
     const needed = this.#rules.extendedBy ?? this.#rules.quorum(this.#nodes.length);
-    if (count(answers, '1') < needed) return failedAnswer(answers, needed, 'a majority no longer has it');
+    if (count(answers, '1') < needed) {
+      return failedAnswer(answers, needed, 'a majority no longer has it');
+    }
     // A majority extended the lock, but too late. So it is lost, whatever the other nodes did.
-    if (lease.left() <= 0) return { outcome: 'refused', reason: 'no validity left after the quorum', answers };
+    if (lease.left() <= 0) {
+      return { outcome: 'refused', reason: 'no validity left after the quorum', answers };
+    }
     return { outcome: 'done', ...lease.claim, answers };
   }
 
@@ -129,7 +169,11 @@ class Redlock implements Lock {
   }
 
   /** Starts to measure the lease. Must be called before the first request. */
-  #startLease(): { readonly start: Nanos; readonly left: () => number; readonly claim: { readonly until?: Nanos } } {
+  #startLease(): {
+    readonly start: Nanos;
+    readonly left: () => number;
+    readonly claim: { readonly until?: Nanos };
+  } {
     const { clock } = this.#context;
     const { validity } = this.#rules;
     const start = clock.now();
@@ -142,7 +186,10 @@ class Redlock implements Lock {
     return { start, left: () => until - clock.now(), claim: { until } };
   }
 
-  async #ask(nodes: readonly RedisNode[], request: (node: RedisNode) => Promise<NodeAnswer>): Promise<NodeAnswer[]> {
+  async #ask(
+    nodes: readonly RedisNode[],
+    request: (node: RedisNode) => Promise<NodeAnswer>,
+  ): Promise<NodeAnswer[]> {
     if (!this.#sequential) return Promise.all(nodes.map(request));
     const answers: NodeAnswer[] = [];
     for (const node of nodes) answers.push(await request(node));
@@ -151,12 +198,16 @@ class Redlock implements Lock {
 
   #nodesToRollBack(answers: readonly NodeAnswer[]): readonly RedisNode[] {
     if (this.#rules.rollback === 'nowhere') return [];
-    if (this.#rules.rollback === 'where granted') return this.#nodes.filter((_, index) => answers[index]?.said === 'granted');
+    if (this.#rules.rollback === 'where granted') {
+      return this.#nodes.filter((_, index) => answers[index]?.said === 'granted');
+    }
     return this.#nodes;
   }
 
   #rollBack(node: RedisNode, key: string, token: string): Promise<NodeAnswer> {
-    return this.#rules.rollback === 'everywhere, blindly' ? node.delete(key) : node.compareAndDelete(key, token);
+    return this.#rules.rollback === 'everywhere, blindly'
+      ? node.delete(key)
+      : node.compareAndDelete(key, token);
   }
 
   #release(node: RedisNode, key: string, token: string): Promise<NodeAnswer> {
@@ -165,12 +216,18 @@ class Redlock implements Lock {
 
   #extend(node: RedisNode, key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
     if (this.#rules.extension === 'blind') return node.expire(key, ttl);
-    return this.#rules.extension === 'reacquiring' ? node.extendOrSet(key, token, ttl) : node.compareAndExpire(key, token, ttl);
+    return this.#rules.extension === 'reacquiring'
+      ? node.extendOrSet(key, token, ttl)
+      : node.compareAndExpire(key, token, ttl);
   }
 }
 
 /** The outcome is unknown only if the silent nodes could have completed the quorum. */
-const failedAnswer = (answers: readonly NodeAnswer[], needed: number, reason: string): ReleaseOrExtension => {
+const failedAnswer = (
+  answers: readonly NodeAnswer[],
+  needed: number,
+  reason: string,
+): ReleaseOrExtension => {
   const unanswered = count(answers, 'timeout') + count(answers, 'error');
   return unanswered > 0 && count(answers, '1') + unanswered >= needed
     ? { outcome: 'unknown', reason: `${unanswered} nodes did not answer`, answers }

@@ -3,7 +3,8 @@ import { defineRedlock } from './redlock-algorithm.ts';
 
 export const redlock = defineRedlock({
   name: 'redlock',
-  sentence: 'Redlock as published, on independent Redis: a majority of grants, time left after the quorum, release on all.',
+  sentence:
+    'Redlock as published, on independent Redis: a majority of grants, time left after the quorum, release on all.',
 });
 
 export const redlockReacquire = defineRedlock(

@@ -1,4 +1,7 @@
-/** The lock on a Sentinel-managed primary: SET NX PX there, compare-and-delete. Lost when a replica without the key is promoted. */
+/**
+ * The lock on a Sentinel-managed primary: SET NX PX there, compare-and-delete. Lost when a replica
+ * without the key is promoted.
+ */
 import { Redis } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
@@ -11,15 +14,29 @@ const OPTIONS = {
   timeout: numberOption('timeout', 500, 'milliseconds to wait for an answer'),
   wait: countOption('wait', 0, 'how many replicas must have the key before it is granted'),
   waitTimeout: numberOption('waitTimeout', 500, 'milliseconds to wait for them'),
-  failoverDetector: choiceOption('failoverDetector', ['no', 'yes'], "ioredis' own, which listens to sentinels and reconnects"),
-  onReadonly: choiceOption('onReadonly', ['reconnect', 'stay'], 'when the primary has become a replica'),
+  failoverDetector: choiceOption(
+    'failoverDetector',
+    ['no', 'yes'],
+    "ioredis' own, which listens to sentinels and reconnects",
+  ),
+  onReadonly: choiceOption(
+    'onReadonly',
+    ['reconnect', 'stay'],
+    'when the primary has become a replica',
+  ),
 };
 
 /** By default ioredis waits for one sentinel without a limit, and asks no other. */
 const SENTINEL_LIMIT: Millis = 1_000;
 
-/** WAIT returns the number of replicas, and does not fail if they are too few. So the caller must check it. */
-const replicationCheck = (node: RedisNode, { options }: LockContext): GrantValidator | undefined => {
+/**
+ * WAIT returns the number of replicas, and does not fail if they are too few. So the caller must
+ * check it.
+ */
+const replicationCheck = (
+  node: RedisNode,
+  { options }: LockContext,
+): GrantValidator | undefined => {
   const wanted = OPTIONS.wait.read(options);
   const limit = OPTIONS.waitTimeout.read(options);
   if (wanted === 0) return undefined;
@@ -31,7 +48,9 @@ const replicationCheck = (node: RedisNode, { options }: LockContext): GrantValid
 
 export const connectSentinel = (context: LockContext): RedisNode => {
   const { nodes, sentinels, group, natMap } = context.servers;
-  if (group === undefined || sentinels.length === 0) throw new UsageError('the lock sentinel needs a primary under Sentinel');
+  if (group === undefined || sentinels.length === 0) {
+    throw new UsageError('the lock sentinel needs a primary under Sentinel');
+  }
   const redis = new Redis({
     ...LOCK_CONNECTION,
     sentinels: [...sentinels],
@@ -43,9 +62,12 @@ export const connectSentinel = (context: LockContext): RedisNode => {
     sentinelCommandTimeout: SENTINEL_LIMIT,
     failoverDetector: OPTIONS.failoverDetector.read(context.options) === 'yes',
     // A demoted primary answers READONLY to clients that stay connected (redis/ioredis #305).
-    reconnectOnError: (error) => OPTIONS.onReadonly.read(context.options) === 'reconnect' && error.message.startsWith('READONLY'),
+    reconnectOnError: (error) =>
+      OPTIONS.onReadonly.read(context.options) === 'reconnect' &&
+      error.message.startsWith('READONLY'),
   });
-  const currentServerName = (): string => nodes.find(({ address }) => address.port === redis.stream?.remotePort)?.name ?? 'primary';
+  const currentServerName = (): string =>
+    nodes.find(({ address }) => address.port === redis.stream?.remotePort)?.name ?? 'primary';
   const timeout = OPTIONS.timeout.read(context.options);
   return new RedisNode(redis, { clock: context.clock, timeout, currentServerName });
 };

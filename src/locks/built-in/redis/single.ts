@@ -1,4 +1,7 @@
-/** The lock on one Redis: SET NX PX, released by compare-and-delete. It is lost if the server restarts without its data. */
+/**
+ * The lock on one Redis: SET NX PX, released by compare-and-delete. It is lost if the server
+ * restarts without its data.
+ */
 import { Redis, type RedisOptions } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
@@ -8,11 +11,18 @@ import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
 const OPTIONS = { timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer') };
 
-export const connectSingle = ({ servers, options, clock }: LockContext, more: RedisOptions = {}): RedisNode => {
+export const connectSingle = (
+  { servers, options, clock }: LockContext,
+  more: RedisOptions = {},
+): RedisNode => {
   const [server] = servers.nodes;
   if (!server) throw new UsageError('the lock single needs one Redis');
   const redis = new Redis({ ...server.address, ...LOCK_CONNECTION, ...more });
-  return new RedisNode(redis, { clock, timeout: OPTIONS.timeout.read(options), currentServerName: () => server.name });
+  return new RedisNode(redis, {
+    clock,
+    timeout: OPTIONS.timeout.read(options),
+    currentServerName: () => server.name,
+  });
 };
 
 export const single: LockDefinition = {

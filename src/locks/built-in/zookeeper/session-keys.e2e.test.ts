@@ -24,23 +24,36 @@ it('a lock of one node has one name for all holders, and its session identifies 
       await connection.ask('delete', text('/orders'), int(-1));
       connection.end();
     }
-    expect(owners).toEqual([{ value: expect.stringMatching(/^0x/) }, { value: expect.stringMatching(/^0x/) }]);
+    expect(owners).toEqual([
+      { value: expect.stringMatching(/^0x/) },
+      { value: expect.stringMatching(/^0x/) },
+    ]);
     expect(owners[0]).not.toEqual(owners[1]);
   });
 });
 
-it.skipIf(!hasServersFor('consul'))('a session of Consul without a TTL keeps its keys for ever', async () => {
-  await withCluster('local', { topologies: ['consul-single'], apart: [] }, async (cluster) => {
-    const { host, port } = cluster.addresses.get('consul-0') as Address;
-    const { server } = cluster.node('consul-0');
-    const put = async (path: string, body?: object): Promise<unknown> =>
-      (await fetch(`http://${host}:${port}/v1/${path}`, { method: 'PUT', ...(body && { body: JSON.stringify(body) }) })).json();
-    const taken = async (key: string, session: object): Promise<unknown> => {
-      const { ID } = (await put('session/create', { NodeChecks: [], ...session })) as { ID: string };
-      expect(await put(`kv/${key}?acquire=${ID}`)).toBe(true);
-      return server.observe(key);
-    };
-    expect(await taken('with', { TTL: '10s' })).toEqual({ value: expect.any(String) });
-    expect(await taken('without', {})).toEqual({ value: expect.any(String), pttl: -1 });
-  });
-});
+it.skipIf(!hasServersFor('consul'))(
+  'a session of Consul without a TTL keeps its keys for ever',
+  async () => {
+    await withCluster('local', { topologies: ['consul-single'], apart: [] }, async (cluster) => {
+      const { host, port } = cluster.addresses.get('consul-0') as Address;
+      const { server } = cluster.node('consul-0');
+      const put = async (path: string, body?: object): Promise<unknown> =>
+        (
+          await fetch(`http://${host}:${port}/v1/${path}`, {
+            method: 'PUT',
+            ...(body && { body: JSON.stringify(body) }),
+          })
+        ).json();
+      const taken = async (key: string, session: object): Promise<unknown> => {
+        const { ID } = (await put('session/create', { NodeChecks: [], ...session })) as {
+          ID: string;
+        };
+        expect(await put(`kv/${key}?acquire=${ID}`)).toBe(true);
+        return server.observe(key);
+      };
+      expect(await taken('with', { TTL: '10s' })).toEqual({ value: expect.any(String) });
+      expect(await taken('without', {})).toEqual({ value: expect.any(String), pttl: -1 });
+    });
+  },
+);

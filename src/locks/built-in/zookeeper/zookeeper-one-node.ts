@@ -1,15 +1,30 @@
 /**
- * A known-broken lock on ZooKeeper: one node with a fixed name. A release without an answer is repeated over a new connection, and by then the node may
- * be another holder's. The lock in zookeeper.ts deletes a node whose name nobody else has.
+ * A known-broken lock on ZooKeeper: one node with a fixed name. A release without an answer is
+ * repeated over a new connection, and by then the node may be another holder's. The lock in
+ * zookeeper.ts deletes a node whose name nobody else has.
  */
 import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
 import { int, NO_NODE, NODE_EXISTS, text } from '../../../servers/kinds/zookeeper/wire-client.ts';
 import { withMistake } from '../with-mistake.ts';
-import { ANY_VERSION, EVERYBODY, isRefusedWith, ZOOKEEPER_OPTIONS, zookeeper } from './zookeeper.ts';
+import {
+  ANY_VERSION,
+  EVERYBODY,
+  isRefusedWith,
+  ZOOKEEPER_OPTIONS,
+  zookeeper,
+} from './zookeeper.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 
 const EPHEMERAL = 1;
@@ -29,13 +44,28 @@ class NodeLock implements Lock {
       await session.ask('create', text(queuePathOf(key)), int(0), ...EVERYBODY, int(EPHEMERAL));
     } catch (error) {
       const reason = messageOf(error);
-      if (isRefusedWith(error, NODE_EXISTS)) return { outcome: 'refused', reason: 'held by another', answers: [session.said('refused')] };
-      if (error instanceof UnsentError) return { outcome: 'refused', reason, answers: [session.said('unsent', reason)] };
+      if (isRefusedWith(error, NODE_EXISTS)) {
+        return {
+          outcome: 'refused',
+          reason: 'held by another',
+          answers: [session.said('refused')],
+        };
+      }
+      if (error instanceof UnsentError) {
+        return { outcome: 'refused', reason, answers: [session.said('unsent', reason)] };
+      }
       return { outcome: 'unknown', reason, answers: [session.said('error', reason)] };
     }
     const { confirmedAt, until, alive, id } = session;
     const holder = { program: false, leaveSignal: alive, hasLeft: async () => false };
-    return { outcome: 'granted', token: id, start: confirmedAt, until, holder, answers: [session.said('granted')] };
+    return {
+      outcome: 'granted',
+      token: id,
+      start: confirmedAt,
+      until,
+      holder,
+      answers: [session.said('granted')],
+    };
   }
 
   /** Tries until the result is known. */
@@ -46,8 +76,16 @@ class NodeLock implements Lock {
         return { outcome: 'done', answers: [this.#session.said('1')] };
       } catch (error) {
         const reason = messageOf(error);
-        if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
-        if (this.#stop.signal.aborted) return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
+        if (isRefusedWith(error, NO_NODE)) {
+          return {
+            outcome: 'refused',
+            reason: 'no longer held',
+            answers: [this.#session.said('0')],
+          };
+        }
+        if (this.#stop.signal.aborted) {
+          return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
+        }
         await pause(AGAIN, this.#stop.signal).catch(() => {});
       }
     }
@@ -60,7 +98,9 @@ class NodeLock implements Lock {
 }
 
 const connect = async (context: LockContext): Promise<Lock> =>
-  new NodeLock(await ZookeeperSession.begin(context, ZOOKEEPER_OPTIONS.timeout.read(context.options)));
+  new NodeLock(
+    await ZookeeperSession.begin(context, ZOOKEEPER_OPTIONS.timeout.read(context.options)),
+  );
 
 export const zookeeperPlainDelete: LockDefinition = withMistake(zookeeper, 'The lock on ZooKeeper')(
   'zookeeper-plain-delete',

@@ -1,4 +1,7 @@
-/** A session with ZooKeeper. It is kept alive over any server that answers, and knows until when it is certainly valid. */
+/**
+ * A session with ZooKeeper. It is kept alive over any server that answers, and knows until when it
+ * is certainly valid.
+ */
 import { abortedAfter, pause, until as untilThere, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
@@ -16,7 +19,10 @@ const CONNECT_LIMIT: Millis = 10_000;
 const AGAIN: Millis = 20;
 /** The number of requests sent within one session timeout. */
 const PINGS = 6;
-/** Requests that the leader must answer, so they prove that the session is valid. A server without a leader answers others, even pings, for seconds. */
+/**
+ * Requests that the leader must answer, so they prove that the session is valid. A server without a
+ * leader answers others, even pings, for seconds.
+ */
 const PROOFS: readonly ZookeeperRequest[0][] = ['create', 'delete', 'sync'];
 /** After this part of the session timeout without an answer, another server is tried. */
 const SILENCE = 1 / 3;
@@ -49,7 +55,10 @@ export class ZookeeperSession implements AsyncDisposable {
     this.#maintenance = this.#maintainConnection();
   }
 
-  /** Resolves when there is a session. @throws UsageError or TooLateError */
+  /**
+   * Resolves when there is a session.
+   * @throws UsageError or TooLateError
+   */
   static async begin(context: LockContext, limit: Millis): Promise<ZookeeperSession> {
     if (context.servers.nodes.length === 0) throw new UsageError('this lock needs a ZooKeeper');
     const session = new ZookeeperSession(context, limit);
@@ -63,8 +72,8 @@ export class ZookeeperSession implements AsyncDisposable {
   }
 
   /**
-   * Until when the session is certainly valid. A server reports active sessions to the leader with a delay, and may die before it does. So we
-   * subtract the time between two requests.
+   * Until when the session is certainly valid. A server reports active sessions to the leader with
+   * a delay, and may die before it does. So we subtract the time between two requests.
    */
   get until(): Nanos {
     const { timeout = 0 } = this.#session ?? {};
@@ -82,7 +91,12 @@ export class ZookeeperSession implements AsyncDisposable {
   }
 
   said(said: NodeAnswer['said'], detail?: string): NodeAnswer {
-    return { node: this.#node.name, said, at: this.#context.clock.now(), ...(detail !== undefined && { detail }) };
+    return {
+      node: this.#node.name,
+      said,
+      at: this.#context.clock.now(),
+      ...(detail !== undefined && { detail }),
+    };
   }
 
   get #node(): LockContext['servers']['nodes'][number] {
@@ -104,7 +118,8 @@ export class ZookeeperSession implements AsyncDisposable {
 
   async #connect(): Promise<ZookeeperConnection> {
     const { clock, ttl } = this.#context;
-    // Do not resume a session that may have expired. And a server that has lost its data refuses clients that have seen later transactions.
+    // Do not resume a session that may have expired. And a server that has lost its data refuses
+    // clients that have seen later transactions.
     if (this.#alive.signal.aborted) this.#reset();
     const sentAt = clock.now();
     const signal = abortedAfter(Math.min(ttl * SILENCE, this.#limit), this.#stop.signal);
@@ -127,13 +142,21 @@ export class ZookeeperSession implements AsyncDisposable {
     const closed = AbortSignal.any([this.#stop.signal, connection.ended]);
     while (!closed.aborted) {
       await pause(timeout / PINGS, closed).catch(() => {});
-      if (!closed.aborted) await this.#ask(connection, timeout * SILENCE, ['sync', text('/')]).catch(() => connection.end());
+      if (!closed.aborted) {
+        await this.#ask(connection, timeout * SILENCE, ['sync', text('/')]).catch(() =>
+          connection.end(),
+        );
+      }
     }
     this.#seen = connection.seen;
     this.#connection = undefined;
   }
 
-  async #ask(connection: ZookeeperConnection, limit: Millis, question: ZookeeperRequest): Promise<ZookeeperReply> {
+  async #ask(
+    connection: ZookeeperConnection,
+    limit: Millis,
+    question: ZookeeperRequest,
+  ): Promise<ZookeeperReply> {
     const sentAt = this.#context.clock.now();
     const answer = await within(limit, this.#node.name, connection.ask(...question));
     if (PROOFS.includes(question[0])) this.#confirm(sentAt);
@@ -144,7 +167,10 @@ export class ZookeeperSession implements AsyncDisposable {
     this.confirmedAt = Math.max(this.confirmedAt, sentAt);
     if (this.#alive.signal.aborted) this.#alive = new AbortController();
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => this.#alive.abort(), millis(this.until - this.#context.clock.now()));
+    this.#timer = setTimeout(
+      () => this.#alive.abort(),
+      millis(this.until - this.#context.clock.now()),
+    );
   }
 
   #reset(): void {
@@ -152,10 +178,18 @@ export class ZookeeperSession implements AsyncDisposable {
     this.#seen = 0n;
   }
 
-  /** @throws UnsentError, ZookeeperRefusal, or another error without an answer: then the request may have been applied */
+  /**
+   * @throws UnsentError, ZookeeperRefusal, or another error without an answer: then the request may
+   *   have been applied
+   */
   async ask(...question: ZookeeperRequest): Promise<ZookeeperReply> {
     const there = async (): Promise<ZookeeperConnection | undefined> => this.#connection;
-    const connection = await untilThere(this.#limit, 'a connection', there, this.#stop.signal).catch(() => {
+    const connection = await untilThere(
+      this.#limit,
+      'a connection',
+      there,
+      this.#stop.signal,
+    ).catch(() => {
       throw new UnsentError('no connection');
     });
     return this.#ask(connection, this.#limit, question);
@@ -163,13 +197,19 @@ export class ZookeeperSession implements AsyncDisposable {
 
   /** Resolves when the node is deleted, the connection ends, or after `limit`. */
   async waitUntilGone(path: string, limit: Millis): Promise<void> {
-    await within(Math.max(1, limit), path, this.#connection?.waitUntilGone(path) ?? pause(AGAIN)).catch(() => {});
+    await within(
+      Math.max(1, limit),
+      path,
+      this.#connection?.waitUntilGone(path) ?? pause(AGAIN),
+    ).catch(() => {});
   }
 
   /** Closes the session, which deletes its nodes, if a server is reachable. */
   async [Symbol.asyncDispose](): Promise<void> {
     const connection = this.#connection;
-    if (connection) await within(this.#limit, 'the end of the session', connection.ask('close')).catch(() => {});
+    if (connection) {
+      await within(this.#limit, 'the end of the session', connection.ask('close')).catch(() => {});
+    }
     this.#stop.abort();
     clearTimeout(this.#timer);
     connection?.end();

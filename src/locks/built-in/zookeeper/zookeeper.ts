@@ -1,6 +1,7 @@
 /**
- * The lock on ZooKeeper: each contender has an ephemeral sequential node, and the lowest number has the lock. The node's czxid is the fencing
- * token. Also variants with common mistakes. https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
+ * The lock on ZooKeeper: each contender has an ephemeral sequential node, and the lowest number has
+ * the lock. The node's czxid is the fencing token. Also variants with common mistakes.
+ * https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
  */
 import { randomUUID } from 'node:crypto';
 import { pause } from '../../../model/deadline.ts';
@@ -17,7 +18,14 @@ import type {
 } from '../../../model/lock.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { byNumber, queuePathOf } from '../../../servers/kinds/zookeeper/queue-order.ts';
-import { flag, int, NO_NODE, NODE_EXISTS, text, ZookeeperRefusal } from '../../../servers/kinds/zookeeper/wire-client.ts';
+import {
+  flag,
+  int,
+  NO_NODE,
+  NODE_EXISTS,
+  text,
+  ZookeeperRefusal,
+} from '../../../servers/kinds/zookeeper/wire-client.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { withMistake } from '../with-mistake.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
@@ -25,11 +33,18 @@ import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 export const ZOOKEEPER_OPTIONS = {
   timeout: numberOption('timeout', 1_000, 'milliseconds to wait for an answer'),
   wait: numberOption('wait', 500, 'milliseconds to stand in line, before an attempt is given up'),
-  lost: choiceOption('lost', ['leave', 'stay'], 'what its holder does when its session may be over'),
+  lost: choiceOption(
+    'lost',
+    ['leave', 'stay'],
+    'what its holder does when its session may be over',
+  ),
 };
 
 interface ZookeeperLockMistakes {
-  /** It sorts nodes by their names. Names decrease with time, so that the order is always wrong; random ones could be right by chance. */
+  /**
+   * It sorts nodes by their names. Names decrease with time, so that the order is always wrong;
+   * random ones could be right by chance.
+   */
   readonly byName?: true;
   /** It does not retry a deletion that was not confirmed. */
   readonly leaves?: true;
@@ -49,14 +64,17 @@ const EPHEMERAL_IN_LINE = 3;
 export const ANY_VERSION = int(-1);
 const AGAIN: Millis = 50;
 
-export const isRefusedWith = (error: unknown, code: number): boolean => error instanceof ZookeeperRefusal && error.code === code;
+export const isRefusedWith = (error: unknown, code: number): boolean =>
+  error instanceof ZookeeperRefusal && error.code === code;
 
 class WaitQueue {
   readonly #session: ZookeeperSession;
   readonly #context: LockContext;
   readonly #mistakes: ZookeeperLockMistakes;
   readonly #stop = new AbortController();
-  /** Aborts when the session that holds the lock may have expired. A later session does not hold it. */
+  /**
+   * Aborts when the session that holds the lock may have expired. A later session does not hold it.
+   */
   #alive = AbortSignal.abort();
 
   constructor(session: ZookeeperSession, context: LockContext, mistakes: ZookeeperLockMistakes) {
@@ -66,7 +84,13 @@ class WaitQueue {
   }
 
   async #create(folder: string, name: string): Promise<SequentialNode> {
-    const answer = await this.#session.ask('create', text(`${folder}/${name}`), int(0), ...EVERYBODY, int(EPHEMERAL_IN_LINE));
+    const answer = await this.#session.ask(
+      'create',
+      text(`${folder}/${name}`),
+      int(0),
+      ...EVERYBODY,
+      int(EPHEMERAL_IN_LINE),
+    );
     return { own: answer.text().slice(folder.length + 1), fencing: String(answer.long()) };
   }
 
@@ -77,15 +101,19 @@ class WaitQueue {
     } catch (error) {
       if (!isRefusedWith(error, NO_NODE)) throw error;
     }
-    await this.#session.ask('create', text(folder), int(0), ...EVERYBODY, int(0)).catch((error: unknown) => {
-      if (!isRefusedWith(error, NODE_EXISTS)) throw error;
-    });
+    await this.#session
+      .ask('create', text(folder), int(0), ...EVERYBODY, int(0))
+      .catch((error: unknown) => {
+        if (!isRefusedWith(error, NODE_EXISTS)) throw error;
+      });
     return this.#create(folder, name);
   }
 
   async #nodes(folder: string): Promise<string[]> {
     const answer = await this.#session.ask('children', text(folder), flag(false));
-    return Array.from({ length: answer.int() }, answer.text).sort(this.#mistakes.byName ? undefined : byNumber);
+    return Array.from({ length: answer.int() }, answer.text).sort(
+      this.#mistakes.byName ? undefined : byNumber,
+    );
   }
 
   async #delete(path: string): Promise<void> {
@@ -93,7 +121,9 @@ class WaitQueue {
   }
 
   #draw(): string {
-    return this.#mistakes.byName ? String(Number.MAX_SAFE_INTEGER - this.#context.clock.now()) : randomUUID();
+    return this.#mistakes.byName
+      ? String(Number.MAX_SAFE_INTEGER - this.#context.clock.now())
+      : randomUUID();
   }
 
   /** Enters the queue, and waits for the lock. */
@@ -111,14 +141,23 @@ class WaitQueue {
       return { outcome: 'refused', reason, answers: [this.#session.said('refused')] };
     } catch (error) {
       const reason = messageOf(error);
-      if (error instanceof UnsentError && !isQueued) return { outcome: 'refused', reason, answers: [this.#session.said('unsent', reason)] };
+      if (error instanceof UnsentError && !isQueued) {
+        return { outcome: 'refused', reason, answers: [this.#session.said('unsent', reason)] };
+      }
       void this.#removeEntry(folder, name); // the node may exist all the same
       return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
     }
   }
 
-  /** Resolves when it is the first. @returns why it gave up, or undefined */
-  async #waitForTurn(folder: string, own: string, signal: AbortSignal): Promise<string | undefined> {
+  /**
+   * Resolves when it is the first.
+   * @returns why it gave up, or undefined
+   */
+  async #waitForTurn(
+    folder: string,
+    own: string,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     const { clock, options } = this.#context;
     const [began, patience] = [clock.now(), ZOOKEEPER_OPTIONS.wait.read(options)];
     for (;;) {
@@ -135,7 +174,8 @@ class WaitQueue {
   #granted(own: string, fencing: string): Granted {
     const { confirmedAt, until, alive } = this.#session;
     this.#alive = alive;
-    const tells = !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
+    const tells =
+      !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
     const holder: HolderStatus = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
       outcome: 'granted',
@@ -151,8 +191,9 @@ class WaitQueue {
   }
 
   /**
-   * Removes a node that may exist, since it would block the queue as long as the session lives. Tries until the result is known. When `sync` is
-   * answered, earlier requests over other connections have been handled.
+   * Removes a node that may exist, since it would block the queue as long as the session lives.
+   * Tries until the result is known. When `sync` is answered, earlier requests over other
+   * connections have been handled.
    */
   async #removeEntry(folder: string, name: string): Promise<void> {
     while (!this.#mistakes.leaves && !this.#stop.signal.aborted) {
@@ -175,21 +216,31 @@ class WaitQueue {
       return { outcome: 'done', answers: [this.#session.said('1')] };
     } catch (error) {
       const reason = messageOf(error);
-      if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+      if (isRefusedWith(error, NO_NODE)) {
+        return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+      }
       void this.#removeEntry(folder, token);
       return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
     }
   }
 
-  /** The lock lasts as long as the session. `sync` proves to the leader that the session is active. */
+  /**
+   * The lock lasts as long as the session. `sync` proves to the leader that the session is active.
+   */
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
     try {
       await this.#session.ask('sync', text('/'));
       await this.#session.ask('exists', text(`${queuePathOf(key)}/${token}`), flag(false));
       return { outcome: 'done', until: this.#session.until, answers: [this.#session.said('1')] };
     } catch (error) {
-      if (isRefusedWith(error, NO_NODE)) return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
-      return { outcome: 'unknown', reason: messageOf(error), answers: [this.#session.said('error', messageOf(error))] };
+      if (isRefusedWith(error, NO_NODE)) {
+        return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
+      }
+      return {
+        outcome: 'unknown',
+        reason: messageOf(error),
+        answers: [this.#session.said('error', messageOf(error))],
+      };
     }
   }
 
@@ -206,7 +257,10 @@ class WaitQueue {
 const connect =
   (mistakes: ZookeeperLockMistakes) =>
   async (context: LockContext): Promise<Lock> => {
-    const session = await ZookeeperSession.begin(context, ZOOKEEPER_OPTIONS.timeout.read(context.options));
+    const session = await ZookeeperSession.begin(
+      context,
+      ZOOKEEPER_OPTIONS.timeout.read(context.options),
+    );
     const queue = new WaitQueue(session, context, mistakes);
     return {
       acquire: (key, signal) => queue.acquire(key, signal),
@@ -222,7 +276,8 @@ const connect =
 
 export const zookeeper: LockDefinition = {
   name: 'zookeeper',
-  sentence: 'A line of nodes on ZooKeeper, each of which ends with its session; the czxid is a fencing token.',
+  sentence:
+    'A line of nodes on ZooKeeper, each of which ends with its session; the czxid is a fencing token.',
   topologies: ['zookeeper-single', 'zookeeper'],
   lease: true,
   fenced: true,
@@ -234,9 +289,21 @@ export const zookeeper: LockDefinition = {
 const broken = withMistake(zookeeper, 'The lock on ZooKeeper');
 
 export const BROKEN_ZOOKEEPER: readonly LockDefinition[] = [
-  broken('zookeeper-by-name', 'nodes are sorted by name, and not by the number at its end', connect({ byName: true })),
+  broken(
+    'zookeeper-by-name',
+    'nodes are sorted by name, and not by the number at its end',
+    connect({ byName: true }),
+  ),
   // python-zk/kazoo #732.
-  broken('zookeeper-stays-in-line', 'who gives up while its connection is lost stays in line', connect({ leaves: true })),
+  broken(
+    'zookeeper-stays-in-line',
+    'who gives up while its connection is lost stays in line',
+    connect({ leaves: true }),
+  ),
   // apache/curator #727.
-  broken('zookeeper-untold', 'its holder is not told that the session is over', connect({ hidesLoss: true })),
+  broken(
+    'zookeeper-untold',
+    'its holder is not told that the session is over',
+    connect({ hidesLoss: true }),
+  ),
 ];

@@ -22,13 +22,18 @@ export const LABEL_GAP = 12;
 
 /** Room for the longest name of a lane, up to a quarter of the width. */
 export const marginFor = ({ lanes }: Picture, place: HTMLElement): number => {
-  const longest = lanes.reduce((length, { name }) => Math.max(length, name.length), 'redis-1'.length);
+  const longest = lanes.reduce(
+    (length, { name }) => Math.max(length, name.length),
+    'redis-1'.length,
+  );
   return Math.min(longest * CHARACTER + LABEL_GAP, Math.max(90, place.clientWidth / 4));
 };
 
 /** As many digits as the labels need: 0.25 s must not become 0.3 s. */
 const seconds = (_: uPlot, splits: readonly number[]): string[] => {
-  const digits = [0, 1, 2, 3, 4, 5].find((some) => splits.every((at) => Math.abs(at / 1_000 - Number((at / 1_000).toFixed(some))) < 1e-9));
+  const digits = [0, 1, 2, 3, 4, 5].find((some) =>
+    splits.every((at) => Math.abs(at / 1_000 - Number((at / 1_000).toFixed(some))) < 1e-9),
+  );
   return splits.map((at) => `${(at / 1_000).toFixed(digits ?? 6)} s`);
 };
 
@@ -42,7 +47,11 @@ export const axis = (more: uPlot.Axis): uPlot.Axis => ({
 
 type ChartOptions = Pick<uPlot.Options, 'height' | 'series' | 'axes' | 'scales' | 'hooks'>;
 
-export const makeChart = ({ place, all, moved }: ChartContext, options: ChartOptions, data: uPlot.AlignedData): uPlot => {
+export const makeChart = (
+  { place, all, moved }: ChartContext,
+  options: ChartOptions,
+  data: uPlot.AlignedData,
+): uPlot => {
   const chart = new uPlot(
     {
       width: place.clientWidth,

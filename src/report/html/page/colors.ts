@@ -1,9 +1,15 @@
 /** The page's colours, as its style has them: they follow the reader's choice of light or dark. */
 import type { BarKind } from '../picture.ts';
 
-export const colorOf = (name: string): string => getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+export const colorOf = (name: string): string =>
+  getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
-const MARKS: Readonly<Record<string, string>> = { span: 'fault', kill: 'moment', back: 'moment', promoted: 'moment' };
+const MARKS: Readonly<Record<string, string>> = {
+  span: 'fault',
+  kill: 'moment',
+  back: 'moment',
+  promoted: 'moment',
+};
 
 export const colorOfBar = (kind: BarKind): string => colorOf(MARKS[kind] ?? kind);
 

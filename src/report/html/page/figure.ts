@@ -1,4 +1,7 @@
-/** The pictures of one run: who was inside when, and how long they waited. All show the same stretch of time. */
+/**
+ * The pictures of one run: who was inside when, and how long they waited. All show the same stretch
+ * of time.
+ */
 
 import type uPlot from 'uplot';
 import type { Picture } from '../picture.ts';
@@ -7,7 +10,8 @@ import { MEANING } from './colors.ts';
 import { Lanes, seconds } from './lanes.ts';
 import { grantsChart, waitsChart } from './rates.ts';
 
-const KEYS = 'Point at a bar for details. Drag to zoom in, double-click to zoom out. Keys: ← → + − 0.';
+const KEYS =
+  'Point at a bar for details. Drag to zoom in, double-click to zoom out. Keys: ← → + − 0.';
 /** A key scrolls or zooms by this part of the visible time. */
 const STEP = 0.2;
 
@@ -20,7 +24,10 @@ const toolLine = (...content: readonly (Node | string)[]): HTMLElement => {
 
 /** Explains only the colours that this picture has. */
 const legendOf = ({ lanes, overlaps }: Picture): HTMLElement => {
-  const drawn = new Set<string>([...lanes.flatMap(({ bars }) => bars.map(([kind]) => kind)), ...overlaps.map(() => 'overlap')]);
+  const drawn = new Set<string>([
+    ...lanes.flatMap(({ bars }) => bars.map(([kind]) => kind)),
+    ...overlaps.map(() => 'overlap'),
+  ]);
   const entries = MEANING.filter(([kind]) => drawn.has(kind)).map(([kind, meaning]) => {
     const entry = document.createElement('span');
     const color = document.createElement('i');
@@ -45,14 +52,27 @@ export class RunFigure {
     this.#caption = document.createElement('output');
     this.#caption.className = 'caption';
     place.append(legendOf(picture));
-    const common = { place, all: this.#all, margin: marginFor(picture, place), moved: (from: number, to: number) => this.#move(from, to) };
+    const common = {
+      place,
+      all: this.#all,
+      margin: marginFor(picture, place),
+      moved: (from: number, to: number) => this.#move(from, to),
+    };
     this.#lanes = new Lanes(common, picture, (words) => {
       this.#caption.textContent = words;
     });
     place.append(this.#caption, this.#tools());
-    this.#charts = [this.#lanes.chart, ...(picture.waits.length > 0 ? [waitsChart(common, picture), grantsChart(common, picture)] : [])];
+    this.#charts = [
+      this.#lanes.chart,
+      ...(picture.waits.length > 0
+        ? [waitsChart(common, picture), grantsChart(common, picture)]
+        : []),
+    ];
     place.tabIndex = 0;
-    place.setAttribute('aria-label', `Timeline of ${picture.lanes.length} lanes. The text beside it says what happened.`);
+    place.setAttribute(
+      'aria-label',
+      `Timeline of ${picture.lanes.length} lanes. The text beside it says what happened.`,
+    );
     place.addEventListener('keydown', (event) => this.#pressed(event));
     new ResizeObserver(() => this.#resize()).observe(place);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw());
@@ -111,7 +131,9 @@ export class RunFigure {
   #resize(): void {
     const width = this.#place.clientWidth;
     // A hidden run has no width.
-    for (const chart of this.#charts) if (width > 0 && width !== chart.width) chart.setSize({ width, height: chart.height });
+    for (const chart of this.#charts) {
+      if (width > 0 && width !== chart.width) chart.setSize({ width, height: chart.height });
+    }
   }
 
   #redraw(): void {

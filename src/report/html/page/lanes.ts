@@ -1,4 +1,7 @@
-/** A lane for each contender and node, and for the faults: who was inside, who waited, who had the key. */
+/**
+ * A lane for each contender and node, and for the faults: who was inside, who waited, who had the
+ * key.
+ */
 import type uPlot from 'uplot';
 import type { Bar, Picture, PictureLane } from '../picture.ts';
 import { axis, CHARACTER, type ChartContext, LABEL_GAP, makeChart } from './chart.ts';
@@ -19,14 +22,18 @@ const MEANINGS = new Map<string, string>(MEANING);
 
 export const seconds = (at: number): string => `${(at / 1_000).toFixed(3)} s`;
 
-const span = (from: number, to: number): string => `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
+const span = (from: number, to: number): string =>
+  `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
 
 /** Similar names differ at the end, such as those of pods. */
-const shortened = (name: string, room: number): string => (name.length > room ? `…${name.slice(1 - Math.floor(room))}` : name);
+const shortened = (name: string, room: number): string =>
+  name.length > room ? `…${name.slice(1 - Math.floor(room))}` : name;
 
 const barInWords = (lane: PictureLane, [kind, from, to, label]: Bar): string => {
   const of = lane.key === undefined ? '' : ` (${lane.key})`;
-  if (kind === 'key') return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${of}`;
+  if (kind === 'key') {
+    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${of}`;
+  }
   if (label !== undefined) return `${label}, from ${span(from, to)}`;
   return `${lane.name} ${MEANINGS.get(kind) ?? (kind === 'gate' ? 'is held back by the test' : 'is busy, and its event loop blocked')} from ${span(from, to)}${of}`;
 };
@@ -51,10 +58,16 @@ export class Lanes {
             size: common.margin,
             grid: { show: false },
             splits: () => this.#lanes.map((_, index) => index + 0.5),
-            values: () => this.#lanes.map(({ name }) => shortened(name, (common.margin - LABEL_GAP) / CHARACTER)),
+            values: () =>
+              this.#lanes.map(({ name }) =>
+                shortened(name, (common.margin - LABEL_GAP) / CHARACTER),
+              ),
           }),
         ],
-        hooks: { draw: [(chart) => this.#draw(chart)], setCursor: [(chart) => showCaption(this.#under(chart))] },
+        hooks: {
+          draw: [(chart) => this.#draw(chart)],
+          setCursor: [(chart) => showCaption(this.#under(chart))],
+        },
       },
       [[...common.all], [0, 1]],
     );
@@ -63,7 +76,9 @@ export class Lanes {
   /** Only lanes whose name or key has this in it, and the faults. */
   filter(wanted: string): void {
     const { lanes } = this.#picture;
-    const shown = lanes.filter(({ name, key }) => key === undefined || `${name} ${key}`.includes(wanted));
+    const shown = lanes.filter(
+      ({ name, key }) => key === undefined || `${name} ${key}`.includes(wanted),
+    );
     this.#lanes = shown;
     this.chart.setSize({ width: this.chart.width, height: this.#height() });
     this.chart.redraw(true, true);
@@ -86,7 +101,9 @@ export class Lanes {
 
   #drawLane(chart: uPlot, { bars }: PictureLane, index: number): void {
     const { ctx } = chart;
-    const [top, bottom] = [index + 0.15, index + 0.85].map((place) => chart.valToPos(place, 'lane', true)) as [number, number];
+    const [top, bottom] = [index + 0.15, index + 0.85].map((place) =>
+      chart.valToPos(place, 'lane', true),
+    ) as [number, number];
     const { min = 0, max = 0 } = chart.scales['x'] ?? {};
     for (const low of [true, false]) {
       /** By kind: the pixel up to which it is drawn. */
@@ -108,7 +125,14 @@ export class Lanes {
   }
 
   /** Beside a moment; into a stretch, as far as there is room. */
-  #write({ ctx, bbox }: uPlot, fullLabel: string, left: number, right: number, middle: number, kind: string): void {
+  #write(
+    { ctx, bbox }: uPlot,
+    fullLabel: string,
+    left: number,
+    right: number,
+    middle: number,
+    kind: string,
+  ): void {
     const isMoment = right - left <= 2;
     const room = isMoment ? Number.POSITIVE_INFINITY : right - left - 6;
     const fitting = Math.floor((fullLabel.length * room) / ctx.measureText(fullLabel).width);
@@ -133,7 +157,10 @@ export class Lanes {
       const [first, last] = [lanesOfKey[0], lanesOfKey.at(-1)];
       if (first === undefined || last === undefined) continue;
       const [left, right] = [chart.valToPos(from, 'x', true), chart.valToPos(to, 'x', true)];
-      const [top, bottom] = [chart.valToPos(first, 'lane', true), chart.valToPos(last + 1, 'lane', true)];
+      const [top, bottom] = [
+        chart.valToPos(first, 'lane', true),
+        chart.valToPos(last + 1, 'lane', true),
+      ];
       ctx.globalAlpha = certain ? 0.22 : 0.08;
       ctx.fillRect(left, top, Math.max(THIN, right - left), bottom - top);
       ctx.globalAlpha = 1;

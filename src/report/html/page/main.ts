@@ -1,4 +1,7 @@
-/** What a report's page does once it is open: draws each run when it is first shown, follows links to runs, and searches them. */
+/**
+ * What a report's page does once it is open: draws each run when it is first shown, follows links
+ * to runs, and searches them.
+ */
 import type { Picture } from '../picture.ts';
 import 'uplot/dist/uPlot.min.css';
 import { RunFigure } from './figure.ts';
@@ -24,7 +27,9 @@ for (const run of document.querySelectorAll('.run')) {
   drawIfShown();
   for (const button of run.querySelectorAll<HTMLButtonElement>('button[data-from]')) {
     button.hidden = run.querySelector('.picture') === null;
-    button.addEventListener('click', () => drawnIn(run)?.show(Number(button.dataset['from']), Number(button.dataset['to'])));
+    button.addEventListener('click', () =>
+      drawnIn(run)?.show(Number(button.dataset['from']), Number(button.dataset['to'])),
+    );
   }
 }
 

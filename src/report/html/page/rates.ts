@@ -16,7 +16,9 @@ const drawFaults =
     ctx.save();
     ctx.globalAlpha = 0.25;
     ctx.fillStyle = colorOf('fault');
-    for (const [kind, from, to] of lanes.flatMap(({ key, bars }) => (key === undefined ? bars : []))) {
+    for (const [kind, from, to] of lanes.flatMap(({ key, bars }) =>
+      key === undefined ? bars : [],
+    )) {
       if (kind !== 'span') continue;
       const left = Math.max(bbox.left, chart.valToPos(from, 'x', true));
       const right = Math.min(bbox.left + bbox.width, chart.valToPos(to, 'x', true));
@@ -25,7 +27,11 @@ const drawFaults =
     ctx.restore();
   };
 
-const rateOptions = ({ margin }: ChartContext, picture: Picture, series: uPlot.Series): Parameters<typeof makeChart>[1] => ({
+const rateOptions = (
+  { margin }: ChartContext,
+  picture: Picture,
+  series: uPlot.Series,
+): Parameters<typeof makeChart>[1] => ({
   height: HEIGHT,
   series: [{}, { scale: 'y', ...series }],
   axes: [axis({ scale: 'y', size: margin })],
@@ -44,7 +50,12 @@ const headline = ({ place }: ChartContext, words: string): void => {
 export const waitsChart = (common: ChartContext, picture: Picture): uPlot => {
   headline(common, 'Wait for each grant, in milliseconds');
   const [from, to] = common.all;
-  const points = { show: true, size: 5, fill: () => colorOf('holding'), stroke: () => colorOf('holding') };
+  const points = {
+    show: true,
+    size: 5,
+    fill: () => colorOf('holding'),
+    stroke: () => colorOf('holding'),
+  };
   return makeChart(common, rateOptions(common, picture, { paths: () => null, points }), [
     [from, ...picture.waits.map(([at]) => at), to],
     [null, ...picture.waits.map(([, waited]) => waited), null],
@@ -61,11 +72,25 @@ export const grantsChart = (common: ChartContext, picture: Picture): uPlot => {
     counts[column] = (counts[column] ?? 0) + 1;
   }
   const rates = counts.map((count) => (count / width) * 1_000);
-  const steps = { stroke: () => colorOf('holding'), fill: () => `color-mix(in srgb, ${colorOf('holding')} 30%, transparent)`, width: 1 };
+  const steps = {
+    stroke: () => colorOf('holding'),
+    fill: () => `color-mix(in srgb, ${colorOf('holding')} 30%, transparent)`,
+    width: 1,
+  };
   // A step chart: each column keeps its height up to the next one.
   const data: uPlot.AlignedData = [
-    [...counts.flatMap((_, index) => [from + index * width, from + (index + 1) * width - width / 1_000]), to],
+    [
+      ...counts.flatMap((_, index) => [
+        from + index * width,
+        from + (index + 1) * width - width / 1_000,
+      ]),
+      to,
+    ],
     [...rates.flatMap((rate) => [rate, rate]), rates.at(-1) ?? 0],
   ];
-  return makeChart(common, rateOptions(common, picture, { ...steps, points: { show: false } }), data);
+  return makeChart(
+    common,
+    rateOptions(common, picture, { ...steps, points: { show: false } }),
+    data,
+  );
 };

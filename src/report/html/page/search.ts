@@ -1,13 +1,26 @@
-/** A search field above a list of runs. It hides the runs whose row lacks a typed word, and the groups that are then empty. */
+/**
+ * A search field above a list of runs. It hides the runs whose row lacks a typed word, and the
+ * groups that are then empty.
+ */
 
 const hideUnless = (selector: string, isShown: (element: HTMLElement) => boolean): void => {
-  for (const element of document.querySelectorAll<HTMLElement>(selector)) element.hidden = !isShown(element);
+  for (const element of document.querySelectorAll<HTMLElement>(selector)) {
+    element.hidden = !isShown(element);
+  }
 };
 
 export const addSearch = (): void => {
   if (!document.querySelector('.group, #skipped')) return;
-  const field = Object.assign(document.createElement('input'), { type: 'search', placeholder: 'Find a run', ariaLabel: 'Find a run' });
-  const nothing = Object.assign(document.createElement('p'), { className: 'about', textContent: 'No run matches.', hidden: true });
+  const field = Object.assign(document.createElement('input'), {
+    type: 'search',
+    placeholder: 'Find a run',
+    ariaLabel: 'Find a run',
+  });
+  const nothing = Object.assign(document.createElement('p'), {
+    className: 'about',
+    textContent: 'No run matches.',
+    hidden: true,
+  });
   field.addEventListener('input', () => {
     const words = field.value.toLowerCase().split(/\s+/);
     const matches = (row: Element): boolean => {
@@ -15,7 +28,10 @@ export const addSearch = (): void => {
       return words.every((word) => text.includes(word));
     };
     hideUnless('.group .run, #skipped', matches);
-    hideUnless('.group .card, .group', (parent) => parent.querySelector('.run:not([hidden])') !== null);
+    hideUnless(
+      '.group .card, .group',
+      (parent) => parent.querySelector('.run:not([hidden])') !== null,
+    );
     hideUnless('#questions', () => field.value.trim() === '');
     nothing.hidden = document.querySelector(':is(.group, #skipped):not([hidden])') !== null;
   });

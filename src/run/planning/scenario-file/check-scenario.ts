@@ -16,20 +16,30 @@ import { keyLocationOf, type ParsedScenario, type ParsedStory, scenarioSchema } 
 /** Each fault with its own parameters. */
 export const faultSchema = z.discriminatedUnion(
   'kind',
-  FAULTS.map(({ parameters }) => parameters) as unknown as [z.ZodObject<{ kind: z.ZodLiteral<string> }>],
+  FAULTS.map(({ parameters }) => parameters) as unknown as [
+    z.ZodObject<{ kind: z.ZodLiteral<string> }>,
+  ],
 );
 
 const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>): FileMistake[] => {
   const drawn = isRecord(random) ? entriesOf(random.faults) : [];
   const faults = [
-    ...entriesOf(steps).map(([index, step]) => [['steps', index, 'inject'], isRecord(step) ? step.inject : undefined] as const),
     ...entriesOf(steps).map(
       ([index, step]) =>
-        [['steps', index, 'trial', 'fault'], isRecord(step) && isRecord(step.trial) ? step.trial.fault : undefined] as const,
+        [['steps', index, 'inject'], isRecord(step) ? step.inject : undefined] as const,
+    ),
+    ...entriesOf(steps).map(
+      ([index, step]) =>
+        [
+          ['steps', index, 'trial', 'fault'],
+          isRecord(step) && isRecord(step.trial) ? step.trial.fault : undefined,
+        ] as const,
     ),
     ...drawn.map(([index, fault]) => [['random', 'faults', index], fault] as const),
   ];
-  return faults.flatMap(([path, fault]) => (isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : []));
+  return faults.flatMap(([path, fault]) =>
+    isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : [],
+  );
 };
 
 const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>): FileMistake[] =>
@@ -45,13 +55,22 @@ const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>)
 
 const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] =>
   isRecord(story)
-    ? [...mistakesOfFaults(story), ...unknownReferences(story), ...impossiblePromotions(topology, story), ...mistakesOfThresholds(story)]
+    ? [
+        ...mistakesOfFaults(story),
+        ...unknownReferences(story),
+        ...impossiblePromotions(topology, story),
+        ...mistakesOfThresholds(story),
+      ]
     : [];
 
-/** All mistakes of a scenario, except in names of locks and servers, which depend on the command. */
+/**
+ * All mistakes of a scenario, except in names of locks and servers, which depend on the command.
+ */
 export const mistakesIn = (value: unknown): FileMistake[] => [
   ...findMistakes(scenarioSchema, value, keyLocationOf),
-  ...storiesIn(value).flatMap(([topology, story]) => below(['stories', topology], mistakesOfStory(topology, story))),
+  ...storiesIn(value).flatMap(([topology, story]) =>
+    below(['stories', topology], mistakesOfStory(topology, story)),
+  ),
 ];
 
 /** A failover takes several seconds. A lease that ends before it would show nothing. */
@@ -59,12 +78,16 @@ const ttlFor = (topology: TopologyKind): Millis => (can(topology, 'succession') 
 
 /** By default the first step waits for a holder, unless all contenders wait for a step. */
 const firstMoment = ({ contenders, roles = {}, waiting = [] }: ParsedStory['workload']): Trigger =>
-  new Set(waiting).size < Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, contenders)
+  new Set(waiting).size <
+  Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, contenders)
     ? { on: 'event', type: 'enter' }
     : { on: 'previous' };
 
 /** Adds the defaults that depend on the topology, the lease and the order of steps. */
-const completeStory = (topology: TopologyKind, { workload, steps, recovery, ...otherFields }: ParsedStory): object => {
+const completeStory = (
+  topology: TopologyKind,
+  { workload, steps, recovery, ...otherFields }: ParsedStory,
+): object => {
   const ttl = workload.ttl ?? ttlFor(topology);
   return {
     ...otherFields,
@@ -80,7 +103,9 @@ const completeStory = (topology: TopologyKind, { workload, steps, recovery, ...o
 
 /** The default built-in lock for these servers. */
 const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] => {
-  const lock = SOUND_LOCKS.find(({ topologies, fenced }) => topologies.includes(topology) && (!workload.fenced || fenced));
+  const lock = SOUND_LOCKS.find(
+    ({ topologies, fenced }) => topologies.includes(topology) && (!workload.fenced || fenced),
+  );
   return lock ? [lock.name] : [];
 };
 
@@ -91,8 +116,12 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
   });
   const completed = {
     ...otherFields,
-    locks: locks ?? [...new Set(present.flatMap(([topology, story]) => usualLock(topology, story)))],
-    stories: Object.fromEntries(present.map(([topology, story]) => [topology, completeStory(topology, story)])),
+    locks: locks ?? [
+      ...new Set(present.flatMap(([topology, story]) => usualLock(topology, story))),
+    ],
+    stories: Object.fromEntries(
+      present.map(([topology, story]) => [topology, completeStory(topology, story)]),
+    ),
   };
   // A module may write an absent field as `undefined`, which it never is here.
   return JSON.parse(JSON.stringify(completed)) as Scenario;
@@ -101,9 +130,14 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
 /** Fills in the defaults of a valid scenario. */
 export const completeScenario = (value: unknown): Scenario => complete(scenarioSchema.parse(value));
 
-/** Checks the scenario of a run folder. @throws UsageError naming the file and the first mistake in it */
+/**
+ * Checks the scenario of a run folder.
+ * @throws UsageError naming the file and the first mistake in it
+ */
 export const checkStoredScenario = (value: unknown, file: string): Scenario => {
   const [mistake] = mistakesIn(value);
-  if (mistake) throw new UsageError(`${file}: ${['scenario', ...mistake.path].join('.')}: ${mistake.message}`);
+  if (mistake) {
+    throw new UsageError(`${file}: ${['scenario', ...mistake.path].join('.')}: ${mistake.message}`);
+  }
   return completeScenario(value);
 };

@@ -13,12 +13,17 @@ const marked = (text: string): string[] => {
 };
 
 it('matches the published schema; to update it: `npx vitest run --project unit src/run/planning/scenario-file/json-schema.test.ts -u`', async () => {
-  await expect(`${JSON.stringify(jsonSchema(), null, 2)}\n`).toMatchFileSnapshot('../../../../docs/scenario.schema.json');
+  await expect(`${JSON.stringify(jsonSchema(), null, 2)}\n`).toMatchFileSnapshot(
+    '../../../../docs/scenario.schema.json',
+  );
 });
 
-it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))('fits %s as a file', (_, scenario) => {
-  expect(marked(stringify(scenario))).toEqual([]);
-});
+it.each(SCENARIOS.map((scenario) => [scenario.name, scenario] as const))(
+  'fits %s as a file',
+  (_, scenario) => {
+    expect(marked(stringify(scenario))).toEqual([]);
+  },
+);
 
 const file = (step: string, more = ''): string =>
   `name: mine\nstories:\n  single:\n    steps:\n      - ${step}\n    expect: holds\n${more}`;
@@ -34,8 +39,14 @@ it.each([
   [file('{ let: [] }').replace('single', 'sngle'), '/stories'],
   [file('{ when: { on: event, type: entered }, let: [] }'), '/stories/single/steps/0/when/type'],
   [file('{ inject: { kind: kil, nodes: all } }'), '/stories/single/steps/0/inject/kind'],
-  [file('{ inject: { kind: latency, nodes: all, latency: soon } }'), '/stories/single/steps/0/inject/latency'],
-  [file('{ inject: { kind: refuse, nodes: all, from: contendrs } }'), '/stories/single/steps/0/inject/from'],
+  [
+    file('{ inject: { kind: latency, nodes: all, latency: soon } }'),
+    '/stories/single/steps/0/inject/latency',
+  ],
+  [
+    file('{ inject: { kind: refuse, nodes: all, from: contendrs } }'),
+    '/stories/single/steps/0/inject/from',
+  ],
   [file('{ let: [], keep: [c1] }'), '/stories/single/steps/0'],
 ])('marks the mistake: %#', (text, place) => {
   expect(marked(text)).toContain(place);

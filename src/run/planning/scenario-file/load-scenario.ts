@@ -1,4 +1,7 @@
-/** Reads scenarios from a user's own file: YAML, or a module whose default export is a scenario or several. */
+/**
+ * Reads scenarios from a user's own file: YAML, or a module whose default export is a scenario or
+ * several.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -21,7 +24,8 @@ const MODULES = ['.ts', '.mts', '.js', '.mjs'];
 const endingOf = (path: string): string => extname(path).toLowerCase();
 
 /** `./mine.ts` and `mine.yaml` are files; `failover` is a name. */
-export const isScenarioFile = (name: string): boolean => /[/\\]/.test(name) || [...YAML, ...MODULES].includes(endingOf(name));
+export const isScenarioFile = (name: string): boolean =>
+  /[/\\]/.test(name) || [...YAML, ...MODULES].includes(endingOf(name));
 
 interface Exports {
   readonly default?: unknown;
@@ -31,7 +35,8 @@ interface Exports {
 const exportOf = async (path: string): Promise<unknown> => {
   const { tsImport } = await import('tsx/esm/api'); // a compiler: loaded on demand
   const exported = (await tsImport(pathToFileURL(resolve(path)).href, import.meta.url)) as Exports;
-  // Without `"type": "module"` in package.json, the file is loaded as CommonJS, and its exports are the default export.
+  // Without `"type": "module"` in package.json, the file is loaded as CommonJS, and its exports are
+  // the default export.
   const inner = exported.default as Exports | undefined;
   return inner?.__esModule ? inner.default : exported.default;
 };
@@ -67,8 +72,11 @@ const withLastKey = ({ path, message }: FileMistake): string => {
 
 const readYaml = (path: string): Content => {
   const { value, errors, positionOf } = readYamlSource(decodeText(readFileSync(path)));
-  const at = ({ line, col }: Position, message: string): string => `${path}:${line}:${col}: ${message}`;
-  if (errors.length > 0) throw refusal(path, [...new Set(errors.map(({ position, message }) => at(position, message)))]);
+  const at = ({ line, col }: Position, message: string): string =>
+    `${path}:${line}:${col}: ${message}`;
+  if (errors.length > 0) {
+    throw refusal(path, [...new Set(errors.map(({ position, message }) => at(position, message)))]);
+  }
   return {
     value,
     describe: (mistake) => at(positionOf(mistake.path), withLastKey(mistake)),
@@ -81,7 +89,8 @@ const readYaml = (path: string): Content => {
 
 const readModule = async (path: string): Promise<Content> => ({
   value: await exportOf(path),
-  describe: ({ path: keys, message }) => `${path}: ${keys.length === 0 ? '' : `${keys.join('.')}: `}${message}`,
+  describe: ({ path: keys, message }) =>
+    `${path}: ${keys.length === 0 ? '' : `${keys.join('.')}: `}${message}`,
   order: () => 0,
 });
 
@@ -96,12 +105,18 @@ const read = async (path: string): Promise<Content> => {
 
 export interface ScenarioFile {
   readonly scenarios: readonly Scenario[];
-  /** Lists the file's wrong names of locks, servers and faults. They do no harm in a scenario or story that is not run, so the caller decides. */
+  /**
+   * Lists the file's wrong names of locks, servers and faults. They do no harm in a scenario or
+   * story that is not run, so the caller decides.
+   */
   readonly wrongNames: UsageError | undefined;
 }
 
 /** @throws UsageError naming the file, and every mistake in it with its position */
-export const loadScenarios = async (path: string, known: KnownNames = {}): Promise<ScenarioFile> => {
+export const loadScenarios = async (
+  path: string,
+  known: KnownNames = {},
+): Promise<ScenarioFile> => {
   if (!existsSync(path)) throw new UsageError(`${path}: there is no such file`);
   if (![...YAML, ...MODULES].includes(endingOf(path))) {
     throw new UsageError(`${path}: not a scenario`, {
@@ -117,8 +132,12 @@ export const loadScenarios = async (path: string, known: KnownNames = {}): Promi
   }
   const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
     Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
-  const listed = (mistakes: readonly FileMistake[]): UsageError => refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
-  const [mistakes, wrongNames] = [inEach(mistakesIn), inEach((scenario) => wrongNamesIn(scenario, known))];
+  const listed = (mistakes: readonly FileMistake[]): UsageError =>
+    refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
+  const [mistakes, wrongNames] = [
+    inEach(mistakesIn),
+    inEach((scenario) => wrongNamesIn(scenario, known)),
+  ];
   if (mistakes.length > 0) throw listed([...mistakes, ...wrongNames]);
   return {
     scenarios: [value].flat().map(completeScenario).map(withInferredNeeds),

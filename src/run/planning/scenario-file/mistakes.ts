@@ -31,13 +31,24 @@ export const quote = (value: unknown): string => {
 
 /** `a`, `a or b`, `a, b or c`. */
 const choice = (words: readonly string[]): string =>
-  words.length < 2 ? (words[0] ?? '') : `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
+  words.length < 2
+    ? (words[0] ?? '')
+    : `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
 
 const similarValue = (value: unknown, known: readonly string[]): string | undefined =>
-  typeof value === 'string' && known.length > 0 ? (similarName(value, known) ?? similarName(value.toLowerCase(), known)) : undefined;
+  typeof value === 'string' && known.length > 0
+    ? (similarName(value, known) ?? similarName(value.toLowerCase(), known))
+    : undefined;
 
-/** `"entered": not known. Did you mean enter?` `types`: the accepted types besides the known values, in words. */
-export const unknownValue = (value: unknown, known: readonly string[], types: readonly string[] = []): string => {
+/**
+ * `"entered": not known. Did you mean enter?` `types`: the accepted types besides the known values,
+ * in words.
+ */
+export const unknownValue = (
+  value: unknown,
+  known: readonly string[],
+  types: readonly string[] = [],
+): string => {
   const similar = similarValue(value, known);
   if (similar !== undefined) return `${quote(value)}: not known. Did you mean ${similar}?`;
   // `violated` stands for `violated:ledger` too.
@@ -49,22 +60,32 @@ export const unknownValue = (value: unknown, known: readonly string[], types: re
 
 const didYouMean = (key: string): string => `unknown key. Did you mean ${key}?`;
 
-const unknownKey = (key: string, known: readonly string[], placeOf: (key: string) => string | undefined): string => {
+const unknownKey = (
+  key: string,
+  known: readonly string[],
+  placeOf: (key: string) => string | undefined,
+): string => {
   const place = placeOf(key);
   if (place !== undefined && !known.includes(key)) return `unknown key here. It belongs ${place}`;
   const similar = similarValue(key, known);
-  return similar === undefined ? `unknown key. Known here: ${known.join(', ')}` : didYouMean(similar);
+  return similar === undefined
+    ? `unknown key. Known here: ${known.join(', ')}`
+    : didYouMean(similar);
 };
 
 const keysOf = (schema: unknown): string[] => {
   if (schema instanceof z.ZodObject) return Object.keys(schema.shape);
-  return schema instanceof z.ZodRecord && schema.keyType instanceof z.ZodEnum ? schema.keyType.options.map(String) : [];
+  return schema instanceof z.ZodRecord && schema.keyType instanceof z.ZodEnum
+    ? schema.keyType.options.map(String)
+    : [];
 };
 
 const ofSize = (issue: { readonly origin: string }, size: number | bigint): string =>
   issue.origin === 'array' ? plural(Number(size), 'entry', 'entries') : String(size);
 
-/** Which keys an object may have is known only while it is checked: one line for each unknown key. */
+/**
+ * Which keys an object may have is known only while it is checked: one line for each unknown key.
+ */
 const explain =
   (placeOf: (key: string) => string | undefined): z.core.$ZodErrorMap =>
   (issue) => {
@@ -81,18 +102,31 @@ const explain =
   };
 
 /** An issue of the value itself, and not of something in it, such as a key. */
-const isOfWhole = ({ path, code }: Issue): boolean => path.length === 0 && code !== 'unrecognized_keys';
+const isOfWhole = ({ path, code }: Issue): boolean =>
+  path.length === 0 && code !== 'unrecognized_keys';
 
-/** None of several forms fits. If the value has one of them, only the mistakes within that form are reported. */
-const ofUnion = ({ errors, input }: Extract<Issue, { readonly code: 'invalid_union' }>): FileMistake[] => {
+/**
+ * None of several forms fits. If the value has one of them, only the mistakes within that form are
+ * reported.
+ */
+const ofUnion = ({
+  errors,
+  input,
+}: Extract<Issue, { readonly code: 'invalid_union' }>): FileMistake[] => {
   const inside = errors.find((issues) => !issues.some(isOfWhole));
   if (inside) return inside.flatMap(toMistakes);
   const issues = errors
     .flat()
     .filter(isOfWhole)
-    .flatMap((issue) => (issue.code === 'invalid_union' ? [issue, ...issue.errors.flat()] : [issue]));
-  const known = issues.flatMap((issue) => (issue.code === 'invalid_value' ? issue.values.map(String) : []));
-  const types = issues.flatMap((issue) => (issue.code === 'invalid_type' ? [TYPES[issue.expected] ?? issue.expected] : []));
+    .flatMap((issue) =>
+      issue.code === 'invalid_union' ? [issue, ...issue.errors.flat()] : [issue],
+    );
+  const known = issues.flatMap((issue) =>
+    issue.code === 'invalid_value' ? issue.values.map(String) : [],
+  );
+  const types = issues.flatMap((issue) =>
+    issue.code === 'invalid_type' ? [TYPES[issue.expected] ?? issue.expected] : [],
+  );
   const other =
     similarValue(input, known) === undefined
       ? issues.find(({ code }) => !code.startsWith('invalid_') || code === 'invalid_format')
@@ -101,12 +135,17 @@ const ofUnion = ({ errors, input }: Extract<Issue, { readonly code: 'invalid_uni
 };
 
 const toMistakes = (issue: Issue): FileMistake[] => {
-  const at = ({ path, message }: FileMistake): FileMistake => ({ path: [...issue.path, ...path], message });
+  const at = ({ path, message }: FileMistake): FileMistake => ({
+    path: [...issue.path, ...path],
+    message,
+  });
   const here = (message: string): FileMistake[] => [at({ path: [], message })];
   switch (issue.code) {
     case 'unrecognized_keys': {
       const messages = issue.message.split('\n');
-      return issue.keys.map((key, index) => at({ path: [key], message: messages[index] ?? issue.message }));
+      return issue.keys.map((key, index) =>
+        at({ path: [key], message: messages[index] ?? issue.message }),
+      );
     }
     case 'invalid_type':
       return here(unknownValue(issue.input, [], [TYPES[issue.expected] ?? issue.expected]));
@@ -115,7 +154,9 @@ const toMistakes = (issue: Issue): FileMistake[] => {
     case 'invalid_union': {
       if (issue.discriminator === undefined) return ofUnion(issue).map(at);
       const value = (issue.input as Readonly<Record<string, unknown>>)[issue.discriminator];
-      return here(unknownValue(value, ('options' in issue ? (issue.options ?? []) : []).map(String)));
+      return here(
+        unknownValue(value, ('options' in issue ? (issue.options ?? []) : []).map(String)),
+      );
     }
     case 'invalid_key':
     case 'invalid_element':
@@ -134,7 +175,11 @@ const explains = (misspelt: FileMistake, missing: FileMistake): boolean =>
   keysAround(misspelt) === keysAround(missing);
 
 /** `placeOf`: where a key belongs that stands in the wrong place. */
-export const findMistakes = (schema: z.ZodType, value: unknown, placeOf: (key: string) => string | undefined): FileMistake[] => {
+export const findMistakes = (
+  schema: z.ZodType,
+  value: unknown,
+  placeOf: (key: string) => string | undefined,
+): FileMistake[] => {
   const { error } = schema.safeParse(value, { error: explain(placeOf), reportInput: true });
   const mistakes = error ? error.issues.flatMap(toMistakes) : [];
   return mistakes.filter((mistake) => !mistakes.some((other) => explains(other, mistake)));

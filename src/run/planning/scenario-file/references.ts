@@ -1,6 +1,6 @@
 /**
- * Finds names in a story that refer to nothing: contenders and steps that do not exist, and keys of lines that have none. The story may have other
- * mistakes, so its shape is not assumed.
+ * Finds names in a story that refer to nothing: contenders and steps that do not exist, and keys of
+ * lines that have none. The story may have other mistakes, so its shape is not assumed.
  */
 
 import { isRecord } from '../../../model/is-record.ts';
@@ -11,8 +11,18 @@ import type { FileMistake } from './mistakes.ts';
 import { entriesOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
-const NAMING_CONTENDERS: readonly PropertyKey[] = ['nodes', 'from', 'contender', 'by', 'until', 'let', 'keep', 'waiting'];
-const contenderIn = (text: string): string | undefined => /^(?:votes of |exit of )?(c\d+(?:\/\d+)?)$/.exec(text)?.[1];
+const NAMING_CONTENDERS: readonly PropertyKey[] = [
+  'nodes',
+  'from',
+  'contender',
+  'by',
+  'until',
+  'let',
+  'keep',
+  'waiting',
+];
+const contenderIn = (text: string): string | undefined =>
+  /^(?:votes of |exit of )?(c\d+(?:\/\d+)?)$/.exec(text)?.[1];
 
 const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
   const { contenders = 3, roles } = isRecord(story.workload) ? story.workload : {};
@@ -20,16 +30,33 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
   const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
     const [contender = '', number = '1'] = name.split('/');
-    if (Number(contender.slice(1)) > contenders)
-      return [{ path, message: `there is no contender ${contender}: the workload has ${contenders}` }];
+    if (Number(contender.slice(1)) > contenders) {
+      return [
+        { path, message: `there is no contender ${contender}: the workload has ${contenders}` },
+      ];
+    }
     const role = isRecord(roles) ? roles[contender] : undefined;
     const askers = isRecord(role) && typeof role.askers === 'number' ? role.askers : 1;
-    return Number(number) > askers ? [{ path, message: `there is no asker ${name}: give ${contender} a role with askers: ${number}` }] : [];
+    return Number(number) > askers
+      ? [
+          {
+            path,
+            message: `there is no asker ${name}: give ${contender} a role with askers: ${number}`,
+          },
+        ]
+      : [];
   };
   const named = textsIn(story).flatMap(([path, text]) =>
-    NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '') ? mistakeAt(path, contenderIn(text)) : [],
+    NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '')
+      ? mistakeAt(path, contenderIn(text))
+      : [],
   );
-  return [...entriesOf(roles).flatMap(([name]) => mistakeAt(['workload', 'roles', String(name)], String(name))), ...named];
+  return [
+    ...entriesOf(roles).flatMap(([name]) =>
+      mistakeAt(['workload', 'roles', String(name)], String(name)),
+    ),
+    ...named,
+  ];
 };
 
 /** Events that have no key. */
@@ -43,27 +70,55 @@ const noStep = (name: string, known: readonly string[]): string => {
 /** The default name of a step. */
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
-const unknownStepNames = ({ steps, random, coverage }: Readonly<Record<string, unknown>>): FileMistake[] => {
+const unknownStepNames = ({
+  steps,
+  random,
+  coverage,
+}: Readonly<Record<string, unknown>>): FileMistake[] => {
   const earlier: string[] = [];
   const times = isRecord(random) && typeof random.times === 'number' ? random.times : 0;
-  const faults = Array.from({ length: Math.min(times, 1_000) }, (_, index) => `random-${index + 1}`);
+  const faults = Array.from(
+    { length: Math.min(times, 1_000) },
+    (_, index) => `random-${index + 1}`,
+  );
   const mistakes: FileMistake[] = [];
   for (const [index, step] of entriesOf(steps)) {
     if (!isRecord(step)) continue;
     const { name = defaultStepName(Number(index)), when, heal } = step;
-    for (const [path, text] of textsIn(heal))
-      if (!earlier.includes(text))
-        mistakes.push({ path: ['steps', index, 'heal', ...path], message: `no earlier step is called ${text}${noStep(text, earlier)}` });
-    if (isRecord(when) && when.on === 'event' && when.key !== undefined && WITHOUT_KEY.includes(when.type))
-      mistakes.push({ path: ['steps', index, 'when', 'key'], message: `a line "${when.type}" has no key` });
+    for (const [path, text] of textsIn(heal)) {
+      if (!earlier.includes(text)) {
+        mistakes.push({
+          path: ['steps', index, 'heal', ...path],
+          message: `no earlier step is called ${text}${noStep(text, earlier)}`,
+        });
+      }
+    }
+    if (
+      isRecord(when) &&
+      when.on === 'event' &&
+      when.key !== undefined &&
+      WITHOUT_KEY.includes(when.type)
+    ) {
+      mistakes.push({
+        path: ['steps', index, 'when', 'key'],
+        message: `a line "${when.type}" has no key`,
+      });
+    }
     if (typeof name !== 'string') continue;
-    if (earlier.includes(name)) mistakes.push({ path: ['steps', index, 'name'], message: `two steps are called ${name}` });
+    if (earlier.includes(name)) {
+      mistakes.push({ path: ['steps', index, 'name'], message: `two steps are called ${name}` });
+    }
     earlier.push(name);
     if ('inject' in step) faults.push(name);
   }
-  for (const [path, text] of textsIn(coverage))
-    if (!faults.includes(text))
-      mistakes.push({ path: ['coverage', ...path], message: `no step called ${text} injects a fault${noStep(text, faults)}` });
+  for (const [path, text] of textsIn(coverage)) {
+    if (!faults.includes(text)) {
+      mistakes.push({
+        path: ['coverage', ...path],
+        message: `no step called ${text} injects a fault${noStep(text, faults)}`,
+      });
+    }
+  }
   return mistakes;
 };
 
@@ -74,6 +129,11 @@ export const unknownReferences = (story: unknown): FileMistake[] =>
 /** Steps that wait for another primary where no server can become one. */
 export const impossiblePromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
   if (can(topology, 'succession') || !isRecord(story)) return [];
-  const waiting = entriesOf(story.steps).filter(([, step]) => isRecord(step) && step.await !== undefined);
-  return waiting.map(([index]) => ({ path: ['steps', index, 'await'], message: 'no other server can become the primary here' }));
+  const waiting = entriesOf(story.steps).filter(
+    ([, step]) => isRecord(step) && step.await !== undefined,
+  );
+  return waiting.map(([index]) => ({
+    path: ['steps', index, 'await'],
+    message: 'no other server can become the primary here',
+  }));
 };

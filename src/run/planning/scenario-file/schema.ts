@@ -1,11 +1,26 @@
-/** The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is generated from it. */
+/**
+ * The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is
+ * generated from it.
+ */
 
 import { z } from 'zod';
 import { contractSchema } from '../../../model/contract-schema.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
-import { BREACH_NAMES, CHECK_NAMES, checkOf, isSafetyCheck, OVERLAP_CLASSES } from '../../../model/failures.ts';
+import {
+  BREACH_NAMES,
+  CHECK_NAMES,
+  checkOf,
+  isSafetyCheck,
+  OVERLAP_CLASSES,
+} from '../../../model/failures.ts';
 import { parseExpect } from '../../../model/parse-expect.ts';
-import { ASKER_NAME, LOCK_FEATURES, LOCK_KINDS, MOST_ASKERS, TRIGGER_EVENTS } from '../../../model/scenario.ts';
+import {
+  ASKER_NAME,
+  LOCK_FEATURES,
+  LOCK_KINDS,
+  MOST_ASKERS,
+  TRIGGER_EVENTS,
+} from '../../../model/scenario.ts';
 import { ARRANGEMENTS, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { trialForm } from './trial-schema.ts';
 
@@ -22,7 +37,9 @@ const lockOptions = z.record(z.string(), setting.transform(String));
 /** redis.conf knows `yes` and `no`, and neither `true` nor `false`. */
 const redisSettings = z.record(
   z.string(),
-  setting.transform((value) => (typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value))),
+  setting.transform((value) =>
+    typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value),
+  ),
 );
 
 const EXPECTATIONS = [
@@ -30,27 +47,41 @@ const EXPECTATIONS = [
   'violated',
   ...CHECK_NAMES.map((check) => `violated:${check}` as const),
   ...OVERLAP_CLASSES.map((overlap) => `violated:mutual-exclusion:${overlap}` as const),
-  ...BREACH_NAMES.filter((name) => isSafetyCheck(checkOf(name))).map((name) => `violated:${name}` as const),
+  ...BREACH_NAMES.filter((name) => isSafetyCheck(checkOf(name))).map(
+    (name) => `violated:${name}` as const,
+  ),
   'unavailable',
   'any',
 ] as const;
 const expectation = z
-  .union([z.enum(EXPECTATIONS).transform((text) => parseExpect(text)), expectationSchema(z.strictObject)])
+  .union([
+    z.enum(EXPECTATIONS).transform((text) => parseExpect(text)),
+    expectationSchema(z.strictObject),
+  ])
   .meta({ id: 'expectation' });
 
 const extend = z.strictObject({
   every: millis.describe('Milliseconds from one extension to the next.'),
-  onRefusal: z.enum(['leave', 'stay']).describe('What the holder does when an extension is refused: leave, or keep working.'),
+  onRefusal: z
+    .enum(['leave', 'stay'])
+    .describe('What the holder does when an extension is refused: leave, or keep working.'),
 });
 const role = z.strictObject({
   hold: range.optional(),
   think: range.optional(),
   retry: range.optional(),
-  attempts: z.number().int().positive().optional().describe('The number of attempts that it makes before the recovery.'),
+  attempts: z
+    .number()
+    .int()
+    .positive()
+    .optional()
+    .describe('The number of attempts that it makes before the recovery.'),
   extend: extend.optional(),
   shared: z.literal(true).optional().describe('It is a reader of a read-write lock.'),
   otherName: z.literal(true).optional().describe('It takes a lock of another name.'),
-  timer: millis.optional().describe('With a period: it attempts once in each, so many milliseconds after its start.'),
+  timer: millis
+    .optional()
+    .describe('With a period: it attempts once in each, so many milliseconds after its start.'),
   connects: z.literal('late').optional().describe('Its lock connects only when a step lets it in.'),
   askers: z
     .number()
@@ -58,27 +89,54 @@ const role = z.strictObject({
     .positive()
     .max(MOST_ASKERS)
     .optional()
-    .describe('How many of its threads or tasks ask for the lock. The second of c1 is called c1/2.'),
+    .describe(
+      'How many of its threads or tasks ask for the lock. The second of c1 is called c1/2.',
+    ),
 });
 const workload = z.strictObject({
-  contenders: z.number().int().positive().default(3).describe('How many processes compete for the lock. They are called c1, c2, …'),
-  cold: z.literal(true).optional().describe('Contenders do not take a custom lock once before the run.'),
+  contenders: z
+    .number()
+    .int()
+    .positive()
+    .default(3)
+    .describe('How many processes compete for the lock. They are called c1, c2, …'),
+  cold: z
+    .literal(true)
+    .optional()
+    .describe('Contenders do not take a custom lock once before the run.'),
   resource: z.string().optional().describe('What is locked. Default: orders.'),
   ttl: z
     .number()
     .int()
     .positive()
     .optional()
-    .describe('The requested lease, in milliseconds. Default: 2000, or 10000 where another server can take over.'),
+    .describe(
+      'The requested lease, in milliseconds. Default: 2000, or 10000 where another server can take over.',
+    ),
   fenced: z.literal(true).optional().describe('The resource checks fencing tokens.'),
-  hold: range.default([20, 40]).describe('Milliseconds in the critical section: minimum and maximum.'),
-  think: range.default([5, 20]).describe('Milliseconds from a release to the next attempt: minimum and maximum.'),
-  retry: range.default([10, 30]).describe('Milliseconds from a refusal to the next attempt: minimum and maximum.'),
+  hold: range
+    .default([20, 40])
+    .describe('Milliseconds in the critical section: minimum and maximum.'),
+  think: range
+    .default([5, 20])
+    .describe('Milliseconds from a release to the next attempt: minimum and maximum.'),
+  retry: range
+    .default([10, 30])
+    .describe('Milliseconds from a refusal to the next attempt: minimum and maximum.'),
   extend: extend.optional().describe('Holders extend their lease.'),
   roles: z.record(contender, role).optional().describe('Settings of individual contenders.'),
-  contract: contractSchema.strict().optional().describe('What the lock promises. With it, the story is not adapted to that promise.'),
-  companions: contenders.optional().describe('Waiting contenders that take the other permits while the holder of a step is inside.'),
-  waiting: contenders.optional().describe('Contenders that make no attempt until a step lets them.'),
+  contract: contractSchema
+    .strict()
+    .optional()
+    .describe('What the lock promises. With it, the story is not adapted to that promise.'),
+  companions: contenders
+    .optional()
+    .describe(
+      'Waiting contenders that take the other permits while the holder of a step is inside.',
+    ),
+  waiting: contenders
+    .optional()
+    .describe('Contenders that make no attempt until a step lets them.'),
 });
 
 const nodes = z.union([z.string(), names]);
@@ -103,10 +161,20 @@ const trigger = z
           .describe('The operation of an invoke, ok, fail, info or done line. Default: acquire.'),
         by: contender.optional().describe('Only lines of this contender.'),
         key: z.string().optional().describe('Only lines about this lock.'),
-        held: z.literal(true).optional().describe("Only lines of other contenders about the holder's lock."),
-        count: z.number().int().positive().optional().describe('The count-th such line. Default: 1.'),
+        held: z
+          .literal(true)
+          .optional()
+          .describe("Only lines of other contenders about the holder's lock."),
+        count: z
+          .number()
+          .int()
+          .positive()
+          .optional()
+          .describe('The count-th such line. Default: 1.'),
       })
-      .describe('When a contender writes a line into the history, such as enter: it has got the lock.'),
+      .describe(
+        'When a contender writes a line into the history, such as enter: it has got the lock.',
+      ),
     z
       .strictObject({
         on: z.literal('gate'),
@@ -123,7 +191,9 @@ const trigger = z
     z
       .strictObject({ on: z.literal('period'), before: millis.describe('Milliseconds.') })
       .describe('A fixed time before the next period of --once-per begins.'),
-    z.strictObject({ on: z.literal('chance'), between: range }).describe('A random time after the previous step, drawn from the seed.'),
+    z
+      .strictObject({ on: z.literal('chance'), between: range })
+      .describe('A random time after the previous step, drawn from the seed.'),
   ])
   .meta({ id: 'when' });
 
@@ -132,9 +202,13 @@ const detain = z.strictObject({
   until: z
     .union([
       z.enum(['another-exit', 'done']),
-      z.string().regex(/^exit of c[1-9]\d*(?:\/[2-9])?$/, 'expected another-exit, exit of c2, or done'),
+      z
+        .string()
+        .regex(/^exit of c[1-9]\d*(?:\/[2-9])?$/, 'expected another-exit, exit of c2, or done'),
     ])
-    .describe('Until another contender has left (another-exit), a certain one has (exit of c2), or this step is done.'),
+    .describe(
+      'Until another contender has left (another-exit), a certain one has (exit of c2), or this step is done.',
+    ),
   atMost: millis.describe('Milliseconds. Less than the lease, or the holder overruns it.'),
 });
 
@@ -145,23 +219,46 @@ const recovery = z.strictObject({
     .number()
     .int()
     .nonnegative()
-    .describe('The number of grants that must follow the healing. 0 for work that does not come again.'),
+    .describe(
+      'The number of grants that must follow the healing. 0 for work that does not come again.',
+    ),
   within: millis.describe('Milliseconds.'),
   unhealed: z.literal(true).optional().describe('The grants must come while the faults last.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z
     .union([z.boolean(), names])
-    .describe('Which faults must meet a running lease, or the run is inconclusive: all (true), those of some steps, or none (false).'),
+    .describe(
+      'Which faults must meet a running lease, or the run is inconclusive: all (true), those of some steps, or none (false).',
+    ),
 });
 const servers = z.strictObject({
-  independent: z.number().int().min(1).max(5).optional().describe('The number of independent Redis servers.'),
-  redis: redisSettings.optional().describe('Settings of every Redis that keeps the lock, as in redis.conf, such as appendonly: yes.'),
-  nodes: z.record(z.string(), redisSettings).optional().describe('Settings of individual servers, by their names.'),
-  sentinel: z.record(z.string(), millis).optional().describe('Periods of the sentinels in milliseconds, as SENTINEL DEBUG names them.'),
+  independent: z
+    .number()
+    .int()
+    .min(1)
+    .max(5)
+    .optional()
+    .describe('The number of independent Redis servers.'),
+  redis: redisSettings
+    .optional()
+    .describe(
+      'Settings of every Redis that keeps the lock, as in redis.conf, such as appendonly: yes.',
+    ),
+  nodes: z
+    .record(z.string(), redisSettings)
+    .optional()
+    .describe('Settings of individual servers, by their names.'),
+  sentinel: z
+    .record(z.string(), millis)
+    .optional()
+    .describe('Periods of the sentinels in milliseconds, as SENTINEL DEBUG names them.'),
 });
 
-/** The JSON Schema describes these parts in full. Here, check-scenario.ts checks them, with better messages. */
+/**
+ * The JSON Schema describes these parts in full. Here, check-scenario.ts checks them, with better
+ * messages.
+ */
 interface OpenForms {
   readonly fault: z.ZodType<object>;
   readonly lock: z.ZodType<string, string>;
@@ -170,13 +267,22 @@ interface OpenForms {
 const formOf = ({ fault, lock }: OpenForms) => {
   const step = z
     .strictObject({
-      name: z.string().optional().describe('What reports and other steps call it. Default: step-1, step-2, …'),
+      name: z
+        .string()
+        .optional()
+        .describe('What reports and other steps call it. Default: step-1, step-2, …'),
       when: trigger
         .optional()
-        .describe('The trigger. Default: for the first step, when a contender enters; for later steps, when the previous step is proved.'),
+        .describe(
+          'The trigger. Default: for the first step, when a contender enters; for later steps, when the previous step is proved.',
+        ),
       detain: detain.optional().describe('Keeps the holder in the critical section.'),
-      limit: millis.optional().describe('Milliseconds to wait for the trigger, and again for the proof. Default: 10000.'),
-      atLatest: millis.optional().describe('The step begins after this many milliseconds, even if its event has not come.'),
+      limit: millis
+        .optional()
+        .describe('Milliseconds to wait for the trigger, and again for the proof. Default: 10000.'),
+      atLatest: millis
+        .optional()
+        .describe('The step begins after this many milliseconds, even if its event has not come.'),
       landsWithin: millis
         .optional()
         .describe(
@@ -185,29 +291,48 @@ const formOf = ({ fault, lock }: OpenForms) => {
       losesKey: z
         .literal(true)
         .optional()
-        .describe("The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing."),
-      leftOut: z.string().optional().describe('The reason to skip the run if the trigger does not come.'),
-      refusable: z.literal(true).optional().describe('If the lock refuses every contender, the story goes on without a holder.'),
+        .describe(
+          "The servers that this step heals must come back without the lock's key. Otherwise the run proves nothing.",
+        ),
+      leftOut: z
+        .string()
+        .optional()
+        .describe('The reason to skip the run if the trigger does not come.'),
+      refusable: z
+        .literal(true)
+        .optional()
+        .describe('If the lock refuses every contender, the story goes on without a holder.'),
       inject: fault.optional().describe('Breaks something.'),
       for: z
         .union([millis, z.literal('ttl')])
         .optional()
-        .describe('Heals the fault after this many milliseconds, or after one lease (ttl), while later steps go on.'),
+        .describe(
+          'Heals the fault after this many milliseconds, or after one lease (ttl), while later steps go on.',
+        ),
       await: z
         .enum(['promotion', 'demotion'])
         .optional()
-        .describe('Waits until another server is the primary or leader (promotion), or until the old one follows it (demotion).'),
+        .describe(
+          'Waits until another server is the primary or leader (promotion), or until the old one follows it (demotion).',
+        ),
       heal: names.optional().describe('Heals the faults of earlier steps, by their names.'),
-      let: contenders.optional().describe('Lets contenders make attempts. An empty list only waits for the trigger.'),
+      let: contenders
+        .optional()
+        .describe('Lets contenders make attempts. An empty list only waits for the trigger.'),
       keep: contenders.optional().describe('Keeps contenders from making attempts.'),
-      trial: trialForm(fault).optional().describe("Injects a fault at one of c1's requests, and then checks that the lock still works."),
+      trial: trialForm(fault)
+        .optional()
+        .describe(
+          "Injects a fault at one of c1's requests, and then checks that the lock still works.",
+        ),
     })
     .refine(
       (value) => ACTIONS.filter((action) => value[action] !== undefined).length === 1,
       'a step does one thing: inject, await, heal, let, keep or trial',
     )
     .refine(
-      ({ landsWithin, inject, when }) => landsWithin === undefined || (inject !== undefined && when?.on === 'event'),
+      ({ landsWithin, inject, when }) =>
+        landsWithin === undefined || (inject !== undefined && when?.on === 'event'),
       'landsWithin is for a step that injects a fault at an event: it needs inject, and when: { on: event, … }',
     )
     .refine(
@@ -221,37 +346,56 @@ const formOf = ({ fault, lock }: OpenForms) => {
       needs: z
         .array(z.enum(LOCK_FEATURES))
         .optional()
-        .describe('Features that not every lock has. The story is skipped for a custom lock that lacks them.'),
+        .describe(
+          'Features that not every lock has. The story is skipped for a custom lock that lacks them.',
+        ),
       servers: servers.optional().describe('What differs from the usual servers.'),
-      options: lockOptions.optional().describe('Lock options. A lock ignores the ones that it does not have.'),
+      options: lockOptions
+        .optional()
+        .describe('Lock options. A lock ignores the ones that it does not have.'),
       workload: workload.prefault({}).describe('What the contenders do.'),
       steps: z.array(step).default([]).describe('What happens, and when.'),
       inTurn: z
         .literal(true)
         .optional()
-        .describe('Repeats the steps for each server of your own. In `nodes` it is "this server", and the rest are "the others".'),
+        .describe(
+          'Repeats the steps for each server of your own. In `nodes` it is "this server", and the rest are "the others".',
+        ),
       random: z
         .strictObject({
           faults: z.array(fault).min(1),
           times: z.number().int().positive().describe('How many faults.'),
-          every: range.describe('Milliseconds from the healing of one to the next: minimum and maximum.'),
+          every: range.describe(
+            'Milliseconds from the healing of one to the next: minimum and maximum.',
+          ),
           for: range.describe('Milliseconds that each lasts: minimum and maximum.'),
         })
         .optional()
         .describe('Draws faults from the seed, one at a time.'),
-      recovery: recovery.optional().describe('How the lock must be seen to work again. Default: 3 grants within a lease and 20 s.'),
+      recovery: recovery
+        .optional()
+        .describe(
+          'How the lock must be seen to work again. Default: 3 grants within a lease and 20 s.',
+        ),
       coverage: coverage.default({ faultsMeetLiveLock: true }).describe('What makes a run count.'),
-      expect: expectation.describe('The expected result: holds, violated:mutual-exclusion, unavailable or any.'),
+      expect: expectation.describe(
+        'The expected result: holds, violated:mutual-exclusion, unavailable or any.',
+      ),
       expectOf: z
         .partialRecord(z.enum(LOCK_KINDS), expectation)
         .optional()
         .describe('The expected result by kind of lock, where it differs.'),
-      thresholds: names.optional().describe('Limits on what is measured, such as "wait.p99 < 500 ms" or "success > 20 %".'),
+      thresholds: names
+        .optional()
+        .describe('Limits on what is measured, such as "wait.p99 < 500 ms" or "success > 20 %".'),
     })
     .meta({ id: 'story' });
 
   const stories = Object.fromEntries(
-    TOPOLOGY_KINDS.map((kind) => [kind, story.optional().describe(`What happens on ${ARRANGEMENTS[kind].words}.`)]),
+    TOPOLOGY_KINDS.map((kind) => [
+      kind,
+      story.optional().describe(`What happens on ${ARRANGEMENTS[kind].words}.`),
+    ]),
   ) as Record<TopologyKind, z.ZodOptional<typeof story>>;
 
   const scenario = z.strictObject({
@@ -260,10 +404,18 @@ const formOf = ({ fault, lock }: OpenForms) => {
       .string()
       .regex(/^[a-z0-9][a-z0-9-]*$/, 'small letters, digits and dashes')
       .describe('Lower-case letters, digits and dashes.'),
-    sentence: z.string().default('A scenario of your own.').describe('What happens, in one sentence.'),
+    sentence: z
+      .string()
+      .default('A scenario of your own.')
+      .describe('What happens, in one sentence.'),
     story: z.string().default('').describe('What happens, in a few sentences.'),
     sources: names.default([]).describe('Addresses of papers, articles or issues.'),
-    locks: z.array(lock).optional().describe('The locks to run where the command names none. Default: one for each kind of servers.'),
+    locks: z
+      .array(lock)
+      .optional()
+      .describe(
+        'The locks to run where the command names none. Default: one for each kind of servers.',
+      ),
     stories: z.strictObject(stories).describe('What happens on each kind of servers.'),
     expect: z
       .partialRecord(lock, expectation)
@@ -297,4 +449,5 @@ const KEY_LOCATIONS: readonly (readonly [where: string, keys: readonly string[]]
 ];
 
 /** Where in a scenario such a key is known, in words. */
-export const keyLocationOf = (key: string): string | undefined => KEY_LOCATIONS.find(([, keys]) => keys.includes(key))?.[0];
+export const keyLocationOf = (key: string): string | undefined =>
+  KEY_LOCATIONS.find(([, keys]) => keys.includes(key))?.[0];

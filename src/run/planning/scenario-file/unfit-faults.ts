@@ -1,4 +1,7 @@
-/** Finds faults that cannot act on the servers of their story. The story may have other mistakes, so its shape is not assumed. */
+/**
+ * Finds faults that cannot act on the servers of their story. The story may have other mistakes, so
+ * its shape is not assumed.
+ */
 
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { CheckedFault } from '../../../faults/fault.ts';
@@ -28,16 +31,28 @@ const checked = (path: FileMistake['path'], value: unknown): FaultInStory[] => {
 };
 
 const faultsIn = (story: unknown): FaultInStory[] => [
-  ...entriesOf(at(story, 'steps')).flatMap(([index, step]) => checked(['steps', index, 'inject'], at(step, 'inject'))),
-  ...entriesOf(at(at(story, 'random'), 'faults')).flatMap(([index, fault]) => checked(['random', 'faults', index], fault)),
+  ...entriesOf(at(story, 'steps')).flatMap(([index, step]) =>
+    checked(['steps', index, 'inject'], at(step, 'inject')),
+  ),
+  ...entriesOf(at(at(story, 'random'), 'faults')).flatMap(([index, fault]) =>
+    checked(['random', 'faults', index], fault),
+  ),
 ];
 
-const inWords = ({ kind, lose }: FaultSpec): string => (lose === undefined ? kind : `${kind} with \`lose\``);
+const inWords = ({ kind, lose }: FaultSpec): string =>
+  lose === undefined ? kind : `${kind} with \`lose\``;
 
 export const unsupportedFaults = (topology: TopologyKind, story: unknown): FileMistake[] =>
   faultsIn(story).flatMap(({ path, spec, needs }) => {
     const objection = missingAmong(needs.abilities, topology);
-    return objection ? [{ path: [...path, 'kind'], message: `${inWords(spec)} does not fit: the scenario ${objection.why}` }] : [];
+    return objection
+      ? [
+          {
+            path: [...path, 'kind'],
+            message: `${inWords(spec)} does not fit: the scenario ${objection.why}`,
+          },
+        ]
+      : [];
   });
 
 /** `sentinels`: their names, and the word for all of them. */

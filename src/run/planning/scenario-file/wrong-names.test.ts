@@ -8,12 +8,20 @@ import { wrongNamesIn } from './wrong-names.ts';
 const KNOWN = { locks: LOCKS.map(({ name }) => name), compose: readComposeFile(composePath()) };
 
 it('finds no wrong name in the catalogue', () => {
-  expect(SCENARIOS.flatMap((scenario) => wrongNamesIn(scenario, KNOWN).map((mistake) => ({ in: scenario.name, ...mistake })))).toEqual([]);
+  expect(
+    SCENARIOS.flatMap((scenario) =>
+      wrongNamesIn(scenario, KNOWN).map((mistake) => ({ in: scenario.name, ...mistake })),
+    ),
+  ).toEqual([]);
 });
 
 it('checks only the kinds of names that it knows', () => {
-  const scenario = { locks: ['mine'], stories: { single: { random: { faults: [{ kind: 'kill', nodes: 'db' }] } } } };
-  const wrong = (known: object): unknown[] => wrongNamesIn(scenario, known).map(({ path }) => path.join('.'));
+  const scenario = {
+    locks: ['mine'],
+    stories: { single: { random: { faults: [{ kind: 'kill', nodes: 'db' }] } } },
+  };
+  const wrong = (known: object): unknown[] =>
+    wrongNamesIn(scenario, known).map(({ path }) => path.join('.'));
   expect(wrong({ locks: KNOWN.locks })).toEqual(['locks.0']);
   expect(wrong({ compose: KNOWN.compose })).toEqual(['stories.single.random.faults.0.nodes']);
 });
@@ -32,18 +40,26 @@ it.each([
   [{ kind: 'isolat', nodes: 'sentinel-1' }, []],
 ])('finds a sentinel where the fault needs a server with keys: %j', (inject, paths) => {
   const mistakes = wrongNamesIn({ stories: { sentinel: { steps: [{ inject }] } } }, KNOWN);
-  expect(mistakes.map(({ path }) => path.join('.'))).toEqual(paths.map((path) => `stories.sentinel.steps.0.inject.${path}`));
+  expect(mistakes.map(({ path }) => path.join('.'))).toEqual(
+    paths.map((path) => `stories.sentinel.steps.0.inject.${path}`),
+  );
   for (const { message } of mistakes) expect(message).toContain('needs a server that stores keys');
 });
 
 it('finds each fault that its servers do not support', () => {
-  const story = { steps: [{ inject: { kind: 'cut-replication' } }], random: { faults: [{ kind: 'planned-failover' }] } };
+  const story = {
+    steps: [{ inject: { kind: 'cut-replication' } }],
+    random: { faults: [{ kind: 'planned-failover' }] },
+  };
   expect(wrongNamesIn({ stories: { single: story, sentinel: story } }, KNOWN)).toEqual([
     {
       path: ['stories', 'single', 'steps', 0, 'inject', 'kind'],
       message: expect.stringMatching(/^cut-replication .* does not replicate$/),
     },
-    { path: ['stories', 'single', 'random', 'faults', 0, 'kind'], message: expect.stringMatching(/^planned-failover does not fit/) },
+    {
+      path: ['stories', 'single', 'random', 'faults', 0, 'kind'],
+      message: expect.stringMatching(/^planned-failover does not fit/),
+    },
   ]);
 });
 
@@ -55,9 +71,11 @@ it('knows the words of `inTurn` only with it', () => {
   ]);
 });
 
-it.each([{ locks: [{ a: 'b' }] }, null, 7, { locks: 7, broken: [null], stories: { single: null, sentinel: { steps: 7, servers: [] } } }])(
-  'takes any form: %j',
-  (value) => {
-    expect(wrongNamesIn(value, KNOWN)).toEqual([]);
-  },
-);
+it.each([
+  { locks: [{ a: 'b' }] },
+  null,
+  7,
+  { locks: 7, broken: [null], stories: { single: null, sentinel: { steps: 7, servers: [] } } },
+])('takes any form: %j', (value) => {
+  expect(wrongNamesIn(value, KNOWN)).toEqual([]);
+});

@@ -1,8 +1,16 @@
-/** Finds names of locks and servers that do not exist, and of faults that do not fit these servers. The scenario may have other mistakes, so its shape is not assumed. */
+/**
+ * Finds names of locks and servers that do not exist, and of faults that do not fit these servers.
+ * The scenario may have other mistakes, so its shape is not assumed.
+ */
 
 import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../../faults/target.ts';
 import { isRecord } from '../../../model/is-record.ts';
-import { ARRANGEMENTS, type NodeRole, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
+import {
+  ARRANGEMENTS,
+  type NodeRole,
+  type TopologyKind,
+  topologyInWords,
+} from '../../../model/topology.ts';
 import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
 import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
 import { similarName } from '../find-by-name.ts';
@@ -21,8 +29,14 @@ type Named = ReturnType<typeof textsIn>;
 
 const keysOf = (value: unknown, ...path: readonly string[]): Named =>
   Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
-const unknownAmong = (known: readonly string[], named: Named, describe: (name: string) => string): FileMistake[] =>
-  named.filter(([, name]) => !known.includes(name)).map(([path, name]) => ({ path, message: describe(name) }));
+const unknownAmong = (
+  known: readonly string[],
+  named: Named,
+  describe: (name: string) => string,
+): FileMistake[] =>
+  named
+    .filter(([, name]) => !known.includes(name))
+    .map(([path, name]) => ({ path, message: describe(name) }));
 
 const didYouMean = (name: string, known: readonly string[]): string | undefined => {
   const similar = similarName(name, known);
@@ -33,7 +47,9 @@ const lockNamesIn = (scenario: unknown): Named => [
   // A map in place of a name is reported as malformed elsewhere.
   ...textsIn(at(scenario, 'locks'), ['locks']).filter(([path]) => path.length <= 2),
   ...keysOf(at(scenario, 'expect'), 'expect'),
-  ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) => textsIn(at(broken, 'lock'), ['broken', index, 'lock'])),
+  ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) =>
+    textsIn(at(broken, 'lock'), ['broken', index, 'lock']),
+  ),
 ];
 
 /** Texts in the steps and random faults of a story, under this key. */
@@ -42,12 +58,24 @@ const valuesOf = (story: unknown, key: string): Named =>
     .flatMap((part) => textsIn(at(story, part), [part]))
     .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
 
-export const wrongServers = (topology: TopologyKind, story: unknown, compose: ComposeFile): FileMistake[] => {
+export const wrongServers = (
+  topology: TopologyKind,
+  story: unknown,
+  compose: ComposeFile,
+): FileMistake[] => {
   const independent = at(at(story, 'servers'), 'independent');
-  const services = servicesFor(compose, { topologies: [topology], ...(typeof independent === 'number' && { servers: { independent } }) });
-  const nodes = services.map(([name, { labels }]) => ({ name, role: labels['redlock-chaos.role'] as NodeRole }));
+  const services = servicesFor(compose, {
+    topologies: [topology],
+    ...(typeof independent === 'number' && { servers: { independent } }),
+  });
+  const nodes = services.map(([name, { labels }]) => ({
+    name,
+    role: labels['redlock-chaos.role'] as NodeRole,
+  }));
   // The mistake is in the compose file then.
-  if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) return [];
+  if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) {
+    return [];
+  }
   const all = nodes.map(({ name }) => name);
   const targets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
   const there = `on ${topologyInWords(topology)}`;
@@ -66,7 +94,10 @@ export const wrongServers = (topology: TopologyKind, story: unknown, compose: Co
   return [
     ...(sentinels.length > 0 ? misplacedSentinels(story, [...sentinels, 'sentinels']) : []),
     ...unknownAmong(targets, named, (name) => noServer(name, hintFor(name))),
-    ...unmatched.map(([path, word]) => ({ path, message: `${quote(word)} matches no server ${there}` })),
+    ...unmatched.map(([path, word]) => ({
+      path,
+      message: `${quote(word)} matches no server ${there}`,
+    })),
     ...unknownAmong(targets, valuesOf(story, 'to'), noServer),
     ...unknownAmong(all, keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'), noServer),
   ];

@@ -1,5 +1,18 @@
-/** A YAML file as plain data, with the line and column of everything in it, as an editor counts them. */
-import { type Document, isAlias, isMap, isNode, isScalar, isSeq, LineCounter, parseDocument, visit } from 'yaml';
+/**
+ * A YAML file as plain data, with the line and column of everything in it, as an editor counts
+ * them.
+ */
+import {
+  type Document,
+  isAlias,
+  isMap,
+  isNode,
+  isScalar,
+  isSeq,
+  LineCounter,
+  parseDocument,
+  visit,
+} from 'yaml';
 
 export interface Position {
   readonly line: number;
@@ -10,13 +23,19 @@ type Path = readonly PropertyKey[];
 
 export interface YamlSource {
   readonly value: unknown;
-  /** Syntax errors. Warnings of the parser, such as a tag that asks for code, count as errors too. */
+  /**
+   * Syntax errors. Warnings of the parser, such as a tag that asks for code, count as errors too.
+   */
   readonly errors: readonly { readonly position: Position; readonly message: string }[];
-  /** The position of the last of these keys, or of an entry of a list. If there is none, that of the nearest one around it. */
+  /**
+   * The position of the last of these keys, or of an entry of a list. If there is none, that of the
+   * nearest one around it.
+   */
   positionOf(path: Path): Position;
 }
 
-const offsetOf = (node: unknown): number | undefined => (isNode(node) ? node.range?.[0] : undefined);
+const offsetOf = (node: unknown): number | undefined =>
+  isNode(node) ? node.range?.[0] : undefined;
 
 const offsetAt = (document: Document, path: Path): number => {
   let node: unknown = document.contents;
@@ -27,17 +46,24 @@ const offsetAt = (document: Document, path: Path): number => {
       node = collection.items[Number(key)];
       offset = offsetOf(node) ?? offset;
     } else if (isMap(collection)) {
-      const pair = collection.items.find((item) => isScalar(item.key) && String(item.key.value) === String(key));
+      const pair = collection.items.find(
+        (item) => isScalar(item.key) && String(item.key.value) === String(key),
+      );
       node = pair?.value;
       offset = offsetOf(pair?.key) ?? offset;
-    } else return offset;
+    } else {
+      return offset;
+    }
   }
   return offset;
 };
 
 const NO_BREAK_SPACE = 'a no-break space, which YAML takes for a letter. Write a plain space';
 
-/** The first one on the same line, outside a comment. It looks like a space, and the parser's message would not reveal it. */
+/**
+ * The first one on the same line, outside a comment. It looks like a space, and the parser's
+ * message would not reveal it.
+ */
 const noBreakSpaceNear = (text: string, offset: number): number | undefined => {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
   const [line = ''] = text.slice(start).split('\n', 1);
@@ -45,7 +71,8 @@ const noBreakSpaceNear = (text: string, offset: number): number | undefined => {
   return at < 0 ? undefined : start + at;
 };
 
-const SEVERAL_DOCUMENTS = 'a second document. Write several scenarios as one list, each beginning with `- name:`';
+const SEVERAL_DOCUMENTS =
+  'a second document. Write several scenarios as one list, each beginning with `- name:`';
 
 interface Problem {
   readonly offset: number;
@@ -58,9 +85,14 @@ const aliasesWithoutAnchor = (document: Document): Problem[] => {
   const problems: Problem[] = [];
   visit(document, {
     Node: (_, node) => {
-      if (!isAlias(node)) anchors.add(node.anchor);
-      else if (!anchors.has(node.source))
-        problems.push({ offset: offsetOf(node) ?? 0, message: `no anchor &${node.source} comes before this alias` });
+      if (!isAlias(node)) {
+        anchors.add(node.anchor);
+      } else if (!anchors.has(node.source)) {
+        problems.push({
+          offset: offsetOf(node) ?? 0,
+          message: `no anchor &${node.source} comes before this alias`,
+        });
+      }
     },
   });
   return problems;
@@ -79,7 +111,11 @@ export const readYamlSource = (written: string): YamlSource => {
   // In YAML a carriage return alone ends a line too. The parser does not know that.
   const text = written.replaceAll(/\r(?!\n)/g, '\n');
   const lines = new LineCounter();
-  const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, logLevel: 'error' });
+  const document = parseDocument(text, {
+    lineCounter: lines,
+    prettyErrors: false,
+    logLevel: 'error',
+  });
   const errors = problemsIn(document).map(({ offset, message }) => {
     const wrongSpace = noBreakSpaceNear(text, offset);
     return wrongSpace === undefined

@@ -1,4 +1,7 @@
-/** The calls of Consul's API that locks use. Of a query, only the parameters that locks use are read, since another may be a token. */
+/**
+ * The calls of Consul's API that locks use. Of a query, only the parameters that locks use are
+ * read, since another may be a token.
+ */
 import type { Millis } from '../../../model/time.ts';
 import { type HttpMessage, jsonIn } from '../../links/tap/http-messages.ts';
 import { millisOf } from './duration.ts';
@@ -26,30 +29,59 @@ export interface ConsulCall {
 const PARAMETERS = ['acquire', 'release', 'cas', 'recurse', 'index'];
 
 /** Consul reads the names of JSON fields in any case. */
-const fieldOf = (object: unknown, name: string): unknown => Object.entries(object ?? {}).find(([own]) => own.toLowerCase() === name)?.[1];
+const fieldOf = (object: unknown, name: string): unknown =>
+  Object.entries(object ?? {}).find(([own]) => own.toLowerCase() === name)?.[1];
 const textOf = (object: unknown, name: string): string => String(fieldOf(object, name) ?? '');
 
 /** The beginning of a session's id tells it from the others. */
 export const shortId = (session: string): string => session.slice(0, 8);
 
 const onKey = (method: string, key: string, query: URLSearchParams): ConsulCall => {
-  const used = PARAMETERS.filter((parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'));
-  const locking = (['acquire', 'release'] as const).filter((kind) => method === 'PUT' && query.has(kind));
-  const writes: ConsulWrite[] = locking.map((kind) => ({ kind, key, session: query.get(kind) ?? '' }));
+  const used = PARAMETERS.filter(
+    (parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'),
+  );
+  const locking = (['acquire', 'release'] as const).filter(
+    (kind) => method === 'PUT' && query.has(kind),
+  );
+  const writes: ConsulWrite[] = locking.map((kind) => ({
+    kind,
+    key,
+    session: query.get(kind) ?? '',
+  }));
   if (method === 'DELETE') writes.push({ kind: 'delete', key, isPrefix: query.has('recurse') });
-  const shown = used.map((parameter) => [parameter, shortId(query.get(parameter) ?? '')].filter(Boolean).join('=')).join('&');
+  const shown = used
+    .map((parameter) => [parameter, shortId(query.get(parameter) ?? '')].filter(Boolean).join('='))
+    .join('&');
   const text = `${method} kv/${key}${shown && `?${shown}`}`;
-  return { name: `${method} kv`, text, shape: [method, 'kv', ...used].join(' '), keys: [key], writes, blocks: used.includes('index') };
+  return {
+    name: `${method} kv`,
+    text,
+    shape: [method, 'kv', ...used].join(' '),
+    keys: [key],
+    writes,
+    blocks: used.includes('index'),
+  };
 };
 
 const transaction = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
     const [pair, session] = [fieldOf(operation, 'kv'), fieldOf(operation, 'session')];
-    return { verb: textOf(pair ?? session, 'verb'), key: pair ? textOf(pair, 'key') : undefined, pair, session };
+    return {
+      verb: textOf(pair ?? session, 'verb'),
+      key: pair ? textOf(pair, 'key') : undefined,
+      pair,
+      session,
+    };
   });
   const writes = operations.flatMap(({ verb, key, pair, session }): ConsulWrite[] => {
-    if (key === undefined) return verb === 'delete' ? [{ kind: 'destroy', session: textOf(fieldOf(session, 'session'), 'id') }] : [];
-    if (verb.startsWith('delete')) return [{ kind: 'delete', key, isPrefix: verb === 'delete-tree' }];
+    if (key === undefined) {
+      return verb === 'delete'
+        ? [{ kind: 'destroy', session: textOf(fieldOf(session, 'session'), 'id') }]
+        : [];
+    }
+    if (verb.startsWith('delete')) {
+      return [{ kind: 'delete', key, isPrefix: verb === 'delete-tree' }];
+    }
     return ['lock', 'unlock'].includes(verb)
       ? [{ kind: verb === 'lock' ? 'acquire' : 'release', key, session: textOf(pair, 'session') }]
       : [];
@@ -59,12 +91,23 @@ const transaction = (body: unknown): ConsulCall => {
   return { name: 'PUT txn', text: `${shape} ${keys[0] ?? ''}`.trim(), shape, keys, writes };
 };
 
-const onSession = (method: string, [action = '', session = '']: readonly string[], body: string): ConsulCall => {
+const onSession = (
+  method: string,
+  [action = '', session = '']: readonly string[],
+  body: string,
+): ConsulCall => {
   const name = `${method} session/${action}`;
   const call = { name, text: name, shape: name, keys: [], writes: [] };
-  if (action === 'create') return { ...call, ttl: millisOf(textOf(jsonIn(body), 'ttl')) || Number.POSITIVE_INFINITY };
+  if (action === 'create') {
+    return { ...call, ttl: millisOf(textOf(jsonIn(body), 'ttl')) || Number.POSITIVE_INFINITY };
+  }
   if (!['renew', 'destroy', 'info'].includes(action)) return call;
-  return { ...call, text: `${name}/${shortId(session)}`, session, writes: action === 'destroy' ? [{ kind: 'destroy', session }] : [] };
+  return {
+    ...call,
+    text: `${name}/${shortId(session)}`,
+    session,
+    writes: action === 'destroy' ? [{ kind: 'destroy', session }] : [],
+  };
 };
 
 /** @throws URIError if the path is malformed */

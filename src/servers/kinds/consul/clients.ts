@@ -1,6 +1,7 @@
 /**
- * The addresses for clients of Consul. With several servers, a relay connects each client to one that answers, like a local Consul agent. It
- * prefers followers: a session depends on the server where it was created, and an agent would survive the leader.
+ * The addresses for clients of Consul. With several servers, a relay connects each client to one
+ * that answers, like a local Consul agent. It prefers followers: a session depends on the server
+ * where it was created, and an agent would survive the leader.
  */
 import { connect } from 'node:net';
 import { within } from '../../../model/deadline.ts';
@@ -24,18 +25,25 @@ export const consulClients: ClientSupport = {
   async addresses({ nodes }, open) {
     const [first, ...others] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no Consul for this lock');
-    const candidates = nodes.map(({ name, address }) => ({ name, address, server: open(new ConsulServer(name, address)) }));
+    const candidates = nodes.map(({ name, address }) => ({
+      name,
+      address,
+      server: open(new ConsulServer(name, address)),
+    }));
     const toOne = async () => {
       const leaderViews = candidates.map(async ({ name, address, server }) => {
         const { id, leader } = await within(ANSWER_LIMIT, name, server.leaderView());
         return { address, leads: id === leader };
       });
-      const there = (await Promise.allSettled(leaderViews)).flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
+      const there = (await Promise.allSettled(leaderViews)).flatMap((one) =>
+        one.status === 'fulfilled' ? [one.value] : [],
+      );
       const { address } = there.find(({ leads }) => !leads) ?? there[0] ?? {};
       if (!address) throw new InfrastructureError('no Consul answers');
       return { socket: connect(address.port, address.host) };
     };
-    const address = others.length === 0 ? first : await open(new Relay({ connect: toOne })).listening();
+    const address =
+      others.length === 0 ? first : await open(new Relay({ connect: toOne })).listening();
     const url = `http://${inWords(address)}`;
     return {
       nodes: nodes.map((node) => `http://${inWords(node.address)}`),

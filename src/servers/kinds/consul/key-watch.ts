@@ -1,6 +1,7 @@
 /**
- * Watches which session holds each key, with a blocking query on every Consul server. Such a query returns states, and may skip one. The
- * requests that have passed the tap show when a whole hold may have been skipped, and the watch then goes off and on again.
+ * Watches which session holds each key, with a blocking query on every Consul server. Such a query
+ * returns states, and may skip one. The requests that have passed the tap show when a whole hold
+ * may have been skipped, and the watch then goes off and on again.
  */
 import { text } from 'node:stream/consumers';
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -35,7 +36,9 @@ interface Holder extends KeyValue {
 }
 
 const isSameHold = (holder: Holder, entry: KeyValue | undefined): boolean =>
-  holder.Session === entry?.Session && holder.CreateIndex === entry.CreateIndex && holder.LockIndex >= entry.LockIndex;
+  holder.Session === entry?.Session &&
+  holder.CreateIndex === entry.CreateIndex &&
+  holder.LockIndex >= entry.LockIndex;
 
 export class ConsulWatch implements KeyWatch {
   readonly attached: Promise<void>;
@@ -54,15 +57,21 @@ export class ConsulWatch implements KeyWatch {
     this.#writes = writes;
     const { exact, patterns } = context.keys;
     const path = pathOfKey(exact.length === 1 && patterns.length === 0 ? exact.join() : '');
-    this.#urls = context.servers.flatMap(({ admin }) => (admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : []));
-    const attempts = this.#urls.map((url) => keepAttached(this.#closed.signal, (onAttached) => this.#watch(url, onAttached)));
+    this.#urls = context.servers.flatMap(({ admin }) =>
+      admin ? [`http://${admin.host}:${admin.port}/v1/${path}?recurse`] : [],
+    );
+    const attempts = this.#urls.map((url) =>
+      keepAttached(this.#closed.signal, (onAttached) => this.#watch(url, onAttached)),
+    );
     this.attached = Promise.all(attempts).then(() => {});
   }
 
   async #ask(url: string, signal: AbortSignal): Promise<Snapshot> {
     const response = await sendRequest(url, { method: 'GET', signal });
     const [body, index] = [await text(response), Number(response.headers['x-consul-index'])];
-    if (![200, 404].includes(response.statusCode ?? 0) || !(index > 0)) throw new Error(`status ${response.statusCode}`);
+    if (![200, 404].includes(response.statusCode ?? 0) || !(index > 0)) {
+      throw new Error(`status ${response.statusCode}`);
+    }
     const entries: readonly KeyValue[] = response.statusCode === 200 ? JSON.parse(body) : [];
     return { index, entries: entries.filter(({ Key }) => this.#isWatched(Key)) };
   }
@@ -136,10 +145,22 @@ export class ConsulWatch implements KeyWatch {
     });
   }
 
-  #write({ Key, Session }: Holder, what: 'created' | 'deleted' | 'expired', author: Attributed<never>['author']): void {
+  #write(
+    { Key, Session }: Holder,
+    what: 'created' | 'deleted' | 'expired',
+    author: Attributed<never>['author'],
+  ): void {
     const place = lockPlaceOf(this.#context.keys, Key, false);
-    if (place)
-      this.#context.write({ type: 'change', ...place, what, ...author, ...(what === 'created' && { value: Session }), ephemeral: true });
+    if (place) {
+      this.#context.write({
+        type: 'change',
+        ...place,
+        what,
+        ...author,
+        ...(what === 'created' && { value: Session }),
+        ephemeral: true,
+      });
+    }
   }
 
   async caughtUp(): Promise<void> {

@@ -10,22 +10,42 @@ import { CONSUL_API, ConsulServer } from './server.ts';
 
 const READY_LIMIT: Millis = 30_000;
 
-const startConsul = async ({ plan, start, withRole, signal }: StartContext): Promise<ReadyServers> => {
+const startConsul = async ({
+  plan,
+  start,
+  withRole,
+  signal,
+}: StartContext): Promise<ReadyServers> => {
   await start(plan.nodes.filter(({ role }) => role === 'peer' || role === 'lone-peer'));
-  const servers = new Map(withRole('peer', 'lone-peer').map(({ name, server }) => [name, server as ConsulServer]));
+  const servers = new Map(
+    withRole('peer', 'lone-peer').map(({ name, server }) => [name, server as ConsulServer]),
+  );
   // The leader may be known before the nodes are registered that sessions belong to.
   const serves = (server: ConsulServer) => () => server.makesSessions().catch(() => undefined);
-  await Promise.all([...servers].map(([name, server]) => until(READY_LIMIT, `${name} making a session`, serves(server), signal)));
+  await Promise.all(
+    [...servers].map(([name, server]) =>
+      until(READY_LIMIT, `${name} making a session`, serves(server), signal),
+    ),
+  );
   const [first] = servers.values();
-  return { version: (await first?.version()) ?? 'unknown', ...(servers.size > 1 && { succession: electedLeader(servers) }) };
+  return {
+    version: (await first?.version()) ?? 'unknown',
+    ...(servers.size > 1 && { succession: electedLeader(servers) }),
+  };
 };
 
 export const consul: ServerKind = {
   name: 'consul',
   roles: ['peer', 'lone-peer'],
-  image: { name: 'consul', program: 'consul', paths: { consul: '/bin/consul', sh: '/bin/sh', rm: '/bin/rm' }, optional: true },
+  image: {
+    name: 'consul',
+    program: 'consul',
+    paths: { consul: '/bin/consul', sh: '/bin/sh', rm: '/bin/rm' },
+    optional: true,
+  },
   connect: (name, endpoint) => new ConsulServer(name, endpoint),
-  probe: (name, endpoint, server) => new MetricsProbe(name, endpoint, CONSUL_API, server as ConsulServer),
+  probe: (name, endpoint, server) =>
+    new MetricsProbe(name, endpoint, CONSUL_API, server as ConsulServer),
   clients: consulClients,
   async check(roles, program) {
     const [peer] = roles.filter((role) => consul.roles.includes(role));

@@ -17,8 +17,17 @@ const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
 const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
   const json = jsonIn(body);
   if (typeof json === 'boolean') return String(json);
-  if (ttl !== undefined) return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
-  if (name !== 'GET kv' || !Array.isArray(json) || json.length !== 1 || json[0]?.LockIndex === undefined) return '200';
+  if (ttl !== undefined) {
+    return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
+  }
+  if (
+    name !== 'GET kv' ||
+    !Array.isArray(json) ||
+    json.length !== 1 ||
+    json[0]?.LockIndex === undefined
+  ) {
+    return '200';
+  }
   return typeof json[0].Session === 'string' ? `held by ${shortId(json[0].Session)}` : 'free';
 };
 
@@ -38,9 +47,18 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
         });
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
         const named = call.keys.filter((key) => keys.concerns(key));
-        return { id: sent.id, topic, text: call.text, shape: call.shape, keys: named, ...(call.blocks && { listens: true }) };
+        return {
+          id: sent.id,
+          topic,
+          text: call.text,
+          shape: call.shape,
+          keys: named,
+          ...(call.blocks && { listens: true }),
+        };
       }),
     repliesIn: (chunk) =>
-      described(messages.server.read(chunk), (message) => (message.continues ? undefined : unanswered.shift()?.(message))),
+      described(messages.server.read(chunk), (message) =>
+        message.continues ? undefined : unanswered.shift()?.(message),
+      ),
   };
 };

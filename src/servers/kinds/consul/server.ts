@@ -1,4 +1,7 @@
-/** Asks one Consul server. Most requests allow stale answers, so that it can answer without the others. */
+/**
+ * Asks one Consul server. Most requests allow stale answers, so that it can answer without the
+ * others.
+ */
 
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -11,14 +14,20 @@ import type { LockSession, Server, ServerProcess } from '../../server.ts';
 import { millisOf } from './duration.ts';
 import { pathOfKey } from './key-path.ts';
 
-/** A server that has just started knows its leader after up to ten seconds, and delays requests for keys until then. */
+/**
+ * A server that has just started knows its leader after up to ten seconds, and delays requests for
+ * keys until then.
+ */
 const LOOK_LIMIT: Millis = 500;
 
 export const CONSUL_API: MetricsApi = {
   healthRequest: { method: 'GET', path: '/v1/status/leader' },
   metrics: '/v1/agent/metrics?format=prometheus',
   probeRequest: { method: 'GET', path: '/v1/status/peers' },
-  probeCounters: ['consul_api_http_count{method="GET",path="v1_status_peers"}', 'consul_http_GET_v1_status_peers_count'],
+  probeCounters: [
+    'consul_api_http_count{method="GET",path="v1_status_peers"}',
+    'consul_http_GET_v1_status_peers_count',
+  ],
 };
 
 interface Peer {
@@ -33,7 +42,10 @@ interface ConsulKeyValue {
 }
 
 /** The metric's new name and its old one. */
-const RENEWALS = ['consul_api_http_count{method="PUT",path="v1_session_renew_"}', 'consul_http_PUT_v1_session_renew___count'];
+const RENEWALS = [
+  'consul_api_http_count{method="PUT",path="v1_session_renew_"}',
+  'consul_http_PUT_v1_session_renew___count',
+];
 
 interface SessionInfo {
   /** In Go's format: `15s`, `1m30s`; empty without a ttl. */
@@ -58,21 +70,36 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
     return ((await this.#get('agent/self')) as { Config: { Version: string } }).Config.Version;
   }
 
-  /** Creates a session that expires after a second. @throws if the server is not ready for sessions */
+  /**
+   * Creates a session that expires after a second.
+   * @throws if the server is not ready for sessions
+   */
   async makesSessions(): Promise<true> {
-    await this.ask({ method: 'PUT', path: '/v1/session/create', body: JSON.stringify({ TTL: '1s', LockDelay: '0s', NodeChecks: [] }) });
+    await this.ask({
+      method: 'PUT',
+      path: '/v1/session/create',
+      body: JSON.stringify({ TTL: '1s', LockDelay: '0s', NodeChecks: [] }),
+    });
     return true;
   }
 
   async leaderView(): Promise<LeaderView> {
-    const { Servers: peers } = (await this.#get('operator/raft/configuration?stale')) as { readonly Servers: readonly Peer[] };
+    const { Servers: peers } = (await this.#get('operator/raft/configuration?stale')) as {
+      readonly Servers: readonly Peer[];
+    };
     return { id: this.#name, leader: peers.find(({ Leader }) => Leader)?.Node };
   }
 
   /** Locked keys with this prefix. Keys stay after their release, so others are ignored. */
   async #held(prefix: string): Promise<readonly ConsulKeyValue[]> {
-    const question = { method: 'GET', path: `/v1/${pathOfKey(prefix)}?recurse&stale`, notFoundBody: '[]' } as const;
-    const found = JSON.parse((await this.ask(question, LOOK_LIMIT)).body) as readonly ConsulKeyValue[];
+    const question = {
+      method: 'GET',
+      path: `/v1/${pathOfKey(prefix)}?recurse&stale`,
+      notFoundBody: '[]',
+    } as const;
+    const found = JSON.parse(
+      (await this.ask(question, LOOK_LIMIT)).body,
+    ) as readonly ConsulKeyValue[];
     return found.filter(({ Session }) => Session !== undefined);
   }
 
@@ -106,8 +133,13 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
   async session(key: string): Promise<LockSession | undefined> {
     const seen = await this.observe(key);
     if (seen === null || !('value' in seen)) return undefined;
-    const [renewals, session] = await Promise.all([this.metric(...RENEWALS), this.#sessionInfo(seen.value)]);
+    const [renewals, session] = await Promise.all([
+      this.metric(...RENEWALS),
+      this.#sessionInfo(seen.value),
+    ]);
     const ttl = session && millisOf(session.TTL);
-    return session && { ttl: ttl || undefined, delay: (ttl ?? 0) + session.LockDelay / 1e6, renewals };
+    return (
+      session && { ttl: ttl || undefined, delay: (ttl ?? 0) + session.LockDelay / 1e6, renewals }
+    );
   }
 }

@@ -1,4 +1,7 @@
-/** The tap reads what a real client has said to Consul, and notices a hold that the watch may have skipped. */
+/**
+ * The tap reads what a real client has said to Consul, and notices a hold that the watch may have
+ * skipped.
+ */
 import { expect, it } from 'vitest';
 import { now } from '../../links/tap/attribution.ts';
 import { captured, replay } from '../../links/tap/replay.fixture.ts';
@@ -7,7 +10,13 @@ import { consulTap } from './tap.ts';
 import { ConsulWrites } from './writes.ts';
 
 it('names the requests of `consul lock`, and their replies', () => {
-  expect(replay(consulTap, 'orders/.lock', captured(new URL('captured.json', import.meta.url), 'consul lock'))).toMatchInlineSnapshot(`
+  expect(
+    replay(
+      consulTap,
+      'orders/.lock',
+      captured(new URL('captured.json', import.meta.url), 'consul lock'),
+    ),
+  ).toMatchInlineSnapshot(`
     "1 other: GET agent
       1 200
     2 lock: PUT session/create
@@ -28,22 +37,28 @@ it('names the requests of `consul lock`, and their replies', () => {
 it('records neither a token nor another key', () => {
   const requests =
     'DELETE /v1/kv/orders?token=hunter2&cas=7 HTTP/1.1\r\n\r\nPUT /v1/kv/profile HTTP/1.1\r\nContent-Length: 7\r\n\r\nhunter2';
-  expect(replay(consulTap, 'orders', [['client', Buffer.from(requests)]])).toBe('1 lock: DELETE kv/orders?cas=7\n2 other: PUT kv');
+  expect(replay(consulTap, 'orders', [['client', Buffer.from(requests)]])).toBe(
+    '1 lock: DELETE kv/orders?cas=7\n2 other: PUT kv',
+  );
 });
 
 it.each([
   { acquired: 'true', isReleased: true, isMissed: true },
   { acquired: 'true', isReleased: false, isMissed: false },
   { acquired: 'false', isReleased: true, isMissed: false },
-])('a free key hides a hold only if one may have begun and ended: %o', ({ acquired, isReleased, isMissed }) => {
-  const writes = new ConsulWrites();
-  const put = (path: string, reply: string): void =>
-    writes.follow(consulCallOf({ start: ['PUT', `/v1/${path}`], body: '', continues: false }), { by: 'c1', id: 1, passedAt: now() })(
-      200,
-      reply,
-    );
-  put('session/create', '{"ID":"a"}');
-  put('kv/orders?acquire=a', acquired);
-  if (isReleased) put('session/destroy/a', 'true');
-  expect(writes.mayHaveMissed(Boolean, () => undefined)).toBe(isMissed);
-});
+])(
+  'a free key hides a hold only if one may have begun and ended: %o',
+  ({ acquired, isReleased, isMissed }) => {
+    const writes = new ConsulWrites();
+    const put = (path: string, reply: string): void =>
+      writes.follow(consulCallOf({ start: ['PUT', `/v1/${path}`], body: '', continues: false }), {
+        by: 'c1',
+        id: 1,
+        passedAt: now(),
+      })(200, reply);
+    put('session/create', '{"ID":"a"}');
+    put('kv/orders?acquire=a', acquired);
+    if (isReleased) put('session/destroy/a', 'true');
+    expect(writes.mayHaveMissed(Boolean, () => undefined)).toBe(isMissed);
+  },
+);

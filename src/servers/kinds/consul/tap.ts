@@ -8,7 +8,10 @@ import { ConsulWrites } from './writes.ts';
 export const consulTap: OpenKindTap = (context) => {
   const writes = new ConsulWrites();
   return {
-    protocol: (connection) => observedProtocol(connection, consulReader(context.keys, writes), () => writes.attribution.loseSight()),
+    protocol: (connection) =>
+      observedProtocol(connection, consulReader(context.keys, writes), () =>
+        writes.attribution.loseSight(),
+      ),
     ...(context.servers.every(({ admin }) => admin) && { watch: new ConsulWatch(context, writes) }),
   };
 };

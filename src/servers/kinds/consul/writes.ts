@@ -1,6 +1,16 @@
-/** Follows the contenders' writes and sessions on Consul, so that each change of a key's holder gets its author, and a missed one is noticed. */
+/**
+ * Follows the contenders' writes and sessions on Consul, so that each change of a key's holder gets
+ * its author, and a missed one is noticed.
+ */
 import type { Millis } from '../../../model/time.ts';
-import { Attribution, type Involvement, now, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
+import {
+  Attribution,
+  type Involvement,
+  now,
+  type ReportedChange,
+  type SentRequest,
+  type Suspect,
+} from '../../links/tap/attribution.ts';
 import { jsonIn } from '../../links/tap/http-messages.ts';
 import type { ConsulCall, ConsulWrite } from './calls.ts';
 
@@ -16,7 +26,10 @@ export interface HolderChange extends ReportedChange, Holding {
   readonly isRemoval: boolean;
 }
 
-/** Consul's replies to writes have no index, so their position is their time. The watch reports a write within this time of its reply. */
+/**
+ * Consul's replies to writes have no index, so their position is their time. The watch reports a
+ * write within this time of its reply.
+ */
 const WATCH_LAG: Millis = 5_000;
 const MOST_SESSIONS = 10_000;
 /** Nothing sees the acquires while the watch is off, or on a server of the user. */
@@ -25,8 +38,13 @@ const MOST_UNSEEN = 10_000;
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
 const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
-  if (write.kind === 'delete') return write.isPrefix ? key.startsWith(write.key) : key === write.key;
-  return write.session === session && (write.kind === 'destroy' || (write.kind === 'release' && write.key === key));
+  if (write.kind === 'delete') {
+    return write.isPrefix ? key.startsWith(write.key) : key === write.key;
+  }
+  return (
+    write.session === session &&
+    (write.kind === 'destroy' || (write.kind === 'release' && write.key === key))
+  );
 };
 
 export class ConsulSuspect implements Suspect<HolderChange> {
@@ -42,7 +60,9 @@ export class ConsulSuspect implements Suspect<HolderChange> {
   /** The write with which it may have ended that holding. */
   endOf(holding: Holding): ConsulWrite | undefined {
     const isEarlier = this.position !== undefined && this.position < holding.since;
-    return isEarlier || this.request.passedAt === undefined ? undefined : this.writes.find((write) => ends(write, holding));
+    return isEarlier || this.request.passedAt === undefined
+      ? undefined
+      : this.writes.find((write) => ends(write, holding));
   }
 
   involvement(change: HolderChange): Involvement {
@@ -51,7 +71,9 @@ export class ConsulSuspect implements Suspect<HolderChange> {
     const write = change.isRemoval ? this.endOf(change) : this.writes.find(begins);
     if (!write) return 'did-not';
     // Consul also confirms the deletion of a key, or the end of a session, that is gone already.
-    return this.position !== undefined && (write.kind === 'acquire' || write.kind === 'release') ? 'did' : 'may';
+    return this.position !== undefined && (write.kind === 'acquire' || write.kind === 'release')
+      ? 'did'
+      : 'may';
   }
 }
 
@@ -64,22 +86,32 @@ interface Session {
 export class ConsulWrites {
   readonly attribution = new Attribution<HolderChange, ConsulSuspect>();
   readonly #sessions = new Map<string, Session>();
-  /** The acquires that Consul has not refused, and whose session the watch has not seen on the key. */
+  /**
+   * The acquires that Consul has not refused, and whose session the watch has not seen on the key.
+   */
   readonly #unseen = new Map<ConsulSuspect, Omit<Holding, 'since'>>();
 
   mayHaveExpired(session: string, at: Millis): boolean {
     return at >= (this.#sessions.get(session)?.lastsUntil ?? at);
   }
 
-  /** Whether a key may have been acquired and lost since the last call, without the watch seeing its holder. */
-  mayHaveMissed(isWatched: (key: string) => boolean, holderOf: (key: string) => string | undefined): boolean {
+  /**
+   * Whether a key may have been acquired and lost since the last call, without the watch seeing its
+   * holder.
+   */
+  mayHaveMissed(
+    isWatched: (key: string) => boolean,
+    holderOf: (key: string) => string | undefined,
+  ): boolean {
     let isMissed = !this.attribution.seesAll;
     for (const [suspect, { key, session }] of this.#unseen) {
       const since = suspect.request.passedAt;
       if (since === undefined) continue;
       const isSeen = !isWatched(key) || holderOf(key) === session;
       const isOver =
-        !isSeen && (this.mayHaveExpired(session, now()) || this.attribution.suspects.some((one) => one.endOf({ key, session, since })));
+        !isSeen &&
+        (this.mayHaveExpired(session, now()) ||
+          this.attribution.suspects.some((one) => one.endOf({ key, session, since })));
       isMissed ||= isOver;
       if (isSeen || isOver) this.#unseen.delete(suspect);
     }
@@ -90,13 +122,16 @@ export class ConsulWrites {
   follow(call: ConsulCall, request: SentRequest): (status: number, body: string) => void {
     const suspect = new ConsulSuspect(call.writes, request);
     if (call.writes.length > 0) this.attribution.add(suspect);
-    for (const write of call.writes) if (write.kind === 'acquire') this.#unseen.set(suspect, write);
+    for (const write of call.writes) {
+      if (write.kind === 'acquire') this.#unseen.set(suspect, write);
+    }
     const [oldest = suspect] = this.#unseen.keys();
     if (this.#unseen.size > MOST_UNSEEN) this.#unseen.delete(oldest);
     return (status, body) => {
       if (status === 200) this.#noteSession(call, request, body);
       if (call.writes.length === 0) return;
-      const isRefused = status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
+      const isRefused =
+        status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
       if (status === 200) suspect.position = BigInt(Math.ceil(now()));
       if (!isRefused) return this.attribution.review();
       this.#unseen.delete(suspect);
@@ -105,7 +140,10 @@ export class ConsulWrites {
   }
 
   #noteSession(call: ConsulCall, { passedAt }: SentRequest, body: string): void {
-    const id = call.ttl === undefined ? call.session : (jsonIn(body) as { readonly ID?: string } | undefined)?.ID;
+    const id =
+      call.ttl === undefined
+        ? call.session
+        : (jsonIn(body) as { readonly ID?: string } | undefined)?.ID;
     const ttl = call.name === 'PUT session/renew' ? this.#sessions.get(id ?? '')?.ttl : call.ttl;
     if (id === undefined || ttl === undefined || passedAt === undefined) return;
     this.#sessions.delete(id);

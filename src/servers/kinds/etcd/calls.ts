@@ -1,4 +1,7 @@
-/** The calls of etcd's API that locks use: what each request is about, what it may write, and how its reply reads. */
+/**
+ * The calls of etcd's API that locks use: what each request is about, what it may write, and how
+ * its reply reads.
+ */
 import type { Fields } from './fields.ts';
 
 /** From `key` up to `end`. An empty `end` means only `key`, and `\0` means no limit. */
@@ -14,7 +17,9 @@ export const isInRange = ({ key, end }: KeyRange, other: string): boolean =>
 export type EtcdWrite = KeyRange & { readonly isDoneBy?: (reply: Fields) => boolean } & (
     | { readonly kind: 'put'; readonly lease?: bigint }
     | { readonly kind: 'delete' }
-    /** The server queues a key for a lease, and deletes it again if the call fails or is cancelled. */
+    /**
+     * The server queues a key for a lease, and deletes it again if the call fails or is cancelled.
+     */
     | { readonly kind: 'enqueue'; readonly lease: bigint }
   );
 
@@ -33,10 +38,14 @@ export interface EtcdCall {
 }
 
 export const inHex = (lease: bigint): string => lease.toString(16);
-const counted = (count: number | bigint, noun: string): string => `${count} ${noun}${Number(count) === 1 ? '' : 's'}`;
+const counted = (count: number | bigint, noun: string): string =>
+  `${count} ${noun}${Number(count) === 1 ? '' : 's'}`;
 const ok = (): string => 'OK';
 const single = (key: string): KeyRange => ({ key, end: '' });
-const rangeIn = (fields: Fields): KeyRange => ({ key: fields.text('key', 1), end: fields.text('range_end', 2) });
+const rangeIn = (fields: Fields): KeyRange => ({
+  key: fields.text('key', 1),
+  end: fields.text('range_end', 2),
+});
 const rangeText = ({ key, end }: KeyRange): string => (end === '' ? key : `${key}…`);
 const ttlIn = (reply: Fields): string => `TTL ${reply.integer('TTL', 3)}`;
 
@@ -45,12 +54,23 @@ const range = (request: Fields): EtcdCall => ({
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
   // `count` ignores the request's filters.
-  replyText: (reply) => counted(request.integer('count_only', 9) ? reply.integer('count', 4) : reply.messages('kvs', 2).length, 'key'),
+  replyText: (reply) =>
+    counted(
+      request.integer('count_only', 9)
+        ? reply.integer('count', 4)
+        : reply.messages('kvs', 2).length,
+      'key',
+    ),
 });
 
 const put = (request: Fields): EtcdCall => {
   const [key, lease] = [single(request.text('key', 1)), request.integer('lease', 3)];
-  const write = { kind: 'put', ...key, ...(!request.integer('ignore_lease', 6) && { lease }), isDoneBy: () => true } as const;
+  const write = {
+    kind: 'put',
+    ...key,
+    ...(!request.integer('ignore_lease', 6) && { lease }),
+    isDoneBy: () => true,
+  } as const;
   return { name: 'Put', detail: key.key, ranges: [key], writes: [write], replyText: ok };
 };
 
@@ -58,40 +78,55 @@ const deleteRange = (request: Fields): EtcdCall => ({
   name: 'DeleteRange',
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
-  writes: [{ kind: 'delete', ...rangeIn(request), isDoneBy: (reply) => reply.integer('deleted', 2) > 0n }],
+  writes: [
+    { kind: 'delete', ...rangeIn(request), isDoneBy: (reply) => reply.integer('deleted', 2) > 0n },
+  ],
   replyText: (reply) => `${reply.integer('deleted', 2)} deleted`,
 });
 
 const hasSucceeded = (reply: Fields): boolean => reply.integer('succeeded', 2) !== 0n;
 
-/** The operations of one branch of a transaction. Their writes and their replies are read from the transaction's reply. */
+/**
+ * The operations of one branch of a transaction. Their writes and their replies are read from the
+ * transaction's reply.
+ */
 const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[] =>
   operations.flatMap((operation, index) =>
-    Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(([name, read], position) =>
-      operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
-        const call = read(request);
-        const own = (reply: Fields): readonly Fields[] =>
-          hasSucceeded(reply) === isSuccess
-            ? (reply.messages('responses', 3)[index]?.messages(`response_${name}`, position + 1) ?? [])
-            : [];
-        const writes = (call.writes ?? []).map((write) => ({
-          ...write,
-          isDoneBy: (reply: Fields) => own(reply).some((one) => write.isDoneBy?.(one)),
-        }));
-        return { ...call, writes, replyText: (reply) => own(reply).map(call.replyText).join() };
-      }),
+    Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(
+      ([name, read], position) =>
+        operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
+          const call = read(request);
+          const own = (reply: Fields): readonly Fields[] =>
+            hasSucceeded(reply) === isSuccess
+              ? (reply
+                  .messages('responses', 3)
+                  [index]?.messages(`response_${name}`, position + 1) ?? [])
+              : [];
+          const writes = (call.writes ?? []).map((write) => ({
+            ...write,
+            isDoneBy: (reply: Fields) => own(reply).some((one) => write.isDoneBy?.(one)),
+          }));
+          return { ...call, writes, replyText: (reply) => own(reply).map(call.replyText).join() };
+        }),
     ),
   );
 
 const txn = (request: Fields): EtcdCall => {
-  const compared = request.messages('compare', 1).map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
-  const [success, failure] = [branchOf(request.messages('success', 2), true), branchOf(request.messages('failure', 3), false)];
+  const compared = request
+    .messages('compare', 1)
+    .map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
+  const [success, failure] = [
+    branchOf(request.messages('success', 2), true),
+    branchOf(request.messages('failure', 3), false),
+  ];
   const all = [...success, ...failure];
   const ranges = [...compared, ...all.flatMap((call) => call.ranges ?? [])];
   const variant = success.map(({ name }) => name).join('+');
   return {
     name: 'Txn',
-    detail: [variant, rangeText(success[0]?.ranges?.[0] ?? ranges[0] ?? single(''))].join(' ').trim(),
+    detail: [variant, rangeText(success[0]?.ranges?.[0] ?? ranges[0] ?? single(''))]
+      .join(' ')
+      .trim(),
     variant,
     ranges,
     writes: all.flatMap((call) => call.writes ?? []),
@@ -101,7 +136,12 @@ const txn = (request: Fields): EtcdCall => {
 
 const onLease =
   (name: string, replyText: EtcdCall['replyText']) =>
-  (request: Fields): EtcdCall => ({ name, detail: inHex(request.integer('ID', 1)), lease: request.integer('ID', 1), replyText });
+  (request: Fields): EtcdCall => ({
+    name,
+    detail: inHex(request.integer('ID', 1)),
+    lease: request.integer('ID', 1),
+    replyText,
+  });
 
 const grant = (request: Fields): EtcdCall => ({
   name: 'LeaseGrant',
@@ -113,15 +153,29 @@ const grant = (request: Fields): EtcdCall => ({
 const watchReply = (reply: Fields): string => {
   const events = reply.messages('events', 11).flatMap((event) => event.messages('kv', 2));
   // A deleted key has no version.
-  if (events.length > 0) return events.map((kv) => (kv.integer('version', 4) === 0n ? 'deleted' : 'put')).join(', ');
+  if (events.length > 0) {
+    return events.map((kv) => (kv.integer('version', 4) === 0n ? 'deleted' : 'put')).join(', ');
+  }
   if (reply.integer('canceled', 4)) return 'cancelled';
   return reply.integer('created', 3) ? 'watching' : 'progress';
 };
 
 const watch = (request: Fields): EtcdCall => {
   const [watched] = request.messages('create_request', 1).map(rangeIn);
-  if (watched) return { name: 'Watch', detail: rangeText(watched), ranges: [watched], listens: true, replyText: watchReply };
-  return { name: request.messages('cancel_request', 2).length > 0 ? 'WatchCancel' : 'WatchProgress', detail: '', replyText: watchReply };
+  if (watched) {
+    return {
+      name: 'Watch',
+      detail: rangeText(watched),
+      ranges: [watched],
+      listens: true,
+      replyText: watchReply,
+    };
+  }
+  return {
+    name: request.messages('cancel_request', 2).length > 0 ? 'WatchCancel' : 'WatchProgress',
+    detail: '',
+    replyText: watchReply,
+  };
 };
 
 /** The server answers when the key is first in its queue. */
@@ -130,8 +184,16 @@ const enqueue =
   (request: Fields): EtcdCall => {
     const [queue, lease] = [request.text('name', 1), request.integer('lease', 2)];
     // Without a lease, the server grants one.
-    const place = lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : single(`${queue}/${inHex(lease)}`);
-    return { name, detail: queue, ranges: [place], writes: [{ kind: 'enqueue', ...place, lease }], listens: true, replyText: ok };
+    const place =
+      lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : single(`${queue}/${inHex(lease)}`);
+    return {
+      name,
+      detail: queue,
+      ranges: [place],
+      writes: [{ kind: 'enqueue', ...place, lease }],
+      listens: true,
+      replyText: ok,
+    };
   };
 
 const onKey = (name: string, kind: 'put' | 'delete', key: string): EtcdCall => ({
@@ -141,7 +203,8 @@ const onKey = (name: string, kind: 'put' | 'delete', key: string): EtcdCall => (
   writes: [{ kind, ...single(key) }],
   replyText: ok,
 });
-const leaderKeyIn = (request: Fields): string => request.messages('leader', 1)[0]?.text('key', 2) ?? '';
+const leaderKeyIn = (request: Fields): string =>
+  request.messages('leader', 1)[0]?.text('key', 2) ?? '';
 
 const onElection = (name: string, request: Fields): EtcdCall => ({
   name,
@@ -172,11 +235,15 @@ const CALLS = new Map<string, (request: Fields) => EtcdCall>(
 );
 
 /**
- * `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's, such as `/v3/lease/grant`. The request of any other call is
- * not read, since it may have a password.
+ * `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's, such as
+ * `/v3/lease/grant`. The request of any other call is not read, since it may have a password.
  */
 export const etcdCallOf = (path: string, request: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';
-  const read = /^\/v3\w*\/auth\//.test(path) ? undefined : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
-  return read ? read(request()) : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };
+  const read = /^\/v3\w*\/auth\//.test(path)
+    ? undefined
+    : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
+  return read
+    ? read(request())
+    : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };
 };

@@ -1,4 +1,7 @@
-/** One gRPC stream, or one request to etcd's gateway: it describes the requests, and pairs the replies with them. */
+/**
+ * One gRPC stream, or one request to etcd's gateway: it describes the requests, and pairs the
+ * replies with them.
+ */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/tap/attribution.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
@@ -8,8 +11,26 @@ import type { Fields } from './fields.ts';
 import type { CallOutcome, EtcdWrites } from './writes.ts';
 
 const STATUS_NAMES = [
-  ...['OK', 'Canceled', 'Unknown', 'InvalidArgument', 'DeadlineExceeded', 'NotFound', 'AlreadyExists', 'PermissionDenied'],
-  ...['ResourceExhausted', 'FailedPrecondition', 'Aborted', 'OutOfRange', 'Unimplemented', 'Internal', 'Unavailable', 'DataLoss'],
+  ...[
+    'OK',
+    'Canceled',
+    'Unknown',
+    'InvalidArgument',
+    'DeadlineExceeded',
+    'NotFound',
+    'AlreadyExists',
+    'PermissionDenied',
+  ],
+  ...[
+    'ResourceExhausted',
+    'FailedPrecondition',
+    'Aborted',
+    'OutOfRange',
+    'Unimplemented',
+    'Internal',
+    'Unavailable',
+    'DataLoss',
+  ],
   'Unauthenticated',
 ];
 
@@ -21,7 +42,9 @@ interface Pending {
 
 const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic => {
   if (name === 'LeaseKeepAlive') return 'heartbeat';
-  const isAboutLock = ranges.some((range) => keys.concerns(range.key) || keys.exact.some((key) => isInRange(range, key)));
+  const isAboutLock = ranges.some(
+    (range) => keys.concerns(range.key) || keys.exact.some((key) => isInRange(range, key)),
+  );
   return isAboutLock || lease !== undefined ? 'lock' : 'other';
 };
 
@@ -48,10 +71,24 @@ export class EtcdExchange {
     const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
-    const [text, shape] = topic === 'other' ? [name, name] : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
-    const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter((key) => topic === 'lock' && this.#keys.concerns(key));
-    const request: Request = { id: sent.id, topic, text, shape, keys, ...(topic === 'lock' && listens && { listens }) };
-    if (name !== 'WatchProgress') this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
+    const [text, shape] =
+      topic === 'other'
+        ? [name, name]
+        : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
+    const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter(
+      (key) => topic === 'lock' && this.#keys.concerns(key),
+    );
+    const request: Request = {
+      id: sent.id,
+      topic,
+      text,
+      shape,
+      keys,
+      ...(topic === 'lock' && listens && { listens }),
+    };
+    if (name !== 'WatchProgress') {
+      this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
+    }
     this.#last = call;
     return request;
   }
@@ -59,19 +96,29 @@ export class EtcdExchange {
   reply(fields: () => Fields): Reply {
     const index = this.#pending.findIndex(({ call }) => answers(call, fields));
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
-    if (!pending) return { text: this.#last?.name.startsWith('Watch') ? this.#last.replyText(fields()) : 'message' };
+    if (!pending) {
+      return {
+        text: this.#last?.name.startsWith('Watch') ? this.#last.replyText(fields()) : 'message',
+      };
+    }
     const { call, request, settle } = pending;
-    if (call.ranges === undefined && call.lease === undefined) return { request: request.id, text: 'OK' };
+    if (call.ranges === undefined && call.lease === undefined) {
+      return { request: request.id, text: 'OK' };
+    }
     const reply = fields();
     settle(reply);
     return { request: request.id, text: request.topic === 'other' ? 'OK' : call.replyText(reply) };
   }
 
-  /** The server ends the exchange with an error. Its message may quote a request, so only etcd's fixed ones are kept. */
+  /**
+   * The server ends the exchange with an error. Its message may quote a request, so only etcd's
+   * fixed ones are kept.
+   */
   failure(code: number, message: string): Reply {
     const [first] = this.#pending;
     this.#end(code);
-    const text = /^etcdserver: ([\w ,-]+)$/.exec(message)?.[1] ?? STATUS_NAMES[code] ?? `status ${code}`;
+    const text =
+      /^etcdserver: ([\w ,-]+)$/.exec(message)?.[1] ?? STATUS_NAMES[code] ?? `status ${code}`;
     return { ...(first && { request: first.request.id }), text, error: true };
   }
 

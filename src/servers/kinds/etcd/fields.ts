@@ -1,7 +1,13 @@
-/** Reads a message of etcd's API, whether it came as Protocol Buffers over gRPC or as JSON through the gateway. */
+/**
+ * Reads a message of etcd's API, whether it came as Protocol Buffers over gRPC or as JSON through
+ * the gateway.
+ */
 import { fromBase64 } from '../../../model/base64.ts';
 
-/** Each field is given by its name and its number. A missing field has its default: empty, 0 or false. */
+/**
+ * Each field is given by its name and its number. A missing field has its default: empty, 0 or
+ * false.
+ */
 export interface Fields {
   /** A field of type `bytes`. */
   text(name: string, number: number): string;
@@ -30,24 +36,33 @@ export const protobufFields = (bytes: Buffer): Fields => {
   while (at < bytes.length) {
     const tag = Number(varint());
     const [number, type] = [tag >>> 3, tag & 7];
-    if (type === VARINT) integers.set(number, BigInt.asIntN(64, varint()));
-    else if (type === SIZED) {
+    if (type === VARINT) {
+      integers.set(number, BigInt.asIntN(64, varint()));
+    } else if (type === SIZED) {
       const length = Number(varint());
       sized.push([number, bytes.subarray(at, at + length)]);
       at += length;
-    } else if (type === FIXED_64 || type === FIXED_32) at += type === FIXED_64 ? 8 : 4;
-    else throw new RangeError(`wire type ${type} is unknown`);
+    } else if (type === FIXED_64 || type === FIXED_32) {
+      at += type === FIXED_64 ? 8 : 4;
+    } else {
+      throw new RangeError(`wire type ${type} is unknown`);
+    }
   }
   return {
     text: (_, number) => sized.findLast(([own]) => own === number)?.[1].toString() ?? '',
     integer: (_, number) => integers.get(number) ?? 0n,
-    messages: (_, number) => sized.filter(([own]) => own === number).map(([, inner]) => protobufFields(inner)),
+    messages: (_, number) =>
+      sized.filter(([own]) => own === number).map(([, inner]) => protobufFields(inner)),
   };
 };
 
-const inCamelCase = (name: string): string => name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
+const inCamelCase = (name: string): string =>
+  name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 
-/** The gateway accepts both `range_end` and `rangeEnd`. `integer` throws a SyntaxError for other text than a number. */
+/**
+ * The gateway accepts both `range_end` and `rangeEnd`. `integer` throws a SyntaxError for other
+ * text than a number.
+ */
 export const jsonFields = (message: unknown): Fields => {
   const object = (message ?? {}) as Readonly<Record<string, unknown>>;
   const field = (name: string): unknown => object[name] ?? object[inCamelCase(name)];

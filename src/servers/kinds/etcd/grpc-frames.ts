@@ -1,6 +1,7 @@
 /**
- * Finds the gRPC messages in one direction of an HTTP/2 connection (RFC 9113). Frames that only keep the connection going, such as PING,
- * SETTINGS and WINDOW_UPDATE, are skipped: their number varies from run to run.
+ * Finds the gRPC messages in one direction of an HTTP/2 connection (RFC 9113). Frames that only
+ * keep the connection going, such as PING, SETTINGS and WINDOW_UPDATE, are skipped: their number
+ * varies from run to run.
  */
 import type { Ending } from '../../links/tap/observed-protocol.ts';
 import { HeaderDecoder } from './hpack.ts';
@@ -41,7 +42,9 @@ export class GrpcFrames {
     while (at + FRAME_HEAD <= bytes.length) {
       const end = at + FRAME_HEAD + bytes.readUIntBE(at, 3);
       if (end > bytes.length) break;
-      for (const message of this.#frame(bytes.subarray(at, end))) found.push({ end: end - this.#rest.length, message });
+      for (const message of this.#frame(bytes.subarray(at, end))) {
+        found.push({ end: end - this.#rest.length, message });
+      }
       at = end;
     }
     this.#rest = bytes.subarray(at);
@@ -49,16 +52,25 @@ export class GrpcFrames {
   }
 
   #frame(frame: Buffer): GrpcEvent[] {
-    const [type, flags, stream] = [frame.readUInt8(3), frame.readUInt8(4), frame.readUInt32BE(5) & 0x7fffffff];
+    const [type, flags, stream] = [
+      frame.readUInt8(3),
+      frame.readUInt8(4),
+      frame.readUInt32BE(5) & 0x7fffffff,
+    ];
     if (type === RST_STREAM) {
       this.#begun.delete(stream);
       return [{ type: 'reset', stream }];
     }
     if (type !== DATA && type !== HEADERS && type !== CONTINUATION) return [];
     const payload =
-      flags & PADDED ? frame.subarray(FRAME_HEAD + 1, frame.length - frame.readUInt8(FRAME_HEAD)) : frame.subarray(FRAME_HEAD);
+      flags & PADDED
+        ? frame.subarray(FRAME_HEAD + 1, frame.length - frame.readUInt8(FRAME_HEAD))
+        : frame.subarray(FRAME_HEAD);
     if (type === DATA) return this.#messages(stream, payload);
-    this.#block = Buffer.concat([this.#block, payload.subarray(flags & PRIORITY ? PRIORITY_SIZE : 0)]);
+    this.#block = Buffer.concat([
+      this.#block,
+      payload.subarray(flags & PRIORITY ? PRIORITY_SIZE : 0),
+    ]);
     if (!(flags & END_HEADERS)) return [];
     const headers = this.#decoder.decode(this.#block);
     this.#block = NOTHING;

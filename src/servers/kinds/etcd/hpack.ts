@@ -1,6 +1,12 @@
-/** Decodes the header blocks of one direction of an HTTP/2 connection, as far as gRPC's method and status need it (RFC 7541). */
+/**
+ * Decodes the header blocks of one direction of an HTTP/2 connection, as far as gRPC's method and
+ * status need it (RFC 7541).
+ */
 
-/** The Huffman code of appendix B is canonical, so the symbols of each length define it. Longer codes are not printable. */
+/**
+ * The Huffman code of appendix B is canonical, so the symbols of each length define it. Longer
+ * codes are not printable.
+ */
 const SYMBOLS: Readonly<Record<number, string>> = {
   5: '012aceiost',
   6: ' %-./3456789=A_bdfghlmnpru',
@@ -28,7 +34,9 @@ const fromHuffman = (bytes: Buffer): string => {
     if (rank < symbols.length) {
       text += symbols[rank];
       [rank, length] = [0, 0];
-    } else rank -= symbols.length;
+    } else {
+      rank -= symbols.length;
+    }
   }
   return text;
 };
@@ -37,7 +45,10 @@ type Header = readonly [name: string, value: string];
 
 const STATIC_SIZE = 61;
 const STATIC: Readonly<Record<number, Header>> = { 4: [':path', '/'], 5: [':path', '/index.html'] };
-/** An encoder never refers to an entry that it has evicted, so keeping too many is harmless. This many fill a table of 64 KiB. */
+/**
+ * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. This
+ * many fill a table of 64 KiB.
+ */
 const MOST_ENTRIES = 2_048;
 
 export class HeaderDecoder {
@@ -45,12 +56,16 @@ export class HeaderDecoder {
   readonly #table: Header[] = [];
 
   #entry(index: number): Header {
-    const entry = index <= STATIC_SIZE ? (STATIC[index] ?? ['', '']) : this.#table[index - STATIC_SIZE - 1];
+    const entry =
+      index <= STATIC_SIZE ? (STATIC[index] ?? ['', '']) : this.#table[index - STATIC_SIZE - 1];
     if (!entry) throw new RangeError(`HPACK has no entry ${index}`);
     return entry;
   }
 
-  /** Of the static table's names, only `:path` is known. @throws RangeError if the block is malformed */
+  /**
+   * Of the static table's names, only `:path` is known.
+   * @throws RangeError if the block is malformed
+   */
   decode(block: Buffer): ReadonlyMap<string, string> {
     let at = 0;
     const integer = (bits: number): number => {
@@ -77,13 +92,17 @@ export class HeaderDecoder {
     const headers: Header[] = [];
     while (at < block.length) {
       const first = block.readUInt8(at);
-      if (first >= 0x80) headers.push(this.#entry(integer(7)));
-      else if (first >= 0x40) {
+      if (first >= 0x80) {
+        headers.push(this.#entry(integer(7)));
+      } else if (first >= 0x40) {
         const header = literal(6);
         headers.push(header);
         if (this.#table.unshift(header) > MOST_ENTRIES) this.#table.pop();
-      } else if (first >= 0x20) integer(5);
-      else headers.push(literal(4));
+      } else if (first >= 0x20) {
+        integer(5);
+      } else {
+        headers.push(literal(4));
+      }
     }
     return new Map(headers);
   }

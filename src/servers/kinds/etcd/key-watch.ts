@@ -1,6 +1,7 @@
 /**
- * Watches the keys on all members of etcd at once, and takes each revision from the member that is first to report it. So a member that is
- * dead, paused or cut off leaves no gap. The watch is off while no member has its stream open.
+ * Watches the keys on all members of etcd at once, and takes each revision from the member that is
+ * first to report it. So a member that is dead, paused or cut off leaves no gap. The watch is off
+ * while no member has its stream open.
  */
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
@@ -55,7 +56,8 @@ const messagesOf = async function* (response: IncomingMessage): AsyncGenerator<W
 const apiOf = ({ host, port }: Address): string => `http://${host}:${port}/v3`;
 
 /**
- * A member that shuts down in order closes its idle connections, and then waits seconds for open streams. The watch must not delay it.
+ * A member that shuts down in order closes its idle connections, and then waits seconds for open
+ * streams. The watch must not delay it.
  * @returns a signal that aborts when the member closes an idle connection
  */
 const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: AbortSignal } => {
@@ -82,7 +84,9 @@ export class EtcdWatch implements KeyWatch {
     this.#context = context;
     this.#writes = writes;
     this.#members = context.servers.flatMap(({ admin }) => admin ?? []);
-    const attempts = this.#members.map((member) => keepAttached(this.#closed.signal, (onAttached) => this.#watch(member, onAttached)));
+    const attempts = this.#members.map((member) =>
+      keepAttached(this.#closed.signal, (onAttached) => this.#watch(member, onAttached)),
+    );
     this.attached = Promise.all(attempts).then(() => {});
   }
 
@@ -101,17 +105,28 @@ export class EtcdWatch implements KeyWatch {
 
   async #watch(member: Address, onAttached: () => void): Promise<void> {
     const listing = await this.#list(member);
-    const body = { create_request: { ...EVERY_KEY, start_revision: String((this.#revision ?? this.#begin(listing)) + 1n) } };
+    const body = {
+      create_request: {
+        ...EVERY_KEY,
+        start_revision: String((this.#revision ?? this.#begin(listing)) + 1n),
+      },
+    };
     using shutdown = shutdownOf(member);
     const signal = AbortSignal.any([shutdown.signal, this.#closed.signal]);
     this.#streams += 1;
     try {
-      const response = await sendRequest(`${apiOf(member)}/watch`, { method: 'POST', body, signal });
+      const response = await sendRequest(`${apiOf(member)}/watch`, {
+        method: 'POST',
+        body,
+        signal,
+      });
       for await (const { result } of messagesOf(response)) {
         if (!result || result.canceled) return;
         onAttached();
         const reported = this.#revision ?? 0n;
-        for (const { type, kv } of result.events ?? []) if (BigInt(kv.mod_revision) > reported) this.#onEvent(kv, type === 'DELETE');
+        for (const { type, kv } of result.events ?? []) {
+          if (BigInt(kv.mod_revision) > reported) this.#onEvent(kv, type === 'DELETE');
+        }
       }
     } finally {
       this.#streams -= 1;
@@ -138,7 +153,9 @@ export class EtcdWatch implements KeyWatch {
 
   #placeOf(entry: KeyValue): LockPlace | undefined {
     const key = fromBase64(entry.key);
-    const isQueued = entry.lease !== undefined && [entry.lease, inHex(leaseOf(entry))].some((lease) => key.endsWith(`/${lease}`));
+    const isQueued =
+      entry.lease !== undefined &&
+      [entry.lease, inHex(leaseOf(entry))].some((lease) => key.endsWith(`/${lease}`));
     return lockPlaceOf(this.#context.keys, key, isQueued);
   }
 
@@ -151,8 +168,17 @@ export class EtcdWatch implements KeyWatch {
     else this.#entries.set(event.key, event);
     if (!entry || !this.#placeOf(entry)) return;
     const [key, lease] = [fromBase64(event.key), leaseOf(entry)];
-    const mayBeExpiry = (at: Millis): boolean => isRemoval && this.#writes.mayHaveExpired(lease, at);
-    const change = { subject: `${isRemoval} ${key}`, after: revision - 1n, key, isRemoval, revision, lease, mayBeExpiry };
+    const mayBeExpiry = (at: Millis): boolean =>
+      isRemoval && this.#writes.mayHaveExpired(lease, at);
+    const change = {
+      subject: `${isRemoval} ${key}`,
+      after: revision - 1n,
+      key,
+      isRemoval,
+      revision,
+      lease,
+      mayBeExpiry,
+    };
     this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
       const isSame = before?.value === entry.value && before?.lease === entry.lease;
       const put = before ? (isSame ? 'renewed' : 'overwritten') : 'created';
@@ -166,15 +192,30 @@ export class EtcdWatch implements KeyWatch {
     if (!place) return;
     const exists = what !== 'deleted' && what !== 'expired';
     // etcd's own lock service stores no value, so the lease identifies the owner.
-    const value = exists && this.#context.keys.showsValueOf(place.key) ? fromBase64(entry.value ?? '') || entry.lease : undefined;
+    const value =
+      exists && this.#context.keys.showsValueOf(place.key)
+        ? fromBase64(entry.value ?? '') || entry.lease
+        : undefined;
     const ttl = exists ? this.#writes.ttlOf(leaseOf(entry)) : undefined;
-    const lifetime = { ...(ttl !== undefined && { ttl }), ...(entry.lease !== undefined && { ephemeral: true as const }) };
-    this.#context.write({ type: 'change', ...place, what, ...author, ...(value !== undefined && { value }), ...lifetime });
+    const lifetime = {
+      ...(ttl !== undefined && { ttl }),
+      ...(entry.lease !== undefined && { ephemeral: true as const }),
+    };
+    this.#context.write({
+      type: 'change',
+      ...place,
+      what,
+      ...author,
+      ...(value !== undefined && { value }),
+      ...lifetime,
+    });
   }
 
   async caughtUp(): Promise<void> {
     const { header } = await Promise.any(this.#members.map((member) => this.#list(member)));
-    while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) await pause(CATCH_UP_STEP, this.#closed.signal);
+    while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) {
+      await pause(CATCH_UP_STEP, this.#closed.signal);
+    }
     this.#writes.attribution.flush();
   }
 

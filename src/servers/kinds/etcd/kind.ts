@@ -6,7 +6,10 @@ import { MetricsProbe } from '../../metrics-server.ts';
 import { ETCD_API, EtcdServer } from './server.ts';
 import { startEtcd } from './start.ts';
 
-/** The addresses for clients of etcd. Clients that ask members for the addresses of the others get names that do not resolve here. */
+/**
+ * The addresses for clients of etcd. Clients that ask members for the addresses of the others get
+ * names that do not resolve here.
+ */
 const etcdClients: ClientSupport = {
   defaultAddress: 'localhost:2379',
   variable: 'ETCD_ENDPOINTS',
@@ -23,9 +26,15 @@ const etcdClients: ClientSupport = {
 export const etcd: ServerKind = {
   name: 'etcd',
   roles: ['member', 'lone-member'],
-  image: { name: 'etcd', program: 'etcd', paths: { etcd: '/usr/bin/etcd', sh: '/bin/sh' }, optional: true },
+  image: {
+    name: 'etcd',
+    program: 'etcd',
+    paths: { etcd: '/usr/bin/etcd', sh: '/bin/sh' },
+    optional: true,
+  },
   connect: (name, endpoint) => new EtcdServer(name, endpoint),
-  probe: (name, endpoint, server) => new MetricsProbe(name, endpoint, ETCD_API, server as EtcdServer),
+  probe: (name, endpoint, server) =>
+    new MetricsProbe(name, endpoint, ETCD_API, server as EtcdServer),
   clients: etcdClients,
   async check(roles, program) {
     const [member] = roles.filter((role) => etcd.roles.includes(role));

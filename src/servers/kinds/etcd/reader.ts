@@ -1,4 +1,6 @@
-/** Reads one client's connection to etcd, which serves gRPC and its JSON gateway on the same port. */
+/**
+ * Reads one client's connection to etcd, which serves gRPC and its JSON gateway on the same port.
+ */
 import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import { described, type MessageReader } from '../../links/tap/observed-protocol.ts';
@@ -12,9 +14,14 @@ type OpenExchange = (path: string) => EtcdExchange;
 
 const UNKNOWN = 2;
 
-/** The gateway takes the id of a lease as a number too, which `JSON.parse` would round. Its own replies have strings. */
+/**
+ * The gateway takes the id of a lease as a number too, which `JSON.parse` would round. Its own
+ * replies have strings.
+ */
 const withExactIntegers = (json: string): string =>
-  json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.eE+-]+/g, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token));
+  json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.eE+-]+/g, (token) =>
+    /^-?\d{16,}$/.test(token) ? `"${token}"` : token,
+  );
 
 const grpcReader = (open: OpenExchange): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
@@ -30,12 +37,18 @@ const grpcReader = (open: OpenExchange): MessageReader => {
     const status = event.headers.get('grpc-status');
     if (status === undefined) return undefined;
     streams.delete(event.stream);
-    return status === '0' ? undefined : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
+    return status === '0'
+      ? undefined
+      : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
   };
   return {
     requestsIn: (chunk, newRequest) =>
       described(frames.client.read(chunk), (event) => {
-        if (event.type === 'message') return streams.get(event.stream)?.request(() => protobufFields(event.bytes), newRequest());
+        if (event.type === 'message') {
+          return streams
+            .get(event.stream)
+            ?.request(() => protobufFields(event.bytes), newRequest());
+        }
         if (event.type === 'reset') return close(event.stream);
         const path = event.headers.get(':path');
         if (path !== undefined) streams.set(event.stream, open(path));
@@ -49,7 +62,9 @@ const grpcReader = (open: OpenExchange): MessageReader => {
 /** The messages of a stream are wrapped in `result` or `error`. */
 interface GatewayBody {
   readonly result?: unknown;
-  readonly error?: string | { readonly code?: number; readonly grpc_code?: number; readonly message?: string };
+  readonly error?:
+    | string
+    | { readonly code?: number; readonly grpc_code?: number; readonly message?: string };
   readonly code?: number;
   readonly message?: string;
 }
@@ -72,8 +87,11 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
       described(messages.server.read(chunk), ({ start: [, status], body, continues }) => {
         if (!continues) answering = unanswered.shift();
         const json = (jsonIn(body) ?? {}) as GatewayBody;
-        if (status === '200' && json.error === undefined) return answering?.reply(() => jsonFields(json.result ?? json));
-        const error = typeof json.error === 'object' ? { code: json.error.grpc_code, ...json.error } : json;
+        if (status === '200' && json.error === undefined) {
+          return answering?.reply(() => jsonFields(json.result ?? json));
+        }
+        const error =
+          typeof json.error === 'object' ? { code: json.error.grpc_code, ...json.error } : json;
         return answering?.failure(error.code ?? UNKNOWN, error.message ?? '');
       }),
     onClosed() {

@@ -14,10 +14,15 @@ it('counts the queue of a lock once, also where `keys_only` leaves out leases (e
   ];
   const http = createServer(async (request, response) => {
     const { keys_only = false } = (await json(request)) as { keys_only?: boolean };
-    response.end(JSON.stringify({ kvs: keys_only ? entries.map(({ key }) => ({ key })) : entries }));
+    response.end(
+      JSON.stringify({ kvs: keys_only ? entries.map(({ key }) => ({ key })) : entries }),
+    );
   }).listen(0, '127.0.0.1');
   await once(http, 'listening');
-  await using server = new EtcdServer('etcd-1', { host: '127.0.0.1', port: (http.address() as AddressInfo).port });
+  await using server = new EtcdServer('etcd-1', {
+    host: '127.0.0.1',
+    port: (http.address() as AddressInfo).port,
+  });
   try {
     expect(await server.keys()).toEqual(['orders', 'other']);
   } finally {

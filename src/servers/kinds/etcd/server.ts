@@ -1,4 +1,7 @@
-/** Asks one member of etcd. Most requests are serializable, so that it can answer without the others. */
+/**
+ * Asks one member of etcd. Most requests are serializable, so that it can answer without the
+ * others.
+ */
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
 import type { ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -7,7 +10,10 @@ import type { ElectingMember, LeaderView } from '../../elected-leader.ts';
 import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Server, ServerProcess } from '../../server.ts';
 
-/** Without a leader, a member cannot know how long a lease has left, and does not answer for seven seconds. */
+/**
+ * Without a leader, a member cannot know how long a lease has left, and does not answer for seven
+ * seconds.
+ */
 const LEASE_LIMIT: Millis = 200;
 const SECOND: Millis = 1_000;
 
@@ -23,18 +29,28 @@ export const ETCD_API: MetricsApi = {
   metrics: '/metrics',
   // Computes a hash of the data. Only probes do that, so the metric counts them.
   probeRequest: { method: 'POST', path: '/v3/maintenance/hash', body: '{}' },
-  probeCounters: ['grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}'],
+  probeCounters: [
+    'grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}',
+  ],
 };
 
-/** The key of one attempt: a time or a UUID below the lock's name, where a read-write lock also puts its role. */
+/**
+ * The key of one attempt: a time or a UUID below the lock's name, where a read-write lock also puts
+ * its role.
+ */
 const ATTEMPT = /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
 
-/** The name of the lock. Keys of a queue end with a lease id, in hexadecimal (etcd's own recipe) or decimal. */
+/**
+ * The name of the lock. Keys of a queue end with a lease id, in hexadecimal (etcd's own recipe) or
+ * decimal.
+ */
 const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   const name = fromBase64(key);
   const place = name.slice(name.lastIndexOf('/') + 1);
   if (lease === '') return name;
-  return [lease, BigInt(lease).toString(16)].includes(place) ? name.slice(0, -place.length - 1) : name.replace(ATTEMPT, '');
+  return [lease, BigInt(lease).toString(16)].includes(place)
+    ? name.slice(0, -place.length - 1)
+    : name.replace(ATTEMPT, '');
 };
 
 interface EtcdKeyValue {
@@ -49,42 +65,71 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
   }
 
   /** @throws InfrastructureError, as `ask` does */
-  async call(path: string, body: object = {}, limit?: Millis): Promise<Readonly<Record<string, unknown>>> {
-    return JSON.parse((await this.ask({ method: 'POST', path: `/v3/${path}`, body: JSON.stringify(body) }, limit)).body);
+  async call(
+    path: string,
+    body: object = {},
+    limit?: Millis,
+  ): Promise<Readonly<Record<string, unknown>>> {
+    return JSON.parse(
+      (await this.ask({ method: 'POST', path: `/v3/${path}`, body: JSON.stringify(body) }, limit))
+        .body,
+    );
   }
 
   async leaderView(): Promise<LeaderView> {
-    const { header, leader } = (await this.call('maintenance/status')) as { header: { member_id: string }; leader?: string };
+    const { header, leader } = (await this.call('maintenance/status')) as {
+      header: { member_id: string };
+      leader?: string;
+    };
     return { id: header.member_id, leader };
   }
 
   async process(): Promise<ServerProcess> {
-    const [id, { count = 0 }] = await Promise.all([this.startTime(), this.call('kv/range', { ...EVERY_KEY, count_only: true })]);
+    const [id, { count = 0 }] = await Promise.all([
+      this.startTime(),
+      this.call('kv/range', { ...EVERY_KEY, count_only: true }),
+    ]);
     return { id, keys: Number(count) };
   }
 
   /** If the key is a queue (`key/…`), its first entry. */
   async observe(key: string): Promise<ObservedKey> {
-    const range = { key: toBase64(key), range_end: toBase64(`${key}0`), serializable: true, sort_target: 'CREATE', sort_order: 'ASCEND' };
+    const range = {
+      key: toBase64(key),
+      range_end: toBase64(`${key}0`),
+      serializable: true,
+      sort_target: 'CREATE',
+      sort_order: 'ASCEND',
+    };
     const found = ((await this.call('kv/range', range))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
-    const first = found.find((one) => one.key === toBase64(key) || fromBase64(one.key).startsWith(`${key}/`));
+    const first = found.find(
+      (one) => one.key === toBase64(key) || fromBase64(one.key).startsWith(`${key}/`),
+    );
     if (!first) return null;
     // etcd's own lock service stores no value, so the lease identifies the owner.
     const value = fromBase64(first.value ?? '') || (first.lease ?? '');
     if (first.lease === undefined) return { value, pttl: -1 };
-    const left = await this.call('lease/timetolive', { ID: first.lease }, LEASE_LIMIT).catch(() => undefined);
+    const left = await this.call('lease/timetolive', { ID: first.lease }, LEASE_LIMIT).catch(
+      () => undefined,
+    );
     if (!left) return { value };
-    return { value, pttl: Math.max(0, SECOND * Number(left['TTL'] ?? 0)), lease: SECOND * Number(left['grantedTTL'] ?? 0) };
+    return {
+      value,
+      pttl: Math.max(0, SECOND * Number(left['TTL'] ?? 0)),
+      lease: SECOND * Number(left['grantedTTL'] ?? 0),
+    };
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    const found = ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
+    const found =
+      ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
     return new Map(found.map(({ key, value = '' }) => [fromBase64(key), fromBase64(value)]));
   }
 
   /** The names of locks: a queue counts once. */
   async keys(): Promise<readonly string[]> {
-    const found = ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
+    const found =
+      ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
     return [...new Set(found.map(lockOf))];
   }
 }

@@ -12,8 +12,9 @@ const READY_LIMIT: Millis = 30_000;
 const serverOf = ({ server }: Node): EtcdServer => server as EtcdServer;
 
 /**
- * When a member starts, it contacts the others, and waits a second for each that listens but does not serve yet. So the links between members
- * stay closed until each has begun its log. All are then ready in 0.3 s instead of up to 2.2 s.
+ * When a member starts, it contacts the others, and waits a second for each that listens but does
+ * not serve yet. So the links between members stay closed until each has begun its log. All are
+ * then ready in 0.3 s instead of up to 2.2 s.
  */
 export const startEtcd = async (context: StartContext): Promise<ReadyServers> => {
   const { plan, links, runtime, signal } = context;
@@ -28,7 +29,11 @@ export const startEtcd = async (context: StartContext): Promise<ReadyServers> =>
     (await runtime.has(name, `${name}.data/member/wal`).catch(() => false)) || undefined;
   await Promise.race([
     started, // rejects if a member does not start
-    Promise.all(names.map((name) => until(READY_LIMIT, `${name} beginning its log`, () => begun(name), signal))),
+    Promise.all(
+      names.map((name) =>
+        until(READY_LIMIT, `${name} beginning its log`, () => begun(name), signal),
+      ),
+    ),
   ]);
   await Promise.all(between.map((link) => link.enable()));
   await started;
@@ -36,14 +41,17 @@ export const startEtcd = async (context: StartContext): Promise<ReadyServers> =>
   const members = new Map(context.withRole('member').map((node) => [node.name, serverOf(node)]));
   const [first] = nodes;
   const { version = 'unknown' } = first ? await serverOf(first).call('maintenance/status') : {};
-  const succession = electedLeader(members, (leader, next) => leader.call('maintenance/transfer-leadership', { targetID: next }));
+  const succession = electedLeader(members, (leader, next) =>
+    leader.call('maintenance/transfer-leadership', { targetID: next }),
+  );
   return { version: String(version), ...(members.size > 0 && { succession }) };
 };
 
 /** Resolves when the member knows the leader, and answers a linearizable read. */
 const ready = async (node: Node, signal: AbortSignal): Promise<void> => {
   const member = serverOf(node);
-  const follows = async (): Promise<true | undefined> => ((await member.leaderView()).leader === undefined ? undefined : true);
+  const follows = async (): Promise<true | undefined> =>
+    (await member.leaderView()).leader === undefined ? undefined : true;
   await until(READY_LIMIT, `${node.name} knowing a leader`, follows, signal);
   const reads = (): Promise<true | undefined> =>
     member.call('kv/range', { key: toBase64('\0'), count_only: true }).then(

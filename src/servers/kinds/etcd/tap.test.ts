@@ -1,4 +1,7 @@
-/** The tap reads what real clients have said to etcd. Their password, and the value of another key, were `hunter2`. */
+/**
+ * The tap reads what real clients have said to etcd. Their password, and the value of another key,
+ * were `hunter2`.
+ */
 import { expect, it } from 'vitest';
 import { toBase64 } from '../../../model/base64.ts';
 import { captured, replay, type Traffic } from '../../links/tap/replay.fixture.ts';
@@ -25,7 +28,9 @@ it('does not read a login', () => {
 });
 
 it("reads Python's gRPC, with a watch, a keep-alive and an error", () => {
-  expect(replay(etcdTap, '/locks/orders', captured(CAPTURED, 'python-etcd3'))).toMatchInlineSnapshot(`
+  expect(
+    replay(etcdTap, '/locks/orders', captured(CAPTURED, 'python-etcd3')),
+  ).toMatchInlineSnapshot(`
     "1 other: Put
       1 OK
     2 lock: Watch /locks/orders (listens)
@@ -49,12 +54,20 @@ it("reads Python's gRPC, with a watch, a keep-alive and an error", () => {
 
 const post = (path: string, body: object | string): Traffic[number] => {
   const json = typeof body === 'string' ? body : JSON.stringify(body);
-  return ['client', Buffer.from(`POST /v3/${path} HTTP/1.1\r\nContent-Length: ${json.length}\r\n\r\n${json}`)];
+  return [
+    'client',
+    Buffer.from(`POST /v3/${path} HTTP/1.1\r\nContent-Length: ${json.length}\r\n\r\n${json}`),
+  ];
 };
 
 const stream = (...messages: object[]): Traffic[number] => {
-  const chunks = messages.map((message) => `${JSON.stringify(message)}\n`).map((json) => `${json.length.toString(16)}\r\n${json}\r\n`);
-  return ['server', Buffer.from(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}0\r\n\r\n`)];
+  const chunks = messages
+    .map((message) => `${JSON.stringify(message)}\n`)
+    .map((json) => `${json.length.toString(16)}\r\n${json}\r\n`);
+  return [
+    'server',
+    Buffer.from(`HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n${chunks.join('')}0\r\n\r\n`),
+  ];
 };
 
 it("reads the gateway's JSON, and each message of its streams", () => {
@@ -63,7 +76,10 @@ it("reads the gateway's JSON, and each message of its streams", () => {
     post('kv/txn', { success: [{ requestDeleteRange: { key } }] }),
     stream({ succeeded: true }),
     post('watch', { create_request: { key } }),
-    stream({ result: { created: true } }, { result: { events: [{ type: 'DELETE', kv: { key } }] } }),
+    stream(
+      { result: { created: true } },
+      { result: { events: [{ type: 'DELETE', kv: { key } }] } },
+    ),
     post('lease/keepalive', { ID: '255' }),
     stream({ error: { grpc_code: 14, message: 'etcdserver: no leader' } }),
     post('auth/role/grant', { name: 'hunter2' }),
@@ -81,10 +97,17 @@ it("reads the gateway's JSON, and each message of its streams", () => {
 });
 
 it("reads a lease's id exactly if it comes as a number", () => {
-  const revoke = post('lease/keepalive', '{"note":"\\" 12345678901234567","ID":7587890916386477323}');
-  expect(replay(etcdTap, 'orders', [revoke])).toBe(`1 heartbeat: LeaseKeepAlive ${7587890916386477323n.toString(16)}`);
+  const revoke = post(
+    'lease/keepalive',
+    '{"note":"\\" 12345678901234567","ID":7587890916386477323}',
+  );
+  expect(replay(etcdTap, 'orders', [revoke])).toBe(
+    `1 heartbeat: LeaseKeepAlive ${7587890916386477323n.toString(16)}`,
+  );
 });
 
 it('gives up on TLS', () => {
-  expect(replay(etcdTap, 'orders', [['client', Buffer.from('160301020001', 'hex')]])).toBe('unreadable');
+  expect(replay(etcdTap, 'orders', [['client', Buffer.from('160301020001', 'hex')]])).toBe(
+    'unreadable',
+  );
 });

@@ -8,7 +8,10 @@ import { EtcdWrites } from './writes.ts';
 export const etcdTap: OpenKindTap = (context) => {
   const writes = new EtcdWrites();
   return {
-    protocol: (connection) => observedProtocol(connection, etcdReader(context.keys, writes), () => writes.attribution.loseSight()),
+    protocol: (connection) =>
+      observedProtocol(connection, etcdReader(context.keys, writes), () =>
+        writes.attribution.loseSight(),
+      ),
     ...(context.servers.every(({ admin }) => admin) && { watch: new EtcdWatch(context, writes) }),
   };
 };

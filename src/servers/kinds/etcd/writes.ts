@@ -1,6 +1,15 @@
-/** Follows the contenders' writes and leases on etcd, so that each change that the watch reports gets its author. */
+/**
+ * Follows the contenders' writes and leases on etcd, so that each change that the watch reports
+ * gets its author.
+ */
 import type { Millis } from '../../../model/time.ts';
-import { Attribution, type Involvement, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
+import {
+  Attribution,
+  type Involvement,
+  type ReportedChange,
+  type SentRequest,
+  type Suspect,
+} from '../../links/tap/attribution.ts';
 import { type EtcdCall, type EtcdWrite, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 
@@ -15,7 +24,10 @@ export interface EtcdChange extends ReportedChange {
 /** A reply, the status code of an error, or the end of a call that the client has given up. */
 export type CallOutcome = Fields | number | 'abandoned';
 
-/** gRPC's codes for a request that was not applied, such as NotFound for a lease that is gone. After others it may have been. */
+/**
+ * gRPC's codes for a request that was not applied, such as NotFound for a lease that is gone. After
+ * others it may have been.
+ */
 const REFUSALS = [3, 5, 7, 9, 11, 16];
 const SECOND: Millis = 1_000;
 const MOST_LEASES = 10_000;
@@ -39,14 +51,23 @@ class EtcdSuspect implements Suspect<EtcdChange> {
   }
 
   involvement(change: EtcdChange): Involvement {
-    if (this.#call.name === 'LeaseRevoke') return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
-    const all = (this.#call.writes ?? []).filter((write) => isInRange(write, change.key)).map((write) => this.#through(write, change));
+    if (this.#call.name === 'LeaseRevoke') {
+      return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
+    }
+    const all = (this.#call.writes ?? [])
+      .filter((write) => isInRange(write, change.key))
+      .map((write) => this.#through(write, change));
     return all.find((one) => one === 'did') ?? all.find((one) => one === 'may') ?? 'did-not';
   }
 
   #through(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
     if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
-    if (isRemoval !== (write.kind === 'delete') || (write.kind === 'put' && (write.lease ?? lease) !== lease)) return 'did-not';
+    if (
+      isRemoval !== (write.kind === 'delete') ||
+      (write.kind === 'put' && (write.lease ?? lease) !== lease)
+    ) {
+      return 'did-not';
+    }
     if (!this.reply) return 'may';
     if (this.position !== revision) return 'did-not';
     // A request that writes nothing is answered with the revision of another's change.
@@ -79,8 +100,13 @@ export class EtcdWrites {
       if (typeof outcome === 'object') {
         suspect.reply = outcome;
         suspect.position = outcome.messages('header', 1)[0]?.integer('revision', 3) || undefined;
-      } else suspect.isAbandoned = true;
-      const isRefused = typeof outcome === 'number' && REFUSALS.includes(outcome) && call.writes?.[0]?.kind !== 'enqueue';
+      } else {
+        suspect.isAbandoned = true;
+      }
+      const isRefused =
+        typeof outcome === 'number' &&
+        REFUSALS.includes(outcome) &&
+        call.writes?.[0]?.kind !== 'enqueue';
       if (isRefused) this.attribution.clear(suspect);
       else this.attribution.review();
     };
@@ -89,8 +115,9 @@ export class EtcdWrites {
   #noteLease({ name, lease }: EtcdCall, { passedAt }: SentRequest, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
     // etcd refuses to revoke a lease that has expired.
-    if (name === 'LeaseRevoke') this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });
-    else {
+    if (name === 'LeaseRevoke') {
+      this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });
+    } else {
       const ttl = SECOND * Number(reply.integer('TTL', 3));
       if (ttl > 0) this.#remember(reply.integer('ID', 2), { ttl, lastsUntil: passedAt + ttl });
     }

@@ -4,7 +4,10 @@ import type { ClientSupport } from '../../kind.ts';
 import { SECOND } from './lease.ts';
 import { TOKEN } from './server.ts';
 
-/** JSON is valid YAML. The server signs its own certificate, which does not name the address of a link. */
+/**
+ * JSON is valid YAML. The server signs its own certificate, which does not name the address of a
+ * link.
+ */
 const kubeconfigFor = (server: string): string => {
   const name = 'redlock-chaos';
   return JSON.stringify({
@@ -22,11 +25,18 @@ export const kubernetesClients: ClientSupport = {
   variable: 'KUBECONFIG',
   leaseStep: SECOND,
   answerLimit: 1_000,
-  unseenHint: 'Only a Lease with a holderIdentity counts as a lock: for any other object, use --server.',
+  unseenHint:
+    'Only a Lease with a holderIdentity counts as a lock: for any other object, use --server.',
   hasElections: true,
   async addresses({ nodes: [node] }) {
     if (!node) throw new UsageError('there is no API server for this lock');
     const url = `https://${node.address.host}:${node.address.port}`;
-    return { nodes: [url], url, sentinels: [], variables: {}, files: { KUBECONFIG: kubeconfigFor(url) } };
+    return {
+      nodes: [url],
+      url,
+      sentinels: [],
+      variables: {},
+      files: { KUBECONFIG: kubeconfigFor(url) },
+    };
   },
 };

@@ -27,19 +27,23 @@ const apiServer: ServerKind = {
     name: 'kube-apiserver',
     program: 'kube-apiserver',
     paths: { 'kube-apiserver': '/usr/bin/kube-apiserver' },
-    // Some builds need the loader and no library, and `ldd` calls them static. The shell's libraries include the loader.
+    // Some builds need the loader and no library, and `ldd` calls them static. The shell's
+    // libraries include the loader.
     loads: () => ['/bin/sh'],
     optional: true,
   },
   connect: (name, endpoint) => new ApiServer(name, endpoint),
-  probe: (name, endpoint, server) => new MetricsProbe(name, endpoint, KUBERNETES_API, server as ApiServer),
+  probe: (name, endpoint, server) =>
+    new MetricsProbe(name, endpoint, KUBERNETES_API, server as ApiServer),
   clients: kubernetesClients,
   async check(_, program) {
     await program('kube-apiserver', 'api-server');
   },
   async start({ plan, start, withRole, signal }) {
     // An API server that does not reach its etcd at once waits a second before it tries again.
-    await Promise.all(withRole('api-store').map(({ server }) => server.answered(STORE_LIMIT, signal)));
+    await Promise.all(
+      withRole('api-store').map(({ server }) => server.answered(STORE_LIMIT, signal)),
+    );
     await start(
       plan.nodes.filter(({ role }) => role === 'api-server'),
       READY_LIMIT,

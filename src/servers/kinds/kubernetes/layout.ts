@@ -1,4 +1,7 @@
-/** One API server of Kubernetes, and the etcd that stores its objects. Leases need no other part of Kubernetes. */
+/**
+ * One API server of Kubernetes, and the etcd that stores its objects. Leases need no other part of
+ * Kubernetes.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const kubernetes = defineLayout({

@@ -1,4 +1,7 @@
-/** Reads a Lease as a lock: who holds it, and for how long. https://kubernetes.io/docs/concepts/architecture/leases/ */
+/**
+ * Reads a Lease as a lock: who holds it, and for how long.
+ * https://kubernetes.io/docs/concepts/architecture/leases/
+ */
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 
@@ -13,7 +16,11 @@ export interface Lease {
     /** The server's record of the last write of each client. */
     readonly managedFields?: readonly { readonly time?: string }[];
   };
-  readonly spec: { readonly holderIdentity?: string; readonly leaseDurationSeconds?: number; readonly renewTime?: string };
+  readonly spec: {
+    readonly holderIdentity?: string;
+    readonly leaseDurationSeconds?: number;
+    readonly renewTime?: string;
+  };
 }
 
 /** `orders`, or `shop/orders` outside the default namespace. */
@@ -36,17 +43,26 @@ interface Clocks {
 /**
  * The time since the last renewal.
  *
- * The holder's `renewTime` is too old if its request was held up: waiters count from the write. It is also wrong if the holder has confused time
- * zones. So the server's own record of the write limits the age.
+ * The holder's `renewTime` is too old if its request was held up: waiters count from the write. It
+ * is also wrong if the holder has confused time zones. So the server's own record of the write
+ * limits the age.
  */
-const ageOf = ({ metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease, { here, server }: Clocks): Millis => {
-  const writtenAt = Math.max(...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))));
+const ageOf = (
+  { metadata: { managedFields = [] }, spec: { renewTime = '' } }: Lease,
+  { here, server }: Clocks,
+): Millis => {
+  const writtenAt = Math.max(
+    ...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))),
+  );
   const byServer = Math.max(0, server + SECOND - writtenAt);
   const byHolder = here - Date.parse(renewTime);
   return byHolder >= 0 ? Math.min(byHolder, byServer) : byServer;
 };
 
-/** Kubernetes never ends a Lease. After its duration it has no time left, but its holder may renew it until another takes it. */
+/**
+ * Kubernetes never ends a Lease. After its duration it has no time left, but its holder may renew
+ * it until another takes it.
+ */
 export const observeLease = (lease: Lease, clocks: Clocks): ObservedKey => {
   const { holderIdentity: value, leaseDurationSeconds } = lease.spec;
   if (!value) return null;

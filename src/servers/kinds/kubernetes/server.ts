@@ -6,7 +6,10 @@ import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { LockSession, Server, ServerProcess } from '../../server.ts';
 import { type Lease, leaseKeyOf, leasePathOf, observeLease, SECOND } from './lease.ts';
 
-/** As in docker-compose.yml. It is no secret: the API server does not allow everything to anonymous clients, so they need some token. */
+/**
+ * As in docker-compose.yml. It is no secret: the API server does not allow everything to anonymous
+ * clients, so they need some token.
+ */
 export const TOKEN = 'redlock-chaos';
 
 export const KUBERNETES_API: MetricsApi = {
@@ -21,7 +24,8 @@ export const KUBERNETES_API: MetricsApi = {
 };
 
 /** Without the Lease that the API server keeps for itself. */
-const ALL_LEASES = '/apis/coordination.k8s.io/v1/leases?labelSelector=!apiserver.kubernetes.io/identity';
+const ALL_LEASES =
+  '/apis/coordination.k8s.io/v1/leases?labelSelector=!apiserver.kubernetes.io/identity';
 
 export class ApiServer extends MetricsServer implements Server {
   readonly #clock = clockFrom(newOrigin());
@@ -36,7 +40,12 @@ export class ApiServer extends MetricsServer implements Server {
   }
 
   async version(): Promise<string> {
-    return (await this.#get<{ readonly gitVersion: string }>('/version')).found?.gitVersion.replace(/^v/, '') ?? 'unknown';
+    return (
+      (await this.#get<{ readonly gitVersion: string }>('/version')).found?.gitVersion.replace(
+        /^v/,
+        '',
+      ) ?? 'unknown'
+    );
   }
 
   async process(): Promise<ServerProcess> {
@@ -45,7 +54,9 @@ export class ApiServer extends MetricsServer implements Server {
 
   async observe(key: string): Promise<ObservedKey> {
     const { found, date } = await this.#get<Lease>(leasePathOf(key));
-    return found && observeLease(found, { here: this.#clock.date().getTime(), server: Date.parse(date) });
+    return (
+      found && observeLease(found, { here: this.#clock.date().getTime(), server: Date.parse(date) })
+    );
   }
 
   async keys(): Promise<readonly string[]> {
@@ -53,7 +64,10 @@ export class ApiServer extends MetricsServer implements Server {
     return (found?.items ?? []).filter(({ spec }) => spec.holderIdentity).map(leaseKeyOf);
   }
 
-  /** Each renewal raises the version. A waiter counts the duration from when it first sees the last renewal, and may look seldom: hence the delay. */
+  /**
+   * Each renewal raises the version. A waiter counts the duration from when it first sees the last
+   * renewal, and may look seldom: hence the delay.
+   */
   async session(key: string): Promise<LockSession | undefined> {
     const { found } = await this.#get<Lease>(leasePathOf(key));
     const { holderIdentity, leaseDurationSeconds } = found?.spec ?? {};

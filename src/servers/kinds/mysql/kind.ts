@@ -12,8 +12,16 @@ export const mysql: ServerKind = {
   image: {
     name: 'mariadb',
     program: 'mariadbd',
-    paths: { sh: '/bin/sh', ...Object.fromEntries(TOOLS.map((name) => [name, `/usr/bin/${name}`])) },
-    folders: () => Object.fromEntries(['/usr/share/mysql', '/usr/share/mariadb'].filter(existsSync).map((share) => [share, share])),
+    paths: {
+      sh: '/bin/sh',
+      ...Object.fromEntries(TOOLS.map((name) => [name, `/usr/bin/${name}`])),
+    },
+    folders: () =>
+      Object.fromEntries(
+        ['/usr/share/mysql', '/usr/share/mariadb']
+          .filter(existsSync)
+          .map((share) => [share, share]),
+      ),
     optional: true,
   },
   connect: other.connect,

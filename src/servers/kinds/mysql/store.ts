@@ -15,7 +15,8 @@ const BEYOND_A_DUMP = `${TRIGGERS}
   union select 1 from information_schema.events where event_schema = database()
   union select 1 from information_schema.tables where table_schema not in ('information_schema', 'performance_schema', 'mysql', 'sys')
     and (table_schema <> database() or table_type <> 'BASE TABLE')`;
-const WITHOUT_CHECKS = "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
+const WITHOUT_CHECKS =
+  "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
 const INSERT = 'insert into ?? (??) values ?';
 
 type Ask = (sql: string, ...values: unknown[]) => Promise<unknown[][]>;
@@ -48,16 +49,30 @@ const load = async (ask: Ask, statements: readonly string[]): Promise<void> => {
   }
 };
 
-export const mysqlStore = ({ host, port, username: user = '', password = '' }: Endpoint, database: string): SqlStore => {
-  const connected = async <T>(work: (ask: Ask, connection: Connection) => Promise<T>): Promise<T> => {
+export const mysqlStore = (
+  { host, port, username: user = '', password = '' }: Endpoint,
+  database: string,
+): SqlStore => {
+  const connected = async <T>(
+    work: (ask: Ask, connection: Connection) => Promise<T>,
+  ): Promise<T> => {
     // Loaded only when needed.
     const { default: mysql } = await import('mysql2/promise');
     const asText = { dateStrings: true, jsonStrings: true, supportBigNumbers: true };
-    const connection = await mysql.createConnection({ host, port, user, password, database, rowsAsArray: true, ...asText });
+    const connection = await mysql.createConnection({
+      host,
+      port,
+      user,
+      password,
+      database,
+      rowsAsArray: true,
+      ...asText,
+    });
     connection.on('error', () => {}); // every query reports its own failure
     try {
       return await work(
-        async (sql, ...values) => (await connection.query({ sql, values, timeout: STATEMENT_LIMIT }))[0] as unknown[][],
+        async (sql, ...values) =>
+          (await connection.query({ sql, values, timeout: STATEMENT_LIMIT }))[0] as unknown[][],
         connection,
       );
     } finally {
@@ -68,19 +83,26 @@ export const mysqlStore = ({ host, port, username: user = '', password = '' }: E
     fingerprints: () =>
       connected(async (ask) => {
         const tables = await ask(TABLES);
-        const isSmall = tables.reduce((sum, [, , rows]) => sum + Number(rows), 0) <= MOST_SAVED_ROWS;
-        const isPlain = tables.every(([, , , type]) => type === 'BASE TABLE') && (await ask(TRIGGERS)).length === 0;
+        const isSmall =
+          tables.reduce((sum, [, , rows]) => sum + Number(rows), 0) <= MOST_SAVED_ROWS;
+        const isPlain =
+          tables.every(([, , , type]) => type === 'BASE TABLE') &&
+          (await ask(TRIGGERS)).length === 0;
         if (!isSmall || !isPlain || tables.length === 0) return undefined;
         const sums = await ask(
           'checksum table ??',
           tables.map(([name]) => name),
         );
-        return new Map(tables.map(([name, next], index) => [String(name), `${sums[index]?.[1]} ${next}`]));
+        return new Map(
+          tables.map(([name, next], index) => [String(name), `${sums[index]?.[1]} ${next}`]),
+        );
       }),
     save: () =>
       connected(async (askNow) => {
         const saved = new Map<unknown, { columns: unknown[]; rows: unknown[][]; next: unknown }>();
-        for (const [name, next] of await askNow(TABLES)) saved.set(name, { ...(await readTable(askNow, name)), next });
+        for (const [name, next] of await askNow(TABLES)) {
+          saved.set(name, { ...(await readTable(askNow, name)), next });
+        }
         return (changed) =>
           connected(async (ask) => {
             await ask(WITHOUT_CHECKS);
@@ -98,10 +120,16 @@ export const mysqlStore = ({ host, port, username: user = '', password = '' }: E
     read: (sql) =>
       connected(async (ask, connection) => {
         await ask('start transaction read only');
-        const [rows, fields] = await connection.query<RowDataPacket[]>({ sql, timeout: STATEMENT_LIMIT });
+        const [rows, fields] = await connection.query<RowDataPacket[]>({
+          sql,
+          timeout: STATEMENT_LIMIT,
+        });
         // MySQL has 1 and 0 for true and false.
-        const truthOf = (value: unknown, index: number): unknown => (index === 0 && (value === 0 || value === 1) ? value === 1 : value);
-        return rows.map((row) => fields.map(({ name }, index) => [name, truthOf(row[index], index)] as const));
+        const truthOf = (value: unknown, index: number): unknown =>
+          index === 0 && (value === 0 || value === 1) ? value === 1 : value;
+        return rows.map((row) =>
+          fields.map(({ name }, index) => [name, truthOf(row[index], index)] as const),
+        );
       }),
   };
 };

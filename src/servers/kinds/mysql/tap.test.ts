@@ -24,15 +24,24 @@ const connection = (flags = [0x00, 0x02]) => {
   return { protocol, ...seen };
 };
 
-it.each([`"secret"`, `'it\\'s secret'`, `'secret''s' # secret`, `/* it's */ 'secret'`, `'secret`, '4111'])(
-  'hides the value in %s',
-  (value) => {
-    expect(describeMysql(`UPDATE \`cards\` SET number = ${value}`).sql).toBe('UPDATE cards SET number = ?');
-  },
-);
+it.each([
+  `"secret"`,
+  `'it\\'s secret'`,
+  `'secret''s' # secret`,
+  `/* it's */ 'secret'`,
+  `'secret`,
+  '4111',
+])('hides the value in %s', (value) => {
+  expect(describeMysql(`UPDATE \`cards\` SET number = ${value}`).sql).toBe(
+    'UPDATE cards SET number = ?',
+  );
+});
 
 it('knows a greeting', () => {
-  expect([packet(0, [10], '10.11.14'), Buffer.from('INFO {}\r\n')].map(isMysqlGreeting)).toEqual([true, false]);
+  expect([packet(0, [10], '10.11.14'), Buffer.from('INFO {}\r\n')].map(isMysqlGreeting)).toEqual([
+    true,
+    false,
+  ]);
 });
 
 it('names a prepared statement that arrives byte by byte, and passes every byte on', () => {
@@ -42,7 +51,11 @@ it('names a prepared statement that arrives byte by byte, and passes every byte 
   const execute = packet(0, [0x17, 7, 0, 0, 0], 'secret');
   for (const byte of execute) protocol.fromClient(Buffer.from([byte]));
   protocol.fromServer(packet(1, [0, 1, 0xfc, 0, 4, 3, 0]));
-  expect(requests.map(({ text }) => text)).toEqual(['connect', 'prepare', 'DELETE FROM carts WHERE id = ?']);
+  expect(requests.map(({ text }) => text)).toEqual([
+    'connect',
+    'prepare',
+    'DELETE FROM carts WHERE id = ?',
+  ]);
   expect(replies.at(-1)).toEqual({ request: 3, text: 'OK', deferred: true });
   expect(sent.at(-1)).toEqual(execute);
 });

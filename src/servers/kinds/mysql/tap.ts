@@ -1,21 +1,35 @@
-/** Reads the statements of a connection to MySQL, and the status of each reply. Values and rows pass unread. */
+/**
+ * Reads the statements of a connection to MySQL, and the status of each reply. Values and rows pass
+ * unread.
+ */
 
 import type { Clock } from '../../../model/time.ts';
 import { bursts } from '../../links/tap/bursts.ts';
 import type { ConnectionContext, Protocol, Reply, Request } from '../../links/tap/protocol.ts';
 import { RecentMap } from '../../links/tap/recent-map.ts';
-import { describeStatement, protocolStep, type SqlStatement, shortenedSql } from '../postgresql/tap/statement.ts';
+import {
+  describeStatement,
+  protocolStep,
+  type SqlStatement,
+  shortenedSql,
+} from '../postgresql/tap/statement.ts';
 
 const HEADER = 4;
 const [QUERY, PING, PREPARE, EXECUTE, SEND_DATA, CLOSE] = [0x03, 0x0e, 0x16, 0x17, 0x18, 0x19];
 const [OK, ERROR] = [0x00, 0xff];
 const [COMPRESS, SSL] = [0x20, 0x800];
 const STATEMENTS_REMEMBERED = 5_000;
-/** Unlike in PostgreSQL, double quotes make a string, a backslash always escapes, and `#` begins a comment. */
-const QUOTED = /`([^`]*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
+/**
+ * Unlike in PostgreSQL, double quotes make a string, a backslash always escapes, and `#` begins a
+ * comment.
+ */
+const QUOTED =
+  /`([^`]*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
 
 export const describeMysql = (sql: string): SqlStatement =>
-  describeStatement(sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')));
+  describeStatement(
+    sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
+  );
 
 const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
 
@@ -40,12 +54,17 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
   const statementIn = (packet: Buffer): SqlStatement => {
     if (packet[3] !== 0) return protocolStep('connect');
     // MySQL 8 puts the number of query attributes before the text.
-    const text = (): string => packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1), sizeOf(packet));
+    const text = (): string =>
+      packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1), sizeOf(packet));
     const command = packet[HEADER];
     if (command === QUERY) return describeMysql(text());
-    if (command === EXECUTE) return prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
+    if (command === EXECUTE) {
+      return prepared.get(packet.readUInt32LE(HEADER + 1)) ?? describeMysql('execute');
+    }
     if (command === PREPARE) preparing = describeMysql(text());
-    return command === PING ? describeMysql('') : protocolStep(command === PREPARE ? 'prepare' : 'connect');
+    return command === PING
+      ? describeMysql('')
+      : protocolStep(command === PREPARE ? 'prepare' : 'connect');
   };
 
   const requestOf = ({ sql, shape, kind, commits }: SqlStatement): Omit<Request, 'id'> => ({
@@ -60,8 +79,13 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
     if (status === OK && preparing) prepared.set(packet.readUInt32LE(HEADER + 1), preparing);
     preparing = undefined;
     if (status === ERROR) return { text: `error ${packet.readUInt16LE(HEADER + 1)}`, error: true };
-    if (status === OK && rows === 0 && running?.writes) return { text: 'no row changed', refused: true };
-    return { text: 'OK', ...(status === OK && running?.writes && isInTransaction(packet) && { deferred: true }) };
+    if (status === OK && rows === 0 && running?.writes) {
+      return { text: 'no row changed', refused: true };
+    }
+    return {
+      text: 'OK',
+      ...(status === OK && running?.writes && isInTransaction(packet) && { deferred: true }),
+    };
   };
 
   const unread = bursts(context, clock);
@@ -78,9 +102,13 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
   return {
     fromClient(chunk) {
       // The client's first packet says whether it will compress or encrypt.
-      isReadable ??= chunk.length > HEADER + 1 && (chunk.readUInt16LE(HEADER) & (COMPRESS | SSL)) === 0;
+      isReadable ??=
+        chunk.length > HEADER + 1 && (chunk.readUInt16LE(HEADER) & (COMPRESS | SSL)) === 0;
       if (!isReadable) return unread.fromClient(chunk);
-      for (partial = Buffer.concat([partial, chunk]); partial.length >= HEADER && partial.length >= sizeOf(partial); ) {
+      for (
+        partial = Buffer.concat([partial, chunk]);
+        partial.length >= HEADER && partial.length >= sizeOf(partial);
+      ) {
         send(partial.subarray(0, sizeOf(partial)));
         partial = partial.subarray(sizeOf(partial));
       }
@@ -90,7 +118,12 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
       const request = awaited;
       awaited = undefined;
       // The padding lets a first packet that is cut short be read too.
-      context.toClient(chunk, request === undefined ? undefined : { request, ...replyIn(Buffer.concat([chunk], HEADER + 21)) });
+      context.toClient(
+        chunk,
+        request === undefined
+          ? undefined
+          : { request, ...replyIn(Buffer.concat([chunk], HEADER + 21)) },
+      );
     },
     unread(side) {
       const bytes = side === 'client' ? partial : Buffer.alloc(0);

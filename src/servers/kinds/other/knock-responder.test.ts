@@ -12,7 +12,11 @@ let address: Address;
 let runs: boolean;
 
 beforeEach(async () => {
-  silent = createServer((socket) => socket.on('error', () => {}).on('data', (data) => String(data) === 'TAKE' && socket.write('yes')));
+  silent = createServer((socket) =>
+    socket
+      .on('error', () => {})
+      .on('data', (data) => String(data) === 'TAKE' && socket.write('yes')),
+  );
   await once(silent.listen(0, '127.0.0.1'), 'listening');
   direct = { host: '127.0.0.1', port: (silent.address() as AddressInfo).port };
   runs = true;
@@ -24,7 +28,8 @@ afterEach(() => {
   silent.close();
 });
 
-const isKnockAnswered = (limit: number): Promise<boolean> => new KnockedServer('link', address).answers(limit);
+const isKnockAnswered = (limit: number): Promise<boolean> =>
+  new KnockedServer('link', address).answers(limit);
 
 it('a silent server is up while it accepts connections', { tags: ['full'] }, async () => {
   const server = new OtherServer('server', direct);

@@ -1,6 +1,6 @@
 /**
- * Answers knocks for a server that answers none. It stands between the links and the server, and passes everything else on. So a knock still crosses
- * the link both ways, and proves a fault on it.
+ * Answers knocks for a server that answers none. It stands between the links and the server, and
+ * passes everything else on. So a knock still crosses the link both ways, and proves a fault on it.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -12,10 +12,16 @@ const HOST = '127.0.0.1';
 export class KnockResponder implements Disposable {
   readonly #server: Address;
   readonly #runs: () => Promise<boolean>;
-  readonly #listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) => void this.#serve(client));
+  readonly #listener = createServer(
+    { allowHalfOpen: true, noDelay: true },
+    (client) => void this.#serve(client),
+  );
   readonly #sockets = new Set<Socket>();
 
-  /** `runs`: whether the server's process runs. The kernel accepts connections for a stopped one too. */
+  /**
+   * `runs`: whether the server's process runs. The kernel accepts connections for a stopped one
+   * too.
+   */
   constructor(server: Address, runs: () => Promise<boolean>) {
     this.#server = server;
     this.#runs = runs;

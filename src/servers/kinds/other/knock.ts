@@ -1,4 +1,7 @@
-/** Shows whether a server answers, without its protocol: it gets a request that it need not understand, and any byte that comes back is an answer. */
+/**
+ * Shows whether a server answers, without its protocol: it gets a request that it need not
+ * understand, and any byte that comes back is an answer.
+ */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
@@ -12,19 +15,32 @@ export interface KnockStyle {
   readonly request: Buffer;
 }
 
-/** Servers that speak first talk in lines or packets, and close the connection at once if the first letter is none that they know. */
+/**
+ * Servers that speak first talk in lines or packets, and close the connection at once if the first
+ * letter is none that they know.
+ */
 export const AFTER_GREETING: KnockStyle = { greets: true, request: Buffer.from('PING\r\n') };
 
 /** An OP_MSG with `{ hello: 1, $db: "admin" }`: header, flags and section kind, BSON document. */
-const MONGODB_HELLO = ['340000000100000000000000dd070000', '0000000000', '1f0000001068656c6c6f000100000002246462000600000061646d696e0000'];
+const MONGODB_HELLO = [
+  '340000000100000000000000dd070000',
+  '0000000000',
+  '1f0000001068656c6c6f000100000002246462000600000061646d696e0000',
+];
 
 /** An SSLRequest: length and code. The answer is one letter. */
 const POSTGRESQL_SSL_REQUEST = '0000000804d2162f';
 
 /** Its path tells it from the request of a real client. */
-export const HTTP_KNOCK: KnockStyle = { greets: false, request: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n') };
+export const HTTP_KNOCK: KnockStyle = {
+  greets: false,
+  request: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n'),
+};
 
-/** In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3 and PostgreSQL close the connection without a byte. */
+/**
+ * In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3
+ * and PostgreSQL close the connection without a byte.
+ */
 export const WITHOUT_GREETING: readonly KnockStyle[] = [
   HTTP_KNOCK,
   { greets: false, request: Buffer.from(MONGODB_HELLO.join(''), 'hex') },
@@ -47,8 +63,15 @@ export class Knock implements Disposable {
     socket.on('error', () => {}); // every wait gets the error as well
   }
 
-  /** Connects. @throws the error of the connection, or the signal's reason */
-  static async open({ host, port }: Address, style: KnockStyle, signal: AbortSignal): Promise<Knock> {
+  /**
+   * Connects.
+   * @throws the error of the connection, or the signal's reason
+   */
+  static async open(
+    { host, port }: Address,
+    style: KnockStyle,
+    signal: AbortSignal,
+  ): Promise<Knock> {
     const socket = connect({ host, port });
     const knock = new Knock(socket, style);
     try {
@@ -64,15 +87,19 @@ export class Knock implements Disposable {
     return !this.#socket.destroyed;
   }
 
-  /** Sends the first byte. A link that goes down lets only those connections stand that have sent something. */
+  /**
+   * Sends the first byte. A link that goes down lets only those connections stand that have sent
+   * something.
+   */
   begin(): void {
     this.#socket.write(this.#request.subarray(0, 1));
     this.#request = this.#request.subarray(1);
   }
 
   /**
-   * Sends the request, and resolves with whether it is answered before the signal aborts. A server that has sent its greeting may answer by closing the
-   * connection. From any other server the end is no answer: a proxy closes connections to a server that is gone.
+   * Sends the request, and resolves with whether it is answered before the signal aborts. A server
+   * that has sent its greeting may answer by closing the connection. From any other server the end
+   * is no answer: a proxy closes connections to a server that is gone.
    */
   async isAnswered(signal: AbortSignal): Promise<boolean> {
     const settled = new AbortController();
@@ -112,7 +139,10 @@ export const answeredStyle = async (
   return undefined;
 };
 
-/** Whether the server speaks first, as MariaDB and NATS do. A busy server greets late, so the time counts from its answer on a later connection. */
+/**
+ * Whether the server speaks first, as MariaDB and NATS do. A busy server greets late, so the time
+ * counts from its answer on a later connection.
+ */
 export const speaksFirst = async (address: Address): Promise<boolean> => {
   const late = new AbortController();
   const greeted = Knock.open(address, AFTER_GREETING, late.signal).catch(() => undefined);
@@ -127,7 +157,10 @@ export const speaksFirst = async (address: Address): Promise<boolean> => {
 const PROXY_CLOSES: Millis = 50;
 
 /** Whether the server accepts a connection and keeps it open. Nothing is sent. */
-export const acceptsConnections = async (address: Address, signal: AbortSignal): Promise<boolean> => {
+export const acceptsConnections = async (
+  address: Address,
+  signal: AbortSignal,
+): Promise<boolean> => {
   using knock = await Knock.open(address, HTTP_KNOCK, signal).catch(() => undefined);
   if (knock) await pause(PROXY_CLOSES);
   return knock?.isOpen === true;

@@ -4,26 +4,50 @@ import { list } from '../../../model/phrases.ts';
 import type { ExternalServer } from '../redis/external/external-server.ts';
 import { namedServers } from './server-name.ts';
 
-const isOnThisMachine = (host: string): boolean => host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
+const isOnThisMachine = (host: string): boolean =>
+  host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 
-const readOne = ({ name, value: address }: { readonly name: string; readonly value: string }): ExternalServer => {
+const readOne = ({
+  name,
+  value: address,
+}: {
+  readonly name: string;
+  readonly value: string;
+}): ExternalServer => {
   const refuse = (what: string): never => {
     throw new UsageError(`--server ${address}: ${what}`, {
       hint: 'Such as --server 127.0.0.1:6443, or --server mongo-1=127.0.0.1:27017.',
     });
   };
-  const [, host = refuse('not host:port'), port] = /^\[?([^\s/@[\]]+?)\]?:(\d{1,5})$/.exec(address) ?? [];
+  const [, host = refuse('not host:port'), port] =
+    /^\[?([^\s/@[\]]+?)\]?:(\d{1,5})$/.exec(address) ?? [];
   if (Number(port) < 1 || Number(port) > 65_535) refuse(`${port} is no port`);
-  return { label: `${host}:${port}`, endpoint: { host: host === 'localhost' ? '127.0.0.1' : host, port: Number(port) }, other: { name } };
+  return {
+    label: `${host}:${port}`,
+    endpoint: { host: host === 'localhost' ? '127.0.0.1' : host, port: Number(port) },
+    other: { name },
+  };
 };
 
-/** `elsewhere`: the user has agreed to servers on other machines. @throws UsageError */
-export const readRunningServers = (texts: readonly string[], elsewhere: boolean): readonly ExternalServer[] => {
+/**
+ * `elsewhere`: the user has agreed to servers on other machines.
+ * @throws UsageError
+ */
+export const readRunningServers = (
+  texts: readonly string[],
+  elsewhere: boolean,
+): readonly ExternalServer[] => {
   const servers = namedServers(texts).map(readOne);
-  const remote = servers.filter(({ endpoint }) => !isOnThisMachine(endpoint.host)).map(({ label }) => label);
-  if (remote.length > 0 && !elsewhere)
-    throw new UsageError(`${list(remote)}: not on this machine, so others may use the locks there`, {
-      hint: 'The runs take locks on it, and their holders are killed and stopped. Say --yes if nobody minds.',
-    });
+  const remote = servers
+    .filter(({ endpoint }) => !isOnThisMachine(endpoint.host))
+    .map(({ label }) => label);
+  if (remote.length > 0 && !elsewhere) {
+    throw new UsageError(
+      `${list(remote)}: not on this machine, so others may use the locks there`,
+      {
+        hint: 'The runs take locks on it, and their holders are killed and stopped. Say --yes if nobody minds.',
+      },
+    );
+  }
   return servers;
 };

@@ -6,7 +6,11 @@ import { composePath } from '../../runtime/package-root.ts';
 import { isServerCommand, readServerCommands, useServerCommands } from './server-command.ts';
 
 it('tells a command from an address', () => {
-  expect(['127.0.0.1:80', 'a=[::1]:80', 'a=nats-server -p {port}'].map(isServerCommand)).toEqual([false, false, true]);
+  expect(['127.0.0.1:80', 'a=[::1]:80', 'a=nats-server -p {port}'].map(isServerCommand)).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });
 
 it.each([
@@ -20,23 +24,44 @@ it.each([
 
 describe('in a plan', () => {
   const planned = (...texts: string[]) => {
-    const plan = planCluster(readComposeFile(composePath()), { topologies: ['independent'], apart: [] });
+    const plan = planCluster(readComposeFile(composePath()), {
+      topologies: ['independent'],
+      apart: [],
+    });
     return useServerCommands(plan, readServerCommands(texts));
   };
   /** What the shell gets. */
   const scriptOf = ({ nodes }: ReturnType<typeof planned>, name: string): string | undefined => {
-    const text = nodes.find((node) => node.name === name)?.service.command[0]?.split(/>kept; cd '.*?' && /)[1];
-    return text && interpolate(text, valueWith({ REDLOCK_CHAOS_ADDRESS: '127.9.9.9', REDLOCK_CHAOS_FOLDER: '/tmp/a' }));
+    const text = nodes
+      .find((node) => node.name === name)
+      ?.service.command[0]?.split(/>kept; cd '.*?' && /)[1];
+    return (
+      text &&
+      interpolate(
+        text,
+        valueWith({ REDLOCK_CHAOS_ADDRESS: '127.9.9.9', REDLOCK_CHAOS_FOLDER: '/tmp/a' }),
+      )
+    );
   };
 
   it('gets its address, and those of the others', () => {
-    const plan = planned('a=serve {host}:{port} {folder} --peer {b.host}:{b.peer-port} {unknown}', 'b=serve {port} $HOME && true');
-    expect(scriptOf(plan, 'a')).toBe('exec serve 127.9.9.9:16401 /tmp/a/data --peer 127.9.9.9:16702 {unknown}');
+    const plan = planned(
+      'a=serve {host}:{port} {folder} --peer {b.host}:{b.peer-port} {unknown}',
+      'b=serve {port} $HOME && true',
+    );
+    expect(scriptOf(plan, 'a')).toBe(
+      'exec serve 127.9.9.9:16401 /tmp/a/data --peer 127.9.9.9:16702 {unknown}',
+    );
     expect(scriptOf(plan, 'b')).toBe('serve 16402 $HOME && true');
   });
 
   it('takes the place of its shell, where it is one command', () => {
-    const scripts = ['A=1 B=2 serve {port} 2>&1', 'serve {port} &>log', 'cd /app && serve {port}', 'serve {port} | tee log'];
+    const scripts = [
+      'A=1 B=2 serve {port} 2>&1',
+      'serve {port} &>log',
+      'cd /app && serve {port}',
+      'serve {port} | tee log',
+    ];
     expect(scripts.map((script) => scriptOf(planned(script), 'server'))).toEqual([
       'A=1 B=2 exec serve 16401 2>&1',
       'exec serve 16401 &>log',
@@ -47,8 +72,15 @@ describe('in a plan', () => {
 
   it('takes the places of our own servers, and their links', () => {
     const { nodes, namespaces } = planned('serve {port}');
-    expect(nodes.map(({ name, role }) => `${name} ${role}`)).toEqual(['ledger ledger', 'server other']);
-    expect(namespaces.flatMap(({ links }) => links.map(({ name }) => name))).toContain('contenders>server');
-    expect(namespaces.flatMap(({ links }) => links).some(({ to }) => to.startsWith('redis-'))).toBe(false);
+    expect(nodes.map(({ name, role }) => `${name} ${role}`)).toEqual([
+      'ledger ledger',
+      'server other',
+    ]);
+    expect(namespaces.flatMap(({ links }) => links.map(({ name }) => name))).toContain(
+      'contenders>server',
+    );
+    expect(namespaces.flatMap(({ links }) => links).some(({ to }) => to.startsWith('redis-'))).toBe(
+      false,
+    );
   });
 });

@@ -13,20 +13,34 @@ interface NamedServer {
   readonly value: string;
 }
 
-/** `option`: where the names come from. @throws UsageError */
+/**
+ * `option`: where the names come from.
+ * @throws UsageError
+ */
 export const checkServerNames = (names: readonly string[], option: string): void => {
-  if (names.length > MOST) throw new UsageError(`${option} names ${names.length} servers, and a run has ${MOST} at most`);
+  if (names.length > MOST) {
+    throw new UsageError(`${option} names ${names.length} servers, and a run has ${MOST} at most`);
+  }
   for (const [index, name] of names.entries()) {
-    if (TAKEN.includes(name) || isContenderName(name))
-      throw new UsageError(`${option}: ${name} means something else in a run`, { hint: 'Choose another name.' });
-    if (names.indexOf(name) < index) throw new UsageError(`${option}: two servers are called ${name}`);
+    if (TAKEN.includes(name) || isContenderName(name)) {
+      throw new UsageError(`${option}: ${name} means something else in a run`, {
+        hint: 'Choose another name.',
+      });
+    }
+    if (names.indexOf(name) < index) {
+      throw new UsageError(`${option}: two servers are called ${name}`);
+    }
   }
 };
 
-/** `name=…`. Without a name, the only server is `server`, and several are `server-1`, `server-2`, … @throws UsageError */
+/**
+ * `name=…`. Without a name, the only server is `server`, and several are `server-1`, `server-2`, …
+ * @throws UsageError
+ */
 export const namedServers = (texts: readonly string[]): readonly NamedServer[] => {
   const servers = texts.map((text, index) => {
-    const [, name = texts.length === 1 ? 'server' : `server-${index + 1}`, value = text] = NAMED.exec(text.trim()) ?? [];
+    const [, name = texts.length === 1 ? 'server' : `server-${index + 1}`, value = text] =
+      NAMED.exec(text.trim()) ?? [];
     return { name, value };
   });
   checkServerNames(

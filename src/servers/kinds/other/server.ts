@@ -1,6 +1,6 @@
 /**
- * A server of which nothing is known but its address. It is up when it answers a knock. A silent server answers none, and is up when its process runs
- * and accepts connections.
+ * A server of which nothing is known but its address. It is up when it answers a knock. A silent
+ * server answers none, and is up when its process runs and accepts connections.
  */
 
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -11,26 +11,47 @@ import type { Address } from '../../../model/topology.ts';
 import { deleteData } from '../../delete-data.ts';
 import type { Link } from '../../links/links.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
-import type { ArrivalTest, ClockReading, Connection, Probe, Server, ServerProcess } from '../../server.ts';
+import type {
+  ArrivalTest,
+  ClockReading,
+  Connection,
+  Probe,
+  Server,
+  ServerProcess,
+} from '../../server.ts';
 import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
-import { AFTER_GREETING, acceptsConnections, answeredStyle, Knock, type KnockStyle, speaksFirst, WITHOUT_GREETING } from './knock.ts';
+import {
+  AFTER_GREETING,
+  acceptsConnections,
+  answeredStyle,
+  Knock,
+  type KnockStyle,
+  speaksFirst,
+  WITHOUT_GREETING,
+} from './knock.ts';
 import { KnockResponder } from './knock-responder.ts';
 import { READINESS_LIMIT } from './readiness.ts';
 
 const CONNECT_LIMIT: Millis = 2_000;
 
 /**
- * A server that has accepted connections for so long without an answer is silent. Taking a slow one for silent does no harm, except in Docker: no
- * responder can stand behind the links there.
+ * A server that has accepted connections for so long without an answer is silent. Taking a slow one
+ * for silent does no harm, except in Docker: no responder can stand behind the links there.
  */
-const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<Runtime['mode'], Millis>;
+const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<
+  Runtime['mode'],
+  Millis
+>;
 
 const { now } = clockFrom('0');
 
 export class KnockedServer implements Connection {
   protected readonly name: string;
   protected readonly address: Address;
-  /** The knock that the server has answered. No other is sent after that: a server that is just starting may get only the other, and never answer it. */
+  /**
+   * The knock that the server has answered. No other is sent after that: a server that is just
+   * starting may get only the other, and never answer it.
+   */
   #style: KnockStyle | undefined;
 
   constructor(name: string, address: Address) {
@@ -55,7 +76,11 @@ export class KnockedServer implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered({ name: this.name, answers: (most, stop) => this.answers(most, stop) }, limit, signal);
+    await untilAnswered(
+      { name: this.name, answers: (most, stop) => this.answers(most, stop) },
+      limit,
+      signal,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {}
@@ -83,9 +108,14 @@ export class OtherServer extends KnockedServer implements Server {
       this.#kind = 'answering';
       return true;
     }
-    const accepts = (await this.#runs()) && (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
+    const accepts =
+      (await this.#runs()) && (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
     this.#acceptsSince = accepts ? (this.#acceptsSince ?? now()) : undefined;
-    if (millis(now() - (this.#acceptsSince ?? now())) >= SILENT_AFTER[this.#runtime?.mode ?? 'local']) this.#kind = 'silent';
+    if (
+      millis(now() - (this.#acceptsSince ?? now())) >= SILENT_AFTER[this.#runtime?.mode ?? 'local']
+    ) {
+      this.#kind = 'silent';
+    }
     return accepts && this.isSilent;
   }
 
@@ -94,7 +124,11 @@ export class OtherServer extends KnockedServer implements Server {
   }
 
   /** Leads the links of a silent server through a responder. */
-  async prepareLinks(links: readonly Link[], { mode }: Runtime, signal: AbortSignal): Promise<void> {
+  async prepareLinks(
+    links: readonly Link[],
+    { mode }: Runtime,
+    signal: AbortSignal,
+  ): Promise<void> {
     if (this.#kind === undefined) await this.answered(READINESS_LIMIT, signal);
     if (!this.isSilent || mode !== 'local') return;
     this.#responder = new KnockResponder(this.address, () => this.#runs());
@@ -104,19 +138,30 @@ export class OtherServer extends KnockedServer implements Server {
 
   /** @throws UsageError if no knock over a link can be answered */
   checkProbesWork(): void {
-    if (this.isSilent && !this.#responder)
-      throw new UsageError(`${this.name} answers no probe, so a fault on its link cannot be proved in Docker`, {
-        hint: 'Name it with --server, on a machine that has toxiproxy-server and redis-server.',
-      });
+    if (this.isSilent && !this.#responder) {
+      throw new UsageError(
+        `${this.name} answers no probe, so a fault on its link cannot be proved in Docker`,
+        {
+          hint: 'Name it with --server, on a machine that has toxiproxy-server and redis-server.',
+        },
+      );
+    }
   }
 
-  /** @throws InfrastructureError: scenarios that need an answer to these are left out, since the protocol is not known */
+  /**
+   * @throws InfrastructureError: scenarios that need an answer to these are left out, since the
+   *   protocol is not known
+   */
   async #unknown(what: string): Promise<never> {
-    throw new InfrastructureError(`${this.name} cannot be asked for ${what}: its protocol is not known`);
+    throw new InfrastructureError(
+      `${this.name} cannot be asked for ${what}: its protocol is not known`,
+    );
   }
 
   async process(): Promise<ServerProcess> {
-    return this.#runtime ? { id: String(await this.#runtime.processId(this.name)) } : this.#unknown('its process');
+    return this.#runtime
+      ? { id: String(await this.#runtime.processId(this.name)) }
+      : this.#unknown('its process');
   }
 
   loseData(runtime: Runtime): Promise<string> {
@@ -141,7 +186,10 @@ export class OtherServer extends KnockedServer implements Server {
   }
 }
 
-/** Each answer is measured on a new connection: a server may close one after a request that it does not know. */
+/**
+ * Each answer is measured on a new connection: a server may close one after a request that it does
+ * not know.
+ */
 export class OtherProbe extends KnockedServer implements Probe {
   readonly #server: OtherServer;
   #prepared: Knock | undefined;
@@ -167,7 +215,8 @@ export class OtherProbe extends KnockedServer implements Probe {
     // A responder knows only whole knocks, and keeps the connection open after them.
     if (this.#server.isSilent) await knock.isAnswered(abortedAfter(CONNECT_LIMIT));
     else knock.begin();
-    // Nothing acknowledges that byte, and Docker's port proxy may still have it. It is through when a later connection is answered.
+    // Nothing acknowledges that byte, and Docker's port proxy may still have it. It is through when
+    // a later connection is answered.
     await this.answers();
     return async (limit) => ({ answered: await knock.isAnswered(abortedAfter(limit)) });
   }

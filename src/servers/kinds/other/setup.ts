@@ -1,4 +1,7 @@
-/** Runs the command of `--setup` on empty servers. The runtime starts it like a server, so that it has a log and never outlives the run. */
+/**
+ * Runs the command of `--setup` on empty servers. The runtime starts it like a server, so that it
+ * has a log and never outlives the run.
+ */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
 import { InfrastructureError, TooLateError } from '../../../model/errors.ts';
@@ -20,17 +23,28 @@ export const SETUP_LIMIT: Millis = READINESS_LIMIT + ATTEMPT_LIMIT;
 /** The shell could not find or run the program. */
 const NOT_RUNNABLE = ['126', '127'];
 
-/** The frames that end a stack trace, and the runtime's version below them, say less than the error above. */
+/**
+ * The frames that end a stack trace, and the runtime's version below them, say less than the error
+ * above.
+ */
 const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
 
 /** `end`: its exit code, or the signal that ended it. */
-export const setupFailure = (end: string | number | undefined, output: string): InfrastructureError => {
+export const setupFailure = (
+  end: string | number | undefined,
+  output: string,
+): InfrastructureError => {
   const lines = output.trimEnd().split('\n');
-  const line = (lines.findLast((one) => !TRACE_LINE.test(one)) ?? lines.at(-1))?.trim().slice(0, 300);
+  const line = (lines.findLast((one) => !TRACE_LINE.test(one)) ?? lines.at(-1))
+    ?.trim()
+    .slice(0, 300);
   const how = end ? ` with ${String(end).startsWith('SIG') ? '' : 'code '}${end}` : '';
-  return new InfrastructureError(`--setup failed${how}; ${line ? `its last line: ${line}` : 'it printed nothing'}`, {
-    hint: 'It must end with code 0 once the servers are prepared.',
-  });
+  return new InfrastructureError(
+    `--setup failed${how}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
+    {
+      hint: 'It must end with code 0 once the servers are prepared.',
+    },
+  );
 };
 
 export const setupTimeout = (limit: Millis): InfrastructureError =>
@@ -38,10 +52,18 @@ export const setupTimeout = (limit: Millis): InfrastructureError =>
     hint: 'It must prepare the servers and exit, without waiting for input. If its migrations take longer, let it load a dump.',
   });
 
-/** Repeats a command that fails, since the servers may not be ready for it. @throws InfrastructureError with its last line */
-export const runSetup = async (runtime: Runtime, setup: NodePlan, signal: AbortSignal): Promise<void> => {
+/**
+ * Repeats a command that fails, since the servers may not be ready for it.
+ * @throws InfrastructureError with its last line
+ */
+export const runSetup = async (
+  runtime: Runtime,
+  setup: NodePlan,
+  signal: AbortSignal,
+): Promise<void> => {
   const late = abortedAfter(READINESS_LIMIT);
-  const hasEnded = async (): Promise<true | undefined> => (await runtime.state(setup.name)) === 'exited' || undefined;
+  const hasEnded = async (): Promise<true | undefined> =>
+    (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {
     await runtime.startNodes([setup], signal);
     await until(ATTEMPT_LIMIT, 'the end of --setup', hasEnded, signal).catch((error) => {
@@ -50,8 +72,9 @@ export const runSetup = async (runtime: Runtime, setup: NodePlan, signal: AbortS
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
-    if (code === undefined || NOT_RUNNABLE.includes(code) || late.aborted)
+    if (code === undefined || NOT_RUNNABLE.includes(code) || late.aborted) {
       throw setupFailure(code, (await runtime.logs()).get(setup.name) ?? '');
+    }
     await pause(RETRY_DELAY, signal);
   }
 };

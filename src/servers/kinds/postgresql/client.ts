@@ -1,10 +1,16 @@
-/** A PostgreSQL client with one connection at a time. It connects for the first query, and again after the connection has ended. */
+/**
+ * A PostgreSQL client with one connection at a time. It connects for the first query, and again
+ * after the connection has ended.
+ */
 import { randomBytes } from 'node:crypto';
 import type { Client, ClientConfig, QueryResult } from 'pg';
 import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 
-/** Longer than a handshake on a busy machine, and shorter than a standstill that counts against a lock. */
+/**
+ * Longer than a handshake on a busy machine, and shorter than a standstill that counts against a
+ * lock.
+ */
 const HANDSHAKE_LIMIT: Millis = 2_000;
 
 export type Row = Readonly<Record<string, unknown>>;
@@ -83,17 +89,23 @@ export class PostgresClient implements AsyncDisposable {
     return session;
   }
 
-  /** Has no deadline. Several statements at once accept no values, and return the rows of the last. @throws if the server refuses, or the connection fails */
+  /**
+   * Has no deadline. Several statements at once accept no values, and return the rows of the last.
+   * @throws if the server refuses, or the connection fails
+   */
   async query(text: string, values: readonly unknown[] = []): Promise<readonly Row[]> {
     const session = await this.#currentSession();
-    const answer: Promise<QueryResult<Row> | readonly QueryResult<Row>[]> = session.settled.then(() =>
-      session.client.query<Row>(text, [...values]),
+    const answer: Promise<QueryResult<Row> | readonly QueryResult<Row>[]> = session.settled.then(
+      () => session.client.query<Row>(text, [...values]),
     );
     session.settled = answer.catch(() => {});
     return [await answer].flat().at(-1)?.rows ?? [];
   }
 
-  /** Closes the connection, even while it is being opened. Pending queries fail, and the next query opens another. */
+  /**
+   * Closes the connection, even while it is being opened. Pending queries fail, and the next query
+   * opens another.
+   */
   drop(): void {
     const dropped = this.#session;
     this.#session = undefined;

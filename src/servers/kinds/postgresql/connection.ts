@@ -12,7 +12,8 @@ const CALL_LIMIT: Millis = 2_000;
 const QUOTED_LENGTH = 60;
 
 /** A message is cut at its end, and must keep PostgreSQL's error. */
-const beginningOf = (sql: string): string => (sql.length > QUOTED_LENGTH ? `${sql.slice(0, QUOTED_LENGTH).replace(/\s+/g, ' ')}…` : sql);
+const beginningOf = (sql: string): string =>
+  sql.length > QUOTED_LENGTH ? `${sql.slice(0, QUOTED_LENGTH).replace(/\s+/g, ' ')}…` : sql;
 
 export class PostgresConnection implements Connection {
   readonly #name: string;
@@ -34,7 +35,11 @@ export class PostgresConnection implements Connection {
 
   /** @throws InfrastructureError that names the server and the query, after 2 s at the latest */
   async call(text: string, ...values: readonly unknown[]): Promise<readonly Row[]> {
-    return namedWithin(CALL_LIMIT, `${this.#name} ${beginningOf(text)}`, this.#client.query(text, values));
+    return namedWithin(
+      CALL_LIMIT,
+      `${this.#name} ${beginningOf(text)}`,
+      this.#client.query(text, values),
+    );
   }
 
   /** The first column of the first row. */
@@ -50,7 +55,11 @@ export class PostgresConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered({ name: this.#name, answers: (most, stop) => this.answers(most, stop) }, limit, signal);
+    await untilAnswered(
+      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      limit,
+      signal,
+    );
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -34,11 +34,17 @@ it('finds rows with an end, rows locked by a transaction, and advisory locks, an
       'row of jobs (orders) locked_until',
       'row of jobs (orders) next_run',
     ]);
-    expect(leases['row of jobs (orders) locked_until']).toMatchObject({ value: expect.stringContaining('"locked by":"c1"') });
+    expect(leases['row of jobs (orders) locked_until']).toMatchObject({
+      value: expect.stringContaining('"locked by":"c1"'),
+    });
     // A renewal changes the version, but not the owner.
-    await one.query("update jobs set version = version + 1, locked_until = now() + interval '9 s' where name = 'orders'");
+    await one.query(
+      "update jobs set version = version + 1, locked_until = now() + interval '9 s' where name = 'orders'",
+    );
     const { value } = leases['row of jobs (orders) locked_until'] as { value: string };
-    expect(await foundOn(cluster)).toMatchObject({ 'row of jobs (orders) locked_until': { value } });
+    expect(await foundOn(cluster)).toMatchObject({
+      'row of jobs (orders) locked_until': { value },
+    });
 
     await one.query('select pg_advisory_lock(42), pg_advisory_lock(1, 2)');
     // In a nested transaction, as frameworks use them, with another client waiting for the row.
@@ -94,6 +100,8 @@ create table lease (name text primary key, until timestamptz); insert into lease
       });
       expect([...found.keys()]).toEqual(expected);
     }
-    await expect(ours.call(`select ${'1, '.repeat(500)} 1 from gone`)).rejects.toThrow(/^.{0,100}relation "gone" does not exist$/);
+    await expect(ours.call(`select ${'1, '.repeat(500)} 1 from gone`)).rejects.toThrow(
+      /^.{0,100}relation "gone" does not exist$/,
+    );
   });
 });

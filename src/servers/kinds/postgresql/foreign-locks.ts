@@ -1,4 +1,7 @@
-/** Finds the locks that custom locks hold on PostgreSQL: advisory locks, rows locked by a transaction, rows with the end of a lease, and other records. */
+/**
+ * Finds the locks that custom locks hold on PostgreSQL: advisory locks, rows locked by a
+ * transaction, rows with the end of a lease, and other records.
+ */
 
 import type { StoredFields } from '../../../history/stored-lock.ts';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -6,7 +9,15 @@ import { keyOf, type LockName } from '../../../model/postgres-lock.ts';
 import type { Row } from './client.ts';
 import { readLockRow } from './lock-row.ts';
 import { quoted, SESSION } from './schema.ts';
-import { fieldsSql, idSql, NOW_SQL, type Query, readTables, type Table, timeColumnOf } from './tables.ts';
+import {
+  fieldsSql,
+  idSql,
+  NOW_SQL,
+  type Query,
+  readTables,
+  type Table,
+  timeColumnOf,
+} from './tables.ts';
 
 type ForeignLock = Extract<ObservedKey, { readonly value: string }>;
 type ForeignLocks = ReadonlyMap<string, ForeignLock>;
@@ -14,7 +25,10 @@ type ForeignLocks = ReadonlyMap<string, ForeignLock>;
 /** For `pg_locks`. The key of an advisory lock is one 64-bit number, or two of 32 bits. */
 export const ADVISORY_ID = `case objsubid when 1 then (classid::bigint << 32 | objid::bigint)::text else classid::int || ', ' || objid::int end`;
 export const IS_ADVISORY = "locktype = 'advisory' and granted and mode = 'ExclusiveLock'";
-/** Each transaction, also a nested one, holds a lock on its own id. A row that it locks has that id in `xmax`. */
+/**
+ * Each transaction, also a nested one, holds a lock on its own id. A row that it locks has that id
+ * in `xmax`.
+ */
 export const IS_TRANSACTION = "locktype = 'transactionid' and granted and mode = 'ExclusiveLock'";
 
 /** The parts of a lock's name that all rows of one SELECT share. */
@@ -48,16 +62,28 @@ const LATEST_ROWS = 'order by age(xmin) limit 3';
 const records = (table: Table, which: string): string =>
   `(select ${nameSql('record', table)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)}, ${FOR_EVER} from ${table.name} as ${ROW} ${which})`;
 
-/** Far below `deadlock_timeout`, so that PostgreSQL never cancels a user's migration because of our query. */
+/**
+ * Far below `deadlock_timeout`, so that PostgreSQL never cancels a user's migration because of our
+ * query.
+ */
 export const LOCK_TIMEOUT = "lock_timeout = '50ms'";
 
-/** PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the connection and the server. */
+/**
+ * PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the
+ * connection and the server.
+ */
 const isRefusal = (error: unknown): boolean => {
-  const { severity, code = '' } = ((error as Error).cause ?? {}) as { readonly severity?: string; readonly code?: string };
+  const { severity, code = '' } = ((error as Error).cause ?? {}) as {
+    readonly severity?: string;
+    readonly code?: string;
+  };
   return severity !== undefined && !/^(08|57)/.test(code);
 };
 
-/** A table may have been dropped, changed or locked since it was listed, or have a value that JSON cannot hold. Halving finds it, and leaves it out. */
+/**
+ * A table may have been dropped, changed or locked since it was listed, or have a value that JSON
+ * cannot hold. Halving finds it, and leaves it out.
+ */
 const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly Row[]> => {
   try {
     return await ask(
@@ -67,25 +93,45 @@ const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly
     if (!isRefusal(error) || (selects.length === 1 && selects[0] === ADVISORY_LOCKS)) throw error;
     if (selects.length === 1) return [];
     const half = Math.ceil(selects.length / 2);
-    return [...(await readAll(ask, selects.slice(0, half))), ...(await readAll(ask, selects.slice(half)))];
+    return [
+      ...(await readAll(ask, selects.slice(0, half))),
+      ...(await readAll(ask, selects.slice(half))),
+    ];
   }
 };
 
-const readLocks = async (ask: Query, tables: readonly Table[], selects: readonly string[]): Promise<ForeignLocks> => {
+const readLocks = async (
+  ask: Query,
+  tables: readonly Table[],
+  selects: readonly string[],
+): Promise<ForeignLocks> => {
   const locks = new Map<string, ForeignLock>();
-  for (const { name, id, session, fields, pttl } of selects.length > 0 ? await readAll(ask, selects) : []) {
+  for (const { name, id, session, fields, pttl } of selects.length > 0
+    ? await readAll(ask, selects)
+    : []) {
     const lock = { ...(name as LockName), id: String(id) };
     const table = tables.find((one) => 'table' in lock && one.name === lock.table);
-    const row = table && fields ? readLockRow(fields as StoredFields, table, lock.form === 'lease-row') : undefined;
-    if (!row?.isFree) locks.set(keyOf(lock), { value: row?.value ?? String(session), pttl: Number(pttl) });
+    const row =
+      table && fields
+        ? readLockRow(fields as StoredFields, table, lock.form === 'lease-row')
+        : undefined;
+    if (!row?.isFree) {
+      locks.set(keyOf(lock), { value: row?.value ?? String(session), pttl: Number(pttl) });
+    }
   }
   return locks;
 };
 
-/** The locks that are held now, without records. If a row has several times, each may be the end of a lease. */
+/**
+ * The locks that are held now, without records. If a row has several times, each may be the end of
+ * a lease.
+ */
 export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
   const tables = await readTables(ask);
-  const rows = tables.flatMap((table) => [lockedRows(table), ...Object.keys(table.types).flatMap((column) => leaseRows(table, column))]);
+  const rows = tables.flatMap((table) => [
+    lockedRows(table),
+    ...Object.keys(table.types).flatMap((column) => leaseRows(table, column)),
+  ]);
   return readLocks(ask, tables, [ADVISORY_LOCKS, ...rows]);
 };
 
@@ -99,12 +145,19 @@ export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
   );
 };
 
-export const readForeignLock = async (ask: Query, lock: LockName): Promise<ForeignLock | undefined> => {
-  if (lock.form === 'advisory') return (await readLocks(ask, [], [ADVISORY_LOCKS])).get(keyOf(lock));
+export const readForeignLock = async (
+  ask: Query,
+  lock: LockName,
+): Promise<ForeignLock | undefined> => {
+  if (lock.form === 'advisory') {
+    return (await readLocks(ask, [], [ADVISORY_LOCKS])).get(keyOf(lock));
+  }
   const tables = (await readTables(ask)).filter(({ name }) => name === lock.table);
   const selects = tables.flatMap((table) => {
     if (lock.form === 'lease-row') return leaseRows(table, lock.column);
-    return lock.form === 'record' ? records(table, `where ${idSql(table, ROW)} = ${quoted(lock.id)}`) : lockedRows(table);
+    return lock.form === 'record'
+      ? records(table, `where ${idSql(table, ROW)} = ${quoted(lock.id)}`)
+      : lockedRows(table);
   });
   return (await readLocks(ask, tables, selects)).get(keyOf(lock));
 };

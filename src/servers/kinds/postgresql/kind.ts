@@ -11,9 +11,19 @@ import { PostgresProbe, PostgresServer } from './server.ts';
 
 const COPIED_LIMIT: Millis = 30_000;
 
-const startPostgresql = async ({ plan, start, withRole, signal }: StartContext): Promise<ReadyServers> => {
+const startPostgresql = async ({
+  plan,
+  start,
+  withRole,
+  signal,
+}: StartContext): Promise<ReadyServers> => {
   await start(plan.nodes.filter(({ role }) => role === 'database' || role === 'pooled'));
-  const servers = new Map(withRole('database', 'pooled', 'standby').map(({ name, server }) => [name, server as PostgresServer]));
+  const servers = new Map(
+    withRole('database', 'pooled', 'standby').map(({ name, server }) => [
+      name,
+      server as PostgresServer,
+    ]),
+  );
   const [primary, standby] = servers.values();
   await primary?.call(SCHEMA);
   // The standby starts with a copy of the primary.
@@ -21,7 +31,8 @@ const startPostgresql = async ({ plan, start, withRole, signal }: StartContext):
   const version = String(await primary?.value('show server_version')).replace(/ .*/, '');
   if (!primary || !standby) return { version };
   const written = await primary.replication.position();
-  const copied = async (): Promise<true | undefined> => (await standby.replication.hasReached(written)) || undefined;
+  const copied = async (): Promise<true | undefined> =>
+    (await standby.replication.hasReached(written)) || undefined;
   await until(COPIED_LIMIT, 'the standby catching up', copied, signal);
   return { version, succession: promotionOf(servers) };
 };
@@ -34,9 +45,15 @@ export const postgresql: ServerKind = {
     program: 'postgres',
     paths: {
       sh: '/bin/sh',
-      ...Object.fromEntries(['postgres', 'initdb', 'pg_basebackup', 'id', 'cp', 'mv', 'rm'].map((name) => [name, `/usr/bin/${name}`])),
+      ...Object.fromEntries(
+        ['postgres', 'initdb', 'pg_basebackup', 'id', 'cp', 'mv', 'rm'].map((name) => [
+          name,
+          `/usr/bin/${name}`,
+        ]),
+      ),
     },
-    // PostgreSQL looks for its shared files at a fixed path, and for its libraries beside the program.
+    // PostgreSQL looks for its shared files at a fixed path, and for its libraries beside the
+    // program.
     folders(program) {
       const share = program.replace(/lib\/(.*)\/bin\/postgres$/, 'share/$1');
       return { [share]: share, [program.replace(/bin\/postgres$/, 'lib')]: '/usr/lib' };
@@ -49,7 +66,11 @@ export const postgresql: ServerKind = {
   async check(roles, program) {
     const [database] = roles.filter((role) => postgresql.roles.includes(role));
     if (!database) return;
-    const [postgres] = await Promise.all([program('postgres', database), program('initdb', database), program('pg_basebackup', database)]);
+    const [postgres] = await Promise.all([
+      program('postgres', database),
+      program('initdb', database),
+      program('pg_basebackup', database),
+    ]);
     // The first with `initdb --no-instructions`.
     checkVersion(postgres, { server: 'PostgreSQL', least: '14' });
   },

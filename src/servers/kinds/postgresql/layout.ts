@@ -12,7 +12,14 @@ export const postgresql = defineLayout({
     postgresql: {
       words: 'PostgreSQL with a standby',
       roles: ['database', 'standby'],
-      abilities: ['protocol', 'replication', 'succession', 'handover', 'server-links', 'connection-locks'],
+      abilities: [
+        'protocol',
+        'replication',
+        'succession',
+        'handover',
+        'server-links',
+        'connection-locks',
+      ],
       grants: 'one',
       needs: 'primary',
     },

@@ -4,12 +4,17 @@ import { clockFrom } from '../../../model/time.ts';
 import { readLockRow } from './lock-row.ts';
 
 const now = Math.round(clockFrom('0').wall());
-const recorded = (fields: StoredFields): string => readLockRow(fields, { name: 'accounts', known_by: ['id'], types: {} }, false).value;
+const recorded = (fields: StoredFields): string =>
+  readLockRow(fields, { name: 'accounts', known_by: ['id'], types: {} }, false).value;
 const decoded = (fields: StoredFields) => decodeLock(fieldsOf(recorded(fields)), now);
 
 it('records the name and the owner of a row, and no other value', () => {
   const value = recorded({ id: 'a7', locked_by: 'c1', api_key: 'secret', phone: '4155550123' });
-  expect(JSON.parse(value)).toEqual({ id: 'a7', locked_by: 'c1', 'other columns': expect.stringMatching(/^#[0-9a-f]{12}$/) });
+  expect(JSON.parse(value)).toEqual({
+    id: 'a7',
+    locked_by: 'c1',
+    'other columns': expect.stringMatching(/^#[0-9a-f]{12}$/),
+  });
 });
 
 it('tells holders apart by a column of any name', () => {

@@ -1,4 +1,7 @@
-/** PgBouncer in transaction mode: contenders share connections to PostgreSQL, each for one transaction. */
+/**
+ * PgBouncer in transaction mode: contenders share connections to PostgreSQL, each for one
+ * transaction.
+ */
 import type { ServerKind } from '../../kind.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
 
@@ -21,6 +24,8 @@ export const pgbouncer: ServerKind = {
     const nodes = plan.nodes.filter(({ role }) => role === 'pooler');
     await start(nodes);
     const [node] = nodes;
-    return { version: (node && (await runtime.program('pgbouncer', node, signal)).version) ?? 'unknown' };
+    return {
+      version: (node && (await runtime.program('pgbouncer', node, signal)).version) ?? 'unknown',
+    };
   },
 };

@@ -1,16 +1,26 @@
-/** A standby is promoted on request only. The old primary is not informed, and continues if it is alive. */
+/**
+ * A standby is promoted on request only. The old primary is not informed, and continues if it is
+ * alive.
+ */
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Succession } from '../../server.ts';
 import type { PostgresServer } from './server.ts';
 
-/** Each promotion begins a new timeline. Its number is the first part of a WAL file's name. Null on a standby. */
-const TIMELINE = 'select case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end';
+/**
+ * Each promotion begins a new timeline. Its number is the first part of a WAL file's name. Null on
+ * a standby.
+ */
+const TIMELINE =
+  'select case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end';
 
 /** `servers`, by name. */
 export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succession => {
   /** The timelines of the servers that answer. */
   const timelines = async (): Promise<(readonly [name: string, timeline: unknown])[]> => {
-    const pendingAnswers = [...servers].map(async ([name, server]) => [name, await server.value(TIMELINE).catch(() => undefined)] as const);
+    const pendingAnswers = [...servers].map(
+      async ([name, server]) =>
+        [name, await server.value(TIMELINE).catch(() => undefined)] as const,
+    );
     return (await Promise.all(pendingAnswers)).filter(([, timeline]) => timeline !== undefined);
   };
   return {

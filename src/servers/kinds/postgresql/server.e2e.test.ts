@@ -15,7 +15,10 @@ const LIMIT = 30_000;
 it.each(MODES)('is stopped and killed with all its processes, in %s mode', async (mode) => {
   await withCluster(mode, { topologies: ['postgresql-single'], apart: [] }, async (cluster) => {
     const { runtime } = cluster;
-    await using other = new PostgresConnection('another', cluster.addresses.get('postgres-1') as Address);
+    await using other = new PostgresConnection(
+      'another',
+      cluster.addresses.get('postgres-1') as Address,
+    );
     await other.answered(LIMIT);
     await runtime.pause('postgres-1', 'stop');
     expect(await other.answers()).toBe(false);
@@ -32,17 +35,30 @@ it.each(MODES)('is stopped and killed with all its processes, in %s mode', async
 it('leaves no connection of a client that was dropped while it was connecting', async () => {
   await withCluster('local', { topologies: ['postgresql-single'], apart: [] }, async (cluster) => {
     const link = cluster.links.find(({ to }) => to === 'postgres-1') as Link;
-    await link.add({ name: 'slow', direction: 'downstream', type: 'latency', attributes: { latency: 300, jitter: 0 } });
+    await link.add({
+      name: 'slow',
+      direction: 'downstream',
+      type: 'latency',
+      attributes: { latency: 300, jitter: 0 },
+    });
     await using client = new PostgresClient(link.address);
     const taking = client.query('select pg_advisory_lock(1)').catch(() => {});
     client.drop();
     await taking;
-    await vi.waitFor(async () => expect(await cluster.node('postgres-1').server.connections?.()).toEqual([]), { timeout: 5_000 });
+    await vi.waitFor(
+      async () => expect(await cluster.node('postgres-1').server.connections?.()).toEqual([]),
+      { timeout: 5_000 },
+    );
   });
 });
 
-/** Resolves to the kind of the first answer: `R` asks for a password or lets in, `E` is an error. */
-const answerToStartup = async ({ host, port }: Address, parameters: Readonly<Record<string, string>>): Promise<string> => {
+/**
+ * Resolves to the kind of the first answer: `R` asks for a password or lets in, `E` is an error.
+ */
+const answerToStartup = async (
+  { host, port }: Address,
+  parameters: Readonly<Record<string, string>>,
+): Promise<string> => {
   const socket = connect(port, host);
   const text = Buffer.from(`${Object.entries(parameters).flat().join('\0')}\0\0`);
   const head = Buffer.alloc(8);
@@ -64,30 +80,46 @@ it('lets in drivers for Java behind PgBouncer, which set `extra_float_digits` wh
   });
 });
 
-it.each(MODES)('lets clients own their database, but not run programs or read files, in %s mode', async (mode) => {
-  await withCluster(mode, { topologies: ['postgresql', 'postgresql-pooled'], apart: [] }, async (cluster) => {
-    for (const { name, server } of cluster.withRole('database', 'pooler')) {
-      const address = cluster.addresses.get(name) as Address;
-      await using client = new PostgresClient(address);
-      await client.query('create table orders (line text); create schema shop');
-      await client.query('create database other');
-      for (const statement of [
-        "copy orders from program 'true'",
-        "copy orders from 'PG_VERSION'",
-        "select pg_read_file('PG_VERSION')",
-        "select lo_import('PG_VERSION')",
-        "alter system set archive_command = 'true'",
-        'grant pg_execute_server_program to postgres',
-      ])
-        await expect(client.query(statement), statement).rejects.toMatchObject({ code: '42501' });
-      expect(await server.cpuTime?.()).toBeGreaterThanOrEqual(0);
-    }
-    const primary = cluster.addresses.get('postgres-1') as Address;
-    for (const user of ['bootstrap', 'standby']) expect(await answerToStartup(primary, { user, database: 'postgres' })).toBe('E');
-    const pooler = cluster.addresses.get('pgbouncer') as Address;
-    for (const user of ['postgres', 'pgbouncer']) {
-      const url = `postgresql://${user}@${pooler.host}:${pooler.port}/pgbouncer`;
-      expect(spawnSync(findProgram('psql'), [url, '--command', 'show config'], { encoding: 'utf8' }).stderr, user).toContain('FATAL');
-    }
-  });
-});
+it.each(MODES)(
+  'lets clients own their database, but not run programs or read files, in %s mode',
+  async (mode) => {
+    await withCluster(
+      mode,
+      { topologies: ['postgresql', 'postgresql-pooled'], apart: [] },
+      async (cluster) => {
+        for (const { name, server } of cluster.withRole('database', 'pooler')) {
+          const address = cluster.addresses.get(name) as Address;
+          await using client = new PostgresClient(address);
+          await client.query('create table orders (line text); create schema shop');
+          await client.query('create database other');
+          for (const statement of [
+            "copy orders from program 'true'",
+            "copy orders from 'PG_VERSION'",
+            "select pg_read_file('PG_VERSION')",
+            "select lo_import('PG_VERSION')",
+            "alter system set archive_command = 'true'",
+            'grant pg_execute_server_program to postgres',
+          ]) {
+            await expect(client.query(statement), statement).rejects.toMatchObject({
+              code: '42501',
+            });
+          }
+          expect(await server.cpuTime?.()).toBeGreaterThanOrEqual(0);
+        }
+        const primary = cluster.addresses.get('postgres-1') as Address;
+        for (const user of ['bootstrap', 'standby']) {
+          expect(await answerToStartup(primary, { user, database: 'postgres' })).toBe('E');
+        }
+        const pooler = cluster.addresses.get('pgbouncer') as Address;
+        for (const user of ['postgres', 'pgbouncer']) {
+          const url = `postgresql://${user}@${pooler.host}:${pooler.port}/pgbouncer`;
+          expect(
+            spawnSync(findProgram('psql'), [url, '--command', 'show config'], { encoding: 'utf8' })
+              .stderr,
+            user,
+          ).toContain('FATAL');
+        }
+      },
+    );
+  },
+);

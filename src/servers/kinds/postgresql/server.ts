@@ -22,7 +22,10 @@ import { findForeignLocks, findRecords, readForeignLock } from './foreign-locks.
 import { IS_HELD, IS_LOCKED, SESSION } from './schema.ts';
 import type { Query } from './tables.ts';
 
-/** Reads a lock of ours: an advisory lock or a locked row with its session, or a lease with its owner. */
+/**
+ * Reads a lock of ours: an advisory lock or a locked row with its session, or a lease with its
+ * owner.
+ */
 const LOOK = `select ${SESSION} as value, ${FOR_EVER} as pttl from pg_locks join pg_stat_activity using (pid)
 where ${IS_HELD}
 union all select application_name, ${FOR_EVER} from redlock_chaos.resource join pg_stat_activity on ${IS_LOCKED} where name = $1
@@ -32,7 +35,10 @@ const COUNT = `select (select count(*) from pg_locks where locktype = 'advisory'
 /** Takes a few milliseconds on a current machine. */
 const WORK = 'select count(*) from generate_series(1, 50000)';
 const OTHERS = `select pid from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()`;
-/** docker-compose.yml defines this function. In a user's own topology file, `postgres` may be a superuser instead. */
+/**
+ * docker-compose.yml defines this function. In a user's own topology file, `postgres` may be a
+ * superuser instead.
+ */
 const STAT = 'select redlock_chaos_stat()';
 const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
 const IS_SUPERUSER = "select current_setting('is_superuser')::boolean";
@@ -42,12 +48,17 @@ export class PostgresServer extends PostgresConnection implements Server {
   #statQuery: string | undefined;
 
   async process(): Promise<ServerProcess> {
-    const [id, keys] = await Promise.all([this.value('select pg_postmaster_start_time()::text'), this.value(COUNT)]);
+    const [id, keys] = await Promise.all([
+      this.value('select pg_postmaster_start_time()::text'),
+      this.value(COUNT),
+    ]);
     return { id: String(id), keys: Number(keys) };
   }
 
   async time(): Promise<ClockReading> {
-    return exactReading(Number(await this.value('select 1000 * extract(epoch from clock_timestamp())')));
+    return exactReading(
+      Number(await this.value('select 1000 * extract(epoch from clock_timestamp())')),
+    );
   }
 
   async observe(key: string): Promise<ObservedKey> {
@@ -83,7 +94,8 @@ export class PostgresServer extends PostgresConnection implements Server {
       await this.call("select pg_logical_emit_message(true, 'redlock-chaos', 'marker')");
     },
     position: async () => String(await this.value('select pg_current_wal_lsn()')),
-    hasReached: async (written) => (await this.value('select pg_last_wal_replay_lsn() >= $1::pg_lsn', written)) === true,
+    hasReached: async (written) =>
+      (await this.value('select pg_last_wal_replay_lsn() >= $1::pg_lsn', written)) === true,
   };
 
   /** The CPU time of the process that serves this connection, and so does the work. */
@@ -113,7 +125,10 @@ export class PostgresProbe extends PostgresConnection implements Probe {
   async #arrival(limit: Millis): Promise<Arrival> {
     const name = `probe-${randomBytes(6).toString('hex')}`;
     const answered = await answeredWithin(limit, this.call(`set application_name = '${name}'`));
-    const seen = await this.#server.call('select 1 from pg_stat_activity where application_name = $1', name);
+    const seen = await this.#server.call(
+      'select 1 from pg_stat_activity where application_name = $1',
+      name,
+    );
     return { answered, arrived: seen.length > 0 };
   }
 

@@ -1,4 +1,7 @@
-/** Saves and restores the rows and sequences of a PostgreSQL database while the application stays connected. */
+/**
+ * Saves and restores the rows and sequences of a PostgreSQL database while the application stays
+ * connected.
+ */
 
 import type { Client } from 'pg';
 import type { Endpoint } from '../../../model/topology.ts';
@@ -11,9 +14,13 @@ const TABLES = `select format('%I.%I', nspname, relname) as name, relkind = 'S' 
     (select string_agg(quote_ident(attname), ', ') from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns
   from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind in ('r', 'S') and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
-const OTHER_DATABASES = "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+const OTHER_DATABASES =
+  "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
 const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting`;
-/** Foreign keys and triggers must rest. On our own server only a function of docker-compose.yml may see to that. */
+/**
+ * Foreign keys and triggers must rest. On our own server only a function of docker-compose.yml may
+ * see to that.
+ */
 const WITHOUT_TRIGGERS = `do $$ begin
   if to_regproc('redlock_chaos_no_triggers') is null then set local session_replication_role = replica; else perform redlock_chaos_no_triggers(); end if;
 end $$`;
@@ -29,19 +36,34 @@ const fingerprintOf = ({ name, isSequence }: Table): string =>
     ? `select ${quoted(name)} as name, 0 as size, concat(last_value, is_called) as print from ${name}`
     : `select ${quoted(name)} as name, count(*) as size, concat(sum(hashtextextended((t.*)::text, 0))) as print from only ${name} t`;
 
-/** `rows`: each as the text of its row type. A sequence has its last value, and whether that was handed out. */
-const restore = async (client: Client, { name, isSequence, columns }: Table, rows: readonly string[] | undefined): Promise<unknown> => {
-  if (isSequence) return rows ? client.query('select setval($1, $2, $3)', [name, ...rows]) : client.query(`alter sequence ${name} restart`);
+/**
+ * `rows`: each as the text of its row type. A sequence has its last value, and whether that was
+ * handed out.
+ */
+const restore = async (
+  client: Client,
+  { name, isSequence, columns }: Table,
+  rows: readonly string[] | undefined,
+): Promise<unknown> => {
+  if (isSequence) {
+    return rows
+      ? client.query('select setval($1, $2, $3)', [name, ...rows])
+      : client.query(`alter sequence ${name} restart`);
+  }
   await client.query(`delete from only ${name}`);
-  return client.query(`insert into ${name} (${columns}) overriding system value select ${columns} from unnest($1::text[]::${name}[])`, [
-    rows ?? [],
-  ]);
+  return client.query(
+    `insert into ${name} (${columns}) overriding system value select ${columns} from unnest($1::text[]::${name}[])`,
+    [rows ?? []],
+  );
 };
 
 export const postgresStore = (endpoint: Endpoint, database: string): SqlStore => {
   // A fault may restart the server, so no connection is kept.
   const connected = async <T>(work: (client: Client) => Promise<T>): Promise<T> => {
-    const client = await newClient(endpoint, 'redlock-chaos', { database, connectionTimeoutMillis: STATEMENT_LIMIT });
+    const client = await newClient(endpoint, 'redlock-chaos', {
+      database,
+      connectionTimeoutMillis: STATEMENT_LIMIT,
+    });
     await client.connect();
     try {
       await client.query(`begin; set local statement_timeout = ${STATEMENT_LIMIT}`);
@@ -50,12 +72,15 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
       await client.end();
     }
   };
-  const tablesOf = async (client: Client): Promise<Table[]> => (await client.query<Table>(TABLES)).rows;
+  const tablesOf = async (client: Client): Promise<Table[]> =>
+    (await client.query<Table>(TABLES)).rows;
   return {
     fingerprints: () =>
       connected(async (client) => {
         if ((await client.query(OTHER_DATABASES)).rows.length > 0) return undefined;
-        const { rows } = await client.query((await tablesOf(client)).map(fingerprintOf).join(' union all '));
+        const { rows } = await client.query(
+          (await tablesOf(client)).map(fingerprintOf).join(' union all '),
+        );
         const isSmall = rows.reduce((sum, { size }) => sum + Number(size), 0) <= MOST_SAVED_ROWS;
         return isSmall ? new Map(rows.map(({ name, print }) => [name, print])) : undefined;
       }),
@@ -63,23 +88,29 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
       connected(async (saving) => {
         const saved = new Map<string, string[]>();
         for (const { name, isSequence } of await tablesOf(saving)) {
-          const text = isSequence ? `select last_value::text, is_called::text from ${name}` : `select (t.*)::text from only ${name} t`;
+          const text = isSequence
+            ? `select last_value::text, is_called::text from ${name}`
+            : `select (t.*)::text from only ${name} t`;
           saved.set(name, (await saving.query({ text, rowMode: 'array' })).rows.flat());
         }
         return (changed) =>
           connected(async (client) => {
             await client.query(WITHOUT_TRIGGERS);
-            for (const table of await tablesOf(client))
+            for (const table of await tablesOf(client)) {
               if (changed.includes(table.name)) await restore(client, table, saved.get(table.name));
+            }
             await client.query('commit');
           });
       }),
     isEmpty: () => connected(async (client) => (await tablesOf(client)).length === 0),
     dump: () =>
       connected(async (client) =>
-        (await client.query(BEYOND_A_DUMP)).rows.length > 0 ? undefined : [await dumpDatabase(endpoint, database)],
+        (await client.query(BEYOND_A_DUMP)).rows.length > 0
+          ? undefined
+          : [await dumpDatabase(endpoint, database)],
       ),
-    load: (statements) => connected(async (client) => void (await client.query([...statements, 'commit'].join(';\n')))),
+    load: (statements) =>
+      connected(async (client) => void (await client.query([...statements, 'commit'].join(';\n')))),
     read: (text) =>
       connected(async (client) => {
         await client.query('set transaction read only');

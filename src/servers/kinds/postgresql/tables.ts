@@ -1,4 +1,7 @@
-/** The user's tables, and the SQL that reads a row of any shape: its name, its fields, and the time in a column. */
+/**
+ * The user's tables, and the SQL that reads a row of any shape: its name, its fields, and the time
+ * in a column.
+ */
 import type { Row } from './client.ts';
 
 export type Query = (text: string) => Promise<readonly Row[]>;
@@ -12,8 +15,9 @@ export interface Table {
 }
 
 /**
- * A generated id changes with each INSERT, so another unique index names a lock better. Tables that cannot be read are left out: a standby has no
- * unlogged rows, and readers wait for a lock on a whole table, even for one that is not granted yet.
+ * A generated id changes with each INSERT, so another unique index names a lock better. Tables that
+ * cannot be read are left out: a standby has no unlogged rows, and readers wait for a lock on a
+ * whole table, even for one that is not granted yet.
  */
 const TABLES = `select c.oid::regclass::text as name,
   array(select attname::text from pg_attribute where attrelid = c.oid and attnum = any (
@@ -27,7 +31,8 @@ where relkind = 'r' and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'
 and (relpersistence = 'p' or not pg_is_in_recovery()) and has_table_privilege(c.oid, 'select') and has_schema_privilege(n.oid, 'usage')
 and not exists (select from pg_locks where locktype = 'relation' and relation = c.oid and mode = 'AccessExclusiveLock')`;
 
-export const readTables = async (ask: Query): Promise<readonly Table[]> => (await ask(TABLES)) as readonly (Row & Table)[];
+export const readTables = async (ask: Query): Promise<readonly Table[]> =>
+  (await ask(TABLES)) as readonly (Row & Table)[];
 
 const columnOf = (row: string, name: string): string => `${row}."${name.replaceAll('"', '""')}"`;
 
@@ -43,7 +48,10 @@ export const fieldsSql = (row: string): string =>
 export const NOW_SQL = "(1000 * date_part('epoch', clock_timestamp()))";
 
 const DAY = 86_400_000;
-/** Time zones differ by multiples of 15 minutes. A time without zone that is further off is probably in another time zone. */
+/**
+ * Time zones differ by multiples of 15 minutes. A time without zone that is further off is probably
+ * in another time zone.
+ */
 const ELSEWHERE = 900_000;
 const ISO_TIME = "'^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:.]{8,}(Z|[+-][0-9:]+)$'";
 
@@ -54,8 +62,15 @@ export interface TimeColumn {
   readonly furthest?: number;
 }
 
-/** Undefined if the column holds no times. Whole seconds do not count: they leave open in which second the lock regards its lease as over. */
-export const timeColumnOf = ({ types }: Table, name: string, row: string): TimeColumn | undefined => {
+/**
+ * Undefined if the column holds no times. Whole seconds do not count: they leave open in which
+ * second the lock regards its lease as over.
+ */
+export const timeColumnOf = (
+  { types }: Table,
+  name: string,
+  row: string,
+): TimeColumn | undefined => {
   const [column, type = ''] = [columnOf(row, name), types[name]];
   const epochOf = (time: string): string => `(1000 * date_part('epoch', ${time}))`;
   if (type === 'timestamp with time zone') return { sql: epochOf(column) };
@@ -64,8 +79,12 @@ export const timeColumnOf = ({ types }: Table, name: string, row: string): TimeC
     const unit = `case when ${column} > 1e17 then 1e-6 when ${column} > 1e14 then 1e-3 when ${column} > 1e11 then 1 else ${type === 'bigint' ? 0 : 1_000} end`;
     return { sql: `(${column} * ${unit})::float8`, furthest: DAY };
   }
-  const mayBeTime = ['text', 'character varying'].includes(type) && /until|expir|deadline|end/i.test(name);
+  const mayBeTime =
+    ['text', 'character varying'].includes(type) && /until|expir|deadline|end/i.test(name);
   return mayBeTime
-    ? { sql: `(case when ${column} ~ ${ISO_TIME} then ${epochOf(`${column}::timestamptz`)} end)`, furthest: DAY }
+    ? {
+        sql: `(case when ${column} ~ ${ISO_TIME} then ${epochOf(`${column}::timestamptz`)} end)`,
+        furthest: DAY,
+      }
     : undefined;
 };

@@ -1,4 +1,6 @@
-/** Redis Cluster: masters that each store a part of the keys. The one with the lock has a replica. */
+/**
+ * Redis Cluster: masters that each store a part of the keys. The one with the lock has a replica.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
@@ -9,7 +11,10 @@ import { redis } from '../redis/kind.ts';
 import { ClusterServer } from './server.ts';
 import { startRedisCluster } from './start.ts';
 
-/** The addresses for clients of Redis Cluster. Relays translate redirections, so that these lead through links too. */
+/**
+ * The addresses for clients of Redis Cluster. Relays translate redirections, so that these lead
+ * through links too.
+ */
 const clusterClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
   variable: 'REDIS_URLS',
@@ -21,8 +26,14 @@ const clusterClients: ClientSupport = {
   async addresses({ natMap }, open) {
     const here = new Map<string, Address>();
     const answers = addressTranslator((host, port) => here.get(`${host}:${port}`));
-    for (const [announced, address] of Object.entries(natMap))
-      here.set(announced, await open(new Relay({ connect: async () => connectAuthenticated(address), answers })).listening());
+    for (const [announced, address] of Object.entries(natMap)) {
+      here.set(
+        announced,
+        await open(
+          new Relay({ connect: async () => connectAuthenticated(address), answers }),
+        ).listening(),
+      );
+    }
     const nodes = [...here.values()].map(({ host, port }) => `redis://${host}:${port}`);
     const [url] = nodes;
     if (url === undefined) throw new UsageError('there is no server for this lock');

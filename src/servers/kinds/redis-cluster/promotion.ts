@@ -7,7 +7,10 @@ import type { ClusterServer, Membership } from './server.ts';
 type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
 
 /** `keeping`: the names of the lock's master and its replica. */
-export const clusterFailover = (members: ReadonlyMap<string, Member>, shardNodes: ReadonlySet<string>): Succession => {
+export const clusterFailover = (
+  members: ReadonlyMap<string, Member>,
+  shardNodes: ReadonlySet<string>,
+): Succession => {
   const shard = [...members].filter(([name]) => shardNodes.has(name));
   const follows = async (name: string): Promise<boolean | undefined> =>
     members
@@ -29,7 +32,9 @@ export const clusterFailover = (members: ReadonlyMap<string, Member>, shardNodes
     followsProof: 'its ROLE is slave',
     whyNoPromotion: async () => '',
     async handOver() {
-      const leaderViews = await Promise.all(shard.map(async ([name, { server }]) => ({ server, follows: await follows(name) })));
+      const leaderViews = await Promise.all(
+        shard.map(async ([name, { server }]) => ({ server, follows: await follows(name) })),
+      );
       const replica = leaderViews.find((one) => one.follows);
       if (!replica) throw new InfrastructureError('there is no replica to promote');
       // Without FORCE the replica would ask its master to coordinate the failover.

@@ -17,19 +17,30 @@ export class ClusterServer extends RedisServer {
   }
 
   async membership(): Promise<Membership> {
-    const [, id = '', announced = ''] = /^(\S+) (\S+)@\S+ myself/m.exec(String(await this.call('CLUSTER', 'NODES'))) ?? [];
+    const [, id = '', announced = ''] =
+      /^(\S+) (\S+)@\S+ myself/m.exec(String(await this.call('CLUSTER', 'NODES'))) ?? [];
     return { id, announced };
   }
 
   /** The ids of all masters, as this node knows them. */
   async masters(): Promise<readonly string[]> {
-    const ranges = (await this.call('CLUSTER', 'SLOTS')) as [from: number, to: number, master: [host: string, port: number, id: string]][];
+    const ranges = (await this.call('CLUSTER', 'SLOTS')) as [
+      from: number,
+      to: number,
+      master: [host: string, port: number, id: string],
+    ][];
     return ranges.map(([, , [, , id]]) => id);
   }
 
   /** Whether every slot has a master, and replication is running. */
   async isReady(): Promise<boolean> {
-    const [cluster, replication] = await Promise.all([this.call('CLUSTER', 'INFO'), this.info('replication')]);
-    return String(cluster).includes('cluster_state:ok') && /state=online|master_link_status:up/.test(replication);
+    const [cluster, replication] = await Promise.all([
+      this.call('CLUSTER', 'INFO'),
+      this.info('replication'),
+    ]);
+    return (
+      String(cluster).includes('cluster_state:ok') &&
+      /state=online|master_link_status:up/.test(replication)
+    );
   }
 }

@@ -9,23 +9,43 @@ import type { ClusterServer } from './server.ts';
 /** A master waits for two seconds after its start before it answers. */
 const READY_LIMIT: Millis = 30_000;
 
-export const startRedisCluster = async ({ plan, start, withRole, signal }: StartContext): Promise<ReadyServers> => {
+export const startRedisCluster = async ({
+  plan,
+  start,
+  withRole,
+  signal,
+}: StartContext): Promise<ReadyServers> => {
   const shardNodes = withRole('shard', 'shard-replica');
-  const all = [...shardNodes, ...withRole('other-shard')].map(({ name, server }) => [name, server as ClusterServer] as const);
+  const all = [...shardNodes, ...withRole('other-shard')].map(
+    ({ name, server }) => [name, server as ClusterServer] as const,
+  );
   const names = new Set(all.map(([name]) => name));
   await start(plan.nodes.filter(({ name }) => names.has(name)));
   const ready = (server: ClusterServer) => async () => (await server.isReady()) || undefined;
-  await Promise.all(all.map(([name, server]) => until(READY_LIMIT, `${name} being ready in its cluster`, ready(server), signal)));
+  await Promise.all(
+    all.map(([name, server]) =>
+      until(READY_LIMIT, `${name} being ready in its cluster`, ready(server), signal),
+    ),
+  );
   const members = new Map(
-    await Promise.all(all.map(async ([name, server]) => [name, { server, ...(await server.membership()) }] as const)),
+    await Promise.all(
+      all.map(
+        async ([name, server]) => [name, { server, ...(await server.membership()) }] as const,
+      ),
+    ),
   );
   const [first] = members.values();
   return {
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
     succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
-    /** Clients find the master of a key themselves. The map translates the announced addresses into links. */
+    /**
+     * Clients find the master of a key themselves. The map translates the announced addresses into
+     * links.
+     */
     lockServers(links) {
-      const own = links.flatMap(({ to, address }) => [members.get(to)].flatMap((one) => (one ? [{ to, address, ...one }] : [])));
+      const own = links.flatMap(({ to, address }) =>
+        [members.get(to)].flatMap((one) => (one ? [{ to, address, ...one }] : [])),
+      );
       return {
         nodes: own.map(({ to, address }) => ({ name: to, address })),
         natMap: Object.fromEntries(own.map(({ announced, address }) => [announced, address])),

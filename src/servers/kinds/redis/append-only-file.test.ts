@@ -6,7 +6,11 @@ const command = (...words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 it('finds the offset of each command, whatever its arguments contain', () => {
-  const [select, set, del] = [command('SELECT', '0'), command('SET', 'lock:ö', 'a\r\n*1\r\n', 'PXAT', '1'), command('del', 'lock:ö')];
+  const [select, set, del] = [
+    command('SELECT', '0'),
+    command('SET', 'lock:ö', 'a\r\n*1\r\n', 'PXAT', '1'),
+    command('del', 'lock:ö'),
+  ];
   const file = Buffer.from(`#TS:1700000000\r\n${select}${set}${del}`);
   expect(commandsIn(file)).toEqual([
     { offset: 16, name: 'SELECT' },
@@ -16,7 +20,9 @@ it('finds the offset of each command, whatever its arguments contain', () => {
 });
 
 it('reports a file that ends within a line', () => {
-  expect(() => commandsIn(Buffer.from(`${command('SET', 'a', 'b')}*3\r\n$3`))).toThrow(/ends within a line, at byte 31/);
+  expect(() => commandsIn(Buffer.from(`${command('SET', 'a', 'b')}*3\r\n$3`))).toThrow(
+    /ends within a line, at byte 31/,
+  );
 });
 
 /** A runtime whose node has these files. */
@@ -33,13 +39,25 @@ const disk = (files: Record<string, string>): Runtime => {
 it('truncates the current file: the last one in the manifest, or the only one before Redis 7.0', async () => {
   const [older, last] = [command('SET', 'a', '1'), command('SET', 'b', '2')];
   const before = { 'appendonly.aof': older + last };
-  expect(await loseLastWrites(disk(before), 'redis-1', 'last set')).toBe('the last 27 of 54 bytes of its append-only file lost');
+  expect(await loseLastWrites(disk(before), 'redis-1', 'last set')).toBe(
+    'the last 27 of 54 bytes of its append-only file lost',
+  );
   expect(before).toEqual({ 'appendonly.aof': older });
 
   const manifest = 'file a.base seq 1 type b\nfile a.1 seq 1 type i\nfile a.2 seq 2 type i\n';
-  const since = { 'appendonlydir/appendonly.aof.manifest': manifest, 'appendonlydir/a.1': older, 'appendonlydir/a.2': last };
+  const since = {
+    'appendonlydir/appendonly.aof.manifest': manifest,
+    'appendonlydir/a.1': older,
+    'appendonlydir/a.2': last,
+  };
   await loseLastWrites(disk(since), 'redis-1', 'last byte');
-  expect(since).toEqual({ ...since, 'appendonlydir/a.1': older, 'appendonlydir/a.2': last.slice(0, -1) });
+  expect(since).toEqual({
+    ...since,
+    'appendonlydir/a.1': older,
+    'appendonlydir/a.2': last.slice(0, -1),
+  });
 
-  await expect(loseLastWrites(disk({}), 'redis-1', 'last set')).rejects.toThrow('redis-1 keeps no append-only file');
+  await expect(loseLastWrites(disk({}), 'redis-1', 'last set')).rejects.toThrow(
+    'redis-1 keeps no append-only file',
+  );
 });

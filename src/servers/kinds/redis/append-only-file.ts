@@ -14,13 +14,18 @@ interface Command {
   readonly name: string;
 }
 
-/** Each command is an array of bulk strings, `*3\r\n$3\r\nSET\r\n…`. Lines that begin with `#` are annotations. */
+/**
+ * Each command is an array of bulk strings, `*3\r\n$3\r\nSET\r\n…`. Lines that begin with `#` are
+ * annotations.
+ */
 export const commandsIn = (file: Buffer): Command[] => {
   const commands: Command[] = [];
   let at = 0;
   const line = (): string => {
     const end = file.indexOf('\r\n', at);
-    if (end < 0) throw new InfrastructureError(`the append-only file ends within a line, at byte ${at}`);
+    if (end < 0) {
+      throw new InfrastructureError(`the append-only file ends within a line, at byte ${at}`);
+    }
     const text = file.toString('latin1', at, end);
     at = end + 2;
     return text;
@@ -43,7 +48,9 @@ export const commandsIn = (file: Buffer): Command[] => {
 /** Redis writes to the last incremental file. */
 const incrementalFile = (manifest: string): string => {
   const name = [...manifest.matchAll(/^file (\S+) seq \d+ type i/gm)].at(-1)?.[1];
-  if (name === undefined) throw new InfrastructureError('the manifest of the append-only file names no incremental file');
+  if (name === undefined) {
+    throw new InfrastructureError('the manifest of the append-only file names no incremental file');
+  }
   return `${FOLDER}/${name}`;
 };
 
@@ -55,12 +62,24 @@ const whereToCut = (file: Buffer, loss: DiskLoss): number => {
   return set.offset;
 };
 
-/** Only while the node is dead. @returns what was lost, in words. @throws InfrastructureError if it has no append-only file */
-export const loseLastWrites = async (runtime: Runtime, node: string, loss: DiskLoss): Promise<string> => {
+/**
+ * Only while the node is dead.
+ * @returns what was lost, in words.
+ * @throws InfrastructureError if it has no append-only file
+ */
+export const loseLastWrites = async (
+  runtime: Runtime,
+  node: string,
+  loss: DiskLoss,
+): Promise<string> => {
   const manifest = await runtime.readFile(node, MANIFEST);
   const path = manifest ? incrementalFile(manifest.toString()) : ONLY;
   const file = await runtime.readFile(node, path);
-  if (!file) throw new InfrastructureError(`${node} keeps no append-only file, so it cannot lose the end of it`);
+  if (!file) {
+    throw new InfrastructureError(
+      `${node} keeps no append-only file, so it cannot lose the end of it`,
+    );
+  }
   const cut = whereToCut(file, loss);
   await runtime.writeFile(node, path, file.subarray(0, cut));
   return `the last ${file.length - cut} of ${file.length} bytes of its append-only file lost`;

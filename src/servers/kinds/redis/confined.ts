@@ -1,4 +1,7 @@
-/** A Redis user that may access one key only. Redis refuses, and logs, any other command of its lock. */
+/**
+ * A Redis user that may access one key only. Redis refuses, and logs, any other command of its
+ * lock.
+ */
 import type { Credentials } from '../../../model/topology.ts';
 import type { RedisServer } from './server.ts';
 
@@ -7,14 +10,27 @@ export const CONFINED: Credentials = { username: NAME, password: NAME };
 
 /** All commands that name their keys, and those that clients send when they connect. */
 const RIGHTS = [
-  ...['reset', 'on', `>${NAME}`, '+@all', '-@dangerous', '-scan', '-randomkey', '+info', '+role', '+client', '+config|get'],
+  ...[
+    'reset',
+    'on',
+    `>${NAME}`,
+    '+@all',
+    '-@dangerous',
+    '-scan',
+    '-randomkey',
+    '+info',
+    '+role',
+    '+client',
+    '+config|get',
+  ],
   // All users share scripts, so they may be added, but not removed.
   ...['-script', '+script|load', '+script|exists'],
 ];
 
 export const confineTo = async (redis: RedisServer, key: string): Promise<void> => {
   await redis.call('ACL', 'SETUSER', NAME, ...RIGHTS, `~${key}`);
-  await redis.call('ACL', 'SETUSER', NAME, 'allchannels').catch(() => {}); // not known before 6.2, where all users have all channels
+  // not known before 6.2, where all users have all channels
+  await redis.call('ACL', 'SETUSER', NAME, 'allchannels').catch(() => {});
   await redis.call('ACL', 'SETUSER', NAME, '-function').catch(() => {}); // not known before 7
 };
 

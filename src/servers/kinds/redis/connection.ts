@@ -9,7 +9,10 @@ import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 
 const CALL_LIMIT: Millis = 2_000;
 const RECONNECT: Millis = 20;
-/** ioredis waits for a socket to close even if it is closed already, and its timer keeps this process alive. */
+/**
+ * ioredis waits for a socket to close even if it is closed already, and its timer keeps this
+ * process alive.
+ */
 const CLOSE_LIMIT: Millis = 50;
 
 /** When a lost connection is opened again. `always` takes much CPU time while a server is down. */
@@ -26,11 +29,13 @@ export class RedisConnection implements Connection {
     this.#redis = new Redis({
       ...address,
       retryStrategy: () => (reconnects === 'always' ? RECONNECT : null),
-      // A command must not wait until the server is back: it would come too late. It waits for one attempt to connect at most.
+      // A command must not wait until the server is back: it would come too late. It waits for one
+      // attempt to connect at most.
       enableOfflineQueue: reconnects !== 'always',
       autoResendUnfulfilledCommands: false,
       enableReadyCheck: false,
-      // No CLIENT command on connecting: if the connection closes during one, ioredis 5.11 reports it as ready for ever.
+      // No CLIENT command on connecting: if the connection closes during one, ioredis 5.11 reports
+      // it as ready for ever.
       disableClientInfo: true,
       maxRetriesPerRequest: 0,
       disconnectTimeout: CLOSE_LIMIT,
@@ -54,7 +59,8 @@ export class RedisConnection implements Connection {
   /** Commands of one tick share a packet, so that the server and its proxy wake up once. */
   #send(command: string, words: readonly (string | number)[]): Promise<unknown> {
     const { status, stream } = this.#redis;
-    if (status === 'end' && !this.#isDisposed) this.#redis.connect().catch(() => {}); // the command fails too
+    // the command fails too
+    if (status === 'end' && !this.#isDisposed) this.#redis.connect().catch(() => {});
     if (status === 'ready' && stream.writableCorked === 0) {
       stream.cork();
       process.nextTick(() => stream.uncork());
@@ -70,16 +76,26 @@ export class RedisConnection implements Connection {
     );
   }
 
-  /** Resolves when the server answers. @throws InfrastructureError after `limit` */
+  /**
+   * Resolves when the server answers.
+   * @throws InfrastructureError after `limit`
+   */
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.#name, answers: (most, stop) => this.answers(most, stop), rest: (stop) => this.#connected(stop) },
+      {
+        name: this.#name,
+        answers: (most, stop) => this.answers(most, stop),
+        rest: (stop) => this.#connected(stop),
+      },
       limit,
       signal,
     );
   }
 
-  /** Waits for the next connection, but only briefly: Docker accepts connections to a published port even if no server listens. */
+  /**
+   * Waits for the next connection, but only briefly: Docker accepts connections to a published port
+   * even if no server listens.
+   */
   async #connected(signal: AbortSignal): Promise<void> {
     const stop = new AbortController();
     const ready = once(this.#redis, 'ready', { signal: stop.signal });

@@ -1,4 +1,6 @@
-/** Records keyspace notifications of one Redis. They also show keys that exist only for a moment. */
+/**
+ * Records keyspace notifications of one Redis. They also show keys that exist only for a moment.
+ */
 import { Redis } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -26,15 +28,23 @@ export class RedisKeyEvents implements KeyEvents {
 
   static async open(server: RedisConnection, endpoint: Endpoint): Promise<RedisKeyEvents> {
     const events = new RedisKeyEvents(server, endpoint);
-    const subscribed = Promise.all([events.#subscriber.psubscribe(EVENTS), events.#subscriber.subscribe(MARKER)]);
+    const subscribed = Promise.all([
+      events.#subscriber.psubscribe(EVENTS),
+      events.#subscriber.subscribe(MARKER),
+    ]);
     await within(LIMIT, 'subscribing to key events', subscribed);
     await server.call('CONFIG', 'SET', 'notify-keyspace-events', 'EA');
     return events;
   }
 
-  /** Redis sends notifications in order. So all events before our own marker have arrived when the marker has. */
+  /**
+   * Redis sends notifications in order. So all events before our own marker have arrived when the
+   * marker has.
+   */
   async events(): Promise<readonly KeyEvent[]> {
-    const marked = new Promise<void>((resolve) => this.#subscriber.once('message', () => resolve()));
+    const marked = new Promise<void>((resolve) =>
+      this.#subscriber.once('message', () => resolve()),
+    );
     await this.#server.call('PUBLISH', MARKER, '');
     await within(LIMIT, 'receiving key events', marked);
     return [...this.#seen];

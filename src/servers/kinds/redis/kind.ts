@@ -1,4 +1,7 @@
-/** Redis and Valkey: a single server, independent servers, or a primary with replicas under Sentinel. The ledger is a Redis too. */
+/**
+ * Redis and Valkey: a single server, independent servers, or a primary with replicas under
+ * Sentinel. The ledger is a Redis too.
+ */
 import type { ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
 import { redisClients } from './clients/clients.ts';
@@ -11,7 +14,12 @@ export const redis: ServerKind = {
   image: {
     name: 'redis',
     program: 'redis-server',
-    paths: { 'redis-server': '/usr/bin/redis-server', sh: '/bin/sh', sleep: '/bin/sleep', cat: '/bin/cat' },
+    paths: {
+      'redis-server': '/usr/bin/redis-server',
+      sh: '/bin/sh',
+      sleep: '/bin/sleep',
+      cat: '/bin/cat',
+    },
     versionVariable: 'REDIS_VERSION',
   },
   connect: (name, endpoint, isExternal) => new RedisServer(name, endpoint, isExternal),
@@ -24,7 +32,14 @@ export const redis: ServerKind = {
     checkVersion(found, { server: 'Redis', least: '5.0' });
     // The first whose sentinels support host names (`resolve-hostnames`).
     const alternative = 'Locks on a single Redis, and Redlock, run on this one.';
-    if (roles.includes('sentinel')) checkVersion(found, { server: 'Redis', least: '6.2', purpose: 'a run with Sentinel', alternative });
+    if (roles.includes('sentinel')) {
+      checkVersion(found, {
+        server: 'Redis',
+        least: '6.2',
+        purpose: 'a run with Sentinel',
+        alternative,
+      });
+    }
   },
   start: startRedis,
 };

@@ -1,4 +1,7 @@
-/** One Redis, a primary with replicas under Sentinel, or several Redis that know nothing of each other. The ledger is a Redis too. */
+/**
+ * One Redis, a primary with replicas under Sentinel, or several Redis that know nothing of each
+ * other. The ledger is a Redis too.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const redis = defineLayout({
@@ -20,7 +23,16 @@ export const redis = defineLayout({
     sentinel: {
       words: 'Sentinel',
       roles: ['primary', 'replica', 'sentinel'],
-      abilities: ['protocol', 'redis', 'erasure', 'sentinels', 'replication', 'succession', 'handover', 'server-links'],
+      abilities: [
+        'protocol',
+        'redis',
+        'erasure',
+        'sentinels',
+        'replication',
+        'succession',
+        'handover',
+        'server-links',
+      ],
       grants: 'one',
       needs: 'primary',
     },

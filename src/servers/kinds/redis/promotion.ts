@@ -19,7 +19,10 @@ export interface PromotionOptions {
 
 /** The answer that more than half have given; undefined if there is none. */
 export const majorityOf = (answers: readonly (string | undefined)[]): string | undefined =>
-  answers.find((one) => one !== undefined && answers.filter((other) => other === one).length > answers.length / 2);
+  answers.find(
+    (one) =>
+      one !== undefined && answers.filter((other) => other === one).length > answers.length / 2,
+  );
 
 export const promotionBy = ({ sentinels, servers }: PromotionOptions): Succession => {
   const roleOf = async (name: string | undefined): Promise<string | undefined> => {
@@ -29,7 +32,11 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
   };
   return {
     async primary() {
-      const name = majorityOf(await Promise.all(sentinels.map(({ sentinel }) => sentinel.primary().catch(() => undefined))));
+      const name = majorityOf(
+        await Promise.all(
+          sentinels.map(({ sentinel }) => sentinel.primary().catch(() => undefined)),
+        ),
+      );
       return (await roleOf(name)) === 'master' ? name : undefined;
     },
     proof: (primary) => `a majority of sentinels say ${primary}, and its ROLE is master`,
@@ -37,19 +44,32 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
     title: 'primary',
     followsProof: 'its ROLE is slave',
     async whyNoPromotion() {
-      const tilted = await Promise.all(sentinels.map(({ sentinel }) => sentinel.isInTilt().catch(() => false)));
-      const names = sentinels.filter((_, index) => tilted[index]).map(({ sentinel }) => sentinel.name);
-      return names.length === 0 ? '' : `: in TILT, so they do nothing for 30 s: ${names.join(', ')}`;
+      const tilted = await Promise.all(
+        sentinels.map(({ sentinel }) => sentinel.isInTilt().catch(() => false)),
+      );
+      const names = sentinels
+        .filter((_, index) => tilted[index])
+        .map(({ sentinel }) => sentinel.name);
+      return names.length === 0
+        ? ''
+        : `: in TILT, so they do nothing for 30 s: ${names.join(', ')}`;
     },
     async handOver() {
-      for (const { node, sentinel } of sentinels) if (await node.runs()) return sentinel.failOver();
+      for (const { node, sentinel } of sentinels) {
+        if (await node.runs()) return sentinel.failOver();
+      }
       throw new InfrastructureError('no sentinel is running');
     },
     async isIsolated(node, signal) {
       const deaf = async (sentinel: Sentinel): Promise<true | undefined> =>
         ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > SILENCE || undefined;
       const all = sentinels.map(({ sentinel }) =>
-        until(SILENCE_LIMIT, `${sentinel.name} hearing nothing of ${node}`, () => deaf(sentinel), signal),
+        until(
+          SILENCE_LIMIT,
+          `${sentinel.name} hearing nothing of ${node}`,
+          () => deaf(sentinel),
+          signal,
+        ),
       );
       return Promise.all(all).then(
         () => true,

@@ -1,4 +1,7 @@
-/** Reads the sentinels' settings from docker-compose.yml: the group's name, and when each considers the primary down. */
+/**
+ * Reads the sentinels' settings from docker-compose.yml: the group's name, and when each considers
+ * the primary down.
+ */
 
 import { UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -16,26 +19,40 @@ const DOWN_AFTER = /^(sentinel down-after-milliseconds \S+) (\d+)$/m;
 const confOf = ({ role, service }: NodePlan): string | undefined =>
   role === 'sentinel' ? service.environment['SENTINEL_CONF'] : undefined;
 
-/** Undefined without sentinels. @throws UsageError if a setting is missing */
+/**
+ * Undefined without sentinels.
+ * @throws UsageError if a setting is missing
+ */
 export const sentinelSettings = (nodes: readonly NodePlan[]): SentinelSettings | undefined => {
   const found = nodes.flatMap((node) => {
     const conf = confOf(node);
     if (conf === undefined) return [];
     const [, group] = /^sentinel monitor (\S+) /m.exec(conf) ?? [];
     const [, , downAfter] = DOWN_AFTER.exec(conf) ?? [];
-    if (group === undefined || downAfter === undefined)
-      throw new UsageError(`the compose file: SENTINEL_CONF of ${node.name} needs "sentinel monitor" and "down-after-milliseconds"`);
+    if (group === undefined || downAfter === undefined) {
+      throw new UsageError(
+        `the compose file: SENTINEL_CONF of ${node.name} needs "sentinel monitor" and "down-after-milliseconds"`,
+      );
+    }
     return [{ name: node.name, group, downAfter: Number(downAfter) }];
   });
   const [first] = found;
-  return first && { group: first.group, downAfter: Object.fromEntries(found.map(({ name, downAfter }) => [name, downAfter])) };
+  return (
+    first && {
+      group: first.group,
+      downAfter: Object.fromEntries(found.map(({ name, downAfter }) => [name, downAfter])),
+    }
+  );
 };
 
 /** The same sentinel with another `down-after-milliseconds`. Other nodes are returned unchanged. */
 export const withDownAfter = (node: NodePlan, downAfter: Millis): NodePlan => {
   const conf = confOf(node);
   if (conf === undefined) return node;
-  const environment = { ...node.service.environment, SENTINEL_CONF: conf.replace(DOWN_AFTER, `$1 ${downAfter}`) };
+  const environment = {
+    ...node.service.environment,
+    SENTINEL_CONF: conf.replace(DOWN_AFTER, `$1 ${downAfter}`),
+  };
   const service: ServicePlan = { ...node.service, environment };
   return { ...node, service };
 };

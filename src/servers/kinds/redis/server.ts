@@ -37,7 +37,10 @@ const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack
 const MOST_FIELDS = 1_000;
 const MORE_REPLICAS = 1_000;
 const MARKER = 'redlock-chaos:marker';
-/** One script, since a separate deletion would be a second write. If the disk is busy, Redis postpones writes for two seconds from the first one. */
+/**
+ * One script, since a separate deletion would be a second write. If the disk is busy, Redis
+ * postpones writes for two seconds from the first one.
+ */
 const WRITE = "redis.call('SET', KEYS[1], '1') redis.call('DEL', KEYS[1])";
 
 /** How to read values that are no strings, by type. */
@@ -62,7 +65,10 @@ export class RedisServer extends RedisConnection implements Server {
     this.#endpoint = endpoint;
   }
 
-  /** Sentinel closes all connections to a server whose role it changes, so a request that was lost with its connection is sent once more. */
+  /**
+   * Sentinel closes all connections to a server whose role it changes, so a request that was lost
+   * with its connection is sent once more.
+   */
   async info(section: string): Promise<string> {
     const { connection } = this;
     const reply = await this.call('INFO', section).catch((error: unknown) => {
@@ -74,7 +80,10 @@ export class RedisServer extends RedisConnection implements Server {
 
   async process(): Promise<ServerProcess> {
     const [info, databases] = await Promise.all([this.info('server'), this.#databases()]);
-    return { id: /run_id:(\S+)/.exec(info)?.[1] ?? '', keys: databases.reduce((sum, { size }) => sum + size, 0) };
+    return {
+      id: /run_id:(\S+)/.exec(info)?.[1] ?? '',
+      keys: databases.reduce((sum, { size }) => sum + size, 0),
+    };
   }
 
   /** The databases that have keys. */
@@ -85,7 +94,9 @@ export class RedisServer extends RedisConnection implements Server {
 
   /** A script reads other databases, so the connection never leaves its own. */
   #read(db: number, ...words: [command: string, ...string[]]): Promise<unknown> {
-    return db === (this.#endpoint.db ?? 0) ? this.call(...words) : this.call('EVAL', READ_IN_DATABASE, 0, db, ...words);
+    return db === (this.#endpoint.db ?? 0)
+      ? this.call(...words)
+      : this.call('EVAL', READ_IN_DATABASE, 0, db, ...words);
   }
 
   async time(): Promise<ClockReading> {
@@ -96,9 +107,14 @@ export class RedisServer extends RedisConnection implements Server {
   /** The key in the first database that has it. */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
-    const [inOwn, databases] = await Promise.all([this.#observeIn(own, key), this.#isExternal ? [] : this.#databases()]);
+    const [inOwn, databases] = await Promise.all([
+      this.#observeIn(own, key),
+      this.#isExternal ? [] : this.#databases(),
+    ]);
     if (inOwn) return inOwn;
-    const inOthers = await Promise.all(databases.flatMap(({ db }) => (db === own ? [] : this.#observeIn(db, key))));
+    const inOthers = await Promise.all(
+      databases.flatMap(({ db }) => (db === own ? [] : this.#observeIn(db, key))),
+    );
     return inOthers.find((state) => state !== null) ?? null;
   }
 
@@ -111,32 +127,56 @@ export class RedisServer extends RedisConnection implements Server {
     ]);
     // The key may have expired between the two commands.
     if (string === null || pttl === GONE) return null;
-    if (string !== undefined)
-      return decodeLock(fieldsOf(String(string)), this.#clock.wall()).isFree ? null : { value: String(string), pttl: Number(pttl) };
+    if (string !== undefined) {
+      return decodeLock(fieldsOf(String(string)), this.#clock.wall()).isFree
+        ? null
+        : { value: String(string), pttl: Number(pttl) };
+    }
     const type = String(await this.#read(db, 'TYPE', key));
     const words = await this.#words(db, key, type);
     if (type === 'none' || words?.length === 0) return null;
-    const left = words && type === 'hash' && pttl === FOR_EVER ? await this.#timeOfFields(db, key, words) : Number(pttl);
+    const left =
+      words && type === 'hash' && pttl === FOR_EVER
+        ? await this.#timeOfFields(db, key, words)
+        : Number(pttl);
     const value = words?.join(' ') ?? type;
-    if (type === 'zset')
-      return { value, pttl: left, content: [await this.#read(db, 'ZRANGE', key, '0', '-1', 'WITHSCORES')].flat(2).join(' ') };
+    if (type === 'zset') {
+      return {
+        value,
+        pttl: left,
+        content: [await this.#read(db, 'ZRANGE', key, '0', '-1', 'WITHSCORES')].flat(2).join(' '),
+      };
+    }
     if (!words || type !== 'hash') return { value, pttl: left };
-    const fields = Object.fromEntries(words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])));
+    const fields = Object.fromEntries(
+      words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])),
+    );
     const { owner, isFree } = decodeLock(fields, this.#clock.wall());
-    return isFree ? null : { value: owner, pttl: left, ...(owner !== value && { content: JSON.stringify(fields) }) };
+    return isFree
+      ? null
+      : { value: owner, pttl: left, ...(owner !== value && { content: JSON.stringify(fields) }) };
   }
 
   /** Since Redis 7.4, a hash also ends when its last field expires. */
   async #timeOfFields(db: number, key: string, words: readonly string[]): Promise<Millis> {
     const fields = words.filter((_, index) => index % 2 === 0);
     if (fields.length > MOST_FIELDS) return FOR_EVER;
-    const times = (await this.#read(db, 'HPTTL', key, 'FIELDS', String(fields.length), ...fields).catch(() => [FOR_EVER])) as number[];
+    const times = (await this.#read(
+      db,
+      'HPTTL',
+      key,
+      'FIELDS',
+      String(fields.length),
+      ...fields,
+    ).catch(() => [FOR_EVER])) as number[];
     return times.includes(FOR_EVER) ? FOR_EVER : Math.max(0, ...times);
   }
 
   async #words(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
     const [command, ...words] = CONTENTS[type] ?? [];
-    return command === undefined ? undefined : [await this.#read(db, command, key, ...words)].flat().map(String);
+    return command === undefined
+      ? undefined
+      : [await this.#read(db, command, key, ...words)].flat().map(String);
   }
 
   async follows(): Promise<boolean> {
@@ -149,22 +189,32 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async #keysWithDatabase(): Promise<readonly { readonly db: number; readonly key: string }[]> {
-    const keysIn = async ({ db }: { db: number }) => ((await this.#read(db, 'KEYS', '*')) as string[]).map((key) => ({ db, key }));
+    const keysIn = async ({ db }: { db: number }) =>
+      ((await this.#read(db, 'KEYS', '*')) as string[]).map((key) => ({ db, key }));
     const databases = this.#isExternal ? [{ db: this.#endpoint.db ?? 0 }] : await this.#databases();
     return (await Promise.all(databases.map(keysIn))).flat();
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    const places = await Promise.all((await this.#keysWithDatabase()).map(({ db, key }) => this.#placesIn(db, key)));
+    const places = await Promise.all(
+      (await this.#keysWithDatabase()).map(({ db, key }) => this.#placesIn(db, key)),
+    );
     return new Map(places.flat());
   }
 
-  async #placesIn(db: number, key: string): Promise<readonly (readonly [place: string, value: string])[]> {
+  async #placesIn(
+    db: number,
+    key: string,
+  ): Promise<readonly (readonly [place: string, value: string])[]> {
     const type = String(await this.#read(db, 'TYPE', key));
     const words = await this.#words(db, key, type);
-    if (words === undefined) return [[key, String(await this.#read(db, 'GET', key).catch(() => type))]];
+    if (words === undefined) {
+      return [[key, String(await this.#read(db, 'GET', key).catch(() => type))]];
+    }
     if (type !== 'hash') return words.map((word) => [`${key} ${word}`, '']);
-    return words.flatMap((field, index) => (index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : []));
+    return words.flatMap((field, index) =>
+      index % 2 === 0 ? [[`${key} ${field}`, words[index + 1] ?? ''] as const] : [],
+    );
   }
 
   async waits(until: WaitTarget): Promise<number> {
@@ -177,9 +227,14 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async connections(): Promise<readonly string[]> {
-    const [lines, own] = await Promise.all([this.call('CLIENT', 'LIST'), this.call('CLIENT', 'ID')]);
+    const [lines, own] = await Promise.all([
+      this.call('CLIENT', 'LIST'),
+      this.call('CLIENT', 'ID'),
+    ]);
     const clients = [...String(lines).matchAll(/^id=(\d+).*? name=(\S*)/gm)];
-    return clients.flatMap(([, id = '', name]) => (id === String(own) || name === WATCH_CLIENT ? [] : [id]));
+    return clients.flatMap(([, id = '', name]) =>
+      id === String(own) || name === WATCH_CLIENT ? [] : [id],
+    );
   }
 
   async doWork(): Promise<void> {
@@ -188,7 +243,10 @@ export class RedisServer extends RedisConnection implements Server {
 
   async cpuTime(): Promise<Millis> {
     const info = await this.info('cpu');
-    return [...info.matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm)].reduce((sum, [, seconds]) => sum + 1_000 * Number(seconds), 0);
+    return [...info.matchAll(/^used_cpu_(?:user|sys):([\d.]+)/gm)].reduce(
+      (sum, [, seconds]) => sum + 1_000 * Number(seconds),
+      0,
+    );
   }
 
   readonly persistence: Persistence = {
@@ -213,7 +271,10 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   readonly replication: Replication = {
-    /** WAIT for more replicas than exist sends them a GETACK, which is part of the stream. PUBLISH would not work in a cluster. */
+    /**
+     * WAIT for more replicas than exist sends them a GETACK, which is part of the stream. PUBLISH
+     * would not work in a cluster.
+     */
     writeMarker: async () => {
       await this.call('WAIT', MORE_REPLICAS, 1);
     },
@@ -224,9 +285,14 @@ export class RedisServer extends RedisConnection implements Server {
     hasReached: async (written) => {
       const [stream, offset] = written.split(':');
       const replicationInfo = await this.#streams();
-      if (stream === replicationInfo.get('master_replid')) return Number(replicationInfo.get('slave_repl_offset')) >= Number(offset);
+      if (stream === replicationInfo.get('master_replid')) {
+        return Number(replicationInfo.get('slave_repl_offset')) >= Number(offset);
+      }
       // After a failover the stream has a new id, and its offset continues that of the old one.
-      return stream === replicationInfo.get('master_replid2') && Number(replicationInfo.get('second_repl_offset')) > Number(offset);
+      return (
+        stream === replicationInfo.get('master_replid2') &&
+        Number(replicationInfo.get('second_repl_offset')) > Number(offset)
+      );
     },
   };
 }
@@ -255,7 +321,10 @@ export class RedisProbe extends RedisConnection implements Probe {
   async #arrival(limit: Millis): Promise<Arrival> {
     const name = `probe-${randomBytes(6).toString('hex')}`;
     const answered = await answeredWithin(limit, this.call('CLIENT', 'SETNAME', name));
-    return { answered, arrived: String(await this.#server.call('CLIENT', 'LIST')).includes(`name=${name}`) };
+    return {
+      answered,
+      arrived: String(await this.#server.call('CLIENT', 'LIST')).includes(`name=${name}`),
+    };
   }
 
   async echo(bytes: number): Promise<void> {

@@ -18,12 +18,14 @@ const DOWN_AFTER_UNTIL_READY: Millis = 60_000;
 const READY_LIMIT: Millis = 30_000;
 
 /**
- * Starts the primary, then its replicas, then the sentinels. In another order the start takes seconds longer: a replica without a primary
- * tries again after a second, and a sentinel notices a synchronized replica only with its next INFO.
+ * Starts the primary, then its replicas, then the sentinels. In another order the start takes
+ * seconds longer: a replica without a primary tries again after a second, and a sentinel notices a
+ * synchronized replica only with its next INFO.
  */
 export const startRedis = async (context: StartContext): Promise<ReadyServers> => {
   const { plan } = context;
-  const planned = (...roles: readonly NodeRole[]): NodePlan[] => plan.nodes.filter(({ role }) => roles.includes(role));
+  const planned = (...roles: readonly NodeRole[]): NodePlan[] =>
+    plan.nodes.filter(({ role }) => roles.includes(role));
   await context.start(planned('ledger', 'independent', 'primary'));
   const [first] = [...context.withRole('independent', 'primary'), ...context.withRole('ledger')];
   const version = first ? versionIn(await redisOf(first).info('server')) : 'unknown';
@@ -31,7 +33,9 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   if (!settings) return { version };
   await context.start(planned('replica'));
   await replicasOnline(context);
-  await context.start(planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)));
+  await context.start(
+    planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),
+  );
   const sentinels = context
     .withRole('sentinel')
     .map((node) => ({ node, sentinel: new Sentinel(node.name, redisOf(node), settings.group) }));
@@ -40,18 +44,32 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
     settings,
     context,
   );
-  const servers = new Map(context.withRole('primary', 'replica').map((node) => [node.name, redisOf(node)]));
-  return { version, succession: promotionBy({ sentinels, servers }), lockServers: (own) => lockServers(own, settings.group, context) };
+  const servers = new Map(
+    context.withRole('primary', 'replica').map((node) => [node.name, redisOf(node)]),
+  );
+  return {
+    version,
+    succession: promotionBy({ sentinels, servers }),
+    lockServers: (own) => lockServers(own, settings.group, context),
+  };
 };
 
-/** Asks both sides: after a diskless transfer the primary reports a replica as online while that is still loading. */
+/**
+ * Asks both sides: after a diskless transfer the primary reports a replica as online while that is
+ * still loading.
+ */
 const replicasOnline = async ({ withRole, signal }: StartContext): Promise<void> => {
   const replication = (node: Node): Promise<string> => redisOf(node).info('replication');
   const replicas = withRole('replica');
   const online = async (): Promise<true | undefined> => {
-    const [primary = '', ...seen] = await Promise.all([...withRole('primary'), ...replicas].map(replication));
+    const [primary = '', ...seen] = await Promise.all(
+      [...withRole('primary'), ...replicas].map(replication),
+    );
     const known = (primary.match(/state=online/g) ?? []).length;
-    return (known === replicas.length && seen.every((info) => info.includes('master_link_status:up'))) || undefined;
+    return (
+      (known === replicas.length && seen.every((info) => info.includes('master_link_status:up'))) ||
+      undefined
+    );
   };
   await until(READY_LIMIT, 'replicas online on the primary', online, signal);
 };
@@ -65,23 +83,38 @@ const seeEveryone = async (
   const replicas = withRole('replica').length;
   const sees = async (sentinel: Sentinel): Promise<true | undefined> =>
     (await sentinel.seesEveryone(replicas, sentinels.length - 1)) || undefined;
-  await Promise.all(sentinels.map((one) => until(READY_LIMIT, `${one.name} seeing everyone`, () => sees(one), signal)));
+  await Promise.all(
+    sentinels.map((one) =>
+      until(READY_LIMIT, `${one.name} seeing everyone`, () => sees(one), signal),
+    ),
+  );
   const periods = plan.settings.sentinel ?? {};
   await Promise.all(sentinels.map((one) => one.restorePeriods(periods, downAfter[one.name] ?? 0)));
 };
 
 /** The addresses of the sentinels, and the link for each address that they announce. */
-const lockServers = (own: readonly Link[], group: string, { plan, links, withRole }: StartContext): Partial<LockServers> => {
+const lockServers = (
+  own: readonly Link[],
+  group: string,
+  { plan, links, withRole }: StartContext,
+): Partial<LockServers> => {
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
   const announced = (name: string): string => {
     const inside = links.find((link) => link.to === name && !link.ofContenders);
-    const port = plan.namespaces.flatMap((namespace) => namespace.links).find((link) => link.name === inside?.name)?.port;
+    const port = plan.namespaces
+      .flatMap((namespace) => namespace.links)
+      .find((link) => link.name === inside?.name)?.port;
     return `${name}:${port ?? 0}`;
   };
-  const [toSentinels, toServers] = [own.filter(({ to }) => sentinels.has(to)), own.filter(({ to }) => !sentinels.has(to))];
+  const [toSentinels, toServers] = [
+    own.filter(({ to }) => sentinels.has(to)),
+    own.filter(({ to }) => !sentinels.has(to)),
+  ];
   return {
     sentinels: toSentinels.map(({ address }) => address),
-    sentinelPorts: toSentinels.map(({ to }) => plan.nodes.find(({ name }) => name === to)?.port ?? 0),
+    sentinelPorts: toSentinels.map(
+      ({ to }) => plan.nodes.find(({ name }) => name === to)?.port ?? 0,
+    ),
     group,
     natMap: Object.fromEntries(toServers.map((link) => [announced(link.to), link.address])),
   };

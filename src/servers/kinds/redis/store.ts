@@ -1,4 +1,6 @@
-/** Saves and restores the keys of one Redis, in all its databases. A part is named `database:key`. */
+/**
+ * Saves and restores the keys of one Redis, in all its databases. A part is named `database:key`.
+ */
 
 import { createHash } from 'node:crypto';
 import { Redis } from 'ioredis';
@@ -34,22 +36,45 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> =>
 
 export const redisStore = (endpoint: Endpoint): Store => {
   const connected = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
-    const client = new Redis({ ...endpoint, connectionName: WATCH_CLIENT, commandTimeout: STATEMENT_LIMIT, retryStrategy: () => null });
+    const client = new Redis({
+      ...endpoint,
+      connectionName: WATCH_CLIENT,
+      commandTimeout: STATEMENT_LIMIT,
+      retryStrategy: () => null,
+    });
     client.on('error', () => {}); // every command reports its own failure
     return work(client).finally(() => client.disconnect());
   };
   return {
     async fingerprints() {
       const dumps = await connected(dumpAll);
-      return dumps && new Map([...dumps].map(([part, { value }]) => [part, createHash('sha1').update(value).digest('hex')]));
+      return (
+        dumps &&
+        new Map(
+          [...dumps].map(([part, { value }]) => [
+            part,
+            createHash('sha1').update(value).digest('hex'),
+          ]),
+        )
+      );
     },
     async save() {
       const saved = await connected(dumpAll);
       const restore = (client: Redis, part: string): Promise<unknown>[] => {
-        const [key, dump] = [Buffer.from(part.slice(part.indexOf(':') + 1), BYTES), saved?.get(part)];
-        return [client.select(Number.parseInt(part, 10)), dump ? client.restore(key, dump.ttl, dump.value, 'REPLACE') : client.del(key)];
+        const [key, dump] = [
+          Buffer.from(part.slice(part.indexOf(':') + 1), BYTES),
+          saved?.get(part),
+        ];
+        return [
+          client.select(Number.parseInt(part, 10)),
+          dump ? client.restore(key, dump.ttl, dump.value, 'REPLACE') : client.del(key),
+        ];
       };
-      return (changed) => connected(async (client) => void (await Promise.all(changed.flatMap((part) => restore(client, part)))));
+      return (changed) =>
+        connected(
+          async (client) =>
+            void (await Promise.all(changed.flatMap((part) => restore(client, part)))),
+        );
     },
   };
 };

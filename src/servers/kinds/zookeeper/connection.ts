@@ -1,4 +1,7 @@
-/** The conductor's connections to ZooKeeper: by four-letter words, which need no session, and with a session. */
+/**
+ * The conductor's connections to ZooKeeper: by four-letter words, which need no session, and with a
+ * session.
+ */
 import { connect } from 'node:net';
 import { abortedAfter, namedWithin, within } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
@@ -19,7 +22,11 @@ const NOT_SERVING = 'not currently serving requests';
 const isComplete = (answer: string): boolean => answer === 'imok' || answer.includes(NOT_SERVING);
 
 /** Sends a word. The answer ends when the server closes the connection. */
-const sendWord = async ({ host, port }: Address, word: string, signal: AbortSignal): Promise<string> => {
+const sendWord = async (
+  { host, port }: Address,
+  word: string,
+  signal: AbortSignal,
+): Promise<string> => {
   const socket = connect({ host, port });
   const stop = (): unknown => socket.destroy();
   signal.addEventListener('abort', stop, { once: true });
@@ -48,18 +55,27 @@ export class FourLetterConnection implements Connection {
 
   /** @throws InfrastructureError that names the server and the word, after 2 s at the latest */
   word(word: string): Promise<string> {
-    return namedWithin(CALL_LIMIT, `${this.name} ${word}`, sendWord(this.address, word, AbortSignal.timeout(CALL_LIMIT)));
+    return namedWithin(
+      CALL_LIMIT,
+      `${this.name} ${word}`,
+      sendWord(this.address, word, AbortSignal.timeout(CALL_LIMIT)),
+    );
   }
 
   /**
-   * For words that the server answers only while it serves clients. `last`: a text near the end of a complete answer. A dying server may send a
-   * part only, and behind Docker's proxy a dead one seems to send an empty answer. Neither means that a lock is free.
+   * For words that the server answers only while it serves clients. `last`: a text near the end of
+   * a complete answer. A dying server may send a part only, and behind Docker's proxy a dead one
+   * seems to send an empty answer. Neither means that a lock is free.
    * @throws InfrastructureError if the server does not serve clients, or the answer is incomplete
    */
   async wordWhileServing(word: string, last: string): Promise<string> {
     const answer = await this.word(word);
-    if (answer.includes(NOT_SERVING)) throw new InfrastructureError(`${this.name} ${word}: it does not serve clients now`);
-    if (!answer.includes(last)) throw new InfrastructureError(`${this.name} ${word}: its answer was incomplete`);
+    if (answer.includes(NOT_SERVING)) {
+      throw new InfrastructureError(`${this.name} ${word}: it does not serve clients now`);
+    }
+    if (!answer.includes(last)) {
+      throw new InfrastructureError(`${this.name} ${word}: its answer was incomplete`);
+    }
     return answer;
   }
 
@@ -72,7 +88,11 @@ export class FourLetterConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered({ name: this.name, answers: (most, stop) => this.answers(most, stop) }, limit, signal);
+    await untilAnswered(
+      { name: this.name, answers: (most, stop) => this.answers(most, stop) },
+      limit,
+      signal,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {}
@@ -99,7 +119,11 @@ export class SessionConnection implements Connection {
   /** @throws if the connection cannot be opened */
   async open(): Promise<ZookeeperConnection> {
     if (this.#current?.ended.aborted === false) return this.#current;
-    this.#opening ??= ZookeeperConnection.open(this.#address, { timeout: SESSION, seen: 0n }, AbortSignal.timeout(CALL_LIMIT));
+    this.#opening ??= ZookeeperConnection.open(
+      this.#address,
+      { timeout: SESSION, seen: 0n },
+      AbortSignal.timeout(CALL_LIMIT),
+    );
     try {
       const connection = await this.#opening;
       if (connection !== this.#current) this.#connections += 1;
@@ -119,7 +143,11 @@ export class SessionConnection implements Connection {
   }
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
-    await untilAnswered({ name: this.#name, answers: (most, stop) => this.answers(most, stop) }, limit, signal);
+    await untilAnswered(
+      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      limit,
+      signal,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,7 @@
 /**
- * Keeps a persistent recursive watch on ZooKeeper's leader. A follower may fall behind without notice, whereas nothing changes without the
- * leader until another is elected, which takes longer than it takes to miss a ping.
+ * Keeps a persistent recursive watch on ZooKeeper's leader. A follower may fall behind without
+ * notice, whereas nothing changes without the leader until another is elected, which takes longer
+ * than it takes to miss a ping.
  */
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -34,7 +35,8 @@ export class ZookeeperWatch implements KeyWatch {
 
   #leader(): Promise<Address> {
     const leading = this.#context.servers.map(async ({ name, admin }) => {
-      const { mode = 'follower' } = (admin && (await new ZookeeperServer(name, admin).mode())) ?? {};
+      const { mode = 'follower' } =
+        (admin && (await new ZookeeperServer(name, admin).mode())) ?? {};
       if (!admin || mode === 'follower') throw new Error(`${name} does not lead`);
       return admin;
     });
@@ -46,7 +48,11 @@ export class ZookeeperWatch implements KeyWatch {
     const { signal } = this.#closed;
     const leader = await this.#leader();
     signal.throwIfAborted();
-    const connection = await ZookeeperConnection.open(leader, { timeout: SESSION, seen: 0n }, abortedAfter(ATTACH_LIMIT, signal));
+    const connection = await ZookeeperConnection.open(
+      leader,
+      { timeout: SESSION, seen: 0n },
+      abortedAfter(ATTACH_LIMIT, signal),
+    );
     const changes = new ZnodeChanges(connection, this.#context, this.#writes);
     this.#connection = connection;
     try {

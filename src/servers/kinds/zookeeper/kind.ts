@@ -11,11 +11,15 @@ import { findProgram } from '../../runtime/programs.ts';
 import { leaderOf } from './leader.ts';
 import { ZookeeperProbe, ZookeeperServer } from './server.ts';
 
-/** The addresses for clients of ZooKeeper. Clients know all servers, and switch to another when one fails. */
+/**
+ * The addresses for clients of ZooKeeper. Clients know all servers, and switch to another when one
+ * fails.
+ */
 const zookeeperClients: ClientSupport = {
   defaultAddress: 'localhost:2181',
   variable: 'ZOOKEEPER_CONNECT',
-  unseenHint: 'Or is its node not ephemeral? Then it stays when its owner dies, and nobody gets the lock.',
+  unseenHint:
+    'Or is its node not ephemeral? Then it stays when its owner dies, and nobody gets the lock.',
   leaseStep: 1,
   sessions: true,
   answerLimit: 500,
@@ -29,18 +33,39 @@ const zookeeperClients: ClientSupport = {
 
 const READY_LIMIT: Millis = 30_000;
 
-const startZookeeper = async ({ plan, start, withRole, signal }: StartContext): Promise<ReadyServers> => {
+const startZookeeper = async ({
+  plan,
+  start,
+  withRole,
+  signal,
+}: StartContext): Promise<ReadyServers> => {
   await start(plan.nodes.filter(({ role }) => role === 'voter' || role === 'lone-voter'));
-  const servers = new Map(withRole('voter', 'lone-voter').map(({ name, server }) => [name, server as ZookeeperServer]));
+  const servers = new Map(
+    withRole('voter', 'lone-voter').map(({ name, server }) => [name, server as ZookeeperServer]),
+  );
   // On a busy machine the first answer may take seconds.
   const serves = (server: ZookeeperServer) => () => server.mode().catch(() => undefined);
-  await Promise.all([...servers].map(([name, server]) => until(READY_LIMIT, `${name} serving`, serves(server), signal)));
+  await Promise.all(
+    [...servers].map(([name, server]) =>
+      until(READY_LIMIT, `${name} serving`, serves(server), signal),
+    ),
+  );
   const [first] = servers.values();
-  return { version: (await first?.version()) ?? 'unknown', ...(servers.size > 1 && { succession: leaderOf(servers) }) };
+  return {
+    version: (await first?.version()) ?? 'unknown',
+    ...(servers.size > 1 && { succession: leaderOf(servers) }),
+  };
 };
 
 /** ZooKeeper's jar, and those that it needs. */
-const JARS = ['zookeeper', 'zookeeper-jute', 'metrics-core', 'slf4j-api', 'slf4j-simple', 'snappy-java'].map((name) => `${name}.jar`);
+const JARS = [
+  'zookeeper',
+  'zookeeper-jute',
+  'metrics-core',
+  'slf4j-api',
+  'slf4j-simple',
+  'snappy-java',
+].map((name) => `${name}.jar`);
 
 /** The folder of the Java runtime. */
 const javaHome = (): string => dirname(dirname(realpathSync(findProgram('java'))));

@@ -3,7 +3,12 @@ import { defineLayout } from '../../../model/layout.ts';
 
 export const zookeeper = defineLayout({
   roles: {
-    voter: { words: ['ZooKeeper server', 'ZooKeeper servers'], storesKeys: true, canLead: true, isRedirected: true },
+    voter: {
+      words: ['ZooKeeper server', 'ZooKeeper servers'],
+      storesKeys: true,
+      canLead: true,
+      isRedirected: true,
+    },
     'lone-voter': { words: ['ZooKeeper', 'ZooKeeper'], storesKeys: true },
   },
   arrangements: {

@@ -11,8 +11,12 @@ const UNHEARD_LIMIT: Millis = 15_000;
 export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Succession => {
   /** The modes of all servers that serve clients. */
   const modes = async (): Promise<(readonly [name: string, mode: ServerMode])[]> => {
-    const pendingAnswers = [...servers].map(async ([name, server]) => [name, await server.mode().catch(() => undefined)] as const);
-    return (await Promise.all(pendingAnswers)).flatMap(([name, mode]) => (mode ? [[name, mode] as const] : []));
+    const pendingAnswers = [...servers].map(
+      async ([name, server]) => [name, await server.mode().catch(() => undefined)] as const,
+    );
+    return (await Promise.all(pendingAnswers)).flatMap(([name, mode]) =>
+      mode ? [[name, mode] as const] : [],
+    );
   };
   /** A leader that was cut off continues for two seconds. The new one has a higher epoch. */
   const primary = async (): Promise<string | undefined> => {
@@ -28,8 +32,11 @@ export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Success
     whyNoPromotion: async () => '',
     async isIsolated(name, signal) {
       const replaced = async (): Promise<true | undefined> =>
-        (await modes()).some(([other, { mode }]) => other !== name && mode === 'leader') || undefined;
-      return until(UNHEARD_LIMIT, `the others leaving ${name}`, replaced, signal).catch(() => false);
+        (await modes()).some(([other, { mode }]) => other !== name && mode === 'leader') ||
+        undefined;
+      return until(UNHEARD_LIMIT, `the others leaving ${name}`, replaced, signal).catch(
+        () => false,
+      );
     },
   };
 };

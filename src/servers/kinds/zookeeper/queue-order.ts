@@ -1,4 +1,7 @@
-/** The queue of a lock on ZooKeeper: the lock is a node, and each contender has a sequential child node. */
+/**
+ * The queue of a lock on ZooKeeper: the lock is a node, and each contender has a sequential child
+ * node.
+ */
 
 const DIGITS = 10;
 
@@ -15,5 +18,9 @@ export const withoutNumber = (path: string): string => path.slice(0, -DIGITS);
 
 const numberOf = (node: string): string => node.slice(-DIGITS);
 
-/** Sorts by the sequence number at the end. The first has the lock. The prefix says nothing about the order. */
-export const byNumber = (one: string, other: string): number => numberOf(one).localeCompare(numberOf(other));
+/**
+ * Sorts by the sequence number at the end. The first has the lock. The prefix says nothing about
+ * the order.
+ */
+export const byNumber = (one: string, other: string): number =>
+  numberOf(one).localeCompare(numberOf(other));

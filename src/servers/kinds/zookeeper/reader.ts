@@ -1,10 +1,20 @@
-/** Reads one client's connection to ZooKeeper: its handshake, and then requests, replies and notifications. */
+/**
+ * Reads one client's connection to ZooKeeper: its handshake, and then requests, replies and
+ * notifications.
+ */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/tap/attribution.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
 import type { Ending, MessageReader } from '../../links/tap/observed-protocol.ts';
 import type { Reply, Request } from '../../links/tap/protocol.ts';
-import { EVENTS, errorName, requestIn, resultIn, type ZookeeperRequest, type ZookeeperResult } from './requests.ts';
+import {
+  EVENTS,
+  errorName,
+  requestIn,
+  resultIn,
+  type ZookeeperRequest,
+  type ZookeeperResult,
+} from './requests.ts';
 import { EVENT, ZookeeperReply } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
@@ -26,7 +36,10 @@ class Frames {
       if (length > LONGEST_FRAME) throw new RangeError('a frame is too long');
       const end = at + LENGTH + length;
       if (end > bytes.length) break;
-      found.push({ end: end - this.#rest.length, message: new ZookeeperReply(bytes.subarray(at + LENGTH, end)) });
+      found.push({
+        end: end - this.#rest.length,
+        message: new ZookeeperReply(bytes.subarray(at + LENGTH, end)),
+      });
       at = end;
     }
     this.#rest = bytes.subarray(at);
@@ -42,7 +55,11 @@ interface Pending {
 }
 
 const resultText = ({ created, children }: ZookeeperResult): string =>
-  children === undefined ? created.filter(Boolean).join(', ') || 'OK' : children === 1 ? '1 child' : `${children} children`;
+  children === undefined
+    ? created.filter(Boolean).join(', ') || 'OK'
+    : children === 1
+      ? '1 child'
+      : `${children} children`;
 
 export class ZookeeperReader implements MessageReader {
   readonly #keys: LockKeys;
@@ -62,23 +79,34 @@ export class ZookeeperReader implements MessageReader {
   }
 
   requestsIn(chunk: Buffer, newRequest: () => SentRequest): Ending<Request>[] {
-    this.#isWord ||= this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
+    this.#isWord ||=
+      this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
     if (this.#isWord) return [];
-    return this.#frames.client.read(chunk).map(({ end, message }) => ({ end, message: this.#request(message, newRequest()) }));
+    return this.#frames.client
+      .read(chunk)
+      .map(({ end, message }) => ({ end, message: this.#request(message, newRequest()) }));
   }
 
   repliesIn(chunk: Buffer): Ending<Reply>[] {
-    return this.#isWord ? [] : this.#frames.server.read(chunk).map(({ end, message }) => ({ end, message: this.#reply(message) }));
+    return this.#isWord
+      ? []
+      : this.#frames.server
+          .read(chunk)
+          .map(({ end, message }) => ({ end, message: this.#reply(message) }));
   }
 
   #concerns(path: string | undefined): path is string {
-    return path !== undefined && (this.#keys.concerns(path) || placeOf(this.#keys, path) !== undefined);
+    return (
+      path !== undefined && (this.#keys.concerns(path) || placeOf(this.#keys, path) !== undefined)
+    );
   }
 
   #topicOf({ name, operations }: ZookeeperRequest): Topic {
     // A follower answers a ping by itself, so some clients keep their session with a sync.
     if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
-    return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path)) ? 'lock' : 'other';
+    return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path))
+      ? 'lock'
+      : 'other';
   }
 
   #request(fields: ZookeeperReply, sent: SentRequest): Request {
@@ -91,7 +119,10 @@ export class ZookeeperReader implements MessageReader {
     const own = parsed.operations.filter(({ path }) => this.#concerns(path));
     const topic = this.#topicOf(parsed);
     const listens = own.some(({ watches }) => watches);
-    const parts = topic === 'lock' ? own.map((one) => (name === 'multi' ? `${one.name} ${one.path}` : one.path)) : [];
+    const parts =
+      topic === 'lock'
+        ? own.map((one) => (name === 'multi' ? `${one.name} ${one.path}` : one.path))
+        : [];
     const watch = listens && !name.includes('Watch') ? ' watch' : '';
     const text = `${name} ${parts.join(', ')}`.trim() + watch;
     const request: Request = {
@@ -102,7 +133,12 @@ export class ZookeeperReader implements MessageReader {
       keys: own.flatMap(({ path }) => path ?? []),
       ...(listens && { listens }),
     };
-    this.#pending.push({ number, parsed, request, onReply: this.#writes.follow(parsed, sent, () => this.#session) });
+    this.#pending.push({
+      number,
+      parsed,
+      request,
+      onReply: this.#writes.follow(parsed, sent, () => this.#session),
+    });
     return request;
   }
 
@@ -111,7 +147,9 @@ export class ZookeeperReader implements MessageReader {
     const [number, zxid] = [fields.int(), fields.long()];
     if (number === EVENT) {
       const [, type, , path] = [fields.int(), fields.int(), fields.int(), fields.text()];
-      return { text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' ') };
+      return {
+        text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' '),
+      };
     }
     const index = this.#pending.findIndex((pending) => pending.number === number);
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
@@ -129,6 +167,9 @@ export class ZookeeperReader implements MessageReader {
     const request = this.#handshake === undefined ? {} : { request: this.#handshake };
     this.#session = { id, timeout };
     if (timeout <= 0) return { ...request, text: 'SessionExpired', error: true };
-    return { ...request, text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms` };
+    return {
+      ...request,
+      text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms`,
+    };
   }
 }

@@ -1,4 +1,7 @@
-/** Reads the requests and replies of ZooKeeper's client protocol, without their data and credentials. */
+/**
+ * Reads the requests and replies of ZooKeeper's client protocol, without their data and
+ * credentials.
+ */
 import type { ZookeeperReply } from './wire-client.ts';
 
 const NAMES: Readonly<Record<number, string>> = {
@@ -93,18 +96,31 @@ const listOf = <T>(fields: ZookeeperReply, read: () => T): T[] => {
 
 const operationIn = (type: number, fields: ZookeeperReply): Operation => {
   const name = NAMES[type];
-  if (name === undefined || WITHOUT_PATH.includes(name)) return { name: name ?? `operation ${type}` };
+  if (name === undefined || WITHOUT_PATH.includes(name)) {
+    return { name: name ?? `operation ${type}` };
+  }
   const path = fields.text();
   if (name === 'create') {
     fields.buffer();
     listOf(fields, () => [fields.int(), fields.buffer(), fields.buffer()]);
     const mode = fields.int();
     if (type === CREATE_WITH_TTL) fields.long();
-    return { name, path, isEphemeral: EPHEMERAL_MODES.includes(mode), isSequential: SEQUENTIAL_MODES.includes(mode) };
+    return {
+      name,
+      path,
+      isEphemeral: EPHEMERAL_MODES.includes(mode),
+      isSequential: SEQUENTIAL_MODES.includes(mode),
+    };
   }
   if (name === 'setData') fields.buffer();
   if (['setData', 'delete', 'check'].includes(name)) fields.int();
-  return { name, path, watches: ['exists', 'getData', 'getChildren'].includes(name) ? fields.flag() : name === 'addWatch' };
+  return {
+    name,
+    path,
+    watches: ['exists', 'getData', 'getChildren'].includes(name)
+      ? fields.flag()
+      : name === 'addWatch',
+  };
 };
 
 /** Each part of a `multi`, and of its reply, has a header with its type. */
@@ -117,14 +133,21 @@ const partsOf = <T>(fields: ZookeeperReply, read: (type: number) => T): T[] => {
   }
 };
 
-/** Reads what follows the request's number. @throws RangeError if it is malformed */
+/**
+ * Reads what follows the request's number.
+ * @throws RangeError if it is malformed
+ */
 export const requestIn = (fields: ZookeeperReply): ZookeeperRequest => {
   const type = fields.int();
   const name = NAMES[type];
-  if (name === 'multi') return { name, operations: partsOf(fields, (part) => operationIn(part, fields)) };
+  if (name === 'multi') {
+    return { name, operations: partsOf(fields, (part) => operationIn(part, fields)) };
+  }
   if (name === 'setWatches') {
     fields.long();
-    const lists = Array.from({ length: type === SET_WATCHES ? 3 : 5 }, () => listOf(fields, fields.text));
+    const lists = Array.from({ length: type === SET_WATCHES ? 3 : 5 }, () =>
+      listOf(fields, fields.text),
+    );
     return { name, operations: lists.flat().map((path) => ({ name, path, watches: true })) };
   }
   const operation = operationIn(type, fields);
@@ -141,7 +164,10 @@ export interface ZookeeperResult {
 
 const STAT_NUMBERS = 17;
 
-/** Reads what follows the reply's zxid. @throws RangeError if it is malformed */
+/**
+ * Reads what follows the reply's zxid.
+ * @throws RangeError if it is malformed
+ */
 export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperReply): ZookeeperResult => {
   let code = fields.int();
   if (code !== 0) return { code, created: [] };
@@ -151,7 +177,9 @@ export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperReply): Zo
     // Parts before the one that failed have the code 0.
     if (type === FAILURE) code = [code, fields.int()].find(Boolean) ?? 0;
     const path = NAMES[type] === 'create' ? fields.text() : undefined;
-    if (NAMES[type] === 'setData' || (path !== undefined && type !== CREATE)) Array.from({ length: STAT_NUMBERS }, fields.int);
+    if (NAMES[type] === 'setData' || (path !== undefined && type !== CREATE)) {
+      Array.from({ length: STAT_NUMBERS }, fields.int);
+    }
     return path;
   });
   return { code, created };

@@ -31,11 +31,19 @@ interface LockNode {
   readonly session: string;
 }
 
-/** A sequential znode is an entry in the queue of its parent, which is the lock. Any other ephemeral znode is a lock itself. */
-const lockOf = (path: string): string => (isSequential(path) ? path.slice(0, path.lastIndexOf('/')) : path);
+/**
+ * A sequential znode is an entry in the queue of its parent, which is the lock. Any other ephemeral
+ * znode is a lock itself.
+ */
+const lockOf = (path: string): string =>
+  isSequential(path) ? path.slice(0, path.lastIndexOf('/')) : path;
 
-/** Identifies the owner: by the name of a sequential znode, which is unique, or by the session of any other. */
-const ownerOf = ({ path, session }: LockNode): string => (isSequential(path) ? path.slice(path.lastIndexOf('/') + 1) : session);
+/**
+ * Identifies the owner: by the name of a sequential znode, which is unique, or by the session of
+ * any other.
+ */
+const ownerOf = ({ path, session }: LockNode): string =>
+  isSequential(path) ? path.slice(path.lastIndexOf('/') + 1) : session;
 
 /** The start time that a process reports may vary by this much. */
 const SAME_START: Millis = 200;
@@ -51,7 +59,9 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     const answer = await this.word('srvr');
     const [, mode] = /^Mode: (leader|follower|standalone)$/m.exec(answer) ?? [];
     const [, changes = '0'] = /^Zxid: (0x[\da-f]+)$/m.exec(answer) ?? [];
-    return mode === undefined ? undefined : { mode: mode as ServerMode['mode'], epoch: Number(BigInt(changes) >> 32n) };
+    return mode === undefined
+      ? undefined
+      : { mode: mode as ServerMode['mode'], epoch: Number(BigInt(changes) >> 32n) };
   }
 
   async version(): Promise<string> {
@@ -67,11 +77,16 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   /** ZooKeeper reports its uptime, from which we derive the start. */
   async process(): Promise<ServerProcess> {
     // On a busy machine the first answer to a word may take seconds.
-    const value = await until(SERVING_LIMIT, `${this.name} serving`, () => this.#monitored().catch(() => undefined));
+    const value = await until(SERVING_LIMIT, `${this.name} serving`, () =>
+      this.#monitored().catch(() => undefined),
+    );
     const start = millis(now()) - value('zk_uptime');
     const known = this.#starts.findIndex((other) => Math.abs(other - start) < SAME_START);
     if (known < 0) this.#starts.push(start);
-    return { id: String(known < 0 ? this.#starts.length - 1 : known), keys: value('zk_ephemerals_count') };
+    return {
+      id: String(known < 0 ? this.#starts.length - 1 : known),
+      keys: value('zk_ephemerals_count'),
+    };
   }
 
   /** ZooKeeper reports when a session connected, by its own clock. */
@@ -79,16 +94,20 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     await using visit = new SessionConnection(this.name, this.address);
     const { session } = await visit.open();
     const answer = await this.word('cons');
-    return exactReading(Number(new RegExp(`sid=0x${session.id.toString(16)},.*?est=(\\d+)`).exec(answer)?.[1]));
+    return exactReading(
+      Number(new RegExp(`sid=0x${session.id.toString(16)},.*?est=(\\d+)`).exec(answer)?.[1]),
+    );
   }
 
   /** All ephemeral znodes with their sessions. */
   async #places(): Promise<readonly LockNode[]> {
     let session = '';
-    return (await this.wordWhileServing('dump', 'Connections dump:')).split('\n').flatMap((line) => {
-      session = /^(0x[\da-f]+):$/.exec(line)?.[1] ?? session;
-      return line.startsWith('\t/') ? [{ path: line.trim(), session }] : [];
-    });
+    return (await this.wordWhileServing('dump', 'Connections dump:'))
+      .split('\n')
+      .flatMap((line) => {
+        session = /^(0x[\da-f]+):$/.exec(line)?.[1] ?? session;
+        return line.startsWith('\t/') ? [{ path: line.trim(), session }] : [];
+      });
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
@@ -125,7 +144,9 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /** The number of packets received over a session. */
   async packets(session: bigint): Promise<number> {
-    const line = (await this.word('cons')).split('\n').find((one) => one.includes(`sid=0x${session.toString(16)},`));
+    const line = (await this.word('cons'))
+      .split('\n')
+      .find((one) => one.includes(`sid=0x${session.toString(16)},`));
     return Number(/recved=(\d+)/.exec(line ?? '')?.[1] ?? 0);
   }
 }

@@ -1,10 +1,15 @@
-/** The tap reads what a real client has said to ZooKeeper. Its password, and the data of its znodes, were `hunter2`. */
+/**
+ * The tap reads what a real client has said to ZooKeeper. Its password, and the data of its znodes,
+ * were `hunter2`.
+ */
 import { expect, it } from 'vitest';
 import { captured, replay } from '../../links/tap/replay.fixture.ts';
 import { zookeeperTap } from './tap.ts';
 
 it('names requests, replies and notifications, without credentials, data and other paths', () => {
-  expect(replay(zookeeperTap, '/orders', captured(new URL('captured.json', import.meta.url), 'kazoo'))).toMatchInlineSnapshot(`
+  expect(
+    replay(zookeeperTap, '/orders', captured(new URL('captured.json', import.meta.url), 'kazoo')),
+  ).toMatchInlineSnapshot(`
     "1 other: connect
       1 session 0x10000c02ca20000, timeout 2000 ms
     2 other: auth
@@ -34,5 +39,7 @@ it('names requests, replies and notifications, without credentials, data and oth
 });
 
 it('gives up on TLS', () => {
-  expect(replay(zookeeperTap, '/orders', [['client', Buffer.from('160301020001', 'hex')]])).toBe('unreadable');
+  expect(replay(zookeeperTap, '/orders', [['client', Buffer.from('160301020001', 'hex')]])).toBe(
+    'unreadable',
+  );
 });

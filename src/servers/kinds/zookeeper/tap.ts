@@ -8,7 +8,12 @@ import { ZookeeperWrites } from './writes.ts';
 export const zookeeperTap: OpenKindTap = (context) => {
   const writes = new ZookeeperWrites();
   return {
-    protocol: (connection) => observedProtocol(connection, new ZookeeperReader(context.keys, writes), () => writes.attribution.loseSight()),
-    ...(context.servers.every(({ admin }) => admin) && { watch: new ZookeeperWatch(context, writes) }),
+    protocol: (connection) =>
+      observedProtocol(connection, new ZookeeperReader(context.keys, writes), () =>
+        writes.attribution.loseSight(),
+      ),
+    ...(context.servers.every(({ admin }) => admin) && {
+      watch: new ZookeeperWatch(context, writes),
+    }),
   };
 };

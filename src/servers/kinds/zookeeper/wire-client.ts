@@ -1,9 +1,20 @@
-/** A connection to ZooKeeper with its session. Implements the part of the protocol that locks need. */
+/**
+ * A connection to ZooKeeper with its session. Implements the part of the protocol that locks need.
+ */
 import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 
-const TYPES = { delete: 2, exists: 3, children: 8, sync: 9, ping: 11, create: 15, addWatch: 106, close: -11 } as const;
+const TYPES = {
+  delete: 2,
+  exists: 3,
+  children: 8,
+  sync: 9,
+  ping: 11,
+  create: 15,
+  addWatch: 106,
+  close: -11,
+} as const;
 type Operation = keyof typeof TYPES;
 
 /** Special request ids: replies to pings, and notifications. All other requests are numbered. */
@@ -93,7 +104,9 @@ export interface SessionRequest {
   readonly session?: Session | undefined;
   /** The requested timeout. The server may choose another. */
   readonly timeout: Millis;
-  /** The last transaction that this client has seen. A server that is behind refuses the connection. */
+  /**
+   * The last transaction that this client has seen. A server that is behind refuses the connection.
+   */
   readonly seen: bigint;
 }
 
@@ -115,7 +128,10 @@ export class ZookeeperConnection {
     this.seen = seen;
   }
 
-  /** `signal` aborts the attempt. @throws SessionOverError, or an error of the connection */
+  /**
+   * `signal` aborts the attempt.
+   * @throws SessionOverError, or an error of the connection
+   */
   static async open(
     { host, port }: Address,
     { session, timeout, seen }: SessionRequest,
@@ -126,12 +142,20 @@ export class ZookeeperConnection {
     signal.addEventListener('abort', stop, { once: true });
     try {
       const { id = 0n, password = Buffer.alloc(PASSWORD) } = session ?? {};
-      socket.write(sized(Buffer.concat([int(0), long(seen), int(timeout), long(id), sized(password), flag(false)])));
+      socket.write(
+        sized(
+          Buffer.concat([int(0), long(seen), int(timeout), long(id), sized(password), flag(false)]),
+        ),
+      );
       const incoming = frames(socket);
       const { value: answer } = await incoming.next();
       if (!answer) throw new Error('it closed the connection');
       answer.int();
-      const granted = { timeout: answer.int(), id: answer.long(), password: Buffer.from(answer.buffer()) };
+      const granted = {
+        timeout: answer.int(),
+        id: answer.long(),
+        password: Buffer.from(answer.buffer()),
+      };
       if (granted.timeout <= 0) throw new SessionOverError('the session is over');
       const connection = new ZookeeperConnection(socket, granted, seen);
       void connection.#listen(incoming);
@@ -172,7 +196,10 @@ export class ZookeeperConnection {
     else waiting?.reject(new ZookeeperRefusal(code));
   }
 
-  /** Has no deadline. @throws ZookeeperRefusal, or an error if the connection has ended */
+  /**
+   * Has no deadline.
+   * @throws ZookeeperRefusal, or an error if the connection has ended
+   */
   ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperReply> {
     return new Promise((resolve, reject) => this.send(operation, body, { resolve, reject }));
   }
@@ -181,8 +208,9 @@ export class ZookeeperConnection {
   send(operation: Operation, body: readonly Buffer[], pending: PendingRequest): void {
     this.#requests += 1;
     const number = operation === 'ping' ? PING : this.#requests;
-    if (this.ended.aborted) pending.reject(new Error('the connection has ended'));
-    else {
+    if (this.ended.aborted) {
+      pending.reject(new Error('the connection has ended'));
+    } else {
       this.#pending.set(number, pending);
       this.#socket.write(sized(Buffer.concat([int(number), int(TYPES[operation]), ...body])));
     }
@@ -198,7 +226,10 @@ export class ZookeeperConnection {
     this.#watches.delete(path);
   }
 
-  /** Reports every change of a znode until the connection ends. @throws as `ask` does */
+  /**
+   * Reports every change of a znode until the connection ends.
+   * @throws as `ask` does
+   */
   async watchAll(onEvent: (type: number, path: string) => void): Promise<void> {
     this.#onEvent = onEvent;
     await this.ask('addWatch', text('/'), int(PERSISTENT_RECURSIVE));

@@ -1,8 +1,22 @@
-/** Follows the contenders' writes and sessions on ZooKeeper, so that each change that the watch reports gets its author. */
+/**
+ * Follows the contenders' writes and sessions on ZooKeeper, so that each change that the watch
+ * reports gets its author.
+ */
 import type { Millis } from '../../../model/time.ts';
-import { Attribution, type Involvement, type ReportedChange, type SentRequest, type Suspect } from '../../links/tap/attribution.ts';
+import {
+  Attribution,
+  type Involvement,
+  type ReportedChange,
+  type SentRequest,
+  type Suspect,
+} from '../../links/tap/attribution.ts';
 import { isSequential, withoutNumber } from './queue-order.ts';
-import { isRefusalCode, type Operation, type ZookeeperRequest, type ZookeeperResult } from './requests.ts';
+import {
+  isRefusalCode,
+  type Operation,
+  type ZookeeperRequest,
+  type ZookeeperResult,
+} from './requests.ts';
 
 export type WriteName = 'create' | 'delete' | 'setData';
 
@@ -25,7 +39,11 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   position: bigint | undefined;
   created: ZookeeperResult['created'] = [];
 
-  constructor({ operations }: ZookeeperRequest, request: SentRequest, session: () => bigint | undefined) {
+  constructor(
+    { operations }: ZookeeperRequest,
+    request: SentRequest,
+    session: () => bigint | undefined,
+  ) {
     this.#operations = operations;
     this.request = request;
     this.#session = session;
@@ -36,7 +54,9 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
       const named = this.created[index];
       if (operation.name !== name) return false;
       if (named !== undefined) return named === path;
-      return operation.isSequential ? isSequential(path) && withoutNumber(path) === operation.path : operation.path === path;
+      return operation.isSequential
+        ? isSequential(path) && withoutNumber(path) === operation.path
+        : operation.path === path;
     });
   }
 
@@ -47,10 +67,15 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
 
   involvement(change: ZnodeChange): Involvement {
     const { name, owner, upTo } = change;
-    const isOwner = (session: bigint | undefined): boolean => owner === undefined || session === undefined || owner === session;
+    const isOwner = (session: bigint | undefined): boolean =>
+      owner === undefined || session === undefined || owner === session;
     if (this.position !== undefined && upTo !== undefined && this.position > upTo) return 'did-not';
-    if (this.#operations[0]?.name === 'closeSession') return name === 'delete' && isOwner(this.#session()) ? 'may' : 'did-not';
-    if (!this.#operationFor(change) || (name === 'create' && !isOwner(this.ownerOf(change)))) return 'did-not';
+    if (this.#operations[0]?.name === 'closeSession') {
+      return name === 'delete' && isOwner(this.#session()) ? 'may' : 'did-not';
+    }
+    if (!this.#operationFor(change) || (name === 'create' && !isOwner(this.ownerOf(change)))) {
+      return 'did-not';
+    }
     return this.position !== undefined && upTo !== undefined ? 'did' : 'may';
   }
 }
@@ -69,7 +94,9 @@ export class ZookeeperWrites {
   /** `lag`: how long a server may answer a session without the leader hearing of it. */
   mayHaveExpired(owner: bigint | undefined, at: Millis, lag: Millis): boolean {
     if (owner === undefined) return true;
-    return owner !== 0n && !this.#closed.has(owner) && at + lag >= (this.#lastsUntil.get(owner) ?? at);
+    return (
+      owner !== 0n && !this.#closed.has(owner) && at + lag >= (this.#lastsUntil.get(owner) ?? at)
+    );
   }
 
   /** @returns the function to call with the request's reply */
@@ -90,7 +117,11 @@ export class ZookeeperWrites {
     };
   }
 
-  #noteAnswer(session: ClientSession | undefined, { passedAt }: SentRequest, isClosed: boolean): void {
+  #noteAnswer(
+    session: ClientSession | undefined,
+    { passedAt }: SentRequest,
+    isClosed: boolean,
+  ): void {
     if (!session || passedAt === undefined) return;
     this.#lastsUntil.set(session.id, passedAt + session.timeout);
     if (isClosed) this.#closed.add(session.id);

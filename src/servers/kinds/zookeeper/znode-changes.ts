@@ -1,10 +1,20 @@
-/** Turns the notifications of one connection to ZooKeeper into the changes of the lock's keys. A notification has only a type and a path. */
+/**
+ * Turns the notifications of one connection to ZooKeeper into the changes of the lock's keys. A
+ * notification has only a type and a path.
+ */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Attributed } from '../../links/tap/attribution.ts';
 import type { KindContext } from '../../links/tap/protocol.ts';
 import { byNumber, pathOfLock } from './queue-order.ts';
-import { flag, NO_NODE, text, type ZookeeperConnection, ZookeeperRefusal, type ZookeeperReply } from './wire-client.ts';
+import {
+  flag,
+  NO_NODE,
+  text,
+  type ZookeeperConnection,
+  ZookeeperRefusal,
+  type ZookeeperReply,
+} from './wire-client.ts';
 import type { WriteName, ZnodeChange, ZookeeperSuspect, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
 
@@ -14,7 +24,10 @@ const FOLLOWER_LAG: Millis = 3_000;
 
 /** One znode, from its creation to its removal. */
 interface Znode {
-  /** Its session, or 0 if it is not ephemeral. Undefined if several sessions tried to create it, and it was gone before it could be read. */
+  /**
+   * Its session, or 0 if it is not ephemeral. Undefined if several sessions tried to create it, and
+   * it was gone before it could be read.
+   */
   owner?: bigint | undefined;
   /** Whether the history has its creation. */
   isRecorded?: true;
@@ -31,7 +44,9 @@ interface Inquiry {
 
 /** Skips the fields of a Stat that precede `ephemeralOwner`. */
 const ownerIn = (stat: ZookeeperReply): bigint => {
-  for (const skip of [stat.long, stat.long, stat.long, stat.long, stat.int, stat.int, stat.int]) skip();
+  for (const skip of [stat.long, stat.long, stat.long, stat.long, stat.int, stat.int, stat.int]) {
+    skip();
+  }
   return stat.long();
 };
 
@@ -56,11 +71,16 @@ export class ZnodeChanges {
     this.#writes = writes;
   }
 
-  /** Sets the watch, and writes what exists. @throws if the connection ends */
+  /**
+   * Sets the watch, and writes what exists.
+   * @throws if the connection ends
+   */
   async begin(): Promise<void> {
     await this.#connection.watchAll((type, path) => this.#onEvent(WRITES[type], path));
     const { exact, patterns } = this.#context.keys;
-    await Promise.all((patterns.length > 0 ? ['/'] : exact.map(pathOfLock)).map((path) => this.#list(path)));
+    await Promise.all(
+      (patterns.length > 0 ? ['/'] : exact.map(pathOfLock)).map((path) => this.#list(path)),
+    );
     while (this.#stale.size > 0) {
       const paths = [...this.#stale];
       this.#stale.clear();
@@ -122,11 +142,16 @@ export class ZnodeChanges {
     this.#writes.attribution.report(change, (finding) => this.#onFinding(change, znode, finding));
   }
 
-  /** The reply has the znode's owner, and a zxid that is not below the change's. Notifications of all changes up to that zxid precede it. */
+  /**
+   * The reply has the znode's owner, and a zxid that is not below the change's. Notifications of
+   * all changes up to that zxid precede it.
+   */
   #inquire(subject: string, path: string, znode: Znode): Inquiry {
     const inquiry: Inquiry = { subject, after: this.#connection.seen };
     this.#inquiries = this.#inquiries.filter(({ upTo }) => upTo === undefined);
-    for (const other of this.#inquiries.filter((one) => one.subject === subject)) [other.isRepeated, inquiry.isRepeated] = [true, true];
+    for (const other of this.#inquiries.filter((one) => one.subject === subject)) {
+      [other.isRepeated, inquiry.isRepeated] = [true, true];
+    }
     this.#inquiries.push(inquiry);
     const settle = (stat?: ZookeeperReply): void => {
       if (this.#connection.ended.aborted) return;
@@ -134,11 +159,18 @@ export class ZnodeChanges {
       inquiry.upTo = this.#connection.seen;
       this.#writes.attribution.review();
     };
-    this.#connection.send('exists', [text(path), flag(false)], { resolve: settle, reject: () => settle() });
+    this.#connection.send('exists', [text(path), flag(false)], {
+      resolve: settle,
+      reject: () => settle(),
+    });
     return inquiry;
   }
 
-  #onFinding(change: ZnodeChange, znode: Znode, { author, suspects, isUnprompted }: Attributed<ZookeeperSuspect>): void {
+  #onFinding(
+    change: ZnodeChange,
+    znode: Znode,
+    { author, suspects, isUnprompted }: Attributed<ZookeeperSuspect>,
+  ): void {
     if (change.name === 'create') {
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
       if (owners.size === 1 && this.#writes.attribution.seesAll) znode.owner ??= [...owners][0];
@@ -154,6 +186,12 @@ export class ZnodeChanges {
     // A persistent znode outside a queue is a folder, such as the one that holds the queue.
     if (!place || (znode.owner === 0n && !place.queued)) return;
     znode.isRecorded = true;
-    this.#context.write({ type: 'change', ...place, what, ...author, ...(znode.owner !== 0n && { ephemeral: true }) });
+    this.#context.write({
+      type: 'change',
+      ...place,
+      what,
+      ...author,
+      ...(znode.owner !== 0n && { ephemeral: true }),
+    });
   }
 }

@@ -2,9 +2,17 @@
 import { expect, it } from 'vitest';
 import { Attribution, type Involvement, now, type ReportedChange } from './attribution.ts';
 
-const removal = (mayBeExpiry: boolean): ReportedChange => ({ subject: 'delete orders', after: 5n, mayBeExpiry: () => mayBeExpiry });
+const removal = (mayBeExpiry: boolean): ReportedChange => ({
+  subject: 'delete orders',
+  after: 5n,
+  mayBeExpiry: () => mayBeExpiry,
+});
 
-const suspect = (by: string, id: number, { isHeld = false, position = undefined as bigint | undefined } = {}) => ({
+const suspect = (
+  by: string,
+  id: number,
+  { isHeld = false, position = undefined as bigint | undefined } = {},
+) => ({
   request: { by, id, passedAt: isHeld ? undefined : now() },
   position,
   verdict: 'may' as Involvement,
@@ -18,7 +26,9 @@ const attributionOf = (...suspects: ReturnType<typeof suspect>[]) => {
   const found: unknown[] = [];
   for (const one of suspects) attribution.add(one);
   const report = (change: ReportedChange): void =>
-    attribution.report(change, ({ author, isUnprompted }) => found.push(isUnprompted ? 'unprompted' : author));
+    attribution.report(change, ({ author, isUnprompted }) =>
+      found.push(isUnprompted ? 'unprompted' : author),
+    );
   return { attribution, found, report };
 };
 
@@ -30,7 +40,10 @@ it('names the only request that can have made a change, without waiting for its 
 });
 
 it('does not suspect a request that a trap holds, or that was answered before the change', () => {
-  const { found, report } = attributionOf(suspect('c1', 1, { isHeld: true }), suspect('c2', 2, { position: 5n }));
+  const { found, report } = attributionOf(
+    suspect('c1', 1, { isHeld: true }),
+    suspect('c2', 2, { position: 5n }),
+  );
   report(removal(true));
   expect(found).toEqual(['unprompted']);
 });

@@ -1,18 +1,28 @@
 /**
- * Finds the request behind each change that a watch reports, on servers whose watch does not name it. All writers pass the tap, so a change was
- * made by one of the requests that could have made it, or else by an expiry. The author is named only if nothing else is possible.
+ * Finds the request behind each change that a watch reports, on servers whose watch does not name
+ * it. All writers pass the tap, so a change was made by one of the requests that could have made
+ * it, or else by an expiry. The author is named only if nothing else is possible.
  */
 import { clockFrom, type Millis, millis } from '../../../model/time.ts';
 
 const clock = clockFrom('0');
 export const now = (): Millis => millis(clock.now());
 
-/** How long a change waits for replies that may decide it. The judge allows a change to be somewhat later than this. */
+/**
+ * How long a change waits for replies that may decide it. The judge allows a change to be somewhat
+ * later than this.
+ */
 const PATIENCE: Millis = 150;
-/** The reply to an older request is probably lost. If a link has only delayed the request, its reply comes with the change. */
+/**
+ * The reply to an older request is probably lost. If a link has only delayed the request, its reply
+ * comes with the change.
+ */
 const OVERDUE: Millis = 1_000;
 const PATIENCE_IF_OVERDUE: Millis = 50;
-/** A request that has no reply after this long is taken for lost. No fault of a link delays it so long. */
+/**
+ * A request that has no reply after this long is taken for lost. No fault of a link delays it so
+ * long.
+ */
 const FORGOTTEN: Millis = 120_000;
 const MOST_SUSPECTS = 1_000;
 
@@ -64,7 +74,10 @@ const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<nev
   return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
 };
 
-export class Attribution<Change extends ReportedChange, Found extends Suspect<Change> = Suspect<Change>> {
+export class Attribution<
+  Change extends ReportedChange,
+  Found extends Suspect<Change> = Suspect<Change>,
+> {
   /** For each suspect, the subjects that were attributed to it. */
   readonly #suspects = new Map<Found, Set<string>>();
   readonly #waiting: Waiting<Change, Found>[] = [];
@@ -94,7 +107,10 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
     this.review();
   }
 
-  /** Some requests are unknown, since a connection cannot be read. From now on, only a reply proves anything. */
+  /**
+   * Some requests are unknown, since a connection cannot be read. From now on, only a reply proves
+   * anything.
+   */
   loseSight(): void {
     this.#seesAll = false;
   }
@@ -126,27 +142,45 @@ export class Attribution<Change extends ReportedChange, Found extends Suspect<Ch
         return;
       }
       this.#waiting.shift();
-      for (const suspect of finding.author.request === undefined ? [] : finding.suspects)
+      for (const suspect of finding.author.request === undefined ? [] : finding.suspects) {
         this.#suspects.get(suspect)?.add(next.change.subject);
+      }
       next.write(finding);
     }
   }
 
-  #examine({ change, at }: Waiting<Change, Found>): { finding: Attributed<Found>; patience: Millis } {
+  #examine({ change, at }: Waiting<Change, Found>): {
+    finding: Attributed<Found>;
+    patience: Millis;
+  } {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
-      if (suspect.position === undefined ? at - passedAt > FORGOTTEN : suspect.position <= change.after) this.#suspects.delete(suspect);
-      else if (passedAt <= at && !subjects.has(change.subject)) involved[suspect.involvement(change)].push(suspect);
+      if (
+        suspect.position === undefined
+          ? at - passedAt > FORGOTTEN
+          : suspect.position <= change.after
+      ) {
+        this.#suspects.delete(suspect);
+      } else if (passedAt <= at && !subjects.has(change.subject)) {
+        involved[suspect.involvement(change)].push(suspect);
+      }
     }
     const isProved = involved.did.length > 0;
     const suspects = isProved ? involved.did : involved.may;
     const isCertain = isProved || (this.#seesAll && !change.mayBeExpiry(at));
     const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
     const finding = { author, suspects, isUnprompted: this.#seesAll && suspects.length === 0 };
-    const ages = suspects.flatMap(({ position, request }) => (position === undefined ? [at - (request.passedAt ?? at)] : []));
+    const ages = suspects.flatMap(({ position, request }) =>
+      position === undefined ? [at - (request.passedAt ?? at)] : [],
+    );
     if (author.request !== undefined) return { finding, patience: 0 };
-    if (change.isIncomplete || ages.some((age) => age < OVERDUE)) return { finding, patience: PATIENCE };
-    return { finding, patience: ages.length > 0 && author.by === undefined ? PATIENCE_IF_OVERDUE : 0 };
+    if (change.isIncomplete || ages.some((age) => age < OVERDUE)) {
+      return { finding, patience: PATIENCE };
+    }
+    return {
+      finding,
+      patience: ages.length > 0 && author.by === undefined ? PATIENCE_IF_OVERDUE : 0,
+    };
   }
 }

@@ -1,4 +1,7 @@
-/** Finds the messages in one direction of an HTTP/1.1 connection. It only looks at the bytes, so the caller may pass them on at once. */
+/**
+ * Finds the messages in one direction of an HTTP/1.1 connection. It only looks at the bytes, so the
+ * caller may pass them on at once.
+ */
 import { gunzipSync } from 'node:zlib';
 import type { Ending } from './observed-protocol.ts';
 
@@ -7,7 +10,10 @@ export interface HttpMessage {
   readonly start: readonly [string, string];
   /** Empty if it is too long to keep. */
   readonly body: string;
-  /** A chunked body may be a stream of JSON values, each of which is a message. This one is not the first. */
+  /**
+   * A chunked body may be a stream of JSON values, each of which is a message. This one is not the
+   * first.
+   */
   readonly continues: boolean;
 }
 
@@ -42,8 +48,12 @@ export class HttpMessages {
     const found: Ending<HttpMessage>[] = [];
     for (let at = 0; at < chunk.length; ) {
       const inBody = this.#state === 'body' || this.#state === 'chunk';
-      const end = inBody ? Math.min(chunk.length, at + this.#missing) : chunk.indexOf('\n', at) + 1 || chunk.length;
-      const message = inBody ? this.#takeBody(chunk.subarray(at, end)) : this.#takeText(chunk.toString('latin1', at, end));
+      const end = inBody
+        ? Math.min(chunk.length, at + this.#missing)
+        : chunk.indexOf('\n', at) + 1 || chunk.length;
+      const message = inBody
+        ? this.#takeBody(chunk.subarray(at, end))
+        : this.#takeText(chunk.toString('latin1', at, end));
       if (message) found.push({ end, message });
       at = end;
     }
@@ -59,21 +69,33 @@ export class HttpMessages {
     if (this.#state === 'body') return this.#complete('start');
     this.#state = 'chunk-end';
     // A server acts on a JSON value without waiting for the last chunk.
-    return jsonIn(Buffer.concat(this.#body).toString()) === undefined ? undefined : this.#complete('chunk-end');
+    return jsonIn(Buffer.concat(this.#body).toString()) === undefined
+      ? undefined
+      : this.#complete('chunk-end');
   }
 
   #takeText(text: string): HttpMessage | undefined {
     this.#line += text;
-    if (this.#line.length > MOST_KEPT || (this.#state === 'start' && !/^[A-Z\r\n]/.test(this.#line))) throw new Error('not HTTP/1.1');
+    if (
+      this.#line.length > MOST_KEPT ||
+      (this.#state === 'start' && !/^[A-Z\r\n]/.test(this.#line))
+    ) {
+      throw new Error('not HTTP/1.1');
+    }
     if (!text.endsWith('\n')) return undefined;
     const line = this.#line.trim();
     this.#line = '';
     if (this.#state === 'headers' && line === '') return this.#endHeaders();
     if (this.#state === 'trailers' && line === '') return this.#endChunks();
-    if (this.#state === 'start' && line !== '') this.#begin(line);
-    else if (this.#state === 'headers') this.#addHeader(line.toLowerCase());
-    else if (this.#state === 'chunk-size') this.#expect(Number.parseInt(line, 16), 'chunk', 'trailers');
-    else if (this.#state === 'chunk-end') this.#state = 'chunk-size';
+    if (this.#state === 'start' && line !== '') {
+      this.#begin(line);
+    } else if (this.#state === 'headers') {
+      this.#addHeader(line.toLowerCase());
+    } else if (this.#state === 'chunk-size') {
+      this.#expect(Number.parseInt(line, 16), 'chunk', 'trailers');
+    } else if (this.#state === 'chunk-end') {
+      this.#state = 'chunk-size';
+    }
     return undefined;
   }
 
@@ -101,11 +123,16 @@ export class HttpMessages {
     const [first, second] = this.#start;
     const isResponse = first.startsWith('HTTP/');
     const length = this.#headers.get('content-length');
-    if (first === 'HEAD' || this.#headers.has('upgrade')) throw new Error('what follows has no known length');
-    if (isResponse && second.startsWith('1')) this.#state = 'start';
-    else if (this.#headers.get('transfer-encoding') === 'chunked') this.#state = 'chunk-size';
-    else if (isResponse && length === undefined && !BODILESS.includes(second)) throw new Error('the response ends with its connection');
-    else {
+    if (first === 'HEAD' || this.#headers.has('upgrade')) {
+      throw new Error('what follows has no known length');
+    }
+    if (isResponse && second.startsWith('1')) {
+      this.#state = 'start';
+    } else if (this.#headers.get('transfer-encoding') === 'chunked') {
+      this.#state = 'chunk-size';
+    } else if (isResponse && length === undefined && !BODILESS.includes(second)) {
+      throw new Error('the response ends with its connection');
+    } else {
       this.#expect(Number(length ?? 0), 'body', 'start');
       if (this.#missing === 0) return this.#complete('start');
     }
@@ -121,7 +148,9 @@ export class HttpMessages {
   #complete(next: State): HttpMessage {
     const bytes = Buffer.concat(this.#body);
     const isPacked = bytes.length > 0 && this.#headers.get('content-encoding') === 'gzip';
-    const body = (isPacked ? gunzipSync(bytes, { maxOutputLength: 16 * MOST_KEPT }) : bytes).toString();
+    const body = (
+      isPacked ? gunzipSync(bytes, { maxOutputLength: 16 * MOST_KEPT }) : bytes
+    ).toString();
     const message = { start: this.#start, body, continues: this.#continues };
     [this.#state, this.#body, this.#size, this.#continues] = [next, [], 0, true];
     return message;

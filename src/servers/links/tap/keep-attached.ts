@@ -4,8 +4,14 @@ import type { Millis } from '../../../model/time.ts';
 
 const AGAIN: Millis = 200;
 
-/** Repeats `watch` until `signal` aborts. Resolves when the first attempt has attached itself, or has failed. */
-export const keepAttached = (signal: AbortSignal, watch: (onAttached: () => void) => Promise<void>): Promise<void> =>
+/**
+ * Repeats `watch` until `signal` aborts. Resolves when the first attempt has attached itself, or
+ * has failed.
+ */
+export const keepAttached = (
+  signal: AbortSignal,
+  watch: (onAttached: () => void) => Promise<void>,
+): Promise<void> =>
   new Promise((resolve) => {
     const repeat = async (): Promise<void> => {
       while (!signal.aborted) {

@@ -1,4 +1,7 @@
-/** One direction of a tapped connection. It passes bytes and the connection's end on in their order, unless a trap holds them back. */
+/**
+ * One direction of a tapped connection. It passes bytes and the connection's end on in their order,
+ * unless a trap holds them back.
+ */
 import type { Socket } from 'node:net';
 
 /** Beyond this, the lane stops reading until it may pass bytes on. */
@@ -14,7 +17,10 @@ export interface Chunk<Message> {
 export interface LaneOptions<Message> {
   readonly from: Socket;
   readonly to: Socket;
-  /** The lane reads on until so many bytes wait for the receiver. Default: the socket's high-water mark. */
+  /**
+   * The lane reads on until so many bytes wait for the receiver. Default: the socket's high-water
+   * mark.
+   */
   readonly readAhead?: number;
   readonly isHeld: (piece: Chunk<Message>) => boolean;
   readonly onPass: (piece: Chunk<Message>) => void;
@@ -57,7 +63,8 @@ export class Lane<Message> {
   #send(pieces: readonly Chunk<Message>[]): void {
     const { to } = this.#options;
     const [only] = pieces;
-    const bytes = only && pieces.length === 1 ? only.bytes : Buffer.concat(pieces.map((piece) => piece.bytes));
+    const bytes =
+      only && pieces.length === 1 ? only.bytes : Buffer.concat(pieces.map((piece) => piece.bytes));
     if (pieces.some(({ end }) => end === 'reset')) {
       // Node.js cannot reset a socket whose side is closed already.
       if (to.writableEnded) to.destroySoon();

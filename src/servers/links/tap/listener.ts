@@ -1,10 +1,16 @@
-/** The tap's address for one contender and one server. It keeps its port while it refuses connections. */
+/**
+ * The tap's address for one contender and one server. It keeps its port while it refuses
+ * connections.
+ */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../../../model/topology.ts';
 
-/** Below the ports of outgoing connections, one of which could take the port of a listener that refuses. */
+/**
+ * Below the ports of outgoing connections, one of which could take the port of a listener that
+ * refuses.
+ */
 const PORTS = { from: 28_100, to: 32_768 };
 const ATTEMPTS = 100;
 
@@ -25,7 +31,10 @@ export class Listener {
       const port = randomInt(PORTS.from, PORTS.to);
       if (taken.has(port) && attempt < ATTEMPTS) continue;
       taken.add(port);
-      const listener = new Listener(createServer({ allowHalfOpen: true, noDelay: true }, onClient), { host, port });
+      const listener = new Listener(
+        createServer({ allowHalfOpen: true, noDelay: true }, onClient),
+        { host, port },
+      );
       try {
         await listener.accept();
         return listener;
@@ -37,7 +46,9 @@ export class Listener {
   }
 
   async accept(): Promise<void> {
-    if (!this.#server.listening) await once(this.#server.listen(this.address.port, this.address.host), 'listening');
+    if (!this.#server.listening) {
+      await once(this.#server.listen(this.address.port, this.address.host), 'listening');
+    }
   }
 
   /** Open connections stay. */

@@ -1,6 +1,7 @@
 /**
- * Tells the lock's keys from all others. A pattern may match the user's data too, as `order:*` matches `order:7:customer`. So a matching key of a
- * service is followed only once a request may have locked it, and its values are recorded only once an acquire has.
+ * Tells the lock's keys from all others. A pattern may match the user's data too, as `order:*`
+ * matches `order:7:customer`. So a matching key of a service is followed only once a request may
+ * have locked it, and its values are recorded only once an acquire has.
  */
 import { RecentMap } from './recent-map.ts';
 
@@ -8,7 +9,10 @@ export interface LockKeySpec {
   readonly exact: readonly string[];
   /** `*` stands for any text: `order:*`, or `*` for every key. */
   readonly patterns?: readonly string[];
-  /** The shapes of the requests that were seen to acquire a key of the patterns. Default: those that have a condition, or may have one. */
+  /**
+   * The shapes of the requests that were seen to acquire a key of the patterns. Default: those that
+   * have a condition, or may have one.
+   */
   readonly acquires?: readonly string[] | undefined;
   /** The lock is not known yet. No value is recorded. */
   readonly isPreflight?: boolean;
@@ -16,7 +20,10 @@ export interface LockKeySpec {
   readonly recordsAll?: boolean;
   /** The lock shares its key with the user's data. */
   readonly hidesValues?: boolean | undefined;
-  /** The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is named after the lock too. */
+  /**
+   * The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is
+   * named after the lock too.
+   */
   readonly name?: string;
 }
 
@@ -53,7 +60,15 @@ export class LockKeys {
   readonly #hidesValues: boolean;
   readonly #listeners: ((key: string) => void)[] = [];
 
-  constructor({ exact, patterns = [], acquires, isPreflight = false, recordsAll = false, hidesValues = isPreflight, name }: LockKeySpec) {
+  constructor({
+    exact,
+    patterns = [],
+    acquires,
+    isPreflight = false,
+    recordsAll = false,
+    hidesValues = isPreflight,
+    name,
+  }: LockKeySpec) {
     this.#hidesValues = hidesValues;
     this.isPreflight = isPreflight;
     this.recordsAll = recordsAll;
@@ -61,12 +76,16 @@ export class LockKeys {
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
     this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
-    this.#narrow = patterns.filter((pattern) => pattern !== EVERY_KEY).map((pattern) => pattern.split('*'));
+    this.#narrow = patterns
+      .filter((pattern) => pattern !== EVERY_KEY)
+      .map((pattern) => pattern.split('*'));
   }
 
   /** Whether it may be a key of the lock. */
   has(key: string): boolean {
-    return this.patterns.includes(EVERY_KEY) || this.exact.includes(key) || this.#matchesNarrowly(key);
+    return (
+      this.patterns.includes(EVERY_KEY) || this.exact.includes(key) || this.#matchesNarrowly(key)
+    );
   }
 
   #matchesNarrowly(key: string): boolean {
@@ -83,10 +102,15 @@ export class LockKeys {
     return !this.#hidesValues && (this.exact.includes(key) || this.#followed.get(key) === true);
   }
 
-  /** Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*` does not count. */
+  /**
+   * Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*`
+   * does not count.
+   */
   isNamedAfterLock(name: string): boolean {
     return (
-      this.#stems.some((stem) => name.includes(stem)) || this.showsValueOf(name) || (this.follows(name) && this.#matchesNarrowly(name))
+      this.#stems.some((stem) => name.includes(stem)) ||
+      this.showsValueOf(name) ||
+      (this.follows(name) && this.#matchesNarrowly(name))
     );
   }
 
@@ -102,10 +126,15 @@ export class LockKeys {
 
   /** Whether a request of this shape makes its keys followed. */
   mayLock(shape: string): boolean {
-    return CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape));
+    return (
+      CONDITIONAL.test(shape) || this.isAcquire(shape) || (this.isPreflight && REMOVAL.test(shape))
+    );
   }
 
-  /** A request names these keys. If it names several, only its effects show which of them it acquires. */
+  /**
+   * A request names these keys. If it names several, only its effects show which of them it
+   * acquires.
+   */
   requested(shape: string, keys: readonly string[]): void {
     const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
     for (const key of matching) this.#follow(key, false);
@@ -114,14 +143,18 @@ export class LockKeys {
 
   /** A request has created this key, which it may not have named. */
   created(shape: string, key: string): void {
-    const isAcquire = this.#acquires ? this.isAcquire(shape) : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
+    const isAcquire = this.#acquires
+      ? this.isAcquire(shape)
+      : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
     if (this.mayLock(shape)) this.#follow(key, isAcquire);
   }
 
   #follow(key: string, isAcquired: boolean): void {
     const isNew = !this.follows(key);
     this.#followed.set(key, isAcquired || this.#followed.get(key) === true);
-    if (isNew) for (const listener of this.#listeners) listener(key);
+    if (isNew) {
+      for (const listener of this.#listeners) listener(key);
+    }
   }
 
   /** `listener` is called when a key begins to be followed. */

@@ -43,7 +43,10 @@ export interface TapCalls {
   closeTrap(trap: number): void;
   failTrap(trap: number, error: ServerError): void;
   liftTrap(trap: number): void;
-  /** Writes the last changes, and closes everything. @returns the number of its lines */
+  /**
+   * Writes the last changes, and closes everything.
+   * @returns the number of its lines
+   */
   close(): Promise<number>;
 }
 
@@ -54,7 +57,12 @@ export interface TapCall {
 }
 
 export type FromTap =
-  | { readonly type: 'answer'; readonly id: number; readonly value?: unknown; readonly error?: string }
+  | {
+      readonly type: 'answer';
+      readonly id: number;
+      readonly value?: unknown;
+      readonly error?: string;
+    }
   | { readonly type: 'wrote' }
   | { readonly type: 'sprung'; readonly trap: number; readonly request: TrappedRequest }
   | { readonly type: 'failed'; readonly error: string };

@@ -1,4 +1,7 @@
-/** Makes a protocol of a reader that only looks at the bytes. Nothing waits for the rest of a message: a trap holds back its last bytes. */
+/**
+ * Makes a protocol of a reader that only looks at the bytes. Nothing waits for the rest of a
+ * message: a trap holds back its last bytes.
+ */
 import { now, type SentRequest } from './attribution.ts';
 import type { ConnectionContext, Emit, Protocol, Reply, Request } from './protocol.ts';
 
@@ -18,7 +21,10 @@ export interface MessageReader {
 }
 
 /** Leaves out what `describe` gives no message for. */
-export const described = <Raw, Message>(endings: readonly Ending<Raw>[], describe: (raw: Raw) => Message | undefined): Ending<Message>[] =>
+export const described = <Raw, Message>(
+  endings: readonly Ending<Raw>[],
+  describe: (raw: Raw) => Message | undefined,
+): Ending<Message>[] =>
   endings.flatMap(({ end, message: raw }) => {
     const message = describe(raw);
     return message ? [{ end, message }] : [];
@@ -26,8 +32,15 @@ export const described = <Raw, Message>(endings: readonly Ending<Raw>[], describ
 
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
-/** Messages that share a frame end together. Its bytes go with the last of them, so that each can be held back. */
-const emitAll = <Message>(chunk: Buffer, endings: readonly Ending<Message>[], emit: Emit<Message>): void => {
+/**
+ * Messages that share a frame end together. Its bytes go with the last of them, so that each can be
+ * held back.
+ */
+const emitAll = <Message>(
+  chunk: Buffer,
+  endings: readonly Ending<Message>[],
+  emit: Emit<Message>,
+): void => {
   let at = 0;
   for (const [index, { end, message }] of endings.entries()) {
     const upTo = endings[index + 1]?.end === end ? at : end;
@@ -37,7 +50,11 @@ const emitAll = <Message>(chunk: Buffer, endings: readonly Ending<Message>[], em
   if (at < chunk.length) emit(chunk.subarray(at));
 };
 
-export const observedProtocol = (context: ConnectionContext, reader: MessageReader, onUnreadable: () => void): Protocol => {
+export const observedProtocol = (
+  context: ConnectionContext,
+  reader: MessageReader,
+  onUnreadable: () => void,
+): Protocol => {
   const unread = { client: NO_BYTES, server: NO_BYTES };
   const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
   const newRequest = (): SentRequest => {

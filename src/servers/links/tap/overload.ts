@@ -1,4 +1,7 @@
-/** Notices when a cache's traffic makes the tap, or the watch, fall behind. Holds would then be seen too late to be judged. */
+/**
+ * Notices when a cache's traffic makes the tap, or the watch, fall behind. Holds would then be seen
+ * too late to be judged.
+ */
 
 import type { ConversationLine, TapOverloaded } from '../../../model/conversation.ts';
 import { millis, type Nanos, nanos } from '../../../model/time.ts';
@@ -13,7 +16,12 @@ const LONGEST_LAG: Nanos = nanos(1_000);
 const LEAST_RATE = 1_000;
 const REPLIES_REMEMBERED = 10_000;
 
-const windowFrom = (from: Nanos) => ({ from, ticks: 0, omitted: 0, lateSince: Number.POSITIVE_INFINITY });
+const windowFrom = (from: Nanos) => ({
+  from,
+  ticks: 0,
+  omitted: 0,
+  lateSince: Number.POSITIVE_INFINITY,
+});
 
 export class Overload {
   readonly #repliedAt = new RecentMap<number, Nanos>(REPLIES_REMEMBERED);
@@ -27,8 +35,11 @@ export class Overload {
   see(line: ConversationLine, now: Nanos): void {
     if (line.type === 'request') this.#window.omitted += line.omitted ?? 0;
     if (line.type === 'reply' && line.request !== undefined) this.#repliedAt.set(line.request, now);
-    const repliedAt = line.type === 'change' ? (this.#repliedAt.get(line.request ?? -1) ?? now) : now;
-    if (now - repliedAt > LONGEST_LAG) this.#window.lateSince = Math.min(this.#window.lateSince, repliedAt);
+    const repliedAt =
+      line.type === 'change' ? (this.#repliedAt.get(line.request ?? -1) ?? now) : now;
+    if (now - repliedAt > LONGEST_LAG) {
+      this.#window.lateSince = Math.min(this.#window.lateSince, repliedAt);
+    }
   }
 
   /** @returns the line that reports an overload, only once */
@@ -39,6 +50,8 @@ export class Overload {
     this.#window = windowFrom(now);
     const rate = 100 * Math.round((10 * omitted) / millis(now - from));
     this.#isReported = rate >= LEAST_RATE && (ticks < FEWEST_TICKS || Number.isFinite(lateSince));
-    return this.#isReported ? { type: 'tap-overloaded', from: Math.min(from, lateSince), rate } : undefined;
+    return this.#isReported
+      ? { type: 'tap-overloaded', from: Math.min(from, lateSince), rate }
+      : undefined;
   }
 }

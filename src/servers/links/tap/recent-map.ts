@@ -1,4 +1,7 @@
-/** A map that forgets old entries: it keeps at least the last `size` entries, and at most twice as many. */
+/**
+ * A map that forgets old entries: it keeps at least the last `size` entries, and at most twice as
+ * many.
+ */
 
 export class RecentMap<K, V> {
   readonly #size: number;

@@ -8,15 +8,30 @@ import type { OpenKindTap } from './protocol.ts';
 type Side = 'client' | 'server';
 export type Traffic = readonly (readonly [Side, Buffer])[];
 
-/** `file` has connections of real clients to real servers: for each client, its chunks in base64. */
+/**
+ * `file` has connections of real clients to real servers: for each client, its chunks in base64.
+ */
 export const captured = (file: URL, client: string): Traffic =>
-  (JSON.parse(readFileSync(file, 'utf8'))[client] as [Side, string][]).map(([side, bytes]) => [side, Buffer.from(bytes, 'base64')]);
+  (JSON.parse(readFileSync(file, 'utf8'))[client] as [Side, string][]).map(([side, bytes]) => [
+    side,
+    Buffer.from(bytes, 'base64'),
+  ]);
 
-const replayInChunks = (open: OpenKindTap, key: string, traffic: Traffic, size: number): string[] => {
+const replayInChunks = (
+  open: OpenKindTap,
+  key: string,
+  traffic: Traffic,
+  size: number,
+): string[] => {
   const lines: string[] = [];
   const passed: Record<Side, Buffer[]> = { client: [], server: [] };
   let lastId = 0;
-  const kind = open({ servers: [{ name: 'a', role: 'other' }], keys: new LockKeys({ exact: [key] }), clock: clockFrom('0'), write() {} });
+  const kind = open({
+    servers: [{ name: 'a', role: 'other' }],
+    keys: new LockKeys({ exact: [key] }),
+    clock: clockFrom('0'),
+    write() {},
+  });
   const protocol = kind.protocol?.({
     by: 'c1',
     node: 'a',
@@ -24,22 +39,33 @@ const replayInChunks = (open: OpenKindTap, key: string, traffic: Traffic, size: 
     newId: () => ++lastId,
     toServer(bytes, request) {
       passed.client.push(bytes);
-      if (request) lines.push(`${request.id} ${request.topic}: ${request.text}${request.listens ? ' (listens)' : ''}`);
+      if (request) {
+        lines.push(
+          `${request.id} ${request.topic}: ${request.text}${request.listens ? ' (listens)' : ''}`,
+        );
+      }
     },
     toClient(bytes, reply) {
       passed.server.push(bytes);
-      if (reply) lines.push(`  ${reply.request ?? '-'} ${reply.error ? 'error: ' : ''}${reply.text}`);
+      if (reply) {
+        lines.push(`  ${reply.request ?? '-'} ${reply.error ? 'error: ' : ''}${reply.text}`);
+      }
     },
   });
-  const sides = { client: (chunk: Buffer) => protocol?.fromClient(chunk), server: (chunk: Buffer) => protocol?.fromServer(chunk) };
-  for (const [side, bytes] of traffic)
-    for (let at = 0; at < bytes.length; at += size)
+  const sides = {
+    client: (chunk: Buffer) => protocol?.fromClient(chunk),
+    server: (chunk: Buffer) => protocol?.fromServer(chunk),
+  };
+  for (const [side, bytes] of traffic) {
+    for (let at = 0; at < bytes.length; at += size) {
       try {
         sides[side](bytes.subarray(at, at + size));
       } catch {
         expect(protocol?.unread(side)).toEqual(bytes.subarray(at, at + size));
         return [...lines, 'unreadable'];
       }
+    }
+  }
   for (const side of ['client', 'server'] as const) {
     const sent = traffic.flatMap(([sender, bytes]) => (sender === side ? [bytes] : []));
     expect(Buffer.concat(passed[side]).equals(Buffer.concat(sent))).toBe(true);
@@ -47,7 +73,11 @@ const replayInChunks = (open: OpenKindTap, key: string, traffic: Traffic, size: 
   return lines;
 };
 
-/** Checks that all bytes pass unchanged, and that the messages do not depend on how the bytes are split. @returns a line for each message */
+/**
+ * Checks that all bytes pass unchanged, and that the messages do not depend on how the bytes are
+ * split.
+ * @returns a line for each message
+ */
 export const replay = (open: OpenKindTap, key: string, traffic: Traffic): string => {
   const whole = replayInChunks(open, key, traffic, Number.POSITIVE_INFINITY);
   for (const size of [1, 2, 7, 64]) expect(replayInChunks(open, key, traffic, size)).toEqual(whole);

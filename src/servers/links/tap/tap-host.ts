@@ -55,26 +55,45 @@ class TapHost implements TapCalls {
     const protocols = this.#openKinds(plan, log, clock);
     for (const route of plan.routes) {
       const protocol = route.isEncrypted ? undefined : protocols.get(route.node);
-      const listener = await Listener.open(route.host, (client) => this.#accept(client, route, { protocol, log, clock }));
+      const listener = await Listener.open(route.host, (client) =>
+        this.#accept(client, route, { protocol, log, clock }),
+      );
       this.#listeners.push({ link: route.link, listener });
     }
-    await within(ATTACH_LIMIT, 'the watches', Promise.all(this.#watches.map(({ attached }) => attached))).catch(() => {});
+    await within(
+      ATTACH_LIMIT,
+      'the watches',
+      Promise.all(this.#watches.map(({ attached }) => attached)),
+    ).catch(() => {});
     return this.#listeners.map(({ listener }) => listener.address);
   }
 
   /** @returns the protocol of each server that has one */
-  #openKinds({ servers: all, keys }: TapPlan, log: TapLog, clock: Clock): ReadonlyMap<string, KindTap['protocol']> {
+  #openKinds(
+    { servers: all, keys }: TapPlan,
+    log: TapLog,
+    clock: Clock,
+  ): ReadonlyMap<string, KindTap['protocol']> {
     const protocols = new Map<string, KindTap['protocol']>();
     for (const open of new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []))) {
       const servers = all.filter(({ role }) => this.#kinds[role] === open);
-      const kind = open({ servers, keys: new LockKeys(keys), clock, write: (line) => log.add(line) });
+      const kind = open({
+        servers,
+        keys: new LockKeys(keys),
+        clock,
+        write: (line) => log.add(line),
+      });
       if (kind.watch) this.#watches.push(kind.watch);
       for (const { name } of servers) protocols.set(name, kind.protocol?.bind(kind));
     }
     return protocols;
   }
 
-  #accept(client: Socket, route: Route, shared: { protocol: KindTap['protocol']; log: TapLog; clock: Clock }): void {
+  #accept(
+    client: Socket,
+    route: Route,
+    shared: { protocol: KindTap['protocol']; log: TapLog; clock: Clock },
+  ): void {
     this.#last.connection += 1;
     const connection = new TappedConnection({
       ...shared,
@@ -95,24 +114,40 @@ class TapHost implements TapCalls {
     else connection.connect();
   }
 
-  /** TCP repeats its handshake. So a connection that begins while the link is down comes about afterwards, if its client still waits. */
+  /**
+   * TCP repeats its handshake. So a connection that begins while the link is down comes about
+   * afterwards, if its client still waits.
+   */
   async switchLink(name: string, state: LinkState): Promise<void> {
     const dialing = this.#dialing.get(name) ?? [];
     if (state === 'down') this.#dialing.set(name, dialing);
     else this.#dialing.delete(name);
-    if (state === 'up') for (const connection of dialing) connection.connect();
-    if (state === 'closed') for (const connection of dialing) connection.close();
-    for (const { listener } of this.#listeners.filter(({ link }) => link === name))
+    if (state === 'up') {
+      for (const connection of dialing) connection.connect();
+    }
+    if (state === 'closed') {
+      for (const connection of dialing) connection.close();
+    }
+    for (const { listener } of this.#listeners.filter(({ link }) => link === name)) {
       if (state === 'closed') listener.refuse();
       else await listener.accept();
+    }
   }
 
   async watchKeys(keys: readonly string[]): Promise<void> {
-    await within(ATTACH_LIMIT, 'the watches', Promise.all(this.#watches.map((watch) => watch.add?.(keys)))).catch(() => {});
+    await within(
+      ATTACH_LIMIT,
+      'the watches',
+      Promise.all(this.#watches.map((watch) => watch.add?.(keys))),
+    ).catch(() => {});
   }
 
   async catchUp(): Promise<void> {
-    await within(CATCH_UP_LIMIT, 'the last changes', Promise.all(this.#watches.map((watch) => watch.caughtUp?.()))).catch(() => {});
+    await within(
+      CATCH_UP_LIMIT,
+      'the last changes',
+      Promise.all(this.#watches.map((watch) => watch.caughtUp?.())),
+    ).catch(() => {});
     this.#log?.flush();
   }
 

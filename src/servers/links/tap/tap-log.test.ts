@@ -7,7 +7,11 @@ import { clockFrom, type Millis, nanos, newOrigin } from '../../../model/time.ts
 import { TapLog } from './tap-log.ts';
 
 /** Writes one reply at each of these times. */
-const linesOf = (times: readonly Millis[], text: string, mostBytes?: number): Record<string, unknown>[] => {
+const linesOf = (
+  times: readonly Millis[],
+  text: string,
+  mostBytes?: number,
+): Record<string, unknown>[] => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   const file = join(folder, 'history.jsonl');
   let now = 0;
@@ -27,7 +31,11 @@ const linesOf = (times: readonly Millis[], text: string, mostBytes?: number): Re
 };
 
 it('stops recording at its bound, and says so', () => {
-  expect(linesOf([1, 2, 3, 4, 5], 'OK', 200).map(({ type }) => type)).toEqual(['reply', 'reply', 'tap-full']);
+  expect(linesOf([1, 2, 3, 4, 5], 'OK', 200).map(({ type }) => type)).toEqual([
+    'reply',
+    'reply',
+    'tap-full',
+  ]);
 });
 
 it('bounds texts', () => {
@@ -35,11 +43,21 @@ it('bounds texts', () => {
 });
 
 it('writes its own stall before the line that it has delayed', () => {
-  expect(linesOf([30, 200], 'OK')).toMatchObject([{ type: 'reply' }, { type: 'gap', from: nanos(30), to: nanos(200) }, { type: 'reply' }]);
+  expect(linesOf([30, 200], 'OK')).toMatchObject([
+    { type: 'reply' },
+    { type: 'gap', from: nanos(30), to: nanos(200) },
+    { type: 'reply' },
+  ]);
 });
 
-/** Writes these lines before each tick, for 12 s. @returns the lines that report an overload */
-const linesAtTicks = (tick: Millis, linesAt: (now: Millis) => readonly ConversationLine[]): unknown[] => {
+/**
+ * Writes these lines before each tick, for 12 s.
+ * @returns the lines that report an overload
+ */
+const linesAtTicks = (
+  tick: Millis,
+  linesAt: (now: Millis) => readonly ConversationLine[],
+): unknown[] => {
   vi.useFakeTimers();
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   onTestFinished(() => {
@@ -48,7 +66,12 @@ const linesAtTicks = (tick: Millis, linesAt: (now: Millis) => readonly Conversat
   });
   const file = join(folder, 'history.jsonl');
   let now = 0;
-  const log = new TapLog({ file, clock: { ...clockFrom(newOrigin()), now: () => nanos(now) }, onWrite: () => {}, onFailure: () => {} });
+  const log = new TapLog({
+    file,
+    clock: { ...clockFrom(newOrigin()), now: () => nanos(now) },
+    onWrite: () => {},
+    onFailure: () => {},
+  });
   while (now < 12_000) {
     now += tick;
     for (const line of linesAt(now)) log.add(line);
@@ -83,12 +106,25 @@ it.each([
 it.each([
   { lag: 1_500, overloads: 1 },
   { lag: 200, overloads: 0 },
-])('knows whether it is overloaded if a change comes $lag ms after its reply, beside a busy cache', ({ lag, overloads }) => {
-  const connection = { by: 'c1', node: 'redis-1', connection: 1 };
-  const lines = linesAtTicks(100, (now) => [
-    { type: 'request', ...connection, id: 1, topic: 'other', text: 'GET', shape: 'GET', omitted: 800 },
-    ...(now === 1_000 ? [{ type: 'reply', ...connection, request: 2, text: 'OK' } as const] : []),
-    ...(now === 1_000 + lag ? [{ type: 'change', key: 'orders', what: 'created', request: 2 } as const] : []),
-  ]);
-  expect(lines).toHaveLength(overloads);
-});
+])(
+  'knows whether it is overloaded if a change comes $lag ms after its reply, beside a busy cache',
+  ({ lag, overloads }) => {
+    const connection = { by: 'c1', node: 'redis-1', connection: 1 };
+    const lines = linesAtTicks(100, (now) => [
+      {
+        type: 'request',
+        ...connection,
+        id: 1,
+        topic: 'other',
+        text: 'GET',
+        shape: 'GET',
+        omitted: 800,
+      },
+      ...(now === 1_000 ? [{ type: 'reply', ...connection, request: 2, text: 'OK' } as const] : []),
+      ...(now === 1_000 + lag
+        ? [{ type: 'change', key: 'orders', what: 'created', request: 2 } as const]
+        : []),
+    ]);
+    expect(lines).toHaveLength(overloads);
+  },
+);

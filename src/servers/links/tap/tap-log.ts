@@ -1,4 +1,7 @@
-/** Writes the tap's lines into a history, within bounds. Lines wait for `flush`, so that several share one write. */
+/**
+ * Writes the tap's lines into a history, within bounds. Lines wait for `flush`, so that several
+ * share one write.
+ */
 
 import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
@@ -15,14 +18,23 @@ const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 const STALL: Nanos = nanos(TICK + 50);
 
-export const bounded = (text: string, most = LONGEST_TEXT): string => (text.length > most ? `${text.slice(0, most - 1)}…` : text);
+export const bounded = (text: string, most = LONGEST_TEXT): string =>
+  text.length > most ? `${text.slice(0, most - 1)}…` : text;
 
 const MOST_KEYS = 12;
 
-export const boundedKeys = (keys: readonly string[] = []): string[] => keys.slice(0, MOST_KEYS).map((key) => bounded(key, LONGEST_NAME));
+export const boundedKeys = (keys: readonly string[] = []): string[] =>
+  keys.slice(0, MOST_KEYS).map((key) => bounded(key, LONGEST_NAME));
 
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
-  if (line.type === 'request') return { ...line, text: bounded(line.text), shape: bounded(line.shape), keys: boundedKeys(line.keys) };
+  if (line.type === 'request') {
+    return {
+      ...line,
+      text: bounded(line.text),
+      shape: bounded(line.shape),
+      keys: boundedKeys(line.keys),
+    };
+  }
   if (line.type === 'reply') return { ...line, text: bounded(line.text) };
   if (line.type !== 'change') return line;
   const { key, entry, command, value } = line;
@@ -78,12 +90,21 @@ export class TapLog {
 
   #append(line: ConversationLine | Gap, at: Nanos): void {
     this.#count += 1;
-    const text = JSON.stringify({ writer: TAP, incarnation: 1, seq: this.#count, at, ...withBoundedTexts(line) });
+    const text = JSON.stringify({
+      writer: TAP,
+      incarnation: 1,
+      seq: this.#count,
+      at,
+      ...withBoundedTexts(line),
+    });
     this.#bytes += Buffer.byteLength(text) + 1;
     if (this.#waiting.push(text) === 1) queueMicrotask(() => this.flush());
   }
 
-  /** Node.js 20 does not tell the processor time of a thread, so `cpu` is 0. @returns the time */
+  /**
+   * Node.js 20 does not tell the processor time of a thread, so `cpu` is 0.
+   * @returns the time
+   */
   #noticeStall(): Nanos {
     const [from, to] = [this.#lastActive, this.#options.clock.now()];
     this.#lastActive = to;

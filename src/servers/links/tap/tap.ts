@@ -1,6 +1,7 @@
 /**
- * The tap of one run, as the conductor sees it. The tap stands between each contender and its links, records what passes, and holds the nemesis'
- * traps. It works in a thread of its own, so that a busy conductor delays no traffic.
+ * The tap of one run, as the conductor sees it. The tap stands between each contender and its
+ * links, records what passes, and holds the nemesis' traps. It works in a thread of its own, so
+ * that a busy conductor delays no traffic.
  */
 
 import type { MessagePort } from 'node:worker_threads';
@@ -16,7 +17,10 @@ export type TappedLink = Pick<Link, 'name' | 'from' | 'to' | 'address' | 'onSwit
 export interface TapOptions extends Omit<TapPlan, 'routes'> {
   readonly contenders: readonly string[];
   readonly links: readonly TappedLink[];
-  /** It listens on 127.0.0.1. Default: on the host of each link, so that a program that ignores the host reaches no server. */
+  /**
+   * It listens on 127.0.0.1. Default: on the host of each link, so that a program that ignores the
+   * host reaches no server.
+   */
   readonly onLocalhost?: boolean | undefined;
   /** Called soon after it has written lines. */
   readonly onWrite: () => void;
@@ -44,7 +48,10 @@ const routesOf = ({ contenders, links, servers, onLocalhost }: TapOptions): Rout
 export class Tap implements TapControl, AsyncDisposable {
   readonly #port: MessagePort;
   readonly #routes: readonly Route[];
-  readonly #calls = new Map<number, (answer: { readonly value?: unknown; readonly error?: string }) => void>();
+  readonly #calls = new Map<
+    number,
+    (answer: { readonly value?: unknown; readonly error?: string }) => void
+  >();
   readonly #unsprung = new Map<number, (request: TrappedRequest | undefined) => void>();
   #addresses: readonly Address[] = [];
   #lastId = 0;
@@ -64,21 +71,35 @@ export class Tap implements TapControl, AsyncDisposable {
       this.#hasEnded = true;
       for (const answer of this.#calls.values()) answer({ error: 'its thread has ended' });
       for (const trap of this.#unsprung.keys()) this.#settle(trap, undefined);
-      if (!this.#closed) options.onFailure(new InfrastructureError('the tap: its thread has ended'));
+      if (!this.#closed) {
+        options.onFailure(new InfrastructureError('the tap: its thread has ended'));
+      }
     });
   }
 
-  /** `port` leads to a `hostTap`. Resolves when the tap listens and watches. @throws InfrastructureError */
+  /**
+   * `port` leads to a `hostTap`. Resolves when the tap listens and watches.
+   * @throws InfrastructureError
+   */
   static async open(port: MessagePort, options: TapOptions): Promise<Tap> {
     const tap = new Tap(port, options);
     const { history, origin, keys, servers, mostBytes } = options;
     try {
-      tap.#addresses = await tap.#call('open', { history, origin, keys, servers, mostBytes, routes: tap.#routes });
+      tap.#addresses = await tap.#call('open', {
+        history,
+        origin,
+        keys,
+        servers,
+        mostBytes,
+        routes: tap.#routes,
+      });
     } catch (error) {
       await tap[Symbol.asyncDispose]();
       throw error;
     }
-    for (const link of options.links) link.onSwitch((state) => tap.#order('switchLink', link.name, state));
+    for (const link of options.links) {
+      link.onSwitch((state) => tap.#order('switchLink', link.name, state));
+    }
     return tap;
   }
 
@@ -99,7 +120,10 @@ export class Tap implements TapControl, AsyncDisposable {
   }
 
   /** A closed tap has nothing left to switch or lift. */
-  async #order<Method extends keyof TapCalls>(method: Method, ...parameters: Parameters<TapCalls[Method]>): Promise<void> {
+  async #order<Method extends keyof TapCalls>(
+    method: Method,
+    ...parameters: Parameters<TapCalls[Method]>
+  ): Promise<void> {
     if (!this.#closed) await this.#call(method, ...parameters);
   }
 
@@ -108,18 +132,31 @@ export class Tap implements TapControl, AsyncDisposable {
     this.#unsprung.delete(trap);
   }
 
-  /** The same servers, reached through the tap. `servers` has the addresses of this contender's links. */
+  /**
+   * The same servers, reached through the tap. `servers` has the addresses of this contender's
+   * links.
+   */
   tapped(contender: string, servers: LockServers): LockServers {
     const tapOf = (address: Endpoint): Endpoint => {
-      const isIt = ({ by, linkAddress: { host, port } }: Route) => by === contender && host === address.host && port === address.port;
+      const isIt = ({ by, linkAddress: { host, port } }: Route) =>
+        by === contender && host === address.host && port === address.port;
       return { ...address, ...this.#addresses[this.#routes.findIndex(isIt)] };
     };
     return {
       ...servers,
-      nodes: servers.nodes.map(({ name, address }) => ({ name, address: tapOf(address), untapped: address })),
+      nodes: servers.nodes.map(({ name, address }) => ({
+        name,
+        address: tapOf(address),
+        untapped: address,
+      })),
       ...(servers.data && { data: tapOf(servers.data) }),
-      natMap: Object.fromEntries(Object.entries(servers.natMap).map(([announced, address]) => [announced, tapOf(address)])),
-      announced: (servers.announced ?? []).map((announced) => ({ ...announced, link: tapOf(announced.link) })),
+      natMap: Object.fromEntries(
+        Object.entries(servers.natMap).map(([announced, address]) => [announced, tapOf(address)]),
+      ),
+      announced: (servers.announced ?? []).map((announced) => ({
+        ...announced,
+        link: tapOf(announced.link),
+      })),
     };
   }
 
@@ -137,7 +174,9 @@ export class Tap implements TapControl, AsyncDisposable {
 
   async setTrap(spec: TrapSpec): Promise<Trap> {
     const trap = ++this.#lastId;
-    const sprung = new Promise<TrappedRequest | undefined>((resolve) => this.#unsprung.set(trap, resolve));
+    const sprung = new Promise<TrappedRequest | undefined>((resolve) =>
+      this.#unsprung.set(trap, resolve),
+    );
     await this.#call('setTrap', trap, spec);
     return {
       sprung,
@@ -147,7 +186,10 @@ export class Tap implements TapControl, AsyncDisposable {
     };
   }
 
-  /** Closes its connections. It writes nothing after that. @returns the number of its lines */
+  /**
+   * Closes its connections. It writes nothing after that.
+   * @returns the number of its lines
+   */
   close(): Promise<number> {
     this.#closed ??= this.#call('close').finally(() => this.#port.close());
     return this.#closed;

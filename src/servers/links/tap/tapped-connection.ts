@@ -1,4 +1,7 @@
-/** One connection of a contender through the tap: it records the messages, and passes them to the link and back. */
+/**
+ * One connection of a contender through the tap: it records the messages, and passes them to the
+ * link and back.
+ */
 import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -12,7 +15,10 @@ type Side = 'client' | 'server';
 type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
 
 const NO_BYTES = Buffer.alloc(0);
-/** Toxiproxy cannot change a toxic while its data is not read. So the tap reads so many bytes for a contender that is paused. */
+/**
+ * Toxiproxy cannot change a toxic while its data is not read. So the tap reads so many bytes for a
+ * contender that is paused.
+ */
 const READ_AHEAD = 64 * 1_024 * 1_024;
 
 /** What a connection asks and tells the traps. */
@@ -49,13 +55,26 @@ export class TappedConnection {
   #isOpen = true;
   #isConnected = false;
 
-  constructor({ name, client, link, protocol, newId, log, traps, clock, onGone }: TappedConnectionOptions) {
+  constructor({
+    name,
+    client,
+    link,
+    protocol,
+    newId,
+    log,
+    traps,
+    clock,
+    onGone,
+  }: TappedConnectionOptions) {
     this.name = name;
     this.#log = log;
     this.#link = link;
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#sockets = { client, server };
-    const shared = { isHeld: (piece: Chunk<unknown>) => !this.#isConnected || traps.holds(this, piece), beforeSend: () => log.flush() };
+    const shared = {
+      isHeld: (piece: Chunk<unknown>) => !this.#isConnected || traps.holds(this, piece),
+      beforeSend: () => log.flush(),
+    };
     this.#lanes = {
       client: new Lane<Request>({
         ...shared,
@@ -64,7 +83,13 @@ export class TappedConnection {
         to: server,
         onPass: (piece) => this.#passRequest(piece),
       }),
-      server: new Lane<Reply>({ ...shared, from: server, to: client, readAhead: READ_AHEAD, onPass: (piece) => this.#passReply(piece) }),
+      server: new Lane<Reply>({
+        ...shared,
+        from: server,
+        to: client,
+        readAhead: READ_AHEAD,
+        onPass: (piece) => this.#passReply(piece),
+      }),
     };
     const context: ConnectionContext = {
       ...name,
@@ -87,7 +112,7 @@ export class TappedConnection {
     this.#protocol = protocol?.(context) ?? this.#bursts;
     log.add({ type: 'connection', ...name, state: 'open' });
     let openSockets = 2;
-    for (const side of ['client', 'server'] as const)
+    for (const side of ['client', 'server'] as const) {
       this.#sockets[side]
         .on('data', (chunk: Buffer) => this.#read(side, chunk))
         .on('end', () => this.#end(side, 'close'))
@@ -98,6 +123,7 @@ export class TappedConnection {
           this.#protocol.onClosed?.();
           onGone();
         });
+    }
   }
 
   /** Nothing passes until this is called. */
@@ -138,7 +164,8 @@ export class TappedConnection {
       return;
     }
     const bytes = this.#reads[side] ? this.#protocol.unread(side) : NO_BYTES;
-    // Toxiproxy passes a reset on as a close anyway. After a close, the tap still reads the replies that are on their way.
+    // Toxiproxy passes a reset on as a close anyway. After a close, the tap still reads the replies
+    // that are on their way.
     this.#lanes[side].add({ bytes, message: undefined, end: side === 'client' ? 'close' : end });
     if (side === 'client') this.#recordClosed();
     this.pass();
@@ -159,7 +186,9 @@ export class TappedConnection {
     this.#isOpen = false;
   }
 
-  /** The contender's side is certainly open. A socket that is not being read would not show its end. */
+  /**
+   * The contender's side is certainly open. A socket that is not being read would not show its end.
+   */
   get hasClient(): boolean {
     return this.#isOpen && !this.#sockets.client.isPaused();
   }
@@ -185,7 +214,9 @@ export class TappedConnection {
 
   /** `piece` must be held back, and `error` must be one of `errorsFor`. */
   fail(piece: Chunk<Request>, error: ServerError): void {
-    if (piece.message) piece.bytes = this.#protocol.fail?.(piece.message, piece.bytes, error) ?? piece.bytes;
+    if (piece.message) {
+      piece.bytes = this.#protocol.fail?.(piece.message, piece.bytes, error) ?? piece.bytes;
+    }
   }
 
   /** Drops what is held back. */

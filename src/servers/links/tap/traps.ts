@@ -1,6 +1,11 @@
 /** The traps of one run, as the tap's thread keeps them. */
 import type { Millis } from '../../../model/time.ts';
-import { keyFamilyOf, type ServerError, type TrappedRequest, type TrapSpec } from '../../../model/trap.ts';
+import {
+  keyFamilyOf,
+  type ServerError,
+  type TrappedRequest,
+  type TrapSpec,
+} from '../../../model/trap.ts';
 import type { Chunk } from './lane.ts';
 import type { Reply, Request } from './protocol.ts';
 import { bounded, boundedKeys } from './tap-log.ts';
@@ -30,10 +35,15 @@ interface SetTrap {
   isClosed?: true;
 }
 
-const covers = ({ contender, nodes }: TrapSpec, { by, node }: Pick<TappedConnection['name'], 'by' | 'node'>): boolean =>
-  by === contender && (nodes?.includes(node) ?? true);
+const covers = (
+  { contender, nodes }: TrapSpec,
+  { by, node }: Pick<TappedConnection['name'], 'by' | 'node'>,
+): boolean => by === contender && (nodes?.includes(node) ?? true);
 
-/** Counts a request. @returns whether the trap springs at it */
+/**
+ * Counts a request.
+ * @returns whether the trap springs at it
+ */
 const isAwaited = (trap: SetTrap, connection: TappedConnection, request: Request): boolean => {
   const [{ spec, followed }, shape] = [trap, bounded(request.shape)];
   if (followed) return followed === connection && shape === spec.followedBy;
@@ -58,12 +68,22 @@ export class Traps implements ConnectionTraps {
   onRequest(connection: TappedConnection, piece: Chunk<Request>, request: Request): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
-      if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) continue;
+      if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
+        continue;
+      }
       if (!isAwaited(trap, connection, request)) continue;
       const holdsReply = spec.holds === 'reply';
       const errors = holdsReply ? [] : connection.errorsFor(request);
-      const trapped = { id: request.id, node: connection.name.node, text: bounded(request.text), keys: boundedKeys(request.keys), errors };
-      const passing = new Set(connection.waitingRequests.filter((other) => holdsReply || other !== piece));
+      const trapped = {
+        id: request.id,
+        node: connection.name.node,
+        text: bounded(request.text),
+        keys: boundedKeys(request.keys),
+        errors,
+      };
+      const passing = new Set(
+        connection.waitingRequests.filter((other) => holdsReply || other !== piece),
+      );
       trap.caught = { connection, piece, request: trapped, passing };
       if (holdsReply) trap.timer = setTimeout(() => this.#spring(trap), REPLY_LIMIT);
       else this.#spring(trap);
@@ -72,7 +92,14 @@ export class Traps implements ConnectionTraps {
 
   onReply(_: TappedConnection, piece: Chunk<Reply>, reply: Reply): void {
     for (const trap of this.#traps.values()) {
-      if (trap.spec.holds !== 'reply' || trap.reply || !trap.caught || trap.caught.request.id !== reply.request) continue;
+      if (
+        trap.spec.holds !== 'reply' ||
+        trap.reply ||
+        !trap.caught ||
+        trap.caught.request.id !== reply.request
+      ) {
+        continue;
+      }
       trap.reply = piece;
       if (trap.timer) this.#spring(trap);
     }
@@ -88,14 +115,22 @@ export class Traps implements ConnectionTraps {
     for (const { spec, caught, reply } of this.#traps.values()) {
       if (!caught || caught.passing.has(piece)) continue;
       if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
-      if (spec.scope === 'contender' ? covers(spec, connection.name) : piece === caught.piece || piece === reply) return true;
+      if (
+        spec.scope === 'contender'
+          ? covers(spec, connection.name)
+          : piece === caught.piece || piece === reply
+      ) {
+        return true;
+      }
     }
     return false;
   }
 
   /** Whether a trap closes the new connections of this contender to this node. */
   closes(name: Pick<TappedConnection['name'], 'by' | 'node'>): boolean {
-    return [...this.#traps.values()].some(({ spec, isClosed }) => isClosed && spec.scope === 'contender' && covers(spec, name));
+    return [...this.#traps.values()].some(
+      ({ spec, isClosed }) => isClosed && spec.scope === 'contender' && covers(spec, name),
+    );
   }
 
   close(id: number): void {
@@ -104,15 +139,27 @@ export class Traps implements ConnectionTraps {
     trap.isClosed = true;
     const { spec, caught } = trap;
     const isHit = (connection: TappedConnection): boolean =>
-      spec.scope === 'machine' ? connection.name.by === spec.contender && connection !== caught?.connection : covers(spec, connection.name);
-    if (spec.scope === 'connection') caught?.connection.close();
-    else for (const connection of this.#connections) if (isHit(connection)) connection.close();
+      spec.scope === 'machine'
+        ? connection.name.by === spec.contender && connection !== caught?.connection
+        : covers(spec, connection.name);
+    if (spec.scope === 'connection') {
+      caught?.connection.close();
+    } else {
+      for (const connection of this.#connections) {
+        if (isHit(connection)) connection.close();
+      }
+    }
   }
 
-  /** Ends the trap, so that the error reaches the contender. @throws if the trap holds no request that can get this error */
+  /**
+   * Ends the trap, so that the error reaches the contender.
+   * @throws if the trap holds no request that can get this error
+   */
   fail(id: number, error: ServerError): void {
     const caught = this.#traps.get(id)?.caught;
-    if (!caught?.request.errors.includes(error)) throw new Error(`the trap holds no request that can get the error ${error}`);
+    if (!caught?.request.errors.includes(error)) {
+      throw new Error(`the trap holds no request that can get the error ${error}`);
+    }
     caught.connection.fail(caught.piece, error);
     this.lift(id);
   }

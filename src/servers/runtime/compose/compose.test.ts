@@ -15,12 +15,15 @@ describe('interpolate', () => {
       ['SET', 'value'],
       ['EMPTY', ''],
     ]);
-    expect(interpolate('${SET} ${EMPTY:-default} ${UNSET:-} $${SET} $$x', (name) => values.get(name))).toBe('value default  ${SET} $x');
+    expect(
+      interpolate('${SET} ${EMPTY:-default} ${UNSET:-} $${SET} $$x', (name) => values.get(name)),
+    ).toBe('value default  ${SET} $x');
   });
 
   it('refuses forms that compose would treat differently', () => {
-    for (const text of ['$NAME', '${NAME-default}', '${NAME:?error}', 'a $'])
+    for (const text of ['$NAME', '${NAME-default}', '${NAME:?error}', 'a $']) {
       expect(() => interpolate(text, () => undefined), text).toThrow(UsageError);
+    }
   });
 });
 
@@ -44,8 +47,15 @@ describe('readComposeFile', () => {
 
   it('limits the rights, memory and processes of every container, and pins its image', () => {
     for (const [name, service] of Object.entries(readComposeFile(OURS).services)) {
-      expect(service, name).toMatchObject({ cap_drop: ['ALL'], security_opt: ['no-new-privileges:true'], user: '999:999' });
-      expect([service.pids_limit, service.mem_limit], name).toEqual([expect.any(Number), expect.any(String)]);
+      expect(service, name).toMatchObject({
+        cap_drop: ['ALL'],
+        security_opt: ['no-new-privileges:true'],
+        user: '999:999',
+      });
+      expect([service.pids_limit, service.mem_limit], name).toEqual([
+        expect.any(Number),
+        expect.any(String),
+      ]);
       expect(
         interpolate(service.image, () => undefined),
         name,
@@ -55,12 +65,21 @@ describe('readComposeFile', () => {
 
   it('has a profile for all but Redis and Sentinel, and the same for a service and its network namespace', () => {
     const { services } = readComposeFile(OURS);
-    const profilesOf = (name = ''): readonly string[] => services[name]?.profiles ?? ['no such namespace'];
-    for (const [name, { profiles, network_mode = 'service:nodes' }] of Object.entries(services))
-      expect([[], profiles], name).toContainEqual(profilesOf(network_mode.slice('service:'.length)));
+    const profilesOf = (name = ''): readonly string[] =>
+      services[name]?.profiles ?? ['no such namespace'];
+    for (const [name, { profiles, network_mode = 'service:nodes' }] of Object.entries(services)) {
+      expect([[], profiles], name).toContainEqual(
+        profilesOf(network_mode.slice('service:'.length)),
+      );
+    }
     const always = Object.keys(services).filter((name) => profilesOf(name).length === 0);
     expect(
-      always.filter((name) => !/^(pod-|toxiproxy-)?(redis-)?\d$|^(nodes|ledger|sentinel.*|toxiproxy-(nodes|sentinels))$/.test(name)),
+      always.filter(
+        (name) =>
+          !/^(pod-|toxiproxy-)?(redis-)?\d$|^(nodes|ledger|sentinel.*|toxiproxy-(nodes|sentinels))$/.test(
+            name,
+          ),
+      ),
     ).toEqual([]);
     expect(new Set(Object.values(services).flatMap(({ profiles }) => profiles))).toEqual(
       new Set(['etcd', 'postgresql', 'zookeeper', 'consul', 'kubernetes', 'cluster', 'mysql']),
@@ -101,20 +120,34 @@ describe('planCluster', () => {
       'replicas>redis-7',
       'replicas>redis-8',
     ]);
-    expect(nodes.map(({ name }) => name)).toEqual(['ledger', 'redis-6', 'redis-7', 'redis-8', 'sentinel-1', 'sentinel-2', 'sentinel-3']);
+    expect(nodes.map(({ name }) => name)).toEqual([
+      'ledger',
+      'redis-6',
+      'redis-7',
+      'redis-8',
+      'sentinel-1',
+      'sentinel-2',
+      'sentinel-3',
+    ]);
   });
 
   it('gives a node its own network namespace if it needs links of its own', () => {
     const { namespaces } = planCluster(file, { topologies: ['sentinel'], apart: ['redis-7'] });
     const namespace = namespaces.find(({ name }) => name === 'pod-7');
-    expect(namespace?.links.map(({ name }) => name)).toEqual(['contenders>redis-7', 'redis-7>redis-6', 'redis-7>redis-8']);
+    expect(namespace?.links.map(({ name }) => name)).toEqual([
+      'contenders>redis-7',
+      'redis-7>redis-6',
+      'redis-7>redis-8',
+    ]);
   });
 
   it('distinguishes two links to one node by their purpose', () => {
     const { namespaces, nodes } = planCluster(file, { topologies: ['zookeeper'], apart: [] });
     const namespace = namespaces.find(({ name }) => name === 'pod-zookeeper-1');
     expect(namespace?.links.map(({ name }) => name)).toContain('zookeeper-1>zookeeper-2>election');
-    expect(namespace?.links.filter(({ from, to }) => from === 'zookeeper-1' && to === 'zookeeper-2')).toHaveLength(2);
+    expect(
+      namespace?.links.filter(({ from, to }) => from === 'zookeeper-1' && to === 'zookeeper-2'),
+    ).toHaveLength(2);
     expect(nodes.filter(({ processControls }) => processControls).map(({ name }) => name)).toEqual([
       'zookeeper-1',
       'zookeeper-2',

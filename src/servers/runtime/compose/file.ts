@@ -1,4 +1,7 @@
-/** Reads docker-compose.yml. Only the part of the compose specification that both modes support is accepted. */
+/**
+ * Reads docker-compose.yml. Only the part of the compose specification that both modes support is
+ * accepted.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { firstLineOf, UsageError } from '../../../model/errors.ts';
@@ -20,7 +23,11 @@ const service = z.strictObject({
     .regex(/^service:[\w-]+$/, 'only service:<name>')
     .optional(),
   extra_hosts: z.array(z.string()).default([]),
-  ports: z.array(z.string().regex(/^127\.0\.0\.1::\d+$/, 'only 127.0.0.1::<port>: a free port on loopback')).default([]),
+  ports: z
+    .array(
+      z.string().regex(/^127\.0\.0\.1::\d+$/, 'only 127.0.0.1::<port>: a free port on loopback'),
+    )
+    .default([]),
   environment: z.record(z.string(), scalar).default({}),
   configs: z.array(z.strictObject({ source: z.string(), target: z.string() })).default([]),
   labels: z.looseObject({
@@ -42,7 +49,14 @@ const service = z.strictObject({
     .optional(),
 });
 
-const proxies = z.array(z.strictObject({ name: z.string(), listen: z.string(), upstream: z.string(), enabled: z.literal(true) }));
+const proxies = z.array(
+  z.strictObject({
+    name: z.string(),
+    listen: z.string(),
+    upstream: z.string(),
+    enabled: z.literal(true),
+  }),
+);
 
 const file = z.looseObject({
   services: z.record(z.string(), service),
@@ -70,12 +84,19 @@ const MOST_ALIASES = 1_000;
 const KNOWN_TOP_LEVEL = new Set(['services', 'configs', 'networks', 'name']);
 
 /** @throws YAMLParseError */
-export const readComposeText = (text: string): unknown => readYaml(text, { merge: true, maxAliasCount: MOST_ALIASES });
+export const readComposeText = (text: string): unknown =>
+  readYaml(text, { merge: true, maxAliasCount: MOST_ALIASES });
 
-/** The package's own file, as parsed by the build. Parsing it again would cost each command a fifth of a second. */
+/**
+ * The package's own file, as parsed by the build. Parsing it again would cost each command a fifth
+ * of a second.
+ */
 const readByBuild = (text: string): unknown => {
   if (!existsSync(builtComposePath())) return undefined;
-  const built = JSON.parse(readFileSync(builtComposePath(), 'utf8')) as { text: string; tree: unknown };
+  const built = JSON.parse(readFileSync(builtComposePath(), 'utf8')) as {
+    text: string;
+    tree: unknown;
+  };
   return built.text === text ? built.tree : undefined;
 };
 
@@ -100,7 +121,8 @@ export const readComposeFile = (path: string): ComposeFile => {
   for (const key of Object.keys(parsed.data)) {
     if (!KNOWN_TOP_LEVEL.has(key) && !key.startsWith('x-')) refuse(`${key}: not supported`);
   }
-  const contentOf = (config: string): string => parsed.data.configs[config]?.content ?? refuse(`configs.${config}: missing`);
+  const contentOf = (config: string): string =>
+    parsed.data.configs[config]?.content ?? refuse(`configs.${config}: missing`);
   return {
     path,
     text,
@@ -111,7 +133,10 @@ export const readComposeFile = (path: string): ComposeFile => {
       try {
         return proxies.parse(JSON.parse(content));
       } catch (cause) {
-        return refuse(`configs.${config}.content: ${cause instanceof z.ZodError ? firstIssue(cause, 'top level') : 'not JSON'}`, cause);
+        return refuse(
+          `configs.${config}.content: ${cause instanceof z.ZodError ? firstIssue(cause, 'top level') : 'not JSON'}`,
+          cause,
+        );
       }
     },
   };

@@ -1,11 +1,24 @@
 /**
- * Selects what one run needs of the compose file: the servers of its topology, in as few network namespaces as its faults allow. Fewer
- * namespaces start faster.
+ * Selects what one run needs of the compose file: the servers of its topology, in as few network
+ * namespaces as its faults allow. Fewer namespaces start faster.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Servers } from '../../../model/scenario.ts';
-import { ARRANGEMENTS, KEY_STORING_ROLES, type NodeRole, roleDefinition, type TopologyKind } from '../../../model/topology.ts';
-import { type ClusterPlan, CONTROL_PORT, type LinkPlan, type NamespacePlan, type NodePlan, type ServicePlan } from '../plan.ts';
+import {
+  ARRANGEMENTS,
+  KEY_STORING_ROLES,
+  type NodeRole,
+  roleDefinition,
+  type TopologyKind,
+} from '../../../model/topology.ts';
+import {
+  type ClusterPlan,
+  CONTROL_PORT,
+  type LinkPlan,
+  type NamespacePlan,
+  type NodePlan,
+  type ServicePlan,
+} from '../plan.ts';
 import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 /** What a run needs. */
@@ -13,7 +26,10 @@ export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
   /** Nodes that need a network namespace of their own, and so links of their own. */
   readonly apart: readonly string[];
-  /** `apart`: contenders with links of their own. `others`: whether there are more contenders, which share links. */
+  /**
+   * `apart`: contenders with links of their own. `others`: whether there are more contenders, which
+   * share links.
+   */
   readonly contenders?: { readonly apart: readonly string[]; readonly others: boolean };
   /** Settings that replace those of the file. */
   readonly servers?: Servers;
@@ -28,7 +44,11 @@ const PORTS_EACH = 100;
 
 const BYTES: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-export const servicePlan = (name: string, service: ComposeService, command = service.command): ServicePlan => ({
+export const servicePlan = (
+  name: string,
+  service: ComposeService,
+  command = service.command,
+): ServicePlan => ({
   name,
   image: service.image,
   ...(service.entrypoint && { entrypoint: service.entrypoint }),
@@ -41,42 +61,81 @@ export const servicePlan = (name: string, service: ComposeService, command = ser
   ...(service.cap_add && { capAdd: service.cap_add }),
   securityOpt: service.security_opt,
   ...(service.pids_limit && { pidsLimit: service.pids_limit }),
-  ...(service.mem_limit && { memLimit: Number(service.mem_limit.slice(0, -1)) * (BYTES[service.mem_limit.slice(-1)] ?? 1) }),
-  labels: Object.fromEntries(Object.entries(service.labels).map(([key, value]) => [key, String(value)])),
+  ...(service.mem_limit && {
+    memLimit: Number(service.mem_limit.slice(0, -1)) * (BYTES[service.mem_limit.slice(-1)] ?? 1),
+  }),
+  labels: Object.fromEntries(
+    Object.entries(service.labels).map(([key, value]) => [key, String(value)]),
+  ),
 });
 
-/** Toxiproxy's command without `-config FILE`. We create the proxies ourselves, since namespaces may have been merged. */
+/**
+ * Toxiproxy's command without `-config FILE`. We create the proxies ourselves, since namespaces may
+ * have been merged.
+ */
 const withoutConfig = (command: readonly string[]): string[] =>
   command.filter((word, index) => word !== '-config' && command[index - 1] !== '-config');
 
-const namespaceOf = (name: string, service: ComposeService): string => service.network_mode?.slice('service:'.length) ?? name;
+const namespaceOf = (name: string, service: ComposeService): string =>
+  service.network_mode?.slice('service:'.length) ?? name;
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
-/** Merges these namespaces into one. Ports are unique in the whole file, so only links to the same node coincide. */
-const mergeNamespaces = (file: ComposeFile, names: readonly string[], nodes: readonly string[], source: string): NamespacePlan => {
+/**
+ * Merges these namespaces into one. Ports are unique in the whole file, so only links to the same
+ * node coincide.
+ */
+const mergeNamespaces = (
+  file: ComposeFile,
+  names: readonly string[],
+  nodes: readonly string[],
+  source: string,
+): NamespacePlan => {
   const [first] = names;
   // A damaged file may name `constructor`, which every object has.
-  const owner = first !== undefined && Object.hasOwn(file.services, first) ? file.services[first] : undefined;
-  if (first === undefined || owner === undefined) throw new UsageError(`${file.path}: no such network namespace: ${String(first)}`);
+  const owner =
+    first !== undefined && Object.hasOwn(file.services, first) ? file.services[first] : undefined;
+  if (first === undefined || owner === undefined) {
+    throw new UsageError(`${file.path}: no such network namespace: ${String(first)}`);
+  }
   const toxiproxies = Object.entries(file.services).filter(
-    ([name, service]) => service.labels['redlock-chaos.role'] === 'toxiproxy' && names.includes(namespaceOf(name, service)),
+    ([name, service]) =>
+      service.labels['redlock-chaos.role'] === 'toxiproxy' &&
+      names.includes(namespaceOf(name, service)),
   );
   const [toxiproxy] = toxiproxies;
-  if (toxiproxy === undefined) throw new UsageError(`${file.path}: the network namespace ${first} has no service with the role toxiproxy`);
-  const proxies: ComposeProxy[] = toxiproxies.flatMap(([, service]) => service.configs.flatMap((config) => file.proxies(config.source)));
+  if (toxiproxy === undefined) {
+    throw new UsageError(
+      `${file.path}: the network namespace ${first} has no service with the role toxiproxy`,
+    );
+  }
+  const proxies: ComposeProxy[] = toxiproxies.flatMap(([, service]) =>
+    service.configs.flatMap((config) => file.proxies(config.source)),
+  );
   const links = new Map<number, LinkPlan>();
   for (const proxy of proxies) {
     const [from = '', to = '', ...channel] = proxy.name.split('>');
     const port = portOf(proxy.listen);
     if (!nodes.includes(to) || links.has(port)) continue;
-    const group = from === 'contenders' || from === 'sentinels' || names.length === 1 ? from : source;
-    links.set(port, { name: [group, to, ...channel].join('>'), from: group, to, port, upstream: proxy.upstream });
+    const group =
+      from === 'contenders' || from === 'sentinels' || names.length === 1 ? from : source;
+    links.set(port, {
+      name: [group, to, ...channel].join('>'),
+      from: group,
+      to,
+      port,
+      upstream: proxy.upstream,
+    });
   }
   const ports = names.flatMap((name) => file.services[name]?.ports ?? []).map(portOf);
   return {
     name: first,
     aliases: names,
-    hosts: Object.fromEntries(owner.extra_hosts.map((line) => [line.slice(0, line.indexOf(':')), line.slice(line.indexOf(':') + 1)])),
+    hosts: Object.fromEntries(
+      owner.extra_hosts.map((line) => [
+        line.slice(0, line.indexOf(':')),
+        line.slice(line.indexOf(':') + 1),
+      ]),
+    ),
     ports: [...new Set(ports)],
     links: [...links.values()],
     owner: servicePlan(first, owner),
@@ -84,13 +143,25 @@ const mergeNamespaces = (file: ComposeFile, names: readonly string[], nodes: rea
   };
 };
 
-/** Adds links for each contender in `apart`. The shared links stay if there are other contenders. */
-const withOwnLinks = (namespace: NamespacePlan, { apart, others }: NonNullable<ClusterRequirements['contenders']>): NamespacePlan => {
+/**
+ * Adds links for each contender in `apart`. The shared links stay if there are other contenders.
+ */
+const withOwnLinks = (
+  namespace: NamespacePlan,
+  { apart, others }: NonNullable<ClusterRequirements['contenders']>,
+): NamespacePlan => {
   const group = namespace.links.filter(({ from }) => from === 'contenders');
   const own = apart.flatMap((contender, index) =>
-    group.map((link) => ({ ...link, name: `${contender}>${link.to}`, from: contender, port: link.port + PORTS_EACH * (index + 1) })),
+    group.map((link) => ({
+      ...link,
+      name: `${contender}>${link.to}`,
+      from: contender,
+      port: link.port + PORTS_EACH * (index + 1),
+    })),
   );
-  const sharedLinks = others ? namespace.links : namespace.links.filter((link) => !group.includes(link));
+  const sharedLinks = others
+    ? namespace.links
+    : namespace.links.filter((link) => !group.includes(link));
   const unused = new Set(others ? [] : group.map(({ port }) => port));
   return {
     ...namespace,
@@ -99,13 +170,22 @@ const withOwnLinks = (namespace: NamespacePlan, { apart, others }: NonNullable<C
   };
 };
 
-/** The scenario's settings as command-line options. If a setting occurs twice, redis-server uses the last. */
+/**
+ * The scenario's settings as command-line options. If a setting occurs twice, redis-server uses the
+ * last.
+ */
 const settingsOf = (role: NodeRole, name: string, servers: Servers): string[] => {
-  const settings = { ...(KEY_STORING_ROLES.includes(role) && servers.redis), ...servers.nodes?.[name] };
+  const settings = {
+    ...(KEY_STORING_ROLES.includes(role) && servers.redis),
+    ...servers.nodes?.[name],
+  };
   return Object.entries(settings).flatMap(([setting, value]) => [`--${setting}`, value]);
 };
 
-/** Publishes only the ports that the run needs: publishing takes most of the time that a container needs to start. */
+/**
+ * Publishes only the ports that the run needs: publishing takes most of the time that a container
+ * needs to start.
+ */
 const onlyNeeded = (namespace: NamespacePlan, nodes: readonly NodePlan[]): NamespacePlan => {
   const needed = new Set([
     CONTROL_PORT,
@@ -116,12 +196,22 @@ const onlyNeeded = (namespace: NamespacePlan, nodes: readonly NodePlan[]): Names
 };
 
 /** The servers of these topologies, and the ledger. */
-export const servicesFor = (file: ComposeFile, wish: Pick<ClusterRequirements, 'topologies' | 'servers'>): [string, ComposeService][] => {
-  const wanted = new Set<NodeRole>(['ledger', ...wish.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles)]);
+export const servicesFor = (
+  file: ComposeFile,
+  wish: Pick<ClusterRequirements, 'topologies' | 'servers'>,
+): [string, ComposeService][] => {
+  const wanted = new Set<NodeRole>([
+    'ledger',
+    ...wish.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
+  ]);
   const onlyOne = wish.topologies.every((kind) => kind === 'single');
   const count = onlyOne ? 1 : (wish.servers?.independent ?? Number.POSITIVE_INFINITY);
-  const all = Object.entries(file.services).filter(([, service]) => wanted.has(service.labels['redlock-chaos.role'] as NodeRole));
-  const surplus = all.filter(([, service]) => service.labels['redlock-chaos.role'] === 'independent').slice(count);
+  const all = Object.entries(file.services).filter(([, service]) =>
+    wanted.has(service.labels['redlock-chaos.role'] as NodeRole),
+  );
+  const surplus = all
+    .filter(([, service]) => service.labels['redlock-chaos.role'] === 'independent')
+    .slice(count);
   return all.filter((entry) => !surplus.includes(entry));
 };
 
@@ -134,21 +224,38 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
     .map(([name, service]) => namespaceOf(name, service));
 
   // One namespace for all servers and one for the sentinels, unless a node needs its own.
-  const ownNamespaces = new Set(wish.topologies.flatMap((kind) => (ARRANGEMENTS[kind].hasOwnLinks ? ARRANGEMENTS[kind].roles : [])));
+  const ownNamespaces = new Set(
+    wish.topologies.flatMap((kind) =>
+      ARRANGEMENTS[kind].hasOwnLinks ? ARRANGEMENTS[kind].roles : [],
+    ),
+  );
   const apart = services
-    .filter(([name, { labels }]) => wish.apart.includes(name) || ownNamespaces.has(labels['redlock-chaos.role'] as NodeRole))
+    .filter(
+      ([name, { labels }]) =>
+        wish.apart.includes(name) || ownNamespaces.has(labels['redlock-chaos.role'] as NodeRole),
+    )
     .map(([name, service]) => namespaceOf(name, service));
   const groups = new Map<string, string[]>();
   for (const [name, service] of services) {
     const namespace = namespaceOf(name, service);
-    const group = apart.includes(namespace) ? namespace : sentinelNamespaces.includes(namespace) ? 'sentinels' : 'replicas';
+    const group = apart.includes(namespace)
+      ? namespace
+      : sentinelNamespaces.includes(namespace)
+        ? 'sentinels'
+        : 'replicas';
     const members = groups.get(group) ?? groups.set(group, []).get(group);
     if (members && !members.includes(namespace)) members.push(namespace);
   }
-  const merged = new Map([...groups].flatMap(([, members]) => members.map((namespace) => [namespace, members[0] ?? namespace] as const)));
+  const merged = new Map(
+    [...groups].flatMap(([, members]) =>
+      members.map((namespace) => [namespace, members[0] ?? namespace] as const),
+    ),
+  );
   const nodes = services.map(([name, service]): NodePlan => {
     const port = service.labels['redlock-chaos.port'];
-    if (port === undefined) throw new UsageError(`${file.path}: services.${name}.labels: redlock-chaos.port is missing`);
+    if (port === undefined) {
+      throw new UsageError(`${file.path}: services.${name}.labels: redlock-chaos.port is missing`);
+    }
     const namespace = namespaceOf(name, service);
     const role = service.labels['redlock-chaos.role'] as NodeRole;
     const command = [...service.command, ...settingsOf(role, name, wish.servers ?? {})];
@@ -159,9 +266,14 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
       port,
       service: {
         ...servicePlan(name, service, command),
-        files: service.configs.map(({ source, target }) => ({ path: target, content: file.config(source) })),
+        files: service.configs.map(({ source, target }) => ({
+          path: target,
+          content: file.config(source),
+        })),
       },
-      processControls: roleDefinition(role).isRedirected === true || (wish.processControls === true && KEY_STORING_ROLES.includes(role)),
+      processControls:
+        roleDefinition(role).isRedirected === true ||
+        (wish.processControls === true && KEY_STORING_ROLES.includes(role)),
     };
   });
   const names = nodes.map((node) => node.name);
@@ -169,14 +281,28 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
   const namespaces = [...groups].map(([group, members]) =>
     withOwnLinks(onlyNeeded(mergeNamespaces(file, members, names, group), nodes), contenders),
   );
-  return { namespaces, nodes, externalNodes: [], outages: wish.outages ?? true, settings: wish.servers ?? {}, file: file.path };
+  return {
+    namespaces,
+    nodes,
+    externalNodes: [],
+    outages: wish.outages ?? true,
+    settings: wish.servers ?? {},
+    file: file.path,
+  };
 };
 
 /** @throws UsageError if the scenario names a node that this topology does not have */
-const checkNames = (file: ComposeFile, { apart, servers }: ClusterRequirements, names: ReadonlySet<string>): void => {
+const checkNames = (
+  file: ComposeFile,
+  { apart, servers }: ClusterRequirements,
+  names: ReadonlySet<string>,
+): void => {
   const stray = [...apart, ...Object.keys(servers?.nodes ?? {})].find((name) => !names.has(name));
   if (stray === undefined) return;
-  throw new UsageError(`the scenario names the node ${stray}, which ${file.path} does not have for this topology`, {
-    hint: `It has: ${[...names].join(', ')}.`,
-  });
+  throw new UsageError(
+    `the scenario names the node ${stray}, which ${file.path} does not have for this topology`,
+    {
+      hint: `It has: ${[...names].join(', ')}.`,
+    },
+  );
 };

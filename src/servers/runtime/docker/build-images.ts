@@ -1,6 +1,17 @@
-/** `images build`: builds images from the programs of this machine, for machines that reach no registry. */
+/**
+ * `images build`: builds images from the programs of this machine, for machines that reach no
+ * registry.
+ */
 import { execFile, spawn } from 'node:child_process';
-import { chmodSync, cpSync, existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  mkdirSync,
+  realpathSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
@@ -19,7 +30,10 @@ const execute = promisify(execFile);
 const IMPORT_LIMIT: Millis = 60_000;
 
 /** Docker's and Podman's names of architectures, from Node's. */
-const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = { x64: ['x86_64', 'amd64'], arm64: ['aarch64', 'arm64'] };
+const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = {
+  x64: ['x86_64', 'amd64'],
+  arm64: ['aarch64', 'arm64'],
+};
 
 export interface ImageRecipe {
   /** The public image's name without registry and tag. */
@@ -28,7 +42,10 @@ export interface ImageRecipe {
   readonly program: string;
   /** The path of each program in the image, as in the public one. */
   readonly paths: Readonly<Record<string, string>>;
-  /** Folders that the program reads: from the path on this machine to that in the image. `program`: its own path on this machine. */
+  /**
+   * Folders that the program reads: from the path on this machine to that in the image. `program`:
+   * its own path on this machine.
+   */
   folders?(program: string): Readonly<Record<string, string>>;
   /** Libraries that it loads at runtime. Their own libraries are copied too. */
   loads?(program: string): readonly string[];
@@ -38,16 +55,29 @@ export interface ImageRecipe {
   readonly optional?: true;
 }
 
-const TOXIPROXY: ImageRecipe = { name: 'toxiproxy', program: 'toxiproxy-server', paths: { 'toxiproxy-server': '/toxiproxy' } };
+const TOXIPROXY: ImageRecipe = {
+  name: 'toxiproxy',
+  program: 'toxiproxy-server',
+  paths: { 'toxiproxy-server': '/toxiproxy' },
+};
 
 /** @throws UsageError where programs of this machine cannot run in that engine's containers. */
 const checkPlatform = async (docker: Docker): Promise<void> => {
-  const info = await call('asking what it runs on', () => docker.info() as Promise<{ Architecture: string; OSType: string }>);
+  const info = await call(
+    'asking what it runs on',
+    () => docker.info() as Promise<{ Architecture: string; OSType: string }>,
+  );
   const { Architecture, OSType } = info;
-  if (process.platform !== 'linux' || OSType !== 'linux' || !ARCHITECTURES[process.arch]?.includes(Architecture)) {
+  if (
+    process.platform !== 'linux' ||
+    OSType !== 'linux' ||
+    !ARCHITECTURES[process.arch]?.includes(Architecture)
+  ) {
     throw new UsageError(
       `programs of this machine (${process.platform} ${process.arch}) do not run in containers of this engine (${OSType} ${Architecture})`,
-      { hint: 'Pull the public images instead, or name your own with REDIS_IMAGE and TOXIPROXY_IMAGE.' },
+      {
+        hint: 'Pull the public images instead, or name your own with REDIS_IMAGE and TOXIPROXY_IMAGE.',
+      },
     );
   }
 };
@@ -57,7 +87,10 @@ const programFor = (name: string): string => {
     return findProgram(name);
   } catch (cause) {
     const hint = cause instanceof InfrastructureError ? cause.hint : undefined;
-    throw new InfrastructureError(`${name} is not on the PATH, and an image is made of it`, { ...(hint && { hint }), cause });
+    throw new InfrastructureError(`${name} is not on the PATH, and an image is made of it`, {
+      ...(hint && { hint }),
+      cause,
+    });
   }
 };
 
@@ -75,14 +108,20 @@ const copyInto = (root: string, from: string, to: string): void => {
   cpSync(realpathSync(from), join(root, to), { dereference: true });
 };
 
-const fillRoot = async (root: string, { program, paths, folders, loads }: ImageRecipe): Promise<void> => {
+const fillRoot = async (
+  root: string,
+  { program, paths, folders, loads }: ImageRecipe,
+): Promise<void> => {
   const main = realpathSync(programFor(program));
   for (const [name, to] of Object.entries(paths)) copyInto(root, programFor(name), to);
-  for (const loading of [...Object.keys(paths).map(programFor), ...(loads?.(main) ?? [])])
+  for (const loading of [...Object.keys(paths).map(programFor), ...(loads?.(main) ?? [])]) {
     for (const library of await librariesOf(loading)) copyInto(root, library, library);
+  }
   // A link may lead to what is not installed.
   const options = { recursive: true, dereference: true, filter: existsSync };
-  for (const [from, to] of Object.entries(folders?.(main) ?? {})) cpSync(from, join(root, to), options);
+  for (const [from, to] of Object.entries(folders?.(main) ?? {})) {
+    cpSync(from, join(root, to), options);
+  }
   mkdirSync(join(root, 'etc'), { recursive: true });
   mkdirSync(join(root, 'tmp'));
   chmodSync(join(root, 'tmp'), 0o1777); // mkdir's own mode is cut by the umask
@@ -90,12 +129,21 @@ const fillRoot = async (root: string, { program, paths, folders, loads }: ImageR
   writeFileSync(join(root, 'etc/group'), 'root:x:0:\nredis:x:999:\n');
 };
 
-const importRoot = async (docker: Docker, root: string, { name, versionVariable }: ImageRecipe, version: string): Promise<void> => {
+const importRoot = async (
+  docker: Docker,
+  root: string,
+  { name, versionVariable }: ImageRecipe,
+  version: string,
+): Promise<void> => {
   const repo = ownRepository(name);
   const tag = tagOf(version);
-  const tar = spawn('tar', ['-C', root, '--owner=0', '--group=0', '--mode=u+rwX,go+rX', '-c', '.'], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+  const tar = spawn(
+    'tar',
+    ['-C', root, '--owner=0', '--group=0', '--mode=u+rwX,go+rX', '-c', '.'],
+    {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  );
   const packed = new Promise<number | null>((resolve, reject) => {
     tar.once('error', reject);
     tar.once('close', resolve);
@@ -106,7 +154,11 @@ const importRoot = async (docker: Docker, root: string, { name, versionVariable 
   const imported = async (): Promise<void> => {
     // Podman reads the tag only if it is part of `repo`.
     const options = { repo: `${repo}:${tag}`, changes };
-    const stream = await call(what, (abortSignal) => docker.importImage(tar.stdout, { ...options, abortSignal }), IMPORT_LIMIT);
+    const stream = await call(
+      what,
+      (abortSignal) => docker.importImage(tar.stdout, { ...options, abortSignal }),
+      IMPORT_LIMIT,
+    );
     await followToEnd(what, stream as Readable, IMPORT_LIMIT);
   };
   const [code] = await Promise.all([packed, imported()]);
@@ -114,10 +166,19 @@ const importRoot = async (docker: Docker, root: string, { name, versionVariable 
   if (code !== 0) throw new InfrastructureError(`Docker, ${what}: tar ended with ${code}`);
 };
 
-/** Removes the image that had this name before. If a container still uses it, it stays without a name. */
-const removeReplaced = async (docker: Docker, before: string | undefined, now: string | undefined): Promise<void> => {
+/**
+ * Removes the image that had this name before. If a container still uses it, it stays without a
+ * name.
+ */
+const removeReplaced = async (
+  docker: Docker,
+  before: string | undefined,
+  now: string | undefined,
+): Promise<void> => {
   if (before === undefined || before === now) return;
-  await callUnlessGone(`removing the image ${before}`, (abortSignal) => docker.getImage(before).remove({ abortSignal }));
+  await callUnlessGone(`removing the image ${before}`, (abortSignal) =>
+    docker.getImage(before).remove({ abortSignal }),
+  );
 };
 
 const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
@@ -135,11 +196,20 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
   return name;
 };
 
-/** The recipes of these names, or all if there are none. @throws UsageError for an unknown name */
-const chosen = (recipes: readonly ImageRecipe[], names: readonly string[]): readonly ImageRecipe[] => {
+/**
+ * The recipes of these names, or all if there are none.
+ * @throws UsageError for an unknown name
+ */
+const chosen = (
+  recipes: readonly ImageRecipe[],
+  names: readonly string[],
+): readonly ImageRecipe[] => {
   const stray = names.find((wanted) => !recipes.some(({ name }) => name === wanted));
-  if (stray !== undefined)
-    throw new UsageError(`no image is called "${stray}"`, { hint: `There are: ${recipes.map(({ name }) => name).join(', ')}.` });
+  if (stray !== undefined) {
+    throw new UsageError(`no image is called "${stray}"`, {
+      hint: `There are: ${recipes.map(({ name }) => name).join(', ')}.`,
+    });
+  }
   return names.length === 0 ? recipes : recipes.filter(({ name }) => names.includes(name));
 };
 
@@ -150,8 +220,15 @@ interface ImageRequest {
   readonly names: readonly string[];
 }
 
-/** Replaces images of the same name. @throws UsageError, InfrastructureError */
-export const buildImages = async (docker: Docker, { recipes, names }: ImageRequest, say: (line: string) => void): Promise<void> => {
+/**
+ * Replaces images of the same name.
+ * @throws UsageError, InfrastructureError
+ */
+export const buildImages = async (
+  docker: Docker,
+  { recipes, names }: ImageRequest,
+  say: (line: string) => void,
+): Promise<void> => {
   const wanted = chosen([...recipes, TOXIPROXY], names);
   await checkPlatform(docker);
   const able: ImageRecipe[] = [];

@@ -10,14 +10,24 @@ const GONE: readonly (number | undefined)[] = [304, 404, 409];
 
 /** The engine's message, without dockerode's prefix `(HTTP code 500) server error - `. */
 const inWords = (cause: unknown): string => {
-  const { json, message = String(cause), statusCode } = cause as { json?: { message?: string }; message?: string; statusCode?: number };
-  return json?.message ?? (message.replace(/^\(HTTP code \d+\) [^-]* - /, '').trim() || `HTTP code ${statusCode}`);
+  const {
+    json,
+    message = String(cause),
+    statusCode,
+  } = cause as { json?: { message?: string }; message?: string; statusCode?: number };
+  return (
+    json?.message ??
+    (message.replace(/^\(HTTP code \d+\) [^-]* - /, '').trim() || `HTTP code ${statusCode}`)
+  );
 };
 
 /** Hints for common limits of the engine. */
 const ADVICE: readonly (readonly [words: RegExp, hint: string])[] = [
   [/address pool/, 'Remove unused networks with `docker network prune`.'],
-  [/no space left on device/, 'The disk of the engine is full: `docker system df` shows what uses it.'],
+  [
+    /no space left on device/,
+    'The disk of the engine is full: `docker system df` shows what uses it.',
+  ],
 ];
 
 const adviceOn = (words: string): { readonly hint?: string } => {
@@ -25,13 +35,19 @@ const adviceOn = (words: string): { readonly hint?: string } => {
   return hint === undefined ? {} : { hint };
 };
 
-export const statusOf = (cause: unknown): number | undefined => (cause as { statusCode?: number }).statusCode;
+export const statusOf = (cause: unknown): number | undefined =>
+  (cause as { statusCode?: number }).statusCode;
 
 /**
- * `ask` passes the signal to dockerode. It aborts the request at the deadline, so that a silent engine keeps no process alive.
+ * `ask` passes the signal to dockerode. It aborts the request at the deadline, so that a silent
+ * engine keeps no process alive.
  * @throws InfrastructureError; its `cause` is the engine's answer.
  */
-export const call = async <T>(what: string, ask: (abortSignal: AbortSignal) => Promise<T>, limit: Millis = LIMIT): Promise<T> => {
+export const call = async <T>(
+  what: string,
+  ask: (abortSignal: AbortSignal) => Promise<T>,
+  limit: Millis = LIMIT,
+): Promise<T> => {
   const late = new AbortController();
   try {
     return await within(limit, `Docker, ${what}`, ask(late.signal));
@@ -44,7 +60,10 @@ export const call = async <T>(what: string, ask: (abortSignal: AbortSignal) => P
 };
 
 /** The same, but no error if the object is gone already. */
-export const callUnlessGone = async (what: string, ask: (abortSignal: AbortSignal) => Promise<unknown>): Promise<void> => {
+export const callUnlessGone = async (
+  what: string,
+  ask: (abortSignal: AbortSignal) => Promise<unknown>,
+): Promise<void> => {
   await call(what, (abortSignal) =>
     ask(abortSignal).catch((cause: unknown) => {
       if (!GONE.includes(statusOf(cause))) throw cause;

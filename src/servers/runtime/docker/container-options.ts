@@ -7,7 +7,11 @@ import { containerLabels, type LabelOptions } from './labels.ts';
 const fill = (text: string): string => interpolate(text, userValue);
 
 /** Options of every container. `image` is the one chosen for the service. */
-const common = (service: ServicePlan, image: string, labels: LabelOptions): ContainerCreateOptions => ({
+const common = (
+  service: ServicePlan,
+  image: string,
+  labels: LabelOptions,
+): ContainerCreateOptions => ({
   name: `${labels.project}-${service.name}-1`,
   Image: image,
   Cmd: service.command.map(fill),
@@ -43,9 +47,13 @@ export const namespaceOptions = (
       NetworkMode: labels.project,
       ExtraHosts: Object.entries(namespace.hosts).map(([name, to]) => `${name}:${fill(to)}`),
       // The engine chooses free ports.
-      PortBindings: Object.fromEntries(ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '0' }]])),
+      PortBindings: Object.fromEntries(
+        ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '0' }]]),
+      ),
     },
-    NetworkingConfig: { EndpointsConfig: { [labels.project]: { Aliases: [...namespace.aliases] } } },
+    NetworkingConfig: {
+      EndpointsConfig: { [labels.project]: { Aliases: [...namespace.aliases] } },
+    },
   };
 };
 

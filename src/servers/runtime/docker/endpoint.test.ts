@@ -10,7 +10,15 @@ let folder = '';
 
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-  for (const name of ['DOCKER_HOST', 'DOCKER_CONTEXT', 'DOCKER_TLS', 'DOCKER_TLS_VERIFY', 'DOCKER_CERT_PATH']) vi.stubEnv(name, '');
+  for (const name of [
+    'DOCKER_HOST',
+    'DOCKER_CONTEXT',
+    'DOCKER_TLS',
+    'DOCKER_TLS_VERIFY',
+    'DOCKER_CERT_PATH',
+  ]) {
+    vi.stubEnv(name, '');
+  }
   vi.stubEnv('DOCKER_CONFIG', folder);
 });
 
@@ -24,14 +32,21 @@ const write = (path: string, content: string): void => {
   writeFileSync(join(folder, path), content);
 };
 
-const writeContext = (name: string, docker: { readonly Host: string; readonly SkipTLSVerify?: boolean }): string => {
+const writeContext = (
+  name: string,
+  docker: { readonly Host: string; readonly SkipTLSVerify?: boolean },
+): string => {
   const digest = createHash('sha256').update(name).digest('hex');
   write(`contexts/meta/${digest}/meta.json`, JSON.stringify({ Name: name, Endpoints: { docker } }));
   return `contexts/tls/${digest}/docker`;
 };
 
 it('is the default socket where nothing is set', () => {
-  expect(findEndpoint()).toEqual({ name: 'unix:///var/run/docker.sock', kind: 'socket', path: '/var/run/docker.sock' });
+  expect(findEndpoint()).toEqual({
+    name: 'unix:///var/run/docker.sock',
+    kind: 'socket',
+    path: '/var/run/docker.sock',
+  });
 });
 
 it('is DOCKER_HOST before DOCKER_CONTEXT before the current context', () => {
@@ -52,7 +67,10 @@ it.each([
   ['tcp://', { kind: 'tcp', host: 'localhost', port: 2375 }],
   ['tcp://[fe80::1]:99', { kind: 'tcp', host: 'fe80::1', port: 99 }],
   ['ssh://build', { kind: 'ssh', host: 'build', user: '', port: '', socket: '' }],
-  ['ssh://me@build:22/run/mine.sock', { kind: 'ssh', host: 'build', user: 'me', port: '22', socket: '/run/mine.sock' }],
+  [
+    'ssh://me@build:22/run/mine.sock',
+    { kind: 'ssh', host: 'build', user: 'me', port: '22', socket: '/run/mine.sock' },
+  ],
 ])('reads %s as `docker` does', (name, endpoint) => {
   vi.stubEnv('DOCKER_HOST', name);
   expect(findEndpoint()).toEqual({ name, ...endpoint });
@@ -75,7 +93,11 @@ it('takes the TLS files of DOCKER_CERT_PATH for DOCKER_HOST, and those of a cont
   vi.stubEnv('DOCKER_TLS_VERIFY', '1');
   vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'certificates'));
   vi.stubEnv('DOCKER_CONTEXT', 'far');
-  expect(findEndpoint()).toMatchObject({ tls: { key: Buffer.from('key'), rejectUnauthorized: false } });
+  expect(findEndpoint()).toMatchObject({
+    tls: { key: Buffer.from('key'), rejectUnauthorized: false },
+  });
   vi.stubEnv('DOCKER_HOST', 'tcp://near:2376');
-  expect(findEndpoint()).toMatchObject({ tls: { ca: Buffer.from('ca'), rejectUnauthorized: true } });
+  expect(findEndpoint()).toMatchObject({
+    tls: { ca: Buffer.from('ca'), rejectUnauthorized: true },
+  });
 });

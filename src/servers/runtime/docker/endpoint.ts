@@ -1,4 +1,7 @@
-/** Finds the engine that the `docker` command would use: by DOCKER_HOST, else the current context, else the default socket. */
+/**
+ * Finds the engine that the `docker` command would use: by DOCKER_HOST, else the current context,
+ * else the default socket.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,12 +22,25 @@ export interface TlsMaterial {
 /** `name`: as the user wrote it, for messages. */
 export type EngineEndpoint = { readonly name: string } & (
   | { readonly kind: 'socket'; readonly path: string }
-  | { readonly kind: 'tcp'; readonly host: string; readonly port: number; readonly tls?: TlsMaterial }
-  | { readonly kind: 'ssh'; readonly host: string; readonly user: string; readonly port: string; readonly socket: string }
+  | {
+      readonly kind: 'tcp';
+      readonly host: string;
+      readonly port: number;
+      readonly tls?: TlsMaterial;
+    }
+  | {
+      readonly kind: 'ssh';
+      readonly host: string;
+      readonly user: string;
+      readonly port: string;
+      readonly socket: string;
+    }
 );
 
 const contextMeta = z.object({
-  Endpoints: z.object({ docker: z.object({ Host: z.string(), SkipTLSVerify: z.boolean().optional() }) }),
+  Endpoints: z.object({
+    docker: z.object({ Host: z.string(), SkipTLSVerify: z.boolean().optional() }),
+  }),
 });
 
 const readFile = (path: string): Buffer | undefined => {
@@ -37,18 +53,38 @@ const readFile = (path: string): Buffer | undefined => {
 
 /** Reads ca.pem, cert.pem and key.pem, each if it exists; undefined if none does. */
 const readMaterial = (folder: string): Omit<TlsMaterial, 'rejectUnauthorized'> | undefined => {
-  const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) => readFile(join(folder, `${name}.pem`)));
-  return ca || cert || key ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) } : undefined;
+  const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
+    readFile(join(folder, `${name}.pem`)),
+  );
+  return ca || cert || key
+    ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }
+    : undefined;
 };
 
-/** Forms and defaults as in docker/cli, opts/hosts.go and cli/connhelper/ssh. @throws InfrastructureError */
+/**
+ * Forms and defaults as in docker/cli, opts/hosts.go and cli/connhelper/ssh.
+ * @throws InfrastructureError
+ */
 const parse = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
-  const [, scheme = /^\.{0,2}\//.test(name) ? 'unix' : 'tcp', rest = ''] = /^(?:(\w+):\/\/)?(.*)$/s.exec(name.trim()) ?? [];
-  if (scheme === 'unix' || scheme === 'npipe') return { name, kind: 'socket', path: rest || DEFAULT_SOCKET };
+  const [, scheme = /^\.{0,2}\//.test(name) ? 'unix' : 'tcp', rest = ''] =
+    /^(?:(\w+):\/\/)?(.*)$/s.exec(name.trim()) ?? [];
+  if (scheme === 'unix' || scheme === 'npipe') {
+    return { name, kind: 'socket', path: rest || DEFAULT_SOCKET };
+  }
   const place = /^(?:([^:@/]+)@)?(?:\[([\da-f:.]+)\]|([^:@/[\]]*))(?::(\d*))?(\/.*)?$/i.exec(rest);
   const [, user = '', ipv6, host = ipv6, port = '', socket = ''] = place ?? [];
-  if (place && scheme === 'tcp') return { name, kind: 'tcp', host: host || 'localhost', port: Number(port || 2375), ...(tls && { tls }) };
-  if (host && scheme === 'ssh') return { name, kind: 'ssh', host, user, port, socket: socket === '/' ? '' : socket };
+  if (place && scheme === 'tcp') {
+    return {
+      name,
+      kind: 'tcp',
+      host: host || 'localhost',
+      port: Number(port || 2375),
+      ...(tls && { tls }),
+    };
+  }
+  if (host && scheme === 'ssh') {
+    return { name, kind: 'ssh', host, user, port, socket: socket === '/' ? '' : socket };
+  }
   throw new InfrastructureError(`the Docker endpoint ${name} is not valid`, {
     hint: 'Set DOCKER_HOST to unix:///path, tcp://host:port or ssh://user@host, or use --infra local.',
   });
@@ -56,7 +92,9 @@ const parse = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
 
 const ofContext = (context: string, folder: string): EngineEndpoint => {
   const digest = createHash('sha256').update(context).digest('hex');
-  const meta = contextMeta.safeParse(readConfigFile(join(folder, 'contexts', 'meta', digest, 'meta.json')));
+  const meta = contextMeta.safeParse(
+    readConfigFile(join(folder, 'contexts', 'meta', digest, 'meta.json')),
+  );
   if (!meta.success) {
     throw new InfrastructureError(`the Docker context ${context} has no endpoint in ${folder}`, {
       hint: 'Choose another with `docker context use`, set DOCKER_HOST, or use --infra local.',
@@ -64,17 +102,30 @@ const ofContext = (context: string, folder: string): EngineEndpoint => {
   }
   const { Host, SkipTLSVerify = false } = meta.data.Endpoints.docker;
   const material = readMaterial(join(folder, 'contexts', 'tls', digest, 'docker'));
-  return parse(Host, material || SkipTLSVerify ? { ...material, rejectUnauthorized: !SkipTLSVerify } : undefined);
+  return parse(
+    Host,
+    material || SkipTLSVerify ? { ...material, rejectUnauthorized: !SkipTLSVerify } : undefined,
+  );
 };
 
 /** @throws InfrastructureError if the context does not exist, or the endpoint is not valid */
 export const findEndpoint = (): EngineEndpoint => {
-  const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CERT_PATH, DOCKER_TLS, DOCKER_TLS_VERIFY } = process.env;
+  const { DOCKER_HOST, DOCKER_CONTEXT, DOCKER_CERT_PATH, DOCKER_TLS, DOCKER_TLS_VERIFY } =
+    process.env;
   const folder = cliFolder();
   const context = DOCKER_HOST ? 'default' : DOCKER_CONTEXT || readCliConfig().currentContext;
   if (context && context !== 'default') return ofContext(context, folder);
-  // These variables belong to DOCKER_HOST; a context has its own TLS settings. Any value means yes, as in docker/cli, cli/flags/options.go.
+  // These variables belong to DOCKER_HOST; a context has its own TLS settings. Any value means yes,
+  // as in docker/cli, cli/flags/options.go.
   const tls = DOCKER_TLS || DOCKER_TLS_VERIFY;
-  const material = tls ? { ...readMaterial(DOCKER_CERT_PATH || folder), rejectUnauthorized: Boolean(DOCKER_TLS_VERIFY) } : undefined;
-  return parse(DOCKER_HOST || (tls ? 'tcp://localhost:2376' : `unix://${DEFAULT_SOCKET}`), material);
+  const material = tls
+    ? {
+        ...readMaterial(DOCKER_CERT_PATH || folder),
+        rejectUnauthorized: Boolean(DOCKER_TLS_VERIFY),
+      }
+    : undefined;
+  return parse(
+    DOCKER_HOST || (tls ? 'tcp://localhost:2376' : `unix://${DEFAULT_SOCKET}`),
+    material,
+  );
 };

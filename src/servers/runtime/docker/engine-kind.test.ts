@@ -6,24 +6,34 @@ import { checkCounters, openPorts } from './engine-kind.ts';
 /** An engine with these parts beside its own. */
 const engine = (Version: string, parts: readonly string[] = [], platform = ''): Docker => {
   const Components = ['Engine', ...parts].map((Name) => ({ Name }));
-  return { version: async () => ({ Version, Platform: { Name: platform }, Components }) } as unknown as Docker;
+  return {
+    version: async () => ({ Version, Platform: { Name: platform }, Components }),
+  } as unknown as Docker;
 };
 
-const podman = { version: async () => ({ Version: '4.3.1', Components: [{ Name: 'Podman Engine' }] }) } as unknown as Docker;
+const podman = {
+  version: async () => ({ Version: '4.3.1', Components: [{ Name: 'Podman Engine' }] }),
+} as unknown as Docker;
 
 it('refuses to throttle on Podman, which does not count how often it does', async () => {
-  await expect(checkCounters(podman)).rejects.toThrow('the fault throttle cannot be proved on Podman 4.3.1');
+  await expect(checkCounters(podman)).rejects.toThrow(
+    'the fault throttle cannot be proved on Podman 4.3.1',
+  );
   await checkCounters(engine('20.10.24', ['containerd']));
 });
 
 it('warns of ports that the local network can reach: with Docker before 28, where containers are in a network of this machine', async () => {
-  for (const version of ['20.10.24', '27.5.1'])
-    expect(await openPorts(engine(version))).toMatch(`Docker ${version} lets machines of its local network reach the ports`);
+  for (const version of ['20.10.24', '27.5.1']) {
+    expect(await openPorts(engine(version))).toMatch(
+      `Docker ${version} lets machines of its local network reach the ports`,
+    );
+  }
   for (const closed of [
     engine('28.0.0'),
     engine('27.5.1', ['rootlesskit']),
     engine('27.5.1', [], 'Docker Desktop 4.38.0 (181591)'),
     podman,
-  ])
+  ]) {
     expect(await openPorts(closed)).toBeUndefined();
+  }
 });

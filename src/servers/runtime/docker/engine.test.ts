@@ -22,7 +22,10 @@ afterEach(() => {
 it('names the endpoint, and another engine that is there', async () => {
   vi.stubEnv('DOCKER_HOST', `unix://${folder}/gone.sock`);
   const message = `no Docker engine answers at unix://${folder}/gone.sock (ENOENT)`;
-  await expect(connectEngine()).rejects.toMatchObject({ message, hint: expect.stringContaining('set DOCKER_HOST') });
+  await expect(connectEngine()).rejects.toMatchObject({
+    message,
+    hint: expect.stringContaining('set DOCKER_HOST'),
+  });
   const rootless = createServer().listen(join(folder, 'docker.sock'));
   await once(rootless, 'listening');
   await expect(connectEngine()).rejects.toMatchObject({

@@ -17,34 +17,61 @@ const SSH_LIMIT: Millis = 15_000;
 const RESTART_LIMIT: Millis = 20_000;
 const LOOK_EVERY: Millis = 100;
 
-/** dockerode accepts an agent, though its types do not say so. It loads slowly, and most commands need no engine, so it is imported here. */
+/**
+ * dockerode accepts an agent, though its types do not say so. It loads slowly, and most commands
+ * need no engine, so it is imported here.
+ */
 const clientFor = async (endpoint: EngineEndpoint): Promise<Docker> => {
   const { default: Docker } = await import('dockerode');
   if (endpoint.kind === 'socket') return new Docker({ socketPath: endpoint.path });
-  if (endpoint.kind === 'ssh')
-    return new Docker({ protocol: 'http', host: 'docker', agent: new SshAgent(endpoint) } as Docker.DockerOptions);
+  if (endpoint.kind === 'ssh') {
+    return new Docker({
+      protocol: 'http',
+      host: 'docker',
+      agent: new SshAgent(endpoint),
+    } as Docker.DockerOptions);
+  }
   const { host, port, tls } = endpoint;
   const agent = tls && new Agent({ ...tls, keepAlive: true });
-  return new Docker({ protocol: tls ? 'https' : 'http', host, port, agent } as Docker.DockerOptions);
+  return new Docker({
+    protocol: tls ? 'https' : 'http',
+    host,
+    port,
+    agent,
+  } as Docker.DockerOptions);
 };
 
 /** dockerode accepts the signal, though its types do not say so. */
 const ping = (docker: Docker, abortSignal: AbortSignal): Promise<unknown> =>
-  (docker.ping as (options: { abortSignal: AbortSignal }) => Promise<unknown>).call(docker, { abortSignal });
+  (docker.ping as (options: { abortSignal: AbortSignal }) => Promise<unknown>).call(docker, {
+    abortSignal,
+  });
 
-/** The socket of a rootless engine, Podman or Docker Desktop. `docker` finds these by a context or DOCKER_HOST only. */
+/**
+ * The socket of a rootless engine, Podman or Docker Desktop. `docker` finds these by a context or
+ * DOCKER_HOST only.
+ */
 const otherSocket = (): string | undefined => {
   const own = process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`;
-  return [join(own, 'docker.sock'), join(own, 'podman/podman.sock'), join(homedir(), '.docker/run/docker.sock')].find(existsSync);
+  return [
+    join(own, 'docker.sock'),
+    join(own, 'podman/podman.sock'),
+    join(homedir(), '.docker/run/docker.sock'),
+  ].find(existsSync);
 };
 
 const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
   const code = (cause as NodeJS.ErrnoException).code ?? '';
-  if (endpoint.kind === 'ssh') return `\`docker -H ${endpoint.name} version\` must work without asking for anything; or use --infra local.`;
-  if (endpoint.kind === 'tcp' && statusOf(cause) === 400) return 'It wants TLS: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
+  if (endpoint.kind === 'ssh') {
+    return `\`docker -H ${endpoint.name} version\` must work without asking for anything; or use --infra local.`;
+  }
+  if (endpoint.kind === 'tcp' && statusOf(cause) === 400) {
+    return 'It wants TLS: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
+  }
   // ENOENT: a file of DOCKER_CERT_PATH.
-  if (endpoint.kind === 'tcp' && /SSL|TLS|CERT|ENOENT/.test(code))
+  if (endpoint.kind === 'tcp' && /SSL|TLS|CERT|ENOENT/.test(code)) {
     return 'Set DOCKER_CERT_PATH to the folder of its ca.pem, cert.pem and key.pem.';
+  }
   if (code === 'EACCES') return 'Add yourself to the group docker, or use --infra local.';
   const other = otherSocket();
   return other === undefined
@@ -62,16 +89,21 @@ export const connectEngine = async (atMost?: Millis): Promise<Docker> => {
     await within(limit, 'the engine', ping(docker, late.signal));
     return docker;
   } catch (cause) {
-    late.abort(); // an engine that accepts the connection and never answers must not keep this process alive
+    // an engine that accepts the connection and never answers must not keep this process alive
+    late.abort();
     const reason = (cause as NodeJS.ErrnoException).code ?? messageOf(cause);
-    throw new InfrastructureError(`no Docker engine answers at ${endpoint.name} (${reason})`, { hint: adviceFor(endpoint, cause), cause });
+    throw new InfrastructureError(`no Docker engine answers at ${endpoint.name} (${reason})`, {
+      hint: adviceFor(endpoint, cause),
+      cause,
+    });
   }
 };
 
 /** Whether the engine has ended, or is being restarted. */
 const isGone = (cause: unknown): boolean =>
   cause instanceof Error &&
-  (['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes((cause as NodeJS.ErrnoException).code ?? '') || isGone(cause.cause));
+  (['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes((cause as NodeJS.ErrnoException).code ?? '') ||
+    isGone(cause.cause));
 
 /** Does `work`. If the engine is restarted meanwhile, does it again when the engine answers. */
 export const despiteRestart = async (docker: Docker, work: () => Promise<void>): Promise<void> => {

@@ -1,4 +1,6 @@
-/** Reads and writes files of a container, running or not. The engine exchanges them as tar archives. */
+/**
+ * Reads and writes files of a container, running or not. The engine exchanges them as tar archives.
+ */
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import type { Container } from 'dockerode';
@@ -16,8 +18,14 @@ export interface ContainerFile {
   readonly gid: number;
 }
 
-/** @returns undefined if there is no such file. @throws InfrastructureError */
-export const readContainerFile = async (container: Container, path: string): Promise<ContainerFile | undefined> => {
+/**
+ * @returns undefined if there is no such file.
+ * @throws InfrastructureError
+ */
+export const readContainerFile = async (
+  container: Container,
+  path: string,
+): Promise<ContainerFile | undefined> => {
   try {
     return await call(`reading ${path}`, async (abortSignal) => {
       const archive = await container.getArchive({ path, abortSignal });
@@ -33,10 +41,15 @@ export const readContainerFile = async (container: Container, path: string): Pro
   }
 };
 
-/** Whether there is a file or folder of that path. @throws InfrastructureError */
+/**
+ * Whether there is a file or folder of that path.
+ * @throws InfrastructureError
+ */
 export const containerHas = async (container: Container, path: string): Promise<boolean> => {
   try {
-    const head = await call(`looking for ${path}`, (abortSignal) => container.infoArchive({ path, abortSignal }));
+    const head = await call(`looking for ${path}`, (abortSignal) =>
+      container.infoArchive({ path, abortSignal }),
+    );
     // Only the header matters. An unread body would keep this process alive for minutes.
     (head as unknown as Readable).destroy();
     return true;
@@ -46,10 +59,18 @@ export const containerHas = async (container: Container, path: string): Promise<
   }
 };
 
-/** Creates missing folders. @throws InfrastructureError */
-export const writeContainerFiles = async (container: Container, files: readonly ContainerFile[]): Promise<void> => {
+/**
+ * Creates missing folders.
+ * @throws InfrastructureError
+ */
+export const writeContainerFiles = async (
+  container: Container,
+  files: readonly ContainerFile[],
+): Promise<void> => {
   const archive = pack();
-  for (const { path, content, mode, uid, gid } of files) archive.entry({ name: path.slice(1), mode, uid, gid }, content);
+  for (const { path, content, mode, uid, gid } of files) {
+    archive.entry({ name: path.slice(1), mode, uid, gid }, content);
+  }
   archive.finalize();
   const whole = await buffer(archive);
   await call(`writing ${files.map(({ path }) => path).join(', ')}`, (abortSignal) =>
@@ -57,12 +78,22 @@ export const writeContainerFiles = async (container: Container, files: readonly 
   );
 };
 
-/** Must be called before the container starts. @throws InfrastructureError */
-export const copyServiceFiles = async (container: Container, { files = [] }: ServicePlan): Promise<void> => {
+/**
+ * Must be called before the container starts.
+ * @throws InfrastructureError
+ */
+export const copyServiceFiles = async (
+  container: Container,
+  { files = [] }: ServicePlan,
+): Promise<void> => {
   if (files.length === 0) return;
   const readOnly = { mode: 0o444, uid: 0, gid: 0 };
   await writeContainerFiles(
     container,
-    files.map(({ path, content }) => ({ path, content: Buffer.from(interpolate(content, userValue)), ...readOnly })),
+    files.map(({ path, content }) => ({
+      path,
+      content: Buffer.from(interpolate(content, userValue)),
+      ...readOnly,
+    })),
   );
 };

@@ -1,4 +1,7 @@
-/** Chooses the image of a service: the one the user named, the public one, or one that `images build` made here. */
+/**
+ * Chooses the image of a service: the one the user named, the public one, or one that
+ * `images build` made here.
+ */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
@@ -12,7 +15,10 @@ import { findLogin, registryOf } from './registry-login.ts';
 /** A pull without progress for so long has failed. */
 const NO_PROGRESS: Millis = 30_000;
 
-/** The repository prefix of images that `images build` makes. Their tags are `<version>-local`, unlike any public tag. */
+/**
+ * The repository prefix of images that `images build` makes. Their tags are `<version>-local`,
+ * unlike any public tag.
+ */
 const OWN = 'redlock-chaos/';
 export const ownRepository = (name: string): string => `${OWN}${name}`;
 
@@ -28,11 +34,15 @@ export interface ChosenImage {
 const lastWord = (name: string): string => /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
 
 const namedByUser = (template: string): boolean =>
-  [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) => Boolean(userValue(variable)));
+  [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) =>
+    Boolean(userValue(variable)),
+  );
 
 export const imageId = async (docker: Docker, name: string): Promise<string | undefined> => {
   try {
-    const { Id } = await call(`looking for the image ${name}`, () => docker.getImage(name).inspect());
+    const { Id } = await call(`looking for the image ${name}`, () =>
+      docker.getImage(name).inspect(),
+    );
     return Id;
   } catch (error) {
     if (error instanceof Error && statusOf(error.cause ?? {}) === 404) return undefined;
@@ -41,19 +51,28 @@ export const imageId = async (docker: Docker, name: string): Promise<string | un
 };
 
 /** `template`: its name in the compose file, with the variable that names another. */
-export const programIn = async (docker: Docker, name: string, template: string): Promise<Program> => {
-  const { Config } = await call(`looking at the image ${name}`, () => docker.getImage(name).inspect());
+export const programIn = async (
+  docker: Docker,
+  name: string,
+  template: string,
+): Promise<Program> => {
+  const { Config } = await call(`looking at the image ${name}`, () =>
+    docker.getImage(name).inspect(),
+  );
   const [version] = (Config.Env ?? []).flatMap((variable) => VERSION.exec(variable)?.[1] ?? []);
   const [, variable = ''] = /\$\{(\w+)/.exec(template) ?? [];
   return { where: `the image ${name}`, version, remedy: `Name a newer one with ${variable}.` };
 };
 
 /**
- * `redis@sha256:…`, by which the same image can be pulled again, or the id of an image that was made here. Podman, and Docker with
- * containerd's image store, give local images a digest too, but no registry has it.
+ * `redis@sha256:…`, by which the same image can be pulled again, or the id of an image that was
+ * made here. Podman, and Docker with containerd's image store, give local images a digest too, but
+ * no registry has it.
  */
 export const lastingName = async (docker: Docker, { name, id }: ChosenImage): Promise<string> => {
-  const { RepoDigests = [] } = await call(`looking at the image ${name}`, () => docker.getImage(id).inspect());
+  const { RepoDigests = [] } = await call(`looking at the image ${name}`, () =>
+    docker.getImage(id).inspect(),
+  );
   return RepoDigests?.find((digest) => !digest.includes(OWN)) ?? id;
 };
 
@@ -69,14 +88,28 @@ const findOwn = async (docker: Docker, publicName: string): Promise<ChosenImage 
   return newest && name !== undefined ? { name, id: newest.Id } : undefined;
 };
 
-const pull = async (docker: Docker, name: string, say: (line: string) => void, signal: AbortSignal): Promise<ChosenImage> => {
-  const authconfig = await findLogin(name).catch((error: InfrastructureError) => say(`${error.message}. Pulling without a login.`));
+const pull = async (
+  docker: Docker,
+  name: string,
+  say: (line: string) => void,
+  signal: AbortSignal,
+): Promise<ChosenImage> => {
+  const authconfig = await findLogin(name).catch((error: InfrastructureError) =>
+    say(`${error.message}. Pulling without a login.`),
+  );
   const begin = (late: AbortSignal): Promise<NodeJS.ReadableStream> =>
-    docker.pull(name, { ...(authconfig && { authconfig }), abortSignal: AbortSignal.any([late, signal]) });
+    docker.pull(name, {
+      ...(authconfig && { authconfig }),
+      abortSignal: AbortSignal.any([late, signal]),
+    });
   const stream = await call(`pulling ${name}`, begin, NO_PROGRESS);
   await followToEnd(`pulling ${name}`, stream as Readable, NO_PROGRESS, signal);
   const id = await imageId(docker, name);
-  if (id === undefined) throw new InfrastructureError(`Docker, pulling ${name}: it ended without an error, and the image is not there`);
+  if (id === undefined) {
+    throw new InfrastructureError(
+      `Docker, pulling ${name}: it ended without an error, and the image is not there`,
+    );
+  }
   return { name, id };
 };
 
@@ -106,6 +139,9 @@ export const chooseImage = async (
     return await pull(docker, name, say, signal);
   } catch (cause) {
     signal.throwIfAborted();
-    throw new InfrastructureError(messageOf(cause), { hint: adviceOn(messageOf(cause), name), cause });
+    throw new InfrastructureError(messageOf(cause), {
+      hint: adviceOn(messageOf(cause), name),
+      cause,
+    });
   }
 };

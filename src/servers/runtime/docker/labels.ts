@@ -1,4 +1,7 @@
-/** The labels of all containers and networks of a run: those of compose, so that `docker compose -p` works on them, and ours. */
+/**
+ * The labels of all containers and networks of a run: those of compose, so that `docker compose -p`
+ * works on them, and ours.
+ */
 import { dirname } from 'node:path';
 
 export const RUN_LABEL = 'redlock-chaos.run';
@@ -19,14 +22,23 @@ export const runLabels = ({ project, kept, owner }: LabelOptions): Record<string
   ...(kept && { [KEPT_LABEL]: 'true' }),
 });
 
-export const networkLabels = (options: LabelOptions, network = 'default'): Record<string, string> => ({
+export const networkLabels = (
+  options: LabelOptions,
+  network = 'default',
+): Record<string, string> => ({
   ...runLabels(options),
   'com.docker.compose.project': options.project,
   'com.docker.compose.network': network,
 });
 
-/** `docker compose ps`, `logs` and `down` ignore containers without a config-hash. Its value matters to `up` alone. */
-export const containerLabels = (options: LabelOptions, service: string): Record<string, string> => ({
+/**
+ * `docker compose ps`, `logs` and `down` ignore containers without a config-hash. Its value matters
+ * to `up` alone.
+ */
+export const containerLabels = (
+  options: LabelOptions,
+  service: string,
+): Record<string, string> => ({
   ...runLabels(options),
   'com.docker.compose.project': options.project,
   'com.docker.compose.service': service,

@@ -8,7 +8,10 @@ import { KEPT_LABEL, OWNER_LABEL, RUN_LABEL } from './labels.ts';
 
 /** For a busy engine. If it does not answer at all, each call has its own limit. */
 const LIMIT: Millis = 60_000;
-/** Rounds before we give up: if the engine refuses a removal, and if another process is removing the same things. */
+/**
+ * Rounds before we give up: if the engine refuses a removal, and if another process is removing the
+ * same things.
+ */
 const REFUSED_ROUNDS = 5;
 const ROUNDS = 90;
 const BETWEEN_ROUNDS: Millis = 200;
@@ -29,28 +32,44 @@ const listContainers = async (docker: Docker, label: string): Promise<EngineReso
     const name = `the container ${Names[0]?.slice(1) ?? Id.slice(0, 12)}`;
     const remove = async (): Promise<void> => {
       // Not every engine removes a paused container by force.
-      if (State === 'paused') await callUnlessGone(`thawing ${name}`, (abortSignal) => container.unpause({ abortSignal })).catch(() => {});
+      if (State === 'paused') {
+        await callUnlessGone(`thawing ${name}`, (abortSignal) =>
+          container.unpause({ abortSignal }),
+        ).catch(() => {});
+      }
       // v: the public Redis image declares a volume, which would be left behind.
-      await callUnlessGone(`removing ${name}`, (abortSignal) => container.remove({ force: true, v: true, abortSignal }));
+      await callUnlessGone(`removing ${name}`, (abortSignal) =>
+        container.remove({ force: true, v: true, abortSignal }),
+      );
     };
     return { name, labels: Labels, remove };
   });
 };
 
 const listNetworks = async (docker: Docker, label: string): Promise<EngineResource[]> => {
-  const found = await call('listing networks', (abortSignal) => docker.listNetworks({ filters: { label: [label] }, abortSignal }));
+  const found = await call('listing networks', (abortSignal) =>
+    docker.listNetworks({ filters: { label: [label] }, abortSignal }),
+  );
   return found.map(({ Id, Name, Labels }): EngineResource => {
     const name = `the network ${Name}`;
-    const remove = (): Promise<void> => callUnlessGone(`removing ${name}`, (abortSignal) => docker.getNetwork(Id).remove({ abortSignal }));
+    const remove = (): Promise<void> =>
+      callUnlessGone(`removing ${name}`, (abortSignal) =>
+        docker.getNetwork(Id).remove({ abortSignal }),
+      );
     return { name, labels: Labels ?? {}, remove };
   });
 };
 
 const listVolumes = async (docker: Docker, label: string): Promise<EngineResource[]> => {
-  const { Volumes } = await call('listing volumes', (abortSignal) => docker.listVolumes({ filters: { label: [label] }, abortSignal }));
+  const { Volumes } = await call('listing volumes', (abortSignal) =>
+    docker.listVolumes({ filters: { label: [label] }, abortSignal }),
+  );
   return (Volumes ?? []).map(({ Name, Labels }): EngineResource => {
     const name = `the volume ${Name}`;
-    const remove = (): Promise<void> => callUnlessGone(`removing ${name}`, (abortSignal) => docker.getVolume(Name).remove({ abortSignal }));
+    const remove = (): Promise<void> =>
+      callUnlessGone(`removing ${name}`, (abortSignal) =>
+        docker.getVolume(Name).remove({ abortSignal }),
+      );
     return { name, labels: Labels, remove };
   });
 };
@@ -71,7 +90,10 @@ export const listRuns = async (docker: Docker): Promise<EngineRun[]> => {
   const things = (await Promise.all(LISTS.map((list) => list(docker, RUN_LABEL)))).flat();
   const runs = things.map(({ labels }): [string, EngineRun] => {
     const project = labels[RUN_LABEL] ?? '';
-    return [project, { project, owner: labels[OWNER_LABEL] ?? '', kept: labels[KEPT_LABEL] === 'true' }];
+    return [
+      project,
+      { project, owner: labels[OWNER_LABEL] ?? '', kept: labels[KEPT_LABEL] === 'true' },
+    ];
   });
   return [...new Map(runs).values()];
 };
@@ -86,7 +108,9 @@ const removeOnce = async (
   const outcomes = await Promise.allSettled(things.map(({ remove }) => remove()));
   return {
     found: things.map(({ name }) => name),
-    failures: outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason] : [])),
+    failures: outcomes.flatMap((outcome) =>
+      outcome.status === 'rejected' ? [outcome.reason] : [],
+    ),
   };
 };
 
@@ -95,7 +119,10 @@ interface RemovalRound {
   readonly failures: readonly unknown[];
 }
 
-/** Repeats until nothing is left: a container that was being created may appear after the first round. */
+/**
+ * Repeats until nothing is left: a container that was being created may appear after the first
+ * round.
+ */
 const removeEverything = async (docker: Docker, project: string): Promise<void> => {
   for (let round = 1; ; round += 1) {
     const looks: RemovalRound[] = [];
@@ -104,7 +131,10 @@ const removeEverything = async (docker: Docker, project: string): Promise<void> 
     if (found.length === 0) return;
     const [cause] = looks.flatMap(({ failures }) => failures);
     if (round === ROUNDS || (cause !== undefined && round >= REFUSED_ROUNDS)) {
-      throw new InfrastructureError(cause instanceof Error ? `${found.join(', ')} (${cause.message})` : found.join(', '), { cause });
+      throw new InfrastructureError(
+        cause instanceof Error ? `${found.join(', ')} (${cause.message})` : found.join(', '),
+        { cause },
+      );
     }
     if (round > 1 || cause !== undefined) await pause(BETWEEN_ROUNDS);
   }
@@ -115,9 +145,12 @@ export const removeProject = async (docker: Docker, project: string): Promise<vo
   try {
     await within(LIMIT, `removing ${project}`, removeEverything(docker, project));
   } catch (cause) {
-    throw new InfrastructureError(`not everything of ${project} could be removed: ${messageOf(cause)}`, {
-      hint: `Remove the rest with: docker rm -fv $(docker ps -aq --filter label=${RUN_LABEL}=${project}); docker network prune -f --filter label=${RUN_LABEL}=${project}; docker volume prune -af --filter label=${RUN_LABEL}=${project}`,
-      cause,
-    });
+    throw new InfrastructureError(
+      `not everything of ${project} could be removed: ${messageOf(cause)}`,
+      {
+        hint: `Remove the rest with: docker rm -fv $(docker ps -aq --filter label=${RUN_LABEL}=${project}); docker network prune -f --filter label=${RUN_LABEL}=${project}; docker volume prune -af --filter label=${RUN_LABEL}=${project}`,
+        cause,
+      },
+    );
   }
 };

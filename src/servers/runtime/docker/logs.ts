@@ -4,7 +4,10 @@ import { call } from './call.ts';
 
 const HEADER = 8;
 
-/** Each frame: one byte for the stream, three of padding, four for the length. https://docs.docker.com/reference/api/engine/ (attach) */
+/**
+ * Each frame: one byte for the stream, three of padding, four for the length.
+ * https://docs.docker.com/reference/api/engine/ (attach)
+ */
 export const decodeLogs = (stream: Buffer): string => {
   const parts: Buffer[] = [];
   for (let at = 0; at + HEADER <= stream.length; ) {
@@ -17,5 +20,9 @@ export const decodeLogs = (stream: Buffer): string => {
 
 export const readLog = async (container: Container, name: string): Promise<string> => {
   const options = { stdout: true, stderr: true, follow: false } as const;
-  return decodeLogs(await call(`reading the log of ${name}`, (abortSignal) => container.logs({ ...options, abortSignal })));
+  return decodeLogs(
+    await call(`reading the log of ${name}`, (abortSignal) =>
+      container.logs({ ...options, abortSignal }),
+    ),
+  );
 };

@@ -1,4 +1,7 @@
-/** A Docker engine of a test's own: own socket, own data, and a network of its own, as if it were another machine. */
+/**
+ * A Docker engine of a test's own: own socket, own data, and a network of its own, as if it were
+ * another machine.
+ */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
@@ -36,7 +39,14 @@ export class OwnEngine implements AsyncDisposable {
   private constructor(words: readonly string[]) {
     this.#words = words;
     this.#space = this.#spawn(
-      ['unshare', '--net', '--mount', 'sh', '-c', 'ip link set lo up && echo ready && exec sleep infinity'],
+      [
+        'unshare',
+        '--net',
+        '--mount',
+        'sh',
+        '-c',
+        'ip link set lo up && echo ready && exec sleep infinity',
+      ],
       'pipe',
     );
   }
@@ -60,10 +70,15 @@ export class OwnEngine implements AsyncDisposable {
   }
 
   #spawn(words: readonly string[], stdout: 'pipe' | number): ChildProcess {
-    return spawn('setpriv', ['--pdeathsig', 'KILL', ...words], { stdio: ['ignore', stdout, stdout === 'pipe' ? 'inherit' : stdout] });
+    return spawn('setpriv', ['--pdeathsig', 'KILL', ...words], {
+      stdio: ['ignore', stdout, stdout === 'pipe' ? 'inherit' : stdout],
+    });
   }
 
-  /** Put before a command, these words run it beside the engine: what is loopback there is loopback to it. */
+  /**
+   * Put before a command, these words run it beside the engine: what is loopback there is loopback
+   * to it.
+   */
   get beside(): readonly string[] {
     return ['nsenter', '--target', String(this.#space.pid), '--net'];
   }
@@ -75,10 +90,23 @@ export class OwnEngine implements AsyncDisposable {
   /** Starts dockerd; resolves when it answers. */
   async startAgain(): Promise<void> {
     const at = (name: string): string => join(this.folder, name);
-    const places = ['--host', `unix://${this.socket}`, '--data-root', at('data'), '--exec-root', at('exec'), '--pidfile', at('pid')];
-    // In a PID namespace systemd, which counts otherwise, would look for our processes among its own.
+    const places = [
+      '--host',
+      `unix://${this.socket}`,
+      '--data-root',
+      at('data'),
+      '--exec-root',
+      at('exec'),
+      '--pidfile',
+      at('pid'),
+    ];
+    // In a PID namespace systemd, which counts otherwise, would look for our processes among its
+    // own.
     const cgroups = ['--exec-opt', 'native.cgroupdriver=cgroupfs'];
-    this.#engine = this.#spawn([...this.beside, '--mount', 'dockerd', ...places, ...cgroups, ...this.#words], openSync(at('log'), 'a'));
+    this.#engine = this.#spawn(
+      [...this.beside, '--mount', 'dockerd', ...places, ...cgroups, ...this.#words],
+      openSync(at('log'), 'a'),
+    );
     const ended = once(this.#engine, 'exit').then(() => {
       throw new Error(`dockerd ended: ${readFileSync(at('log'), 'utf8').slice(-2_000)}`);
     });
@@ -101,15 +129,34 @@ export class OwnEngine implements AsyncDisposable {
     await ended;
   }
 
-  /** Lays a cable between the test's network and the engine's. @returns the address of the engine's end. */
+  /**
+   * Lays a cable between the test's network and the engine's.
+   * @returns the address of the engine's end.
+   */
   connect(): string {
     const [ours, its] = ADDRESSES;
     const ip = (...words: string[]): Buffer => execFileSync('ip', words);
-    ip('link', 'add', 'rlc-test', 'type', 'veth', 'peer', 'name', 'rlc-test', 'netns', String(this.#space.pid));
+    ip(
+      'link',
+      'add',
+      'rlc-test',
+      'type',
+      'veth',
+      'peer',
+      'name',
+      'rlc-test',
+      'netns',
+      String(this.#space.pid),
+    );
     ip('address', 'add', `${ours}/30`, 'dev', 'rlc-test');
     ip('link', 'set', 'rlc-test', 'up');
     const [enter = '', ...words] = this.beside;
-    execFileSync(enter, [...words, 'sh', '-c', `ip address add ${its}/30 dev rlc-test && ip link set rlc-test up`]);
+    execFileSync(enter, [
+      ...words,
+      'sh',
+      '-c',
+      `ip address add ${its}/30 dev rlc-test && ip link set rlc-test up`,
+    ]);
     return its;
   }
 

@@ -1,4 +1,7 @@
-/** How this machine reaches published ports of containers: directly, or through SSH tunnels if the engine is remote. */
+/**
+ * How this machine reaches published ports of containers: directly, or through SSH tunnels if the
+ * engine is remote.
+ */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { namedWithin } from '../../../model/deadline.ts';
@@ -15,11 +18,16 @@ const TRIES = 5;
 export interface PortAccess extends AsyncDisposable {
   /** The address that containers publish their ports on. */
   readonly publishOn: string;
-  /** The addresses by which this machine reaches published ports of a container, in the same order. */
+  /**
+   * The addresses by which this machine reaches published ports of a container, in the same order.
+   */
   addressesOf(container: string, published: readonly number[]): Promise<readonly Address[]>;
 }
 
-/** From the ports inside a container to those of its host. Ports that the image exposes are listed too, without a binding if nobody published them. */
+/**
+ * From the ports inside a container to those of its host. Ports that the image exposes are listed
+ * too, without a binding if nobody published them.
+ */
 export const publishedPorts = (
   listed: Readonly<Record<string, readonly { readonly HostPort: string }[] | null>>,
 ): ReadonlyMap<number, number> =>
@@ -45,7 +53,10 @@ export const freePorts = async (count: number): Promise<number[]> => {
   return ports;
 };
 
-/** Ports stay on the loopback of the engine's machine. An `ssh` process forwards them, and ends with the container. */
+/**
+ * Ports stay on the loopback of the engine's machine. An `ssh` process forwards them, and ends with
+ * the container.
+ */
 class Tunnels implements PortAccess {
   readonly publishOn = LOOPBACK;
   readonly #endpoint: SshEndpoint;
@@ -63,18 +74,35 @@ class Tunnels implements PortAccess {
         await this.#tunnel(container, published, ports);
         return ports.map((port) => ({ host: LOOPBACK, port }));
       } catch (cause) {
-        if (tries === TRIES || !messageOf(cause).includes('Could not request local forwarding')) throw cause;
+        if (tries === TRIES || !messageOf(cause).includes('Could not request local forwarding')) {
+          throw cause;
+        }
       }
     }
   }
 
-  async #tunnel(container: string, published: readonly number[], ports: readonly number[]): Promise<void> {
-    const forwards = ports.flatMap((port, index) => ['-L', `${LOOPBACK}:${port}:${LOOPBACK}:${published[index]}`]);
+  async #tunnel(
+    container: string,
+    published: readonly number[],
+    ports: readonly number[],
+  ): Promise<void> {
+    const forwards = ports.flatMap((port, index) => [
+      '-L',
+      `${LOOPBACK}:${port}:${LOOPBACK}:${published[index]}`,
+    ]);
     // Without the user's shared connection: the forwards would stay in it.
     const options = ['-S', 'none', '-o', 'ExitOnForwardFailure=yes', ...forwards];
-    const tunnel = new SshStream(this.#endpoint, options, `echo ready; ${remoteDocker(this.#endpoint, `wait ${container}`)}`);
+    const tunnel = new SshStream(
+      this.#endpoint,
+      options,
+      `echo ready; ${remoteDocker(this.#endpoint, `wait ${container}`)}`,
+    );
     this.#open.push(tunnel);
-    await namedWithin(TUNNEL_LIMIT, `a tunnel to ${container} over ${this.#endpoint.name}`, once(tunnel, 'data'));
+    await namedWithin(
+      TUNNEL_LIMIT,
+      `a tunnel to ${container} over ${this.#endpoint.name}`,
+      once(tunnel, 'data'),
+    );
     tunnel.on('error', () => {}); // connections through it then fail
     tunnel.hold(false);
   }
@@ -90,10 +118,16 @@ const ofThisMachine = (host: string): boolean => /^(localhost|127\..*|::1)$/.tes
  * `publishAddress`: an address of the engine's machine on which the user allows the ports.
  * @throws UsageError if a remote engine has no SSH endpoint, and there is no such address
  */
-export const portAccessTo = (endpoint: EngineEndpoint, publishAddress: string | undefined): PortAccess => {
+export const portAccessTo = (
+  endpoint: EngineEndpoint,
+  publishAddress: string | undefined,
+): PortAccess => {
   if (publishAddress !== undefined) {
     const everywhere = /^(0\.0\.0\.0|::)$/.test(publishAddress);
-    return direct(publishAddress, everywhere ? (endpoint.kind === 'socket' ? LOOPBACK : endpoint.host) : publishAddress);
+    return direct(
+      publishAddress,
+      everywhere ? (endpoint.kind === 'socket' ? LOOPBACK : endpoint.host) : publishAddress,
+    );
   }
   if (endpoint.kind === 'ssh') return new Tunnels(endpoint);
   if (endpoint.kind === 'socket' || ofThisMachine(endpoint.host)) return LOOPBACK_ACCESS;

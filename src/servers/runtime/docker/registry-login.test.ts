@@ -19,7 +19,8 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-const config = (content: object): void => writeFileSync(join(folder, 'config.json'), JSON.stringify(content));
+const config = (content: object): void =>
+  writeFileSync(join(folder, 'config.json'), JSON.stringify(content));
 const kept = (words: string): { auth: string } => ({ auth: Buffer.from(words).toString('base64') });
 
 /** A program of that name; it is given the registry on its standard input. */
@@ -38,26 +39,48 @@ it.each([
   ['docker.io/somebody/redis', 'https://index.docker.io/v1/'],
 ])('finds in config.json who is logged in for %s', async (image, serveraddress) => {
   expect(await findLogin(image)).toBeUndefined();
-  config({ auths: { [serveraddress]: kept('me:pass:word'), 'other.example': kept('other:other') } });
+  config({
+    auths: { [serveraddress]: kept('me:pass:word'), 'other.example': kept('other:other') },
+  });
   expect(await findLogin(image)).toEqual({ serveraddress, username: 'me', password: 'pass:word' });
 });
 
 it('knows the form in which old versions wrote a registry down, and tokens', async () => {
   config({ auths: { 'https://registry.example/v1/': { identitytoken: 'token' } } });
-  expect(await findLogin('registry.example/redis')).toEqual({ serveraddress: 'registry.example', identitytoken: 'token' });
+  expect(await findLogin('registry.example/redis')).toEqual({
+    serveraddress: 'registry.example',
+    identitytoken: 'token',
+  });
 });
 
 it("asks the registry's own credential helper, else the one for all, and not the file", async () => {
-  config({ auths: { 'one.example': kept('file:file') }, credsStore: 'all', credHelpers: { 'one.example': 'one' } });
-  helper('one', `read -r registry; echo "{\\"Username\\": \\"one\\", \\"Secret\\": \\"of $registry\\"}"`);
+  config({
+    auths: { 'one.example': kept('file:file') },
+    credsStore: 'all',
+    credHelpers: { 'one.example': 'one' },
+  });
+  helper(
+    'one',
+    `read -r registry; echo "{\\"Username\\": \\"one\\", \\"Secret\\": \\"of $registry\\"}"`,
+  );
   helper('all', `echo '{"Username": "<token>", "Secret": "secret"}'`);
-  expect(await findLogin('one.example/redis')).toEqual({ serveraddress: 'one.example', username: 'one', password: 'of one.example' });
-  expect(await findLogin('two.example/redis')).toEqual({ serveraddress: 'two.example', identitytoken: 'secret' });
+  expect(await findLogin('one.example/redis')).toEqual({
+    serveraddress: 'one.example',
+    username: 'one',
+    password: 'of one.example',
+  });
+  expect(await findLogin('two.example/redis')).toEqual({
+    serveraddress: 'two.example',
+    identitytoken: 'secret',
+  });
 });
 
 it('takes a login from DOCKER_AUTH_CONFIG before all others', async () => {
   config({ auths: { 'one.example': kept('file:file'), 'two.example': kept('file:file') } });
-  vi.stubEnv('DOCKER_AUTH_CONFIG', JSON.stringify({ auths: { 'one.example': kept('environment:secret') } }));
+  vi.stubEnv(
+    'DOCKER_AUTH_CONFIG',
+    JSON.stringify({ auths: { 'one.example': kept('environment:secret') } }),
+  );
   expect((await findLogin('one.example/redis'))?.username).toBe('environment');
   expect((await findLogin('two.example/redis'))?.username).toBe('file');
 });
@@ -70,9 +93,13 @@ it('tells a helper that knows nobody from one that fails, and repeats no secret'
   helper('some', 'echo credentials not found in native keychain; exit 1');
   expect(await findLogin('one.example/redis')).toBeUndefined();
   helper('some', 'echo the keychain is locked; exit 1');
-  await expect(findLogin('one.example/redis')).rejects.toThrow(/for one\.example: the keychain is locked$/);
+  await expect(findLogin('one.example/redis')).rejects.toThrow(
+    /for one\.example: the keychain is locked$/,
+  );
   helper('some', 'echo "Username: me, Secret: secret"');
-  await expect(findLogin('one.example/redis')).rejects.toThrow(/for one\.example: its answer is not valid$/);
+  await expect(findLogin('one.example/redis')).rejects.toThrow(
+    /for one\.example: its answer is not valid$/,
+  );
 });
 
 it('ignores invalid parts of config.json', async () => {

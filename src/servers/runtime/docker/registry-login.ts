@@ -1,4 +1,7 @@
-/** Finds the login for an image's registry like the `docker` command: in DOCKER_AUTH_CONFIG, a credential helper, or config.json. */
+/**
+ * Finds the login for an image's registry like the `docker` command: in DOCKER_AUTH_CONFIG, a
+ * credential helper, or config.json.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { z } from 'zod';
@@ -20,7 +23,9 @@ export interface RegistryLogin {
   readonly identitytoken?: string;
 }
 
-/** `ghcr.io/some/redis:7` → `ghcr.io`. A first part without a dot or a port is a user of Docker Hub. */
+/**
+ * `ghcr.io/some/redis:7` → `ghcr.io`. A first part without a dot or a port is a user of Docker Hub.
+ */
 export const registryOf = (image: string): string => {
   const [first = '', ...rest] = image.split('/');
   const named = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost');
@@ -31,10 +36,13 @@ export const registryOf = (image: string): string => {
 const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
 
 const loginIn = (stored: Logins | undefined, registry: string): RegistryLogin | undefined => {
-  const found = stored?.[registry] ?? Object.entries(stored ?? {}).find(([key]) => hostOf(key) === registry)?.[1];
+  const found =
+    stored?.[registry] ??
+    Object.entries(stored ?? {}).find(([key]) => hostOf(key) === registry)?.[1];
   if (!found) return undefined;
   const { auth = '', identitytoken } = found;
-  const [, username, password] = /^([^:]+):(.*?)\0*$/s.exec(Buffer.from(auth, 'base64').toString()) ?? [];
+  const [, username, password] =
+    /^([^:]+):(.*?)\0*$/s.exec(Buffer.from(auth, 'base64').toString()) ?? [];
   if (username === undefined && !identitytoken) return undefined;
   return {
     serveraddress: registry,
@@ -55,36 +63,54 @@ const environment = z.object({ auths: logins });
 const helperAnswer = z.object({ Username: z.string(), Secret: z.string() });
 
 /** A credential helper prints its errors on standard output too. */
-const runHelper = async (program: string, registry: string): Promise<{ readonly printed: string; readonly failed: boolean }> => {
+const runHelper = async (
+  program: string,
+  registry: string,
+): Promise<{ readonly printed: string; readonly failed: boolean }> => {
   const running = promisify(execFile)(program, ['get'], { timeout: HELPER_LIMIT });
   running.child.stdin?.on('error', () => {}); // it ended without reading, and its output says why
   running.child.stdin?.end(registry);
   return running.then(
     ({ stdout }) => ({ printed: stdout, failed: false }),
-    ({ stdout = '', code }) => ({ printed: code === 'ENOENT' ? 'it is not on the PATH' : stdout.trim() || 'no answer', failed: true }),
+    ({ stdout = '', code }) => ({
+      printed: code === 'ENOENT' ? 'it is not on the PATH' : stdout.trim() || 'no answer',
+      failed: true,
+    }),
   );
 };
 
-/** https://github.com/docker/docker-credential-helpers: the registry on standard input, JSON on standard output. */
+/**
+ * https://github.com/docker/docker-credential-helpers: the registry on standard input, JSON on
+ * standard output.
+ */
 const askHelper = async (name: string, registry: string): Promise<RegistryLogin | undefined> => {
   const program = `docker-credential-${name}`;
   const { printed, failed } = await runHelper(program, registry);
   if (failed && printed.includes('credentials not found')) return undefined;
   const answer = helperAnswer.safeParse(failed ? undefined : parseJson(printed));
   // An invalid answer is not repeated, since it may contain the secret.
-  if (!answer.success)
-    throw new InfrastructureError(`${program} gives no login for ${registry}: ${failed ? printed : 'its answer is not valid'}`);
+  if (!answer.success) {
+    throw new InfrastructureError(
+      `${program} gives no login for ${registry}: ${failed ? printed : 'its answer is not valid'}`,
+    );
+  }
   const { Username, Secret } = answer.data;
   // This user name marks a token instead of a password.
   if (Username === '<token>') return { serveraddress: registry, identitytoken: Secret };
   return { serveraddress: registry, username: Username, password: Secret };
 };
 
-/** @returns undefined if there is no login. @throws InfrastructureError if a credential helper fails */
+/**
+ * @returns undefined if there is no login.
+ * @throws InfrastructureError if a credential helper fails
+ */
 export const findLogin = async (image: string): Promise<RegistryLogin | undefined> => {
   const registry = registryOf(image);
   const { auths, credsStore, credHelpers } = readCliConfig();
-  const fromEnvironment = loginIn(environment.safeParse(parseJson(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths, registry);
+  const fromEnvironment = loginIn(
+    environment.safeParse(parseJson(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths,
+    registry,
+  );
   if (fromEnvironment) return fromEnvironment;
   const helper = credHelpers?.[registry] || credsStore;
   return helper ? await askHelper(helper, registry) : loginIn(auths, registry);

@@ -35,8 +35,10 @@ describe.skipIf(why)(`a registry with a login${why ? ` (skipped: ${why})` : ''}`
   let image = '';
   const said: string[] = [];
 
-  const config = (content: object): void => writeFileSync(join(folder, 'config.json'), JSON.stringify(content));
-  const pull = async (): Promise<ChosenImage> => chooseImage(await connectEngine(), REDIS, (line) => said.push(line));
+  const config = (content: object): void =>
+    writeFileSync(join(folder, 'config.json'), JSON.stringify(content));
+  const pull = async (): Promise<ChosenImage> =>
+    chooseImage(await connectEngine(), REDIS, (line) => said.push(line));
 
   /** Brings an image of ours there, and takes its name away here. */
   const push = async (): Promise<void> => {
@@ -63,7 +65,9 @@ describe.skipIf(why)(`a registry with a login${why ? ` (skipped: ${why})` : ''}`
       auth: { htpasswd: { realm: 'test', path: join(folder, 'passwords') } },
     };
     writeFileSync(join(folder, 'registry.yml'), JSON.stringify(settings)); // JSON is YAML
-    registry = spawn(findProgram('docker-registry'), ['serve', join(folder, 'registry.yml')], { stdio: 'ignore' });
+    registry = spawn(findProgram('docker-registry'), ['serve', join(folder, 'registry.yml')], {
+      stdio: 'ignore',
+    });
     const answers = (): Promise<true | undefined> =>
       fetch(`http://${host}/v2/`).then(
         ({ status }) => status === 401 || undefined,
@@ -91,11 +95,15 @@ describe.skipIf(why)(`a registry with a login${why ? ` (skipped: ${why})` : ''}`
   });
 
   it('is told who has logged in, and says how to do so where nobody has', async () => {
-    await expect(pull()).rejects.toMatchObject({ hint: expect.stringContaining(`docker login ${host}`) });
+    await expect(pull()).rejects.toMatchObject({
+      hint: expect.stringContaining(`docker login ${host}`),
+    });
     config({ auths: { [host]: { auth: Buffer.from('me:secret').toString('base64') } } });
     const pulled = await pull();
     expect(pulled.name).toBe(image);
-    expect(await lastingName(await connectEngine(), pulled)).toMatch(new RegExp(`^${host}/redis@sha256:[0-9a-f]{64}$`));
+    expect(await lastingName(await connectEngine(), pulled)).toMatch(
+      new RegExp(`^${host}/redis@sha256:[0-9a-f]{64}$`),
+    );
   });
 
   it('is told what a credential helper knows; one that fails is named', async () => {
@@ -103,7 +111,9 @@ describe.skipIf(why)(`a registry with a login${why ? ` (skipped: ${why})` : ''}`
     const helper = join(folder, 'docker-credential-test');
     config({ credsStore: 'test' });
     await expect(pull()).rejects.toThrow(`pulling ${image}`);
-    expect(said).toContain(`docker-credential-test gives no login for ${host}: it is not on the PATH. Pulling without a login.`);
+    expect(said).toContain(
+      `docker-credential-test gives no login for ${host}: it is not on the PATH. Pulling without a login.`,
+    );
     writeFileSync(helper, `#!/bin/sh\necho '{"Username": "me", "Secret": "secret"}'\n`);
     chmodSync(helper, 0o755);
     expect((await pull()).name).toBe(image);

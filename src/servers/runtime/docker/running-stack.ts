@@ -1,4 +1,7 @@
-/** One run's copy of the user's stack. Compose creates and starts its containers. Their labels are the run's, so they are removed with it. */
+/**
+ * One run's copy of the user's stack. Compose creates and starts its containers. Their labels are
+ * the run's, so they are removed with it.
+ */
 import type Docker from 'dockerode';
 import type { Container, ContainerInspectInfo } from 'dockerode';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
@@ -64,7 +67,10 @@ export class RunningStack implements AsyncDisposable {
     return this.#docker.getContainer(containerName(this.#file.name, service));
   }
 
-  /** Resolves when all setups have ended, and all other services are healthy. @throws InfrastructureError that names one that is not */
+  /**
+   * Resolves when all setups have ended, and all other services are healthy.
+   * @throws InfrastructureError that names one that is not
+   */
   up(signal: AbortSignal): Promise<void> {
     return this.#inTurn(() => this.#bringUp(Object.keys(this.#file.services), signal));
   }
@@ -81,36 +87,57 @@ export class RunningStack implements AsyncDisposable {
       const { volumes, setups } = diskOf(this.#stack, this.#file, server);
       await Promise.all(
         [server, ...setups].map((service) =>
-          callUnlessGone(`removing ${service}`, (abortSignal) => this.container(service).remove({ force: true, v: true, abortSignal })),
+          callUnlessGone(`removing ${service}`, (abortSignal) =>
+            this.container(service).remove({ force: true, v: true, abortSignal }),
+          ),
         ),
       );
-      for (const name of volumes.map((volume) => volumeName(this.#file.name, volume)))
-        await call(`removing the volume ${name}`, (abortSignal) => this.#docker.getVolume(name).remove({ abortSignal }));
+      for (const name of volumes.map((volume) => volumeName(this.#file.name, volume))) {
+        await call(`removing the volume ${name}`, (abortSignal) =>
+          this.#docker.getVolume(name).remove({ abortSignal }),
+        );
+      }
       for (const service of [server, ...setups]) this.#filled.services.delete(service);
       for (const volume of volumes) this.#filled.volumes.delete(volume);
-      const preparing = dependenciesOf(this.#stack.project, server).filter((name) => setups.includes(name));
+      const preparing = dependenciesOf(this.#stack.project, server).filter((name) =>
+        setups.includes(name),
+      );
       for (const service of [...preparing, server]) this.#removed.add(service);
     });
   }
 
-  /** Starts a dead server. It does not wait for its health check, which may need servers that are still dead. */
+  /**
+   * Starts a dead server. It does not wait for its health check, which may need servers that are
+   * still dead.
+   */
   async start(server: string): Promise<void> {
-    if (this.#removed.has(server)) await this.#inTurn(() => this.#recreate());
-    else await call(`starting ${server}`, (abortSignal) => this.container(server).start({ abortSignal }));
+    if (this.#removed.has(server)) {
+      await this.#inTurn(() => this.#recreate());
+    } else {
+      await call(`starting ${server}`, (abortSignal) =>
+        this.container(server).start({ abortSignal }),
+      );
+    }
   }
 
   /** All in one call: the holder's lease runs out meanwhile. */
   async #recreate(): Promise<void> {
-    if (this.#removed.size > 0) await this.#composeUp([...this.#removed], abortedAfter(READY_LIMIT, this.#ended.signal));
+    if (this.#removed.size > 0) {
+      await this.#composeUp([...this.#removed], abortedAfter(READY_LIMIT, this.#ended.signal));
+    }
     this.#removed.clear();
   }
 
-  /** Repeats the setups that follow the servers' start, and waits for the servers' health checks. */
+  /**
+   * Repeats the setups that follow the servers' start, and waits for the servers' health checks.
+   */
   setUpAgain(): Promise<void> {
     const { project, setups } = this.#stack;
     const servers = this.#stack.servers.map(({ name }) => name);
     const earlier = servers.flatMap((server) => dependenciesOf(project, server));
-    return this.#inTurn(() => this.#bringUp([...servers, ...setups.filter((setup) => !earlier.includes(setup))]));
+    return this.#inTurn(() =>
+      this.#bringUp([...servers, ...setups.filter((setup) => !earlier.includes(setup))]),
+    );
   }
 
   /** Compose does not lock a project. */
@@ -128,7 +155,9 @@ export class RunningStack implements AsyncDisposable {
         ['up', option, '--no-deps', '--no-recreate', ...services],
         signal,
       );
-    const unfilled = this.services.filter((service) => services.includes(service) && !this.#filled.services.has(service));
+    const unfilled = this.services.filter(
+      (service) => services.includes(service) && !this.#filled.services.has(service),
+    );
     if (unfilled.some((service) => this.#copies.get(service)?.length)) await up('--no-start');
     for (const service of unfilled) await this.#fill(service, signal);
     await up('--detach');
@@ -142,7 +171,11 @@ export class RunningStack implements AsyncDisposable {
       await this.#copier.copyFolder(copy.source, volumeName(this.#file.name, copy.volume), signal);
       this.#filled.volumes.add(copy.volume);
     }
-    for (const copy of copies) if ('target' in copy) await this.#copier.copyFile(copy.source, this.container(service), copy.target);
+    for (const copy of copies) {
+      if ('target' in copy) {
+        await this.#copier.copyFile(copy.source, this.container(service), copy.target);
+      }
+    }
     this.#filled.services.add(service);
   }
 
@@ -152,7 +185,11 @@ export class RunningStack implements AsyncDisposable {
     const late = abortedAfter(READY_LIMIT, stop);
     try {
       await this.#composeUp(services, late);
-      for (let delay = await this.#delayOf(services); delay; delay = await this.#delayOf(services)) {
+      for (
+        let delay = await this.#delayOf(services);
+        delay;
+        delay = await this.#delayOf(services)
+      ) {
         if (delay.isFinal) throw new InfrastructureError(`${delay.service} ${delay.words}`);
         await pause(LOOK_EVERY, late);
       }
@@ -165,35 +202,51 @@ export class RunningStack implements AsyncDisposable {
       const when = isFinal ? '' : ` after ${duration(READY_LIMIT)}`;
       const { file, services: written } = this.#stack.project;
       const isClosed = written[service] !== undefined && !hasOpenNetwork(written[service]);
-      throw new InfrastructureError(`${file}: ${service} ${words}${when}; the last line of its log: ${log}`, {
-        ...(isClosed && {
-          hint: `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
-        }),
-        cause,
-      });
+      throw new InfrastructureError(
+        `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
+        {
+          ...(isClosed && {
+            hint: `It can reach only the services of the run. If it must download, give it the label ${NETWORK_LABEL}: open.`,
+          }),
+          cause,
+        },
+      );
     }
   }
 
-  /** A final one first. A service that Compose has not started waits for another, which is the one to name. */
+  /**
+   * A final one first. A service that Compose has not started waits for another, which is the one
+   * to name.
+   */
   async #delayOf(services: readonly string[]): Promise<Delay | undefined> {
     const delaysOf = async (service: string): Promise<Delay[]> => {
       const { Status, Running, ExitCode, Health } = (await this.#inspect(service)).State;
       const isSetup = this.#stack.setups.includes(service);
       const isServer = this.#stack.servers.some(({ name }) => name === service);
       if (Status === 'created') return [];
-      if (!Running) return ExitCode === 0 && !isServer ? [] : [{ service, words: `ended with code ${ExitCode}`, isFinal: true }];
-      if (isSetup) return [{ service, words: 'is taken for a setup, and has not ended', isFinal: false }];
+      if (!Running) {
+        return ExitCode === 0 && !isServer
+          ? []
+          : [{ service, words: `ended with code ${ExitCode}`, isFinal: true }];
+      }
+      if (isSetup) {
+        return [{ service, words: 'is taken for a setup, and has not ended', isFinal: false }];
+      }
       if (!Health?.Status || Health.Status === 'healthy') return [];
       const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
       const words = `does not pass its health check${output ? ` (${output})` : ''}`;
-      return [{ service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' }];
+      return [
+        { service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' },
+      ];
     };
     const delays = (await Promise.all(services.map(delaysOf))).flat();
     return delays.find(({ isFinal }) => isFinal) ?? delays[0];
   }
 
   #inspect(service: string): Promise<ContainerInspectInfo> {
-    return call(`looking at ${service}`, (abortSignal) => this.container(service).inspect({ abortSignal }));
+    return call(`looking at ${service}`, (abortSignal) =>
+      this.container(service).inspect({ abortSignal }),
+    );
   }
 
   /** Ends Compose, so that it creates nothing more. */

@@ -1,4 +1,6 @@
-/** Docker mode. An idle container owns each network namespace; Toxiproxy and the servers join it. */
+/**
+ * Docker mode. An idle container owns each network namespace; Toxiproxy and the servers join it.
+ */
 
 import { posix } from 'node:path';
 import type Docker from 'dockerode';
@@ -11,7 +13,14 @@ import { thisOwner } from '../owner.ts';
 import type { NamespacePlan, NodePlan, ServicePlan } from '../plan.ts';
 import type { ProcessControl } from '../preload.ts';
 import type { Program } from '../programs.ts';
-import { KEPT_FILE, type PauseKind, type ProcessState, type Runtime, type Setup, THROTTLE_PERIOD } from '../runtime.ts';
+import {
+  KEPT_FILE,
+  type PauseKind,
+  type ProcessState,
+  type Runtime,
+  type Setup,
+  THROTTLE_PERIOD,
+} from '../runtime.ts';
 import { closedNetworkOf } from '../stack/isolate.ts';
 import { imageOf } from '../stack/project.ts';
 import type { Stack } from '../stack/stack.ts';
@@ -25,27 +34,42 @@ import { type LabelOptions, networkLabels, runLabels } from './labels.ts';
 import { removeProject } from './leftovers.ts';
 import { readLog } from './logs.ts';
 import { LOOPBACK_ACCESS, type PortAccess, publishedPorts } from './port-access.ts';
-import { CONTROLS_ENVIRONMENT, copyControls, preloadFor, setContainerControl } from './process-controls.ts';
+import {
+  CONTROLS_ENVIRONMENT,
+  copyControls,
+  preloadFor,
+  setContainerControl,
+} from './process-controls.ts';
 import { hasSeveralProcesses, processState } from './process-state.ts';
 import { READY_LIMIT, RunningStack } from './running-stack.ts';
 
 /** Microseconds. */
 const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
 
-/** To create or start one container. With six runs on two busy cores the engine has taken more than ten seconds. */
+/**
+ * To create or start one container. With six runs on two busy cores the engine has taken more than
+ * ten seconds.
+ */
 const START_LIMIT: Millis = 60_000;
 const STOP_LIMIT: Millis = 5_000;
-/** A server may write its data first. Less than a fault may take, so that the error names the signal. */
+/**
+ * A server may write its data first. Less than a fault may take, so that the error names the
+ * signal.
+ */
 const END_LIMIT: Millis = 9_000;
 
 /** How long the end of a run waits for containers that are being created. */
 const CREATIONS_LIMIT: Millis = 10_000;
 
 /**
- * `Internal` alone leaves the bridge an address, through which containers reach every port that this machine has open. Docker publishes no port
- * from such a network, so the namespace with the links joins it as a second one.
+ * `Internal` alone leaves the bridge an address, through which containers reach every port that
+ * this machine has open. Docker publishes no port from such a network, so the namespace with the
+ * links joins it as a second one.
  */
-const CLOSED_NETWORK = { Internal: true, Options: { 'com.docker.network.bridge.inhibit_ipv4': 'true' } };
+const CLOSED_NETWORK = {
+  Internal: true,
+  Options: { 'com.docker.network.bridge.inhibit_ipv4': 'true' },
+};
 
 export interface DockerRuntimeOptions {
   readonly docker: Docker;
@@ -64,7 +88,10 @@ interface RunningNamespace {
   readonly ports: ReadonlyMap<number, Address>;
 }
 
-/** @returns undefined if the container must be frozen again: cgroups v1 may fail on a busy machine (runc #4388) */
+/**
+ * @returns undefined if the container must be frozen again: cgroups v1 may fail on a busy machine
+ *   (runc #4388)
+ */
 const freeze = async (node: string, container: Container): Promise<true | undefined> => {
   try {
     await call(`stopping ${node}`, (abortSignal) => container.pause({ abortSignal }));
@@ -86,14 +113,20 @@ export class DockerRuntime implements Runtime {
   readonly #namespaces = new Map<string, RunningNamespace>();
   readonly #members = new Map<string, Container>();
   readonly #services = new Map<string, ServicePlan>();
-  /** Servers that the engine had to pause, since SIGSTOP would have reached only one of their processes. */
+  /**
+   * Servers that the engine had to pause, since SIGSTOP would have reached only one of their
+   * processes.
+   */
   readonly #frozen = new Set<string>();
   readonly #processControls = new Map<string, Map<ProcessControl, Millis>>();
   /** By the image's name in the compose file. */
   readonly #preloads = new Map<string, Buffer>();
   #psColumns: Promise<string> | undefined;
   readonly #images = new Map<string, Promise<ChosenImage>>();
-  /** Creations that the engine has not answered yet. Their containers must be removed too, even if we no longer wait for them. */
+  /**
+   * Creations that the engine has not answered yet. Their containers must be removed too, even if
+   * we no longer wait for them.
+   */
   readonly #creations = new Set<Promise<unknown>>();
   /** Aborts the remaining creations when the run ends. */
   readonly #ended = new AbortController();
@@ -112,7 +145,10 @@ export class DockerRuntime implements Runtime {
   async prepare(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
     for (const { service, processControls } of nodes) {
       if (!processControls || this.#preloads.has(service.image)) continue;
-      this.#preloads.set(service.image, await preloadFor(this.#docker, await this.#image(service, signal)));
+      this.#preloads.set(
+        service.image,
+        await preloadFor(this.#docker, await this.#image(service, signal)),
+      );
     }
   }
 
@@ -122,22 +158,41 @@ export class DockerRuntime implements Runtime {
 
   async startNamespaces(namespaces: readonly NamespacePlan[], signal: AbortSignal): Promise<void> {
     // All images first, so that a missing one is reported before anything starts.
-    for (const service of namespaces.flatMap((namespace) => [namespace.owner, namespace.toxiproxy])) await this.#image(service, signal);
+    for (const service of namespaces.flatMap((namespace) => [
+      namespace.owner,
+      namespace.toxiproxy,
+    ])) {
+      await this.#image(service, signal);
+    }
     await this.#creating('making the network', signal, (abortSignal) =>
-      this.#docker.createNetwork({ Name: this.project, Labels: networkLabels(this.#labels), CheckDuplicate: true, abortSignal }),
+      this.#docker.createNetwork({
+        Name: this.project,
+        Labels: networkLabels(this.#labels),
+        CheckDuplicate: true,
+        abortSignal,
+      }),
     );
     await Promise.all(namespaces.map((namespace) => this.#startNamespace(namespace, signal)));
   }
 
-  /** Toxiproxy's container is created while the owner of the namespace starts: it needs only its id. */
+  /**
+   * Toxiproxy's container is created while the owner of the namespace starts: it needs only its id.
+   */
   async #startNamespace(namespace: NamespacePlan, signal: AbortSignal): Promise<void> {
     const container = await this.#make(
       namespace.owner.name,
-      namespaceOptions(namespace, await this.#image(namespace.owner, signal), this.#labels, this.#reach.publishOn),
+      namespaceOptions(
+        namespace,
+        await this.#image(namespace.owner, signal),
+        this.#labels,
+        this.#reach.publishOn,
+      ),
       signal,
     );
     const [ports, toxiproxy] = await Promise.all([
-      this.#launch(namespace.owner.name, container, signal).then(() => this.#publishedPorts(namespace.name, container)),
+      this.#launch(namespace.owner.name, container, signal).then(() =>
+        this.#publishedPorts(namespace.name, container),
+      ),
       this.#makeMember(namespace.toxiproxy, container, signal),
     ]);
     this.#namespaces.set(namespace.name, { container, ports });
@@ -145,11 +200,17 @@ export class DockerRuntime implements Runtime {
   }
 
   async #publishedPorts(name: string, container: Container): Promise<RunningNamespace['ports']> {
-    const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) => container.inspect({ abortSignal }));
+    const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) =>
+      container.inspect({ abortSignal }),
+    );
     if (!State.Running) throw new InfrastructureError(await this.#lastWords(name, container));
     const published = publishedPorts(NetworkSettings.Ports);
     const addresses = await this.#reach.addressesOf(container.id, [...published.values()]);
-    return new Map([...published.keys()].flatMap((port, index) => (addresses[index] ? [[port, addresses[index]]] : [])));
+    return new Map(
+      [...published.keys()].flatMap((port, index) =>
+        addresses[index] ? [[port, addresses[index]]] : [],
+      ),
+    );
   }
 
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
@@ -159,8 +220,14 @@ export class DockerRuntime implements Runtime {
       nodes
         .filter(({ stack }) => !stack)
         .map(async ({ service, namespace, processControls }) => {
-          const wanted = processControls ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } } : service;
-          const container = await this.#makeMember(wanted, this.#namespace(namespace).container, signal);
+          const wanted = processControls
+            ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } }
+            : service;
+          const container = await this.#makeMember(
+            wanted,
+            this.#namespace(namespace).container,
+            signal,
+          );
           const preload = processControls ? this.#preloads.get(service.image) : undefined;
           if (preload) await copyControls(container, preload);
           await copyServiceFiles(container, service);
@@ -170,20 +237,33 @@ export class DockerRuntime implements Runtime {
     );
   }
 
-  async #startStack(stack: Stack, { service, namespace }: NodePlan, signal: AbortSignal): Promise<void> {
+  async #startStack(
+    stack: Stack,
+    { service, namespace }: NodePlan,
+    signal: AbortSignal,
+  ): Promise<void> {
     const idleImage = await this.#image(service, signal);
-    const settings = { ...CLOSED_NETWORK, Name: closedNetworkOf(this.project), Labels: networkLabels(this.#labels, 'closed') };
+    const settings = {
+      ...CLOSED_NETWORK,
+      Name: closedNetworkOf(this.project),
+      Labels: networkLabels(this.#labels, 'closed'),
+    };
     const network = await this.#creating('making the closed network', signal, (abortSignal) =>
       this.#docker.createNetwork({ ...settings, CheckDuplicate: true, abortSignal }),
     );
     const Container = this.#namespace(namespace).container.id;
     const join = (abortSignal: AbortSignal) => {
-      const options = { Container, abortSignal }; // dockerode accepts the signal, though its types do not say so
+      // dockerode accepts the signal, though its types do not say so
+      const options = { Container, abortSignal };
       return network.connect(options);
     };
     await call('joining the closed network', join, START_LIMIT);
     this.#failIfDisposed(`starting ${stack.project.file}`);
-    this.#stack = new RunningStack(this.#docker, stack, { run: this.project, labels: runLabels(this.#labels), idleImage });
+    this.#stack = new RunningStack(this.#docker, stack, {
+      run: this.project,
+      labels: runLabels(this.#labels),
+      idleImage,
+    });
     for (const name of this.#stack.services) {
       this.#members.set(name, this.#stack.container(name));
       await this.#image({ image: imageOf(stack.project, name) }, signal);
@@ -200,8 +280,17 @@ export class DockerRuntime implements Runtime {
     return this.#stack?.services.includes(node) ? this.#stack : undefined;
   }
 
-  async #makeMember(service: ServicePlan, namespace: Container, signal: AbortSignal): Promise<Container> {
-    const options = memberOptions(service, namespace.id, await this.#image(service, signal), this.#labels);
+  async #makeMember(
+    service: ServicePlan,
+    namespace: Container,
+    signal: AbortSignal,
+  ): Promise<Container> {
+    const options = memberOptions(
+      service,
+      namespace.id,
+      await this.#image(service, signal),
+      this.#labels,
+    );
     const container = await this.#make(service.name, options, signal);
     this.#members.set(service.name, container);
     return container;
@@ -219,7 +308,11 @@ export class DockerRuntime implements Runtime {
     await call(`starting ${name}`, (abortSignal) => container.start({ abortSignal }), START_LIMIT);
   }
 
-  async #creating<T>(what: string, signal: AbortSignal, create: (abortSignal: AbortSignal) => Promise<T>): Promise<T> {
+  async #creating<T>(
+    what: string,
+    signal: AbortSignal,
+    create: (abortSignal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     signal.throwIfAborted();
     this.#failIfDisposed(what);
     const work = create(this.#ended.signal);
@@ -234,7 +327,9 @@ export class DockerRuntime implements Runtime {
   }
 
   async #image(service: Pick<ServicePlan, 'image'>, signal: AbortSignal): Promise<string> {
-    const known = this.#images.get(service.image) ?? chooseImage(this.#docker, service.image, this.#say, signal);
+    const known =
+      this.#images.get(service.image) ??
+      chooseImage(this.#docker, service.image, this.#say, signal);
     this.#images.set(service.image, known);
     return (await known).name;
   }
@@ -275,9 +370,13 @@ export class DockerRuntime implements Runtime {
   async kill(node: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     const container = this.#member(node);
     const { State, Config } = await this.#inspect(node);
-    const sent = signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
-    await callUnlessGone(`killing ${node}`, (abortSignal) => container.kill({ signal: sent, abortSignal }));
-    // We compare process ids instead of waiting for the container: if something has started it again, the wait would not end.
+    const sent =
+      signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
+    await callUnlessGone(`killing ${node}`, (abortSignal) =>
+      container.kill({ signal: sent, abortSignal }),
+    );
+    // We compare process ids instead of waiting for the container: if something has started it
+    // again, the wait would not end.
     await until(END_LIMIT, `${node} ending after ${sent}`, async () => {
       const now = await this.processId(node);
       return now === 0 || now !== State.Pid || undefined;
@@ -289,30 +388,44 @@ export class DockerRuntime implements Runtime {
     if (this.#frozen.has(node)) return;
     // In a stack, a health check may add a process at any time.
     const several =
-      how === 'stop' && (this.#stackOf(node) !== undefined || (await hasSeveralProcesses(container, node, await this.#columns())));
+      how === 'stop' &&
+      (this.#stackOf(node) !== undefined ||
+        (await hasSeveralProcesses(container, node, await this.#columns())));
     if (several) this.#frozen.add(node);
-    if (several || how === 'freeze') await until(STOP_LIMIT, `${node} freezing`, () => freeze(node, container));
-    else await call(`stopping ${node}`, (abortSignal) => container.kill({ signal: 'SIGSTOP', abortSignal }));
+    if (several || how === 'freeze') {
+      await until(STOP_LIMIT, `${node} freezing`, () => freeze(node, container));
+    } else {
+      await call(`stopping ${node}`, (abortSignal) =>
+        container.kill({ signal: 'SIGSTOP', abortSignal }),
+      );
+    }
     // The engine answers once the signal is sent. Threads on other CPUs stop a moment later.
-    await until(STOP_LIMIT, `${node} stopping`, async () => ((await this.state(node)) === 'running' ? undefined : true));
+    await until(STOP_LIMIT, `${node} stopping`, async () =>
+      (await this.state(node)) === 'running' ? undefined : true,
+    );
   }
 
   async resume(node: string, how: PauseKind): Promise<void> {
     const container = this.#member(node);
     const frozen = this.#frozen.delete(node) || how === 'freeze';
     await callUnlessGone(`resuming ${node}`, (abortSignal) =>
-      frozen ? container.unpause({ abortSignal }) : container.kill({ signal: 'SIGCONT', abortSignal }),
+      frozen
+        ? container.unpause({ abortSignal })
+        : container.kill({ signal: 'SIGCONT', abortSignal }),
     );
   }
 
   async throttle(node: string, share: number): Promise<void> {
     const CpuQuota = share < 1 ? Math.round(CPU_PERIOD * share) : -1;
-    await call(`throttling ${node}`, (abortSignal) => this.#member(node).update({ CpuPeriod: CPU_PERIOD, CpuQuota, abortSignal }));
+    await call(`throttling ${node}`, (abortSignal) =>
+      this.#member(node).update({ CpuPeriod: CPU_PERIOD, CpuQuota, abortSignal }),
+    );
   }
 
   async throttled(node: string): Promise<number> {
     const { cpu_stats } = await call(`asking how often ${node} was throttled`, (abortSignal) => {
-      const options = { stream: false, 'one-shot': true, abortSignal } as const; // dockerode accepts the signal, though its types do not say so
+      // dockerode accepts the signal, though its types do not say so
+      const options = { stream: false, 'one-shot': true, abortSignal } as const;
       return this.#member(node).stats(options);
     });
     return cpu_stats.throttling_data.throttled_periods;
@@ -321,7 +434,12 @@ export class DockerRuntime implements Runtime {
   async setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void> {
     const values = this.#processControls.get(node) ?? new Map<ProcessControl, Millis>();
     this.#processControls.set(node, values.set(control, value));
-    await setContainerControl(this.#member(node), node, values, (await this.state(node)) === 'exited');
+    await setContainerControl(
+      this.#member(node),
+      node,
+      values,
+      (await this.state(node)) === 'exited',
+    );
   }
 
   #path(node: string, path: string): string {
@@ -368,7 +486,9 @@ export class DockerRuntime implements Runtime {
   /** If a log cannot be read, its text is the error. */
   async logs(): Promise<ReadonlyMap<string, string>> {
     const read = async ([name, container]: [string, Container]): Promise<[string, string]> => {
-      const log = await readLog(container, name).catch((error: InfrastructureError) => `[${error.message}]\n`);
+      const log = await readLog(container, name).catch(
+        (error: InfrastructureError) => `[${error.message}]\n`,
+      );
       return [name, log];
     };
     return new Map(await Promise.all([...this.#members].map(read)));
@@ -382,14 +502,18 @@ export class DockerRuntime implements Runtime {
   async images(): Promise<Readonly<Record<string, string>>> {
     const images = await Promise.all(this.#images.values());
     return Object.fromEntries(
-      await Promise.all(images.map(async (image) => [image.name, await lastingName(this.#docker, image)] as const)),
+      await Promise.all(
+        images.map(async (image) => [image.name, await lastingName(this.#docker, image)] as const),
+      ),
     );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#disposed = true;
     await this.#stack?.[Symbol.asyncDispose]();
-    await within(CREATIONS_LIMIT, 'creating containers', Promise.allSettled(this.#creations)).catch(() => {});
+    await within(CREATIONS_LIMIT, 'creating containers', Promise.allSettled(this.#creations)).catch(
+      () => {},
+    );
     this.#ended.abort();
     await using _ = this.#reach;
     await despiteRestart(this.#docker, () => removeProject(this.#docker, this.project));

@@ -1,4 +1,7 @@
-/** Reaches an engine on another machine through the system's `ssh`, like the `docker` command, with the user's configuration and keys. */
+/**
+ * Reaches an engine on another machine through the system's `ssh`, like the `docker` command, with
+ * the user's configuration and keys.
+ */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { Agent } from 'node:http';
 import { Duplex, type Readable, type Writable } from 'node:stream';
@@ -17,9 +20,18 @@ export class SshStream extends Duplex {
 
   constructor({ host, user, port }: SshEndpoint, options: readonly string[], command: string) {
     super();
-    const destination = [...(user === '' ? [] : ['-l', user]), ...(port === '' ? [] : ['-p', port]), '--', host];
-    // A session of its own, so that Ctrl-C does not reach `ssh`, and it cannot prompt in the terminal.
-    const child = spawn('ssh', [...OPTIONS, ...options, ...destination, command], { detached: true, stdio: 'pipe' });
+    const destination = [
+      ...(user === '' ? [] : ['-l', user]),
+      ...(port === '' ? [] : ['-p', port]),
+      '--',
+      host,
+    ];
+    // A session of its own, so that Ctrl-C does not reach `ssh`, and it cannot prompt in the
+    // terminal.
+    const child = spawn('ssh', [...OPTIONS, ...options, ...destination, command], {
+      detached: true,
+      stdio: 'pipe',
+    });
     this.#child = child;
     let words = '';
     child.stderr.on('data', (chunk) => {
@@ -56,7 +68,10 @@ export class SshStream extends Duplex {
   /** Whether the stream keeps this process alive. */
   hold(held: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
-    for (const part of [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<NodeJS.Timeout, 'ref' | 'unref'>[]) {
+    for (const part of [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<
+      NodeJS.Timeout,
+      'ref' | 'unref'
+    >[]) {
       if (held) part.ref();
       else part.unref();
     }

@@ -1,6 +1,7 @@
 /**
- * Copies the user's folders and files into a run. The engine reads them through a container that never starts. So owners and modes stay as a
- * mount shows them, files that only a server's user may read are included, and sockets are left out.
+ * Copies the user's folders and files into a run. The engine reads them through a container that
+ * never starts. So owners and modes stay as a mount shows them, files that only a server's user may
+ * read are included, and sockets are left out.
  */
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -25,7 +26,10 @@ export class StackCopier {
     this.#options = options;
   }
 
-  /** A missing folder leaves the volume empty. @throws UsageError if the folder is too large, InfrastructureError, or the signal's reason */
+  /**
+   * A missing folder leaves the volume empty.
+   * @throws UsageError if the folder is too large, InfrastructureError, or the signal's reason
+   */
   async copyFolder(source: string, volume: string, signal: AbortSignal): Promise<void> {
     try {
       await this.#copyFolder(source, volume, signal);
@@ -41,22 +45,32 @@ export class StackCopier {
     await using to = await this.#mount({ Type: 'volume', Source: volume });
     const ended = new AbortController();
     const stop = AbortSignal.any([signal, ended.signal]);
-    async function* limited(archive: AsyncIterable<Buffer | string>): AsyncIterable<Buffer | string> {
+    async function* limited(
+      archive: AsyncIterable<Buffer | string>,
+    ): AsyncIterable<Buffer | string> {
       let size = 0;
       for await (const chunk of archive) {
         size += chunk.length;
-        if (size <= LARGEST_FOLDER) yield chunk;
-        else
+        if (size <= LARGEST_FOLDER) {
+          yield chunk;
+        } else {
           ended.abort(
-            new UsageError(`the mounted folder ${source} holds more than 1 GiB, and each run needs a copy of it`, {
-              hint: 'Mount only the files and folders that the service reads.',
-            }),
+            new UsageError(
+              `the mounted folder ${source} holds more than 1 GiB, and each run needs a copy of it`,
+              {
+                hint: 'Mount only the files and folders that the service reads.',
+              },
+            ),
           );
+        }
       }
     }
     const copy = async (): Promise<void> => {
       const archive = await from.container.getArchive({ path: MOUNTED_AT, abortSignal: stop });
-      await to.container.putArchive(Readable.from(limited(archive), { objectMode: false }), { path: '/', abortSignal: stop });
+      await to.container.putArchive(Readable.from(limited(archive), { objectMode: false }), {
+        path: '/',
+        abortSignal: stop,
+      });
     };
     try {
       await call(`copying ${source}`, copy, LIMIT);
@@ -68,7 +82,10 @@ export class StackCopier {
     }
   }
 
-  /** `container` must not have started yet. @throws InfrastructureError */
+  /**
+   * `container` must not have started yet.
+   * @throws InfrastructureError
+   */
   async copyFile(source: string, container: Container, path: string): Promise<void> {
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
     const file = await readContainerFile(from.container, MOUNTED_AT);
@@ -76,17 +93,28 @@ export class StackCopier {
     await writeContainerFiles(container, [{ ...file, path }]);
   }
 
-  async #mount(mount: Omit<MountSettings, 'Target'>): Promise<AsyncDisposable & { readonly container: Container }> {
+  async #mount(
+    mount: Omit<MountSettings, 'Target'>,
+  ): Promise<AsyncDisposable & { readonly container: Container }> {
     const { idleImage, labels } = this.#options;
     const HostConfig = { NetworkMode: 'none', Mounts: [{ ...mount, Target: MOUNTED_AT }] };
     const container = await call(
       `mounting ${mount.Source}`,
-      (abortSignal) => this.#docker.createContainer({ Image: idleImage, Cmd: ['true'], Labels: labels, HostConfig, abortSignal }),
+      (abortSignal) =>
+        this.#docker.createContainer({
+          Image: idleImage,
+          Cmd: ['true'],
+          Labels: labels,
+          HostConfig,
+          abortSignal,
+        }),
       LIMIT,
     );
     // The end of the run removes a container that is left here.
     const remove = (): Promise<void> =>
-      callUnlessGone(`unmounting ${mount.Source}`, (abortSignal) => container.remove({ v: true, abortSignal })).catch(() => {});
+      callUnlessGone(`unmounting ${mount.Source}`, (abortSignal) =>
+        container.remove({ v: true, abortSignal }),
+      ).catch(() => {});
     return { container, [Symbol.asyncDispose]: remove };
   }
 }

@@ -17,19 +17,26 @@ const linkOf = (pid: string, name: string): string | undefined => {
   }
 };
 
-/** A second descriptor of a server's log. It marks the processes of a command that has redirected its output, or gone into the background. */
+/**
+ * A second descriptor of a server's log. It marks the processes of a command that has redirected
+ * its output, or gone into the background.
+ */
 export const LOG_DESCRIPTOR = 9;
 
 /**
- * Finds the processes of a run's folder, or of one server's working folder in it. Our own servers work there, in a mount namespace of their own; a
- * user's shell in the same folder has none. A command of the user may work anywhere, and is known by its log.
+ * Finds the processes of a run's folder, or of one server's working folder in it. Our own servers
+ * work there, in a mount namespace of their own; a user's shell in the same folder has none. A
+ * command of the user may work anywhere, and is known by its log.
  */
 export const serversIn = (folder: string): number[] => {
   const ours = linkOf('self', 'ns/mnt');
   if (ours === undefined) return []; // local mode runs on Linux only
-  const worksThere = (pid: string): boolean => `${linkOf(pid, 'cwd')}${sep}`.startsWith(folder + sep) && linkOf(pid, 'ns/mnt') !== ours;
-  const isLog = (file = ''): boolean => file === `${folder}.log` || (dirname(file) === folder && file.endsWith('.log'));
-  const logsThere = (pid: string): boolean => [2, LOG_DESCRIPTOR].some((descriptor) => isLog(linkOf(pid, `fd/${descriptor}`)));
+  const worksThere = (pid: string): boolean =>
+    `${linkOf(pid, 'cwd')}${sep}`.startsWith(folder + sep) && linkOf(pid, 'ns/mnt') !== ours;
+  const isLog = (file = ''): boolean =>
+    file === `${folder}.log` || (dirname(file) === folder && file.endsWith('.log'));
+  const logsThere = (pid: string): boolean =>
+    [2, LOG_DESCRIPTOR].some((descriptor) => isLog(linkOf(pid, `fd/${descriptor}`)));
   const others = everyPid().filter((pid) => pid !== process.pid);
   return others.filter((pid) => worksThere(String(pid)) || logsThere(String(pid)));
 };
@@ -43,8 +50,8 @@ export const endServersIn = (folder: string): Promise<true> =>
   });
 
 /**
- * Ends the servers that work in a folder, then removes it. The folder is renamed first: a server that is just starting then does not find its
- * hosts file, and ends by itself.
+ * Ends the servers that work in a folder, then removes it. The folder is renamed first: a server
+ * that is just starting then does not find its hosts file, and ends by itself.
  * @throws InfrastructureError if one does not end
  */
 export const removeFolder = async (folder: string): Promise<void> => {
@@ -52,7 +59,8 @@ export const removeFolder = async (folder: string): Promise<void> => {
   try {
     renameSync(folder, leaving);
   } catch (cause) {
-    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return; // another process is removing it
+    // another process is removing it
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw cause;
   }
   await endServersIn(leaving);

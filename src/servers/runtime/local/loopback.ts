@@ -11,7 +11,8 @@ const listen = (host: string): Promise<Server | undefined> =>
     server.listen(CONTROL_PORT, host, () => resolve(server.unref()));
   });
 
-const close = (server: Server): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
+const close = (server: Server): Promise<void> =>
+  new Promise((resolve) => server.close(() => resolve()));
 
 /** address(1) … address(253) belong to this run until it is disposed of. */
 export class LoopbackNetwork implements AsyncDisposable {
@@ -23,7 +24,10 @@ export class LoopbackNetwork implements AsyncDisposable {
     this.#reservation = reservation;
   }
 
-  /** A listening socket on .254 is the reservation: the kernel closes it with its process. A cluster that was left running uses .1. */
+  /**
+   * A listening socket on .254 is the reservation: the kernel closes it with its process. A cluster
+   * that was left running uses .1.
+   */
   static async reserve(): Promise<LoopbackNetwork> {
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const prefix = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;

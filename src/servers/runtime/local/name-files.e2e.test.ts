@@ -17,7 +17,11 @@ it('a server resolves the name of another on a machine that uses only DNS', asyn
     argv: ['unshare', '--net', 'getent', 'hosts', 'redis-7'],
     environment: {},
     folder,
-    mounts: [machine, hostsMount(join(folder, 'hosts'), ['127.0.0.7 redis-7']), ...makeNameMounts(folder)],
+    mounts: [
+      machine,
+      hostsMount(join(folder, 'hosts'), ['127.0.0.7 redis-7']),
+      ...makeNameMounts(folder),
+    ],
     kept: false,
   });
   try {

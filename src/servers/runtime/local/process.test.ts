@@ -11,7 +11,15 @@ describe.skipIf(process.platform !== 'linux')("a user's start command", () => {
   let server: LocalProcess;
   const start = async (script: string): Promise<void> => {
     const argv = ['sh', '-c', script];
-    server = new LocalProcess({ name: 'server', argv, environment: {}, folder, mounts: [], kept: false, userCommand: 'server' });
+    server = new LocalProcess({
+      name: 'server',
+      argv,
+      environment: {},
+      folder,
+      mounts: [],
+      kept: false,
+      userCommand: 'server',
+    });
     server.start();
     await until(30_000, 'its first line', async () => server.log().endsWith('\n') || undefined);
   };
@@ -31,7 +39,11 @@ describe.skipIf(process.platform !== 'linux')("a user's start command", () => {
 
   it('may leave its server in the background, in another folder and session', async () => {
     await start(`cd /; setsid sh -c 'echo $$; exec sleep 600 >/dev/null 2>&1' &`);
-    await until(30_000, 'the end of the shell', async () => server.pid === Number(server.log()) || undefined);
+    await until(
+      30_000,
+      'the end of the shell',
+      async () => server.pid === Number(server.log()) || undefined,
+    );
     expect(server.state()).toBe('running');
     server.signal('SIGSTOP');
     await until(30_000, 'the stop', async () => server.state() === 'stopped' || undefined);

@@ -1,4 +1,7 @@
-/** A server as a process of this machine, together with its child processes. It ends with this process, unless the cluster is to stay. */
+/**
+ * A server as a process of this machine, together with its child processes. It ends with this
+ * process, unless the cluster is to stay.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -32,8 +35,9 @@ export interface LocalProcessOptions {
 const PROGRAMS: Readonly<Record<string, string>> = { '/toxiproxy': 'toxiproxy-server' };
 
 /**
- * Mounts as many pairs of paths as `$0` has words, then runs the command. Each mount runs in a subshell: dash starts programs with vfork, and
- * if the program is stopped at that moment, no signal reaches the shell.
+ * Mounts as many pairs of paths as `$0` has words, then runs the command. Each mount runs in a
+ * subshell: dash starts programs with vfork, and if the program is stopped at that moment, no
+ * signal reaches the shell.
  */
 const WITH_MOUNTS = 'for _ in $0; do (mount --bind "$1" "$2") || exit; shift 2; done; exec "$@"';
 
@@ -52,17 +56,23 @@ export class LocalProcess {
     this.#options = options;
     mkdirSync(this.#workingFolder, { recursive: true });
     // Root's server may drop its privileges, and must still reach its data.
-    if (options.userCommand === 'server' && process.getuid?.() === 0)
+    if (options.userCommand === 'server' && process.getuid?.() === 0) {
       for (const folder of [options.folder, this.#workingFolder]) chmodSync(folder, 0o711);
+    }
   }
 
   get pid(): number | undefined {
     return this.#daemon ?? this.#child?.pid;
   }
 
-  /** The first process that a user's server has left in the background, once its command has ended well. */
+  /**
+   * The first process that a user's server has left in the background, once its command has ended
+   * well.
+   */
   get #daemon(): number | undefined {
-    return this.#options.userCommand === 'server' && this.#child?.exitCode === 0 ? serversIn(this.#workingFolder)[0] : undefined;
+    return this.#options.userCommand === 'server' && this.#child?.exitCode === 0
+      ? serversIn(this.#workingFolder)[0]
+      : undefined;
   }
 
   get #workingFolder(): string {
@@ -75,16 +85,30 @@ export class LocalProcess {
 
   /** @throws InfrastructureError if it runs already: we could end only one of the two */
   start(): void {
-    if (['running', 'stopped'].includes(this.state())) throw new InfrastructureError(`${this.name} runs already`);
+    if (['running', 'stopped'].includes(this.state())) {
+      throw new InfrastructureError(`${this.name} runs already`);
+    }
     const { argv, environment, userCommand, kept } = this.#options;
     const mounts = userCommand ? [] : this.#options.mounts;
     const cwd = this.#workingFolder;
     const [program = '', ...rest] = argv;
     const pairs = mounts.flatMap(({ from, at }) => [from, at]);
-    const shell = ['/bin/sh', '-c', kept ? WITH_MOUNTS : UNLESS_ORPHAN + WITH_MOUNTS, mounts.map(() => '+').join(' '), ...pairs];
+    const shell = [
+      '/bin/sh',
+      '-c',
+      kept ? WITH_MOUNTS : UNLESS_ORPHAN + WITH_MOUNTS,
+      mounts.map(() => '+').join(' '),
+      ...pairs,
+    ];
     const endWithParent = kept ? [] : [findProgram('setpriv'), '--pdeathsig', 'KILL'];
     const namespaces = userCommand ? [] : [findProgram('unshare'), '-rm'];
-    const [first = '', ...words] = [...namespaces, ...endWithParent, ...shell, findProgram(PROGRAMS[program] ?? program), ...rest];
+    const [first = '', ...words] = [
+      ...namespaces,
+      ...endWithParent,
+      ...shell,
+      findProgram(PROGRAMS[program] ?? program),
+      ...rest,
+    ];
     const log = openSync(this.#logFile, 'a', 0o600);
     const isLog = (descriptor: number): boolean => [1, 2, LOG_DESCRIPTOR].includes(descriptor);
     try {
@@ -93,7 +117,9 @@ export class LocalProcess {
         cwd,
         env: { PATH: programFolders().join(delimiter), ...environment },
         detached: true,
-        stdio: Array.from({ length: LOG_DESCRIPTOR + 1 }, (_, descriptor) => (isLog(descriptor) ? log : 'ignore')),
+        stdio: Array.from({ length: LOG_DESCRIPTOR + 1 }, (_, descriptor) =>
+          isLog(descriptor) ? log : 'ignore',
+        ),
       });
       this.#child.once('error', () => {}); // shows as `exited`, and in the log
       if (kept) this.#child.unref();
@@ -102,21 +128,36 @@ export class LocalProcess {
     }
   }
 
-  /** Ends the server with its child processes, even if they are stopped. Resolves when the kernel has reported the end. */
+  /**
+   * Ends the server with its child processes, even if they are stopped. Resolves when the kernel
+   * has reported the end.
+   */
   async kill(signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
-    // Stop all before killing the first: a process that lives a moment longer could release the locks of another.
+    // Stop all before killing the first: a process that lives a moment longer could release the
+    // locks of another.
     if (signal === 'SIGKILL') this.signal('SIGSTOP');
-    if (await this.end(signal === 'SIGTERM' ? this.#options.stopSignal : signal)) await endServersIn(this.#workingFolder);
+    if (await this.end(signal === 'SIGTERM' ? this.#options.stopSignal : signal)) {
+      await endServersIn(this.#workingFolder);
+    }
   }
 
-  /** Ends the first process alone. Resolves when the kernel has reported the end, with whether it ran. */
+  /**
+   * Ends the first process alone. Resolves when the kernel has reported the end, with whether it
+   * ran.
+   */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<boolean> {
     const [child, daemon] = [this.#child, this.#daemon];
     if (daemon !== undefined) {
       kill(daemon, signal);
-      return until(SHUTDOWN_LIMIT, `${this.name} ending`, async () => this.#daemon !== daemon || undefined);
+      return until(
+        SHUTDOWN_LIMIT,
+        `${this.name} ending`,
+        async () => this.#daemon !== daemon || undefined,
+      );
     }
-    if (!child || child.exitCode !== null || child.signalCode !== null || child.pid === undefined) return false;
+    if (!child || child.exitCode !== null || child.signalCode !== null || child.pid === undefined) {
+      return false;
+    }
     child.ref(); // `start` may have called unref
     const gone = new Promise<void>((resolve) => child.once('exit', () => resolve()));
     if (!child.kill(signal)) return false;
@@ -131,7 +172,9 @@ export class LocalProcess {
     this.#child?.kill(signal);
     const first = this.#child?.pid;
     if (first !== undefined) kill(-first, signal);
-    for (const pid of serversIn(this.#workingFolder)) if (pid !== first) kill(pid, signal);
+    for (const pid of serversIn(this.#workingFolder)) {
+      if (pid !== first) kill(pid, signal);
+    }
   }
 
   /** Resolves a path in its working folder. */

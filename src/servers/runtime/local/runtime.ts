@@ -1,4 +1,6 @@
-/** Local mode: servers are processes, and each network namespace of the plan is a loopback address. */
+/**
+ * Local mode: servers are processes, and each network namespace of the plan is a loopback address.
+ */
 
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -9,7 +11,13 @@ import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { interpolate, valueWith } from '../compose/interpolate.ts';
 import type { NamespacePlan, NodePlan, ServicePlan } from '../plan.ts';
-import { controlsEnvironment, createControls, ownPreload, type ProcessControl, setProcessControl } from '../preload.ts';
+import {
+  controlsEnvironment,
+  createControls,
+  ownPreload,
+  type ProcessControl,
+  setProcessControl,
+} from '../preload.ts';
 import { cacheFolder, checkLocalMode, ownProgram, type Program } from '../programs.ts';
 import type { ProcessState, Runtime } from '../runtime.ts';
 import { KEPT_FILE } from '../runtime.ts';
@@ -29,7 +37,14 @@ interface LocalNamespace {
 }
 
 const fill = (text: string, address: string, folder = ''): string =>
-  interpolate(text, valueWith({ REDLOCK_CHAOS_ADDRESS: address, REDLOCK_CHAOS_CACHE: cacheFolder('data'), REDLOCK_CHAOS_FOLDER: folder }));
+  interpolate(
+    text,
+    valueWith({
+      REDLOCK_CHAOS_ADDRESS: address,
+      REDLOCK_CHAOS_CACHE: cacheFolder('data'),
+      REDLOCK_CHAOS_FOLDER: folder,
+    }),
+  );
 
 export class LocalRuntime implements Runtime {
   readonly mode = 'local';
@@ -55,7 +70,8 @@ export class LocalRuntime implements Runtime {
 
   /**
    * `kept`: the cluster stays after this process, until `redlock-chaos down`.
-   * @throws UsageError or InfrastructureError if this machine does not support it; then nothing has started
+   * @throws UsageError or InfrastructureError if this machine does not support it; then nothing has
+   *   started
    */
   static async open(project: string, options: { readonly kept: boolean }): Promise<LocalRuntime> {
     await checkLocalMode();
@@ -76,12 +92,20 @@ export class LocalRuntime implements Runtime {
 
   async startNamespaces(namespaces: readonly NamespacePlan[]): Promise<void> {
     const addresses = namespaces.map((_, index) => this.#network.address(index + 1));
-    const names = namespaces.map((namespace, index) => `${addresses[index]} ${namespace.aliases.join(' ')}`);
+    const names = namespaces.map(
+      (namespace, index) => `${addresses[index]} ${namespace.aliases.join(' ')}`,
+    );
     const shared = makeNameMounts(this.#folder);
     for (const [index, plan] of namespaces.entries()) {
       const address = addresses[index] ?? '';
-      const extraHosts = Object.entries(plan.hosts).map(([name, to]) => `${fill(to, address)} ${name}`);
-      const hosts = hostsMount(join(this.#folder, `${plan.name}.hosts`), ['127.0.0.1 localhost', ...names, ...extraHosts]);
+      const extraHosts = Object.entries(plan.hosts).map(
+        ([name, to]) => `${fill(to, address)} ${name}`,
+      );
+      const hosts = hostsMount(join(this.#folder, `${plan.name}.hosts`), [
+        '127.0.0.1 localhost',
+        ...names,
+        ...extraHosts,
+      ]);
       this.#namespaces.set(plan.name, { address, mounts: [hosts, ...shared] });
       this.#launch(plan.toxiproxy, plan.name);
     }
@@ -100,19 +124,24 @@ export class LocalRuntime implements Runtime {
 
   #launch(service: ServicePlan, namespaceName: string, preload?: string): void {
     // A start after the removal would leave a process behind.
-    if (this.#disposed) throw new InfrastructureError(`${service.name} was not started: the run is over`);
+    if (this.#disposed) {
+      throw new InfrastructureError(`${service.name} was not started: the run is over`);
+    }
     const namespace = this.#namespace(namespaceName);
     if (preload !== undefined) createControls(this.#processControls(service.name));
     const environment = {
       ...service.environment,
-      ...(preload !== undefined && controlsEnvironment(preload, this.#processControls(service.name))),
+      ...(preload !== undefined &&
+        controlsEnvironment(preload, this.#processControls(service.name))),
     };
     const process = new LocalProcess({
       name: service.name,
       argv: [...(service.entrypoint ?? []), ...service.command].map((word) =>
         fill(word, namespace.address, join(this.#folder, service.name)),
       ),
-      environment: Object.fromEntries(Object.entries(environment).map(([key, value]) => [key, fill(value, namespace.address)])),
+      environment: Object.fromEntries(
+        Object.entries(environment).map(([key, value]) => [key, fill(value, namespace.address)]),
+      ),
       folder: this.#folder,
       mounts: namespace.mounts,
       userCommand: service.userCommand,
@@ -120,7 +149,9 @@ export class LocalRuntime implements Runtime {
       kept: this.#kept,
     });
     this.#processes.set(service.name, process);
-    for (const { path, content } of service.files ?? []) writeFileSync(process.path(basename(path)), fill(content, namespace.address));
+    for (const { path, content } of service.files ?? []) {
+      writeFileSync(process.path(basename(path)), fill(content, namespace.address));
+    }
     process.start();
   }
 
@@ -153,7 +184,13 @@ export class LocalRuntime implements Runtime {
     const process = this.#process(node);
     this.#paused.add(node);
     process.signal('SIGSTOP');
-    await until(STOP_LIMIT, `${node} stopping`, async () => (process.state() === 'running' ? undefined : true), undefined, 1);
+    await until(
+      STOP_LIMIT,
+      `${node} stopping`,
+      async () => (process.state() === 'running' ? undefined : true),
+      undefined,
+      1,
+    );
   }
 
   async resume(node: string): Promise<void> {
@@ -164,7 +201,12 @@ export class LocalRuntime implements Runtime {
   async throttle(node: string, share: number): Promise<void> {
     this.#throttles.get(node)?.[Symbol.dispose]();
     this.#throttles.delete(node);
-    if (share < 1) this.#throttles.set(node, new Throttle(this.#process(node), share, () => this.#paused.has(node)));
+    if (share < 1) {
+      this.#throttles.set(
+        node,
+        new Throttle(this.#process(node), share, () => this.#paused.has(node)),
+      );
+    }
   }
 
   async throttled(node: string): Promise<number> {
@@ -180,7 +222,9 @@ export class LocalRuntime implements Runtime {
       return readFileSync(this.#process(node).path(path));
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw new InfrastructureError(`cannot read ${path} of ${node}: ${messageOf(cause)}`, { cause });
+      throw new InfrastructureError(`cannot read ${path} of ${node}: ${messageOf(cause)}`, {
+        cause,
+      });
     }
   }
 
@@ -208,7 +252,9 @@ export class LocalRuntime implements Runtime {
   async state(node: string): Promise<ProcessState> {
     const state = this.#process(node).state();
     // A throttled process is stopped now and then, but it runs.
-    return state === 'stopped' && this.#throttles.has(node) && !this.#paused.has(node) ? 'running' : state;
+    return state === 'stopped' && this.#throttles.has(node) && !this.#paused.has(node)
+      ? 'running'
+      : state;
   }
 
   async logs(): Promise<ReadonlyMap<string, string>> {

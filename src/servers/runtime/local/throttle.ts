@@ -1,4 +1,7 @@
-/** Throttles a process by stopping it for a part of each period. Unlike a cgroup this needs no privileges. */
+/**
+ * Throttles a process by stopping it for a part of each period. Unlike a cgroup this needs no
+ * privileges.
+ */
 import { THROTTLE_PERIOD } from '../runtime.ts';
 import type { LocalProcess } from './process.ts';
 

@@ -1,4 +1,7 @@
-/** Refuses services whose copy cannot be kept inside the run, or could not run beside the user's own stack. */
+/**
+ * Refuses services whose copy cannot be kept inside the run, or could not run beside the user's own
+ * stack.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import { kindAt, unescapedPath } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
@@ -17,19 +20,32 @@ const CANNOT_ISOLATE = 'which a run cannot keep apart from your own stack';
 const networkObstacle = (service: Service, isServer: boolean): string | undefined => {
   const { network_mode: mode = 'bridge', networks, labels } = service;
   const staysInStack = mode === 'none' || mode.startsWith('service:');
-  if (mode !== 'bridge' && (isServer || !staysInStack)) return `has network_mode ${mode}, and must be on the network of the run`;
-  if (Object.values(networks).some((network) => network?.['ipv4_address'] ?? network?.['ipv6_address']))
+  if (mode !== 'bridge' && (isServer || !staysInStack)) {
+    return `has network_mode ${mode}, and must be on the network of the run`;
+  }
+  if (
+    Object.values(networks).some(
+      (network) => network?.['ipv4_address'] ?? network?.['ipv6_address'],
+    )
+  ) {
     return 'has a fixed IP address, which several runs cannot share';
+  }
   if (!(NETWORK_LABEL in labels)) return undefined;
-  if (!hasOpenNetwork(service)) return `has the label ${NETWORK_LABEL}: ${labels[NETWORK_LABEL]}, whose only value is "open"`;
-  return mode === 'bridge' ? undefined : `has the label ${NETWORK_LABEL}, but no network of its own (network_mode ${mode})`;
+  if (!hasOpenNetwork(service)) {
+    return `has the label ${NETWORK_LABEL}: ${labels[NETWORK_LABEL]}, whose only value is "open"`;
+  }
+  return mode === 'bridge'
+    ? undefined
+    : `has the label ${NETWORK_LABEL}, but no network of its own (network_mode ${mode})`;
 };
 
 const mountObstacle = ({ type, source = '', target }: Mount): string | undefined => {
   if (['volume', 'tmpfs', 'image'].includes(type)) return undefined;
   if (type !== 'bind') return `has a mount of type ${type} at ${target}, ${CANNOT_ISOLATE}`;
   const kind = kindAt(source);
-  return ['file', 'folder', 'missing'].includes(kind) ? undefined : `mounts the ${kind} ${unescapedPath(source)}, ${CANNOT_ISOLATE}`;
+  return ['file', 'folder', 'missing'].includes(kind)
+    ? undefined
+    : `mounts the ${kind} ${unescapedPath(source)}, ${CANNOT_ISOLATE}`;
 };
 
 /** Compose mounts these files read-only, which protects a regular file and nothing else. */
@@ -38,7 +54,9 @@ const fileObstacles = (project: Project, service: Service): string[] =>
     (service[key] ?? []).flatMap(({ source }) => {
       const file = project[key]?.[source]?.file;
       const isSafe = file === undefined || ['file', 'missing'].includes(kindAt(file));
-      return isSafe ? [] : `has the ${kindAt(file)} ${unescapedPath(file)} among its ${key}, ${CANNOT_ISOLATE}`;
+      return isSafe
+        ? []
+        : `has the ${kindAt(file)} ${unescapedPath(file)} among its ${key}, ${CANNOT_ISOLATE}`;
     }),
   );
 
@@ -47,7 +65,9 @@ const obstacleIn = (project: Project, service: Service, isServer: boolean): stri
   const setting = unsafeSettingOf(service);
   return [
     networkObstacle(service, isServer),
-    scale === 1 ? undefined : `has ${scale} replicas, and a run needs one container for each service`,
+    scale === 1
+      ? undefined
+      : `has ${scale} replicas, and a run needs one container for each service`,
     setting && `has ${setting}, ${CANNOT_ISOLATE}`,
     ...service.volumes.map(mountObstacle),
     ...fileObstacles(project, service),
@@ -57,11 +77,15 @@ const obstacleIn = (project: Project, service: Service, isServer: boolean): stri
 /** @throws UsageError */
 export const checkIsolable = (project: Project, name: string, isServer: boolean): void => {
   const place = `${project.file}: services.${name}`;
-  if (OUR_SERVICES.includes(name))
-    throw new UsageError(`${place}: ${name} means something else in a run`, { hint: 'Choose another name.' });
+  if (OUR_SERVICES.includes(name)) {
+    throw new UsageError(`${place}: ${name} means something else in a run`, {
+      hint: 'Choose another name.',
+    });
+  }
   const obstacle = obstacleIn(project, project.services[name] as Service, isServer);
-  if (obstacle !== undefined)
+  if (obstacle !== undefined) {
     throw new UsageError(`${place} ${obstacle}`, {
       hint: 'Change that, or override it in another file (`!reset` removes a key). Repeat --stack to name all files.',
     });
+  }
 };

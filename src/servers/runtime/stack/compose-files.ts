@@ -1,4 +1,7 @@
-/** Finds the files that a plain `docker compose` merges. With `--file`, Compose reads only the named ones. */
+/**
+ * Finds the files that a plain `docker compose` merges. With `--file`, Compose reads only the named
+ * ones.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -7,7 +10,12 @@ type Variables = Readonly<Record<string, string | undefined>>;
 
 const DEFAULT_NAME = /^(docker-)?compose\.ya?ml$/;
 /** Compose takes the first that exists, whichever default name the main file has. */
-const OVERRIDES = ['compose.override.yml', 'compose.override.yaml', 'docker-compose.override.yml', 'docker-compose.override.yaml'];
+const OVERRIDES = [
+  'compose.override.yml',
+  'compose.override.yaml',
+  'docker-compose.override.yml',
+  'docker-compose.override.yaml',
+];
 
 const dotEnvIn = (folder: string): Variables => {
   try {
@@ -17,8 +25,14 @@ const dotEnvIn = (folder: string): Variables => {
   }
 };
 
-/** A single file brings its override, or the rest of COMPOSE_FILE if that begins with it. Several files are taken as they are named. */
-export const filesToMerge = (named: readonly string[], environment: Variables = process.env): readonly string[] => {
+/**
+ * A single file brings its override, or the rest of COMPOSE_FILE if that begins with it. Several
+ * files are taken as they are named.
+ */
+export const filesToMerge = (
+  named: readonly string[],
+  environment: Variables = process.env,
+): readonly string[] => {
   const [file, ...others] = named;
   if (file === undefined || others.length > 0) return named;
   const folder = dirname(file);

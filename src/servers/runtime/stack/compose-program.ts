@@ -13,29 +13,40 @@ type Command = readonly [program: string, ...words: string[]];
 const CANDIDATES: readonly Command[] = [['docker', 'compose'], ['docker-compose']];
 
 const outputOf = ([program, ...words]: Command) =>
-  spawnSync(program, words, { encoding: 'utf8', timeout: READ_LIMIT, maxBuffer: Number.POSITIVE_INFINITY });
+  spawnSync(program, words, {
+    encoding: 'utf8',
+    timeout: READ_LIMIT,
+    maxBuffer: Number.POSITIVE_INFINITY,
+  });
 
 let installed: Command | undefined;
 
 /** Version 1 calls itself `docker-compose`, and cannot write JSON. */
 export const lookForCompose = (): Command | undefined => {
-  installed ??= CANDIDATES.map(([name, ...words]): Command => [lookForProgram(name) ?? name, ...words]).find((command) =>
-    outputOf([...command, 'version']).stdout?.includes('Docker Compose'),
-  );
+  installed ??= CANDIDATES.map(
+    ([name, ...words]): Command => [lookForProgram(name) ?? name, ...words],
+  ).find((command) => outputOf([...command, 'version']).stdout?.includes('Docker Compose'));
   return installed;
 };
 
 const findCompose = (): Command => {
   const command = lookForCompose();
   if (command) return command;
-  throw new InfrastructureError('--stack needs Docker Compose 2 or later, as `docker compose` or `docker-compose`, and found neither', {
-    hint: "Install it (https://docs.docker.com/compose/install/), or start the server with --server 'command'.",
-  });
+  throw new InfrastructureError(
+    '--stack needs Docker Compose 2 or later, as `docker compose` or `docker-compose`, and found neither',
+    {
+      hint: "Install it (https://docs.docker.com/compose/install/), or start the server with --server 'command'.",
+    },
+  );
 };
 
-export const lastLineOf = (output: string): string => output.trim().split('\n').at(-1)?.trim() || 'none';
+export const lastLineOf = (output: string): string =>
+  output.trim().split('\n').at(-1)?.trim() || 'none';
 
-/** The merged files as JSON. Needs no engine. @throws UsageError with Compose's own complaint */
+/**
+ * The merged files as JSON. Needs no engine.
+ * @throws UsageError with Compose's own complaint
+ */
 export const composeConfig = (files: readonly string[]): string => {
   const { status, stdout, stderr, error } = outputOf([
     ...findCompose(),
@@ -44,12 +55,19 @@ export const composeConfig = (files: readonly string[]): string => {
     '--format',
     'json',
   ]);
-  if (error) throw new InfrastructureError(`docker compose config: ${error.message}`, { cause: error });
+  if (error) {
+    throw new InfrastructureError(`docker compose config: ${error.message}`, { cause: error });
+  }
   if (status === 0) return stdout;
-  throw new UsageError(`--stack ${files.join(', ')}: ${lastLineOf(stderr)}`, { hint: 'Check it with `docker compose config`.' });
+  throw new UsageError(`--stack ${files.join(', ')}: ${lastLineOf(stderr)}`, {
+    hint: 'Check it with `docker compose config`.',
+  });
 };
 
-/** `read` returns when this process has died. Compose must not go on to create containers after the cleanup. */
+/**
+ * `read` returns when this process has died. Compose must not go on to create containers after the
+ * cleanup.
+ */
 const ENDS_WITH_US = '(read -r _ <&3; kill -9 0) 2>/dev/null & exec "$@" 3<&-';
 
 /** Our own containers are in the same project, and not in the file. */
@@ -65,29 +83,45 @@ export type ComposeInput =
       readonly folder: string;
     };
 
-/** Compose has ended when this settles. @throws InfrastructureError with its last line, or the signal's reason */
-export const runCompose = async (input: ComposeInput, words: readonly string[], signal: AbortSignal): Promise<void> => {
+/**
+ * Compose has ended when this settles.
+ * @throws InfrastructureError with its last line, or the signal's reason
+ */
+export const runCompose = async (
+  input: ComposeInput,
+  words: readonly string[],
+  signal: AbortSignal,
+): Promise<void> => {
   signal.throwIfAborted();
   const options =
     'files' in input
       ? input.files.flatMap((file) => ['--file', file])
       : ['--project-name', input.content.name, '--project-directory', input.folder, '--file', '-'];
-  const child = spawn('/bin/sh', ['-c', ENDS_WITH_US, 'sh', ...findCompose(), '--ansi', 'never', ...options, ...words], {
-    env: { ...process.env, ...KEEP_ORPHANS },
-    detached: true,
-    stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
-  });
+  const child = spawn(
+    '/bin/sh',
+    ['-c', ENDS_WITH_US, 'sh', ...findCompose(), '--ansi', 'never', ...options, ...words],
+    {
+      env: { ...process.env, ...KEEP_ORPHANS },
+      detached: true,
+      stdio: ['pipe', 'ignore', 'pipe', 'pipe'],
+    },
+  );
   let output = '';
   child.stderr?.on('data', (chunk) => {
     output += String(chunk);
   });
-  child.stdin?.on('error', () => {}).end('content' in input ? JSON.stringify(input.content) : ''); // if it does not read, its exit code tells
+  // if it does not read, its exit code tells
+  child.stdin?.on('error', () => {}).end('content' in input ? JSON.stringify(input.content) : '');
   const endGroup = (): void => {
     if (child.pid !== undefined) kill(-child.pid);
   };
   child.once('exit', endGroup);
   signal.addEventListener('abort', endGroup);
-  const [code] = await once(child, 'close').finally(() => signal.removeEventListener('abort', endGroup));
+  const [code] = await once(child, 'close').finally(() =>
+    signal.removeEventListener('abort', endGroup),
+  );
   signal.throwIfAborted();
-  if (code !== 0) throw new InfrastructureError(`docker compose ${words[0]}: ${lastLineOf(output)}`);
+  if (code !== 0) {
+    throw new InfrastructureError(`docker compose ${words[0]}: ${lastLineOf(output)}`);
+  }
 };

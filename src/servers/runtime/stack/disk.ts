@@ -17,7 +17,11 @@ export const diskOf = (stack: Stack, { services }: IsolatedFile, server: string)
   const volumes = namedVolumesIn(mountsOf(server).filter(({ read_only }) => !read_only));
   const sharing = servicesOf(stack)
     .map(([name]) => name)
-    .filter((name) => name !== server && namedVolumesIn(mountsOf(name)).some((volume) => volumes.includes(volume)));
+    .filter(
+      (name) =>
+        name !== server &&
+        namedVolumesIn(mountsOf(name)).some((volume) => volumes.includes(volume)),
+    );
   const running = sharing.find((name) => !stack.setups.includes(name));
   if (running === undefined) return { volumes, setups: sharing };
   throw new UsageError(

@@ -17,7 +17,9 @@ export const statOf = (written: string): Stats | undefined => {
 };
 
 /** `missing` also if this user may not look at it. */
-export const kindAt = (written: string): 'file' | 'folder' | 'missing' | 'socket' | 'pipe' | 'device' | 'system path' => {
+export const kindAt = (
+  written: string,
+): 'file' | 'folder' | 'missing' | 'socket' | 'pipe' | 'device' | 'system path' => {
   const stats = statOf(written);
   if (!stats) return 'missing';
   if (stats.isSocket()) return 'socket';

@@ -5,12 +5,23 @@ import { after, projectOf } from './stack.fixture.ts';
 import { chooseStack } from './stack.ts';
 
 const OPTIONS = { run: 'run', labels: { ours: 'yes' }, idleImage: 'idle' };
-const isolatedStack = (services: object) => isolateStack(chooseStack(projectOf(services), ['db']), OPTIONS);
+const isolatedStack = (services: object) =>
+  isolateStack(chooseStack(projectOf(services), ['db']), OPTIONS);
 const isolated = (services: object) => isolatedStack(services).file;
-const volume = (source: string, read_only = false) => ({ type: 'volume', source, target: `/${source}`, read_only });
+const volume = (source: string, read_only = false) => ({
+  type: 'volume',
+  source,
+  target: `/${source}`,
+  read_only,
+});
 
 it("shares no name, port, label, network or volume with the user's stack", () => {
-  const kept = { image: 'db', environment: { PRICE: '$$5' }, healthcheck: { test: ['CMD', 'true'] }, volumes: [volume('data')] };
+  const kept = {
+    image: 'db',
+    environment: { PRICE: '$$5' },
+    healthcheck: { test: ['CMD', 'true'] },
+    volumes: [volume('data')],
+  };
   const { services, volumes } = isolated({
     db: {
       ...kept,
@@ -30,7 +41,9 @@ it("shares no name, port, label, network or volume with the user's stack", () =>
     pull_policy: 'never',
     depends_on: {},
   });
-  expect(services['db-netns']?.['networks']).toEqual({ default: { aliases: ['db', 'real', 'sql'] } });
+  expect(services['db-netns']?.['networks']).toEqual({
+    default: { aliases: ['db', 'real', 'sql'] },
+  });
   expect(volumes).toEqual({ data: { name: 'run_data', labels: OPTIONS.labels } });
 });
 
@@ -41,14 +54,24 @@ it('opens the network only for a service with the label', () => {
     'plugin-init': { ...after('db'), labels: { 'redlock-chaos.network': 'open' } },
   });
   expect(networks).toMatchObject({ default: { name: 'run-closed' }, open: { name: 'run' } });
-  const joined = ['db-netns', 'db-init', 'plugin-init'].map((name) => Object.keys(services[name]?.['networks'] ?? {}));
+  const joined = ['db-netns', 'db-init', 'plugin-init'].map((name) =>
+    Object.keys(services[name]?.['networks'] ?? {}),
+  );
   expect(joined).toEqual([['default'], ['default'], ['default', 'open']]);
 });
 
 const { dirname, filename } = import.meta;
-const bind = (source: string, target: string, options = {}) => ({ type: 'bind', source, target, ...options });
+const bind = (source: string, target: string, options = {}) => ({
+  type: 'bind',
+  source,
+  target,
+  ...options,
+});
 const EMPTY_VOLUME = { volumes: [{ type: 'volume' }], copies: [] };
-const copiedFolder = (read_only: boolean) => ({ volumes: [{ type: 'volume', read_only }], copies: [{ source: dirname }] });
+const copiedFolder = (read_only: boolean) => ({
+  volumes: [{ type: 'volume', read_only }],
+  copies: [{ source: dirname }],
+});
 const COPIED_FILE = { volumes: [], copies: [{ source: filename, target: '/etc/db.conf' }] };
 const READ_ONLY_FILE = { volumes: [{ type: 'bind', read_only: true }], copies: [] };
 
@@ -59,20 +82,38 @@ it.each([
   ['a folder of scripts', bind(dirname, '/docker-entrypoint-initdb.d'), {}, copiedFolder(false)],
   ['a read-only folder', bind(dirname, '/run/redis', { read_only: true }), {}, copiedFolder(true)],
   ['a writable file', bind(filename, '/etc/db.conf'), {}, COPIED_FILE],
-  ['a file with a label of SELinux', bind(filename, '/etc/db.conf', { read_only: true, bind: { selinux: 'Z' } }), {}, COPIED_FILE],
+  [
+    'a file with a label of SELinux',
+    bind(filename, '/etc/db.conf', { read_only: true, bind: { selinux: 'Z' } }),
+    {},
+    COPIED_FILE,
+  ],
   ['a read-only file', bind(filename, '/etc/db.conf', { read_only: true }), {}, READ_ONLY_FILE],
-  ['a file in a read-only container', bind(filename, '/etc/db.conf'), { read_only: true }, READ_ONLY_FILE],
-  ['a file in a tmpfs', bind(filename, '/etc/db.conf'), { tmpfs: ['/etc:size=1m'] }, READ_ONLY_FILE],
+  [
+    'a file in a read-only container',
+    bind(filename, '/etc/db.conf'),
+    { read_only: true },
+    READ_ONLY_FILE,
+  ],
+  [
+    'a file in a tmpfs',
+    bind(filename, '/etc/db.conf'),
+    { tmpfs: ['/etc:size=1m'] },
+    READ_ONLY_FILE,
+  ],
   ['/dev/null', bind('/dev/null', '/etc/db.conf'), {}, READ_ONLY_FILE],
 ])('replaces %s', (_, mount, settings, replaced) => {
   const { file, copies } = isolatedStack({ db: { volumes: [mount], ...settings } });
-  expect({ volumes: file.services['db']?.volumes, copies: copies.get('db') }).toMatchObject(replaced);
+  expect({ volumes: file.services['db']?.volumes, copies: copies.get('db') }).toMatchObject(
+    replaced,
+  );
 });
 
 it('lets no server write to a copy that it shares with a running service', () => {
   const volumes = [bind(dirname, '/scripts')];
   const isReadOnlyBeside = (name: string, condition: string) =>
-    isolated({ db: { volumes, ...after(name, condition) }, [name]: { volumes } }).services['db']?.volumes?.[0]?.read_only;
+    isolated({ db: { volumes, ...after(name, condition) }, [name]: { volumes } }).services['db']
+      ?.volumes?.[0]?.read_only;
   expect(isReadOnlyBeside('peer', 'service_started')).toBe(true);
   expect(isReadOnlyBeside('certificates', 'service_completed_successfully')).toBe(false);
 });
@@ -84,14 +125,22 @@ it('runs pre_start hooks in turn, as setups with the volumes of their service', 
       user: 'db',
       environment: { A: '1' },
       volumes: [{ type: 'volume', target: '/data' }],
-      pre_start: [{ command: ['format'] }, { image: 'tools', command: ['seed'], environment: { B: '2' } }],
+      pre_start: [
+        { command: ['format'] },
+        { image: 'tools', command: ['seed'], environment: { B: '2' } },
+      ],
     },
   });
   const common = { volumes: [{ source: 'db-anonymous-0' }], labels: OPTIONS.labels };
   const done = 'service_completed_successfully';
   expect(services).toMatchObject({
     'db-pre-start-1': { ...common, image: 'db', user: 'db', command: ['format'] },
-    'db-pre-start-2': { ...common, image: 'tools', environment: { A: '1', B: '2' }, ...after('db-pre-start-1', done) },
+    'db-pre-start-2': {
+      ...common,
+      image: 'tools',
+      environment: { A: '1', B: '2' },
+      ...after('db-pre-start-1', done),
+    },
     db: { ...common, ...after('db-pre-start-2', done) },
   });
   expect(services['db']).not.toHaveProperty('pre_start');

@@ -1,8 +1,9 @@
 /**
- * Rewrites a stack as the compose file of one run, which shares no name, port, network, namespace, folder or volume with the user's own stack.
+ * Rewrites a stack as the compose file of one run, which shares no name, port, network, namespace,
+ * folder or volume with the user's own stack.
  *
- * As for our own servers, an idle container owns each server's network namespace. So a killed server keeps its name and address, and refuses
- * connections at once.
+ * As for our own servers, an idle container owns each server's network namespace. So a killed
+ * server keeps its name and address, and refuses connections at once.
  */
 import { hasOpenNetwork } from './check-isolable.ts';
 import { type Copy, isolateMounts, namedVolumesIn } from './mounts.ts';
@@ -13,7 +14,10 @@ import { type Stack, servicesOf } from './stack.ts';
 export interface IsolateOptions {
   /** The name of the run, and of its ordinary network, which has a way out. */
   readonly run: string;
-  /** They replace the user's labels, by which a proxy such as Traefik would send real traffic to the copy. */
+  /**
+   * They replace the user's labels, by which a proxy such as Traefik would send real traffic to the
+   * copy.
+   */
   readonly labels: Readonly<Record<string, string>>;
   /** An image with `sleep`. */
   readonly idleImage: string;
@@ -42,31 +46,48 @@ export const volumeName = (run: string, volume: string): string => `${run}_${vol
 const withKeys = (settings: Settings, isKept: (key: string) => boolean): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([key]) => isKept(key)));
 
-export const isolateStack = (stack: Stack, { run, labels, idleImage }: IsolateOptions): IsolatedStack => {
+export const isolateStack = (
+  stack: Stack,
+  { run, labels, idleImage }: IsolateOptions,
+): IsolatedStack => {
   const { project, servers } = stack;
   const started = servicesOf(stack);
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
   const mounts = new Map(started.map(([name]) => [name, isolateMounts(stack, name)]));
 
-  const ofRun = (name: string): Settings => ({ container_name: containerName(run, name), labels, pull_policy: 'never' });
+  const ofRun = (name: string): Settings => ({
+    container_name: containerName(run, name),
+    labels,
+    pull_policy: 'never',
+  });
 
   const networkOf = (name: string, service: Service): Settings => {
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
-    const networks = { default: { aliases: hostNamesOf(project, name) }, ...(hasOpenNetwork(service) && { open: {} }) };
+    const networks = {
+      default: { aliases: hostNamesOf(project, name) },
+      ...(hasOpenNetwork(service) && { open: {} }),
+    };
     if (mode === 'bridge') return { ...settings, networks };
     const [, joined = ''] = mode.split(':');
-    return { ...settings, network_mode: isServer(joined) ? `service:${namespaceOwnerOf(joined)}` : mode };
+    return {
+      ...settings,
+      network_mode: isServer(joined) ? `service:${namespaceOwnerOf(joined)}` : mode,
+    };
   };
 
   const copyOf = (name: string, service: Service) => ({
     ...withKeys(service, isCopiedKey),
-    ...(isServer(name) ? { network_mode: `service:${namespaceOwnerOf(name)}` } : networkOf(name, service)),
+    ...(isServer(name)
+      ? { network_mode: `service:${namespaceOwnerOf(name)}` }
+      : networkOf(name, service)),
     ...ofRun(name),
     image: imageOf(project, name),
     depends_on: withKeys(service.depends_on, (dependency) => dependency in project.services),
     // A killed server must stay dead. Other services may rely on restarts to wait for a server.
-    restart: isServer(name) ? 'no' : (service.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),
+    restart: isServer(name)
+      ? 'no'
+      : (service.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),
     volumes: mounts.get(name)?.volumes ?? [],
   });
 
@@ -89,8 +110,13 @@ export const isolateStack = (stack: Stack, { run, labels, idleImage }: IsolateOp
   const file = {
     name: run,
     services: Object.fromEntries([...services, ...owners]),
-    networks: { default: { name: closedNetworkOf(run), external: true }, open: { name: run, external: true } },
-    volumes: Object.fromEntries(volumes.map((volume) => [volume, { name: volumeName(run, volume), labels }])),
+    networks: {
+      default: { name: closedNetworkOf(run), external: true },
+      open: { name: run, external: true },
+    },
+    volumes: Object.fromEntries(
+      volumes.map((volume) => [volume, { name: volumeName(run, volume), labels }]),
+    ),
     configs: project.configs,
     secrets: project.secrets,
   };

@@ -1,11 +1,22 @@
-/** Turns `pre_start` hooks into services that their own service waits for. So they are checked, isolated and removed like any setup. */
+/**
+ * Turns `pre_start` hooks into services that their own service waits for. So they are checked,
+ * isolated and removed like any setup.
+ */
 import { imageOf, type Mount, type Project, type Service } from './project.ts';
 
 /** A hook must see the volumes of its service, so anonymous ones get names. */
 const withNames = (volumes: readonly Mount[], service: string): Mount[] =>
-  volumes.map((mount, index) => (mount.type === 'volume' && !mount.source ? { ...mount, source: `${service}-anonymous-${index}` } : mount));
+  volumes.map((mount, index) =>
+    mount.type === 'volume' && !mount.source
+      ? { ...mount, source: `${service}-anonymous-${index}` }
+      : mount,
+  );
 
-const expand = (project: Project, name: string, { pre_start: hooks = [], ...service }: Service): [string, Service][] => {
+const expand = (
+  project: Project,
+  name: string,
+  { pre_start: hooks = [], ...service }: Service,
+): [string, Service][] => {
   if (hooks.length === 0) return [[name, service]];
   const volumes = withNames(service.volumes, name);
   const hookName = (index: number): string => `${name}-pre-start-${index + 1}`;
@@ -36,5 +47,7 @@ const expand = (project: Project, name: string, { pre_start: hooks = [], ...serv
 
 export const withHooksAsServices = (project: Project): Project => ({
   ...project,
-  services: Object.fromEntries(Object.entries(project.services).flatMap(([name, service]) => expand(project, name, service))),
+  services: Object.fromEntries(
+    Object.entries(project.services).flatMap(([name, service]) => expand(project, name, service)),
+  ),
 });

@@ -1,4 +1,7 @@
-/** The user's compose files, as `docker compose config` resolves them. Keys that we do not read are kept unchanged. */
+/**
+ * The user's compose files, as `docker compose config` resolves them. Keys that we do not read are
+ * kept unchanged.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
@@ -18,7 +21,9 @@ const mount = z.looseObject({
 const variables = z.record(z.string(), z.unknown()).optional();
 /** Configs and secrets: those that a service uses, and those that the project defines. */
 const usedFiles = z.array(z.looseObject({ source: z.string() })).optional();
-const definedFiles = z.record(z.string(), z.looseObject({ file: z.string().optional() })).optional();
+const definedFiles = z
+  .record(z.string(), z.looseObject({ file: z.string().optional() }))
+  .optional();
 const resources = z.looseObject({ reservations: z.record(z.string(), z.unknown()).optional() });
 
 const service = z.looseObject({
@@ -30,18 +35,28 @@ const service = z.looseObject({
   labels: z.record(z.string(), z.string()).default({}),
   depends_on: z.record(z.string(), z.looseObject({ condition: z.string() })).default({}),
   ports: z
-    .array(z.object({ target: z.number(), published: z.coerce.string().optional(), protocol: z.string().default('tcp') }))
+    .array(
+      z.object({
+        target: z.number(),
+        published: z.coerce.string().optional(),
+        protocol: z.string().default('tcp'),
+      }),
+    )
     .default([]),
   expose: z.array(z.coerce.string()).default([]),
   links: z.array(z.string()).default([]),
-  networks: z.record(z.string(), z.looseObject({ aliases: z.array(z.string()).optional() }).nullable()).default({}),
+  networks: z
+    .record(z.string(), z.looseObject({ aliases: z.array(z.string()).optional() }).nullable())
+    .default({}),
   volumes: z.array(mount).default([]),
   tmpfs: z.union([z.string(), z.array(z.string())]).optional(),
   read_only: z.boolean().optional(),
   environment: variables,
   configs: usedFiles,
   secrets: usedFiles,
-  pre_start: z.array(z.looseObject({ image: z.string().optional(), environment: variables })).optional(),
+  pre_start: z
+    .array(z.looseObject({ image: z.string().optional(), environment: variables }))
+    .optional(),
   scale: z.number().optional(),
   deploy: z.object({ replicas: z.number().optional(), resources: resources.optional() }).optional(),
 });
@@ -56,7 +71,10 @@ const schema = z.object({
 export type Mount = z.output<typeof mount>;
 export type Service = z.output<typeof service>;
 
-/** Variables are filled in, so it may contain secrets, and must not be stored or shown. A literal `$` is still written `$$`. */
+/**
+ * Variables are filled in, so it may contain secrets, and must not be stored or shown. A literal
+ * `$` is still written `$$`.
+ */
 export interface Project extends z.output<typeof schema> {
   /** The merged files, in their order. */
   readonly files: readonly string[];
@@ -73,30 +91,52 @@ export const parseProject = (files: readonly string[], config: unknown): Project
   return { ...data, files, file, folder: dirname(resolve(files[0] ?? '')) };
 };
 
-/** Later files override earlier ones. @throws UsageError, or InfrastructureError without Compose */
+/**
+ * Later files override earlier ones.
+ * @throws UsageError, or InfrastructureError without Compose
+ */
 export const readProject = (named: readonly string[]): Project => {
   const missing = named.find((file) => !existsSync(file));
-  if (missing !== undefined)
+  if (missing !== undefined) {
     throw new UsageError(`--stack ${missing}: there is no such file`, {
       hint: '--stack takes a compose file. For an address or a command, use --server.',
     });
+  }
   const files = filesToMerge(named);
   return parseProject(files, JSON.parse(composeConfig(files)));
 };
 
-/** The services that this one depends on, directly or not. Compose refuses cycles. An optional dependency may be missing. */
+/**
+ * The services that this one depends on, directly or not. Compose refuses cycles. An optional
+ * dependency may be missing.
+ */
 export const dependenciesOf = (project: Project, name: string): string[] => {
-  const direct = Object.keys(project.services[name]?.depends_on ?? {}).filter((one) => one in project.services);
+  const direct = Object.keys(project.services[name]?.depends_on ?? {}).filter(
+    (one) => one in project.services,
+  );
   return [...new Set(direct.flatMap((one) => [...dependenciesOf(project, one), one]))];
 };
 
-/** Without `image`, it is the name under which Compose builds the image for the user's own stack. */
-export const imageOf = (project: Project, name: string): string => project.services[name]?.image ?? `${project.name}-${name}`;
+/**
+ * Without `image`, it is the name under which Compose builds the image for the user's own stack.
+ */
+export const imageOf = (project: Project, name: string): string =>
+  project.services[name]?.image ?? `${project.name}-${name}`;
 
 /** All names by which other services may reach this one. */
 export const hostNamesOf = ({ services }: Project, name: string): string[] => {
   const { container_name, hostname, networks = {} } = services[name] ?? {};
   const aliases = Object.values(networks).flatMap((network) => network?.aliases ?? []);
-  const linked = Object.values(services).flatMap(({ links }) => links.filter((link) => link.startsWith(`${name}:`)));
-  return [...new Set([name, container_name ?? name, hostname ?? name, ...aliases, ...linked.map((link) => link.slice(name.length + 1))])];
+  const linked = Object.values(services).flatMap(({ links }) =>
+    links.filter((link) => link.startsWith(`${name}:`)),
+  );
+  return [
+    ...new Set([
+      name,
+      container_name ?? name,
+      hostname ?? name,
+      ...aliases,
+      ...linked.map((link) => link.slice(name.length + 1)),
+    ]),
+  ];
 };

@@ -1,36 +1,132 @@
-/** The keys of a service that are known to keep its copy inside the run. A key that is not listed here is refused. */
+/**
+ * The keys of a service that are known to keep its copy inside the run. A key that is not listed
+ * here is refused.
+ */
 import type { Service } from './project.ts';
 
 /** They act only inside the container, so the copy gets them as they are. */
 const HARMLESS_KEYS = [
-  ...['command', 'entrypoint', 'environment', 'env_file', 'working_dir', 'user', 'group_add', 'init', 'platform', 'stdin_open'],
-  ...['healthcheck', 'stop_signal', 'stop_grace_period', 'read_only', 'tmpfs', 'sysctls', 'cap_drop', 'configs', 'secrets'],
-  ...['cpus', 'cpuset', 'cpu_count', 'cpu_percent', 'cpu_shares', 'cpu_quota', 'cpu_period', 'cpu_rt_period', 'cpu_rt_runtime'],
-  ...['mem_limit', 'mem_reservation', 'mem_swappiness', 'memswap_limit', 'oom_kill_disable', 'oom_score_adj', 'shm_size'],
+  ...[
+    'command',
+    'entrypoint',
+    'environment',
+    'env_file',
+    'working_dir',
+    'user',
+    'group_add',
+    'init',
+    'platform',
+    'stdin_open',
+  ],
+  ...[
+    'healthcheck',
+    'stop_signal',
+    'stop_grace_period',
+    'read_only',
+    'tmpfs',
+    'sysctls',
+    'cap_drop',
+    'configs',
+    'secrets',
+  ],
+  ...[
+    'cpus',
+    'cpuset',
+    'cpu_count',
+    'cpu_percent',
+    'cpu_shares',
+    'cpu_quota',
+    'cpu_period',
+    'cpu_rt_period',
+    'cpu_rt_runtime',
+  ],
+  ...[
+    'mem_limit',
+    'mem_reservation',
+    'mem_swappiness',
+    'memswap_limit',
+    'oom_kill_disable',
+    'oom_score_adj',
+    'shm_size',
+  ],
   ...['pids_limit', 'ulimits', 'blkio_config', 'storage_opt'],
 ];
 
 /** They belong to the owner of a network namespace. */
-export const NETWORK_KEYS = ['hostname', 'domainname', 'extra_hosts', 'dns', 'dns_opt', 'dns_search'];
+export const NETWORK_KEYS = [
+  'hostname',
+  'domainname',
+  'extra_hosts',
+  'dns',
+  'dns_opt',
+  'dns_search',
+];
 
-/** The copy has its own value, or none. With `logging` or `tty`, the engine's log would be missing or in another format. */
+/**
+ * The copy has its own value, or none. With `logging` or `tty`, the engine's log would be missing
+ * or in another format.
+ */
 const REPLACED_KEYS = [
-  ...['image', 'build', 'pull_policy', 'pull_refresh_after', 'container_name', 'restart', 'depends_on', 'volumes', 'scale'],
-  ...['networks', 'network_mode', 'ports', 'expose', 'links', 'mac_address', 'labels', 'label_file', 'annotations'],
+  ...[
+    'image',
+    'build',
+    'pull_policy',
+    'pull_refresh_after',
+    'container_name',
+    'restart',
+    'depends_on',
+    'volumes',
+    'scale',
+  ],
+  ...[
+    'networks',
+    'network_mode',
+    'ports',
+    'expose',
+    'links',
+    'mac_address',
+    'labels',
+    'label_file',
+    'annotations',
+  ],
   ...['profiles', 'extends', 'develop', 'attach', 'logging', 'tty', 'cgroup_parent'],
 ];
 
-/** Docker's default set, and four that databases ask for. NET_ADMIN, for one, could add a route out of the network. */
+/**
+ * Docker's default set, and four that databases ask for. NET_ADMIN, for one, could add a route out
+ * of the network.
+ */
 const CAPABILITIES = [
-  ...['AUDIT_WRITE', 'CHOWN', 'DAC_OVERRIDE', 'FOWNER', 'FSETID', 'KILL', 'MKNOD', 'NET_BIND_SERVICE', 'NET_RAW'],
-  ...['SETFCAP', 'SETGID', 'SETPCAP', 'SETUID', 'SYS_CHROOT', 'IPC_LOCK', 'SYS_NICE', 'SYS_PTRACE', 'SYS_RESOURCE'],
+  ...[
+    'AUDIT_WRITE',
+    'CHOWN',
+    'DAC_OVERRIDE',
+    'FOWNER',
+    'FSETID',
+    'KILL',
+    'MKNOD',
+    'NET_BIND_SERVICE',
+    'NET_RAW',
+  ],
+  ...[
+    'SETFCAP',
+    'SETGID',
+    'SETPCAP',
+    'SETUID',
+    'SYS_CHROOT',
+    'IPC_LOCK',
+    'SYS_NICE',
+    'SYS_PTRACE',
+    'SYS_RESOURCE',
+  ],
 ];
 
 const matches =
   (pattern: RegExp) =>
   (value: unknown): boolean =>
     pattern.test(String(value));
-const isUnprivileged = (hook: unknown): boolean => !(hook as { readonly privileged?: boolean }).privileged;
+const isUnprivileged = (hook: unknown): boolean =>
+  !(hook as { readonly privileged?: boolean }).privileged;
 
 /** Keys that the copy gets if their value, or each item of their list, passes the test. */
 const SAFE_VALUES = new Map<string, (value: unknown) => boolean>([
@@ -45,12 +141,22 @@ const SAFE_VALUES = new Map<string, (value: unknown) => boolean>([
   ['deploy', (deploy) => !(deploy as Service['deploy'])?.resources?.reservations?.['devices']],
 ]);
 
-export const isCopiedKey = (key: string): boolean => HARMLESS_KEYS.includes(key) || SAFE_VALUES.has(key);
+export const isCopiedKey = (key: string): boolean =>
+  HARMLESS_KEYS.includes(key) || SAFE_VALUES.has(key);
 
-/** The first setting that is not known to be safe, such as `pid: host`. Values of unknown keys may be secrets, and are left out. */
+/**
+ * The first setting that is not known to be safe, such as `pid: host`. Values of unknown keys may
+ * be secrets, and are left out.
+ */
 export const unsafeSettingOf = (service: Service): string | undefined => {
   for (const [key, value] of Object.entries(service)) {
-    if (!value || key.startsWith('x-') || [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) => keys.includes(key))) continue;
+    if (
+      !value ||
+      key.startsWith('x-') ||
+      [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) => keys.includes(key))
+    ) {
+      continue;
+    }
     const isSafe = SAFE_VALUES.get(key);
     const unsafe = [value].flat().find((item) => !isSafe?.(item));
     if (unsafe === undefined) continue;

@@ -10,19 +10,36 @@ import { chooseStack, stackInWords } from './stack.ts';
 
 const DB = { expose: ['5432'] };
 const role = (name: string) => ({ labels: { 'redlock-chaos.role': name } });
-const chosen = (services: object): string => stackInWords(chooseStack(projectOf({ db: DB, ...services }), ['db']));
+const chosen = (services: object): string =>
+  stackInWords(chooseStack(projectOf({ db: DB, ...services }), ['db']));
 
 it.each([
   ['an application', { app: { ...after('db'), network_mode: 'host' } }, 'not started: app'],
-  ['dependencies', { db: { ...DB, ...after('a') }, a: after('b'), b: {} }, 'without faults: a and b'],
+  [
+    'dependencies',
+    { db: { ...DB, ...after('a') }, a: after('b'), b: {} },
+    'without faults: a and b',
+  ],
   [
     'a setup that is awaited',
     { tables: after('db'), app: after('tables', 'service_completed_successfully') },
     'setup: tables; not started: app',
   ],
-  ['a setup by its name', { 'db-init': after('db'), infinity: after('db') }, 'setup: db-init; not started: infinity'],
-  ['the setup of another server', { mail: {}, 'mail-init': after('mail') }, 'not started: mail and mail-init'],
-  ['the setup of the application', { app: after('db'), 'app-init': after('app') }, 'not started: app and app-init'],
+  [
+    'a setup by its name',
+    { 'db-init': after('db'), infinity: after('db') },
+    'setup: db-init; not started: infinity',
+  ],
+  [
+    'the setup of another server',
+    { mail: {}, 'mail-init': after('mail') },
+    'not started: mail and mail-init',
+  ],
+  [
+    'the setup of the application',
+    { app: after('db'), 'app-init': after('app') },
+    'not started: app and app-init',
+  ],
   [
     'labels',
     { a: role('support'), b: role('setup'), init: { ...after('db'), ...role('unused') } },
@@ -33,7 +50,14 @@ it.each([
 });
 
 it('takes the labelled port, else the first published one for TCP', () => {
-  const db = { ...DB, ports: [{ target: 53, protocol: 'udp' }, { target: 4222, published: '14222' }, { target: 8222 }] };
+  const db = {
+    ...DB,
+    ports: [
+      { target: 53, protocol: 'udp' },
+      { target: 4222, published: '14222' },
+      { target: 8222 },
+    ],
+  };
   expect(chosen({ db })).toContain('db:4222');
   expect(chosen({ db: { ...db, labels: { 'redlock-chaos.port': '8222' } } })).toContain('db:8222');
 });
@@ -63,12 +87,23 @@ it.each([
 });
 
 it('accepts settings that stay inside the run', () => {
-  const db = { ...DB, privileged: false, cap_add: ['cap_ipc_lock'], ipc: 'shareable', extra_hosts: ['host=host-gateway'], 'x-note': 'a' };
-  expect(chosen({ db, 'db-init': { ...after('db'), pid: 'service:db' } })).toContain('setup: db-init');
+  const db = {
+    ...DB,
+    privileged: false,
+    cap_add: ['cap_ipc_lock'],
+    ipc: 'shareable',
+    extra_hosts: ['host=host-gateway'],
+    'x-note': 'a',
+  };
+  expect(chosen({ db, 'db-init': { ...after('db'), pid: 'service:db' } })).toContain(
+    'setup: db-init',
+  );
 });
 
 it('refuses a name of our own services', () => {
-  expect(() => chosen({ db: { ...DB, ...after('ledger') }, ledger: {} })).toThrow('ledger means something else');
+  expect(() => chosen({ db: { ...DB, ...after('ledger') }, ledger: {} })).toThrow(
+    'ledger means something else',
+  );
 });
 
 it('refuses a socket as a mount and as a secret', async () => {
@@ -80,6 +115,10 @@ it('refuses a socket as a mount and as a secret', async () => {
   const volumes = [{ type: 'bind', source: file, target: '/db.sock', read_only: true }];
   expect(() => chosen({ db: { ...DB, volumes } })).toThrow(`mounts the socket ${file}`);
   const services = { db: { ...DB, secrets: [{ source: 'key' }] } };
-  const project = parseProject(['compose.yml'], { name: 'shop', services, secrets: { key: { file } } });
+  const project = parseProject(['compose.yml'], {
+    name: 'shop',
+    services,
+    secrets: { key: { file } },
+  });
   expect(() => chooseStack(project, ['db'])).toThrow(`has the socket ${file} among its secrets`);
 });

@@ -1,4 +1,7 @@
-/** A stack is the part of the user's compose project that a run starts: the lock's servers, and what they need. */
+/**
+ * A stack is the part of the user's compose project that a run starts: the lock's servers, and what
+ * they need.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { checkIsolable } from './check-isolable.ts';
@@ -13,7 +16,10 @@ const SETUP_NAME = /(^|[-_.])(init|setup|bootstrap|migrat)|(init|setup)$/i;
 
 export interface StackServer {
   readonly name: string;
-  /** The port for clients, inside its container. Undefined if the file has none: then its image is asked. */
+  /**
+   * The port for clients, inside its container. Undefined if the file has none: then its image is
+   * asked.
+   */
   readonly port: number | undefined;
   readonly hostNames: readonly string[];
   /** Where the user's own stack listens on this machine, if it runs. */
@@ -30,8 +36,16 @@ export interface Stack {
   readonly support: readonly string[];
 }
 
-export const servicesOf = ({ project, servers, setups, support }: Stack): (readonly [name: string, service: Service])[] =>
-  [...servers.map(({ name }) => name), ...support, ...setups].map((name) => [name, project.services[name] as Service]);
+export const servicesOf = ({
+  project,
+  servers,
+  setups,
+  support,
+}: Stack): (readonly [name: string, service: Service])[] =>
+  [...servers.map(({ name }) => name), ...support, ...setups].map((name) => [
+    name,
+    project.services[name] as Service,
+  ]);
 
 /** `exposed`: as in `expose`, such as `6379`, `53/udp` or `7000-7005/tcp`. */
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
@@ -40,8 +54,11 @@ export const tcpPortsIn = (exposed: readonly string[]): number[] =>
 const serverOf = (project: Project, name: string): StackServer => {
   const { labels, ports, expose } = project.services[name] as Service;
   const label = labels[PORT_LABEL];
-  if (label !== undefined && !(/^[1-9]\d*$/.test(label) && Number(label) <= 65_535))
-    throw new UsageError(`${project.file}: services.${name}.labels: ${PORT_LABEL} is "${label}", which is not a port`);
+  if (label !== undefined && !(/^[1-9]\d*$/.test(label) && Number(label) <= 65_535)) {
+    throw new UsageError(
+      `${project.file}: services.${name}.labels: ${PORT_LABEL} is "${label}", which is not a port`,
+    );
+  }
   const tcp = ports.filter(({ protocol }) => protocol === 'tcp');
   return {
     name,
@@ -54,36 +71,58 @@ const serverOf = (project: Project, name: string): StackServer => {
 /** @throws UsageError if neither the file nor the image tells */
 export const portOf = ({ project }: Stack, { name, port }: StackServer): number => {
   if (port !== undefined) return port;
-  throw new UsageError(`${project.file}: services.${name} names no port, and its image does not expose exactly one`, {
-    hint: 'Add the port that clients use, such as `expose: [27017]`.',
-  });
+  throw new UsageError(
+    `${project.file}: services.${name} names no port, and its image does not expose exactly one`,
+    {
+      hint: 'Add the port that clients use, such as `expose: [27017]`.',
+    },
+  );
 };
 
 const roleOf = ({ file, services }: Project, name: string): string | undefined => {
   const role = services[name]?.labels[ROLE_LABEL];
   if (role === undefined || ROLES.includes(role)) return role;
-  throw new UsageError(`${file}: services.${name}.labels: ${ROLE_LABEL} "${role}" is not known`, { hint: `One of: ${ROLES.join(', ')}.` });
+  throw new UsageError(`${file}: services.${name}.labels: ${ROLE_LABEL} "${role}" is not known`, {
+    hint: `One of: ${ROLES.join(', ')}.`,
+  });
 };
 
-/** `servers`: services of the project. @throws UsageError if a needed service cannot run apart from the user's own stack */
+/**
+ * `servers`: services of the project.
+ * @throws UsageError if a needed service cannot run apart from the user's own stack
+ */
 export const chooseStack = (written: Project, servers: readonly string[]): Stack => {
   const project = withHooksAsServices(written);
   const others = Object.keys(project.services).filter((name) => !servers.includes(name));
   const isAwaited = (name: string): boolean =>
-    Object.values(project.services).some(({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully');
+    Object.values(project.services).some(
+      ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
+    );
   const isSetup = (name: string): boolean => {
     const role = roleOf(project, name);
     return role === 'setup' || isAwaited(name) || (role === undefined && SETUP_NAME.test(name));
   };
-  const usesServer = (name: string): boolean => dependenciesOf(project, name).some((one) => servers.includes(one));
-  // An application depends on the servers just as a setup does. It would compete for the lock, so no guess may bring it in.
+  const usesServer = (name: string): boolean =>
+    dependenciesOf(project, name).some((one) => servers.includes(one));
+  // An application depends on the servers just as a setup does. It would compete for the lock, so
+  // no guess may bring it in.
   const isApplication = (name: string): boolean =>
-    others.includes(name) && usesServer(name) && !isSetup(name) && roleOf(project, name) !== 'support';
+    others.includes(name) &&
+    usesServer(name) &&
+    !isSetup(name) &&
+    roleOf(project, name) !== 'support';
   const isWanted = (name: string): boolean => {
     const role = roleOf(project, name);
-    return role === undefined ? isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication) : role !== 'unused';
+    return role === undefined
+      ? isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication)
+      : role !== 'unused';
   };
-  const needed = new Set([...servers, ...others.filter(isWanted)].flatMap((name) => [name, ...dependenciesOf(project, name)]));
+  const needed = new Set(
+    [...servers, ...others.filter(isWanted)].flatMap((name) => [
+      name,
+      ...dependenciesOf(project, name),
+    ]),
+  );
   const started = others.filter((name) => needed.has(name));
   const stack = {
     project,
@@ -105,6 +144,8 @@ export const stackInWords = (stack: Stack): string => {
     'setup:': setups,
     'not started:': Object.keys(project.services).filter((name) => !started.has(name)),
   };
-  const parts = Object.entries(groups).flatMap(([title, names]) => (names.length > 0 ? [`${title} ${list(names)}`] : []));
+  const parts = Object.entries(groups).flatMap(([title, names]) =>
+    names.length > 0 ? [`${title} ${list(names)}`] : [],
+  );
   return `${project.file}: ${parts.join('; ')}.`;
 };

@@ -1,11 +1,18 @@
 /**
- * Finds out how the lock of an application behaves, by experiments on two copies. It watches their pace, kills a holder and times the takeover, and
- * then keeps a holder inside for longer than that. None of this needs to know the lock, its server or its protocol. Where the tap reads
- * that, the same experiments show the lock.
+ * Finds out how the lock of an application behaves, by experiments on two copies. It watches their
+ * pace, kills a holder and times the takeover, and then keeps a holder inside for longer than that.
+ * None of this needs to know the lock, its server or its protocol. Where the tap reads that, the
+ * same experiments show the lock.
  */
 
 import { renewalsOf } from '../../../history/entries.ts';
-import { type ApplicationTraits, type LeaseTiming, longWorkOf, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
+import {
+  type ApplicationTraits,
+  type LeaseTiming,
+  longWorkOf,
+  takeoverLimitOf,
+  WORK_LIMIT,
+} from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits, timeIn } from '../../../model/service.ts';
@@ -25,14 +32,20 @@ type Enter = EventOf<'enter'>;
 /** The pace is measured over this many holds, or until the time limit. */
 const [CALM_HOLDS, CALM_TIME] = [5, 4_000];
 
-/** Runs begin on a forecast, and load the machine. A shorter lease might not be renewed in time then. */
+/**
+ * Runs begin on a forecast, and load the machine. A shorter lease might not be renewed in time
+ * then.
+ */
 const LEAST_FORECAST_LEASE: Millis = 4_000;
 
 export interface Experiment extends ServiceContext {
   readonly witness: ServiceWitness;
   readonly scout: RowScout;
   readonly service: ServiceTraits;
-  /** An earlier preflight has seen that the work is done only once. Both copies start together, and the first hold is yet to come. */
+  /**
+   * An earlier preflight has seen that the work is done only once. Both copies start together, and
+   * the first hold is yet to come.
+   */
   readonly worksOnce: boolean;
   /** The result of a kill on earlier servers. */
   readonly earlierKill: Results['kill'];
@@ -50,7 +63,10 @@ export class WorkIsDone extends Error {
   }
 }
 
-/** Other work goes on, but the killed holder has left a lock that may block every takeover. Long work on these servers would show no lease. */
+/**
+ * Other work goes on, but the killed holder has left a lock that may block every takeover. Long
+ * work on these servers would show no lease.
+ */
 export class TakeoverIsBlocked extends Error {
   readonly kill: Results['kill'];
 
@@ -80,7 +96,11 @@ export class ApplicationExperiments {
   constructor(options: Experiment) {
     const { bed, witness } = options;
     this.#options = options;
-    this.#readiness = new Readiness({ contenders: bed.contenders, clock: bed.history.clock, isUnannounced: witness.isUnannounced });
+    this.#readiness = new Readiness({
+      contenders: bed.contenders,
+      clock: bed.history.clock,
+      isUnannounced: witness.isUnannounced,
+    });
     for (const event of bed.events) this.#readiness.see(event);
     bed.history.watch.onEvent((event) => this.#readiness.see(event));
   }
@@ -92,7 +112,11 @@ export class ApplicationExperiments {
 
   #completed(results: Results): Results {
     const { events, history } = this.#options.bed;
-    return { ...results, hasRerun: this.#hasRerun, longestSleep: backOffIn(events, history.watch.run) };
+    return {
+      ...results,
+      hasRerun: this.#hasRerun,
+      longestSleep: backOffIn(events, history.watch.run),
+    };
   }
 
   async #experiment(): Promise<Results> {
@@ -104,7 +128,8 @@ export class ApplicationExperiments {
     if (isLeader) await this.#start(SECOND_COPY);
     if (worksOnce) await bed.startCopy(SECOND_COPY);
     const calm = { service, worksOnce, pace };
-    // Two were inside without a fault. The runs will report that, and no experiment could tell more.
+    // Two were inside without a fault. The runs will report that, and no experiment could tell
+    // more.
     if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
     if (earlierKill) {
       const timing = { lease: undefined, interval: intervalOf(calm) };
@@ -112,15 +137,26 @@ export class ApplicationExperiments {
     }
 
     const victim = await this.#holder();
-    if (!victim) throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
+    if (!victim) {
+      throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
+    }
     const heir = await this.#kill(victim, intervalOf(calm));
     if (heir && worksOnce) witness.keep(heir);
-    const killed = { ...calm, kill: { victimAt: victim.at, heirAt: heir?.at }, seen: await this.#findLock() };
+    const killed = {
+      ...calm,
+      kill: { victimAt: victim.at, heirAt: heir?.at },
+      seen: await this.#findLock(),
+    };
     if (!service.callsWork) return killed;
-    if (!heir && !worksOnce && this.#mayBlockTakeovers(victim)) throw new TakeoverIsBlocked(killed.kill);
+    if (!heir && !worksOnce && this.#mayBlockTakeovers(victim)) {
+      throw new TakeoverIsBlocked(killed.kill);
+    }
     if (!heir) return killed;
 
-    const { ownTtl, application } = conclude({ ...killed, longestSleep: backOffIn(bed.events, bed.history.watch.run) });
+    const { ownTtl, application } = conclude({
+      ...killed,
+      longestSleep: backOffIn(bed.events, bed.history.watch.run),
+    });
     return this.#keepHolder(killed, victim, heir, { ...application, lease: ownTtl ?? undefined });
   }
 
@@ -130,7 +166,10 @@ export class ApplicationExperiments {
 
   #mayBlockTakeovers(victim: Enter): boolean {
     const { events, history } = this.#options.bed;
-    return events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) && hasLeftLock(copyOf(victim), history.watch.run);
+    return (
+      events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) &&
+      hasLeftLock(copyOf(victim), history.watch.run)
+    );
   }
 
   async #findLock(): Promise<SeenLock | undefined> {
@@ -139,7 +178,11 @@ export class ApplicationExperiments {
     return findLock(bed.history.watch.run, { pattern: options.key });
   }
 
-  async #next(what: string, matches: (event: Enter) => boolean, limit: Millis): Promise<Enter | undefined> {
+  async #next(
+    what: string,
+    matches: (event: Enter) => boolean,
+    limit: Millis,
+  ): Promise<Enter | undefined> {
     const event = await this.#options.bed.next(what, (one) => isEnter(one) && matches(one), limit);
     return event && isEnter(event) ? event : undefined;
   }
@@ -156,7 +199,11 @@ export class ApplicationExperiments {
     const { bed } = this.#options;
     bed.mark();
     let reruns = 0;
-    const again = await bed.next('its next hold', (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2), WORK_LIMIT);
+    const again = await bed.next(
+      'its next hold',
+      (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2),
+      WORK_LIMIT,
+    );
     if (!again || !isEnter(again)) throw new WorkIsDone(this.#options.service);
     await this.#start(SECOND_COPY);
     await this.#readiness.afterTurns([SECOND_COPY], 0, this.#options.signal);
@@ -169,7 +216,10 @@ export class ApplicationExperiments {
     return paceOf(bed.events, since);
   }
 
-  /** The `enter` of a leader's present term, or that of the next hold. A call to the work address is then kept open. */
+  /**
+   * The `enter` of a leader's present term, or that of the next hold. A call to the work address is
+   * then kept open.
+   */
   async #holder(): Promise<Enter | undefined> {
     const { bed, witness, service, worksOnce } = this.#options;
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
@@ -188,49 +238,79 @@ export class ApplicationExperiments {
     if (this.#options.worksOnce || this.#options.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
-    const isHeir = (enter: Enter): boolean => enter.key === victim.key && copyOf(enter) !== copyOf(victim);
+    const isHeir = (enter: Enter): boolean =>
+      enter.key === victim.key && copyOf(enter) !== copyOf(victim);
     return this.#next(
       'another copy to take over from a killed holder',
       isHeir,
-      Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) + interval,
+      Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
+        interval,
     );
   }
 
   /**
-   * A holder works beside a rival for longer than any lease. Work that is done only once has no holder after the heir, which
-   * works `alone` until its rival has started.
+   * A holder works beside a rival for longer than any lease. Work that is done only once has no
+   * holder after the heir, which works `alone` until its rival has started.
    */
-  async #keepHolder(before: Results, victim: Enter, heir: Enter, known: ApplicationTraits & LeaseTiming): Promise<Results> {
+  async #keepHolder(
+    before: Results,
+    victim: Enter,
+    heir: Enter,
+    known: ApplicationTraits & LeaseTiming,
+  ): Promise<Results> {
     const { bed, worksOnce } = this.#options;
     await this.#start(copyOf(victim));
-    if (known.takesTurns) await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
+    if (known.takesTurns) {
+      await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
+    }
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
     return this.#watchLongWork(before, worksOnce ? heir : await this.#holder(), known, alone);
   }
 
-  async #watchLongWork(before: Results, holder: Enter | undefined, timing: LeaseTiming, alone = 0): Promise<Results> {
+  async #watchLongWork(
+    before: Results,
+    holder: Enter | undefined,
+    timing: LeaseTiming,
+    alone = 0,
+  ): Promise<Results> {
     const { bed, onForecast } = this.#options;
     // What the rival did beside a working holder may confirm the lock, or refute it.
-    const resultsWith = async (longWork: LongWork | undefined): Promise<Results> => ({ ...before, longWork, seen: await this.#findLock() });
+    const resultsWith = async (longWork: LongWork | undefined): Promise<Results> => ({
+      ...before,
+      longWork,
+      seen: await this.#findLock(),
+    });
     if (!holder) return resultsWith(undefined);
     const { traffic, entries } = bed.history.watch.run;
-    const kept = (): LongWork => ({ wasSilent: traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0 });
+    const kept = (): LongWork => ({
+      wasSilent: traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
+    });
     const hasRenewed = (): boolean =>
       entries
         .ofProcess(copyOf(holder), bed.now)
-        .some((entry) => renewalsOf(entry).some(({ earliestAt }) => earliestAt > holder.at + BUSY_DELAY));
+        .some((entry) =>
+          renewalsOf(entry).some(({ earliestAt }) => earliestAt > holder.at + BUSY_DELAY),
+        );
     const ends = (event: HistoryEvent): boolean =>
-      isEnter(event) ? event.key === holder.key && event.op > holder.op : event.type === 'exit' && event.op === holder.op;
+      isEnter(event)
+        ? event.key === holder.key && event.op > holder.op
+        : event.type === 'exit' && event.op === holder.op;
     const what = 'the lock of a working holder to end, unless it is renewed';
     const until = bed.now + nanos(longWorkOf(timing));
     const { lease = 0 } = timing;
     if (lease >= LEAST_FORECAST_LEASE) {
-      const first = await bed.next(what, (event) => ends(event) || hasRenewed(), lease + millis(BUSY_DELAY));
+      const first = await bed.next(
+        what,
+        (event) => ends(event) || hasRenewed(),
+        lease + millis(BUSY_DELAY),
+      );
       if (!first || !ends(first)) await onForecast(this.#completed(await resultsWith(kept())));
     }
     const end = await bed.next(what, ends, Math.max(0, millis(until - bed.now)));
     if (!end) return resultsWith(kept());
     const after = Math.ceil(millis(end.at - holder.at));
-    return resultsWith(end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after });
+    return resultsWith(
+      end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after },
+    );
   }
 }

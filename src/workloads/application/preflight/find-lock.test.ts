@@ -19,16 +19,25 @@ class Copies extends Talk {
   }
 }
 
-const lockOf = (turn: (talk: Copies, copy: string, round: number) => unknown, copies = ['c1', 'c2', 'c1', 'c2']) => {
+const lockOf = (
+  turn: (talk: Copies, copy: string, round: number) => unknown,
+  copies = ['c1', 'c2', 'c1', 'c2'],
+) => {
   const talk = new Copies({ work: true });
   for (const [round, copy] of copies.entries()) turn(talk, copy, round);
   return findLock(talk.run);
 };
-const job = (talk: Copies, copy: string, key: string, work?: string) => talk.create(copy, key).work(copy, work).remove(copy, key);
+const job = (talk: Copies, copy: string, key: string, work?: string) =>
+  talk.create(copy, key).work(copy, work).remove(copy, key);
 
 it('finds a key that is not named after the work, beside a status that is', () => {
-  const seen = lockOf((talk, copy) => job(talk.create(copy, 'status:report', 'SET'), copy, 'mutex').remove(copy, 'status:report'));
-  expect(seen).toMatchObject({ lock: { keys: [['report', 'mutex']], acquires: ['SET NX'], tenure: 'work' }, lease: 1_000 });
+  const seen = lockOf((talk, copy) =>
+    job(talk.create(copy, 'status:report', 'SET'), copy, 'mutex').remove(copy, 'status:report'),
+  );
+  expect(seen).toMatchObject({
+    lock: { keys: [['report', 'mutex']], acquires: ['SET NX'], tenure: 'work' },
+    lease: 1_000,
+  });
 });
 
 it('finds a lock that a rival has once overwritten before the work began', () => {
@@ -46,19 +55,22 @@ it('finds a lock that a rival has once overwritten before the work began', () =>
 it.each([
   ['one work', 'wwwww', 'brief'],
   ['many jobs', 'xyzww', undefined],
-])('takes a key that ends early for the lock of %s only if it explains an overlap of most', (_, jobs, name) => {
-  const turn = (talk: Copies, copy: string, op: number) => {
-    const hold = { op, key: `job-${jobs[op]}` };
-    talk
-      .create(copy, 'brief')
-      .line(`${copy}/1`, { type: 'enter', ...hold })
-      .wait(10)
-      .remove(copy, 'brief')
-      .wait(200);
-    if (op < 3) talk.line(`${copy}/1`, { type: 'exit', ...hold });
-  };
-  expect(lockOf(turn, ['c1', 'c2', 'c1', 'c2', 'c1'])?.name).toBe(name);
-});
+])(
+  'takes a key that ends early for the lock of %s only if it explains an overlap of most',
+  (_, jobs, name) => {
+    const turn = (talk: Copies, copy: string, op: number) => {
+      const hold = { op, key: `job-${jobs[op]}` };
+      talk
+        .create(copy, 'brief')
+        .line(`${copy}/1`, { type: 'enter', ...hold })
+        .wait(10)
+        .remove(copy, 'brief')
+        .wait(200);
+      if (op < 3) talk.line(`${copy}/1`, { type: 'exit', ...hold });
+    };
+    expect(lockOf(turn, ['c1', 'c2', 'c1', 'c2', 'c1'])?.name).toBe(name);
+  },
+);
 
 it('needs two holds', () => {
   expect(lockOf((talk, copy) => job(talk, copy, 'mutex'), ['c1'])).toBeUndefined();
@@ -80,21 +92,34 @@ it('finds none if one copy works under the key of another', () => {
 });
 
 it('finds the pattern of a queue whose keys are numbered', () => {
-  const seen = lockOf((talk, copy, round) => job(talk, copy, `jobs:${round}:lock`, `invoice-${'wxyz'[round]}`));
+  const seen = lockOf((talk, copy, round) =>
+    job(talk, copy, `jobs:${round}:lock`, `invoice-${'wxyz'[round]}`),
+  );
   expect(seen?.lock).toMatchObject({ keys: [], pattern: 'jobs:*:lock', isQueue: true });
 });
 
 it('tells a term from a period', () => {
-  const leader = lockOf((talk, copy, round) => (round === 0 ? talk.create(copy, 'leader') : talk).work(copy), ['c1', 'c1', 'c1']);
-  const period = lockOf((talk, copy) => talk.create(copy, 'done').work(copy).wait(800).change({ what: 'expired', key: 'done' }));
+  const leader = lockOf(
+    (talk, copy, round) => (round === 0 ? talk.create(copy, 'leader') : talk).work(copy),
+    ['c1', 'c1', 'c1'],
+  );
+  const period = lockOf((talk, copy) =>
+    talk.create(copy, 'done').work(copy).wait(800).change({ what: 'expired', key: 'done' }),
+  );
   expect([leader?.lock.tenure, period?.lock.tenure]).toEqual(['term', 'period']);
 });
 
-it.each([[['c1-0']], [['c1-0', 'c1-1']]])("derives the keys of other copies from one copy's work on %s", (orders) => {
-  const talk = new Copies({ work: true });
-  for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
-  expect(findLock(talk.run, { trustsNames: true })?.lock).toMatchObject({ pattern: 'lock:*', tenure: 'work' });
-});
+it.each([[['c1-0']], [['c1-0', 'c1-1']]])(
+  "derives the keys of other copies from one copy's work on %s",
+  (orders) => {
+    const talk = new Copies({ work: true });
+    for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
+    expect(findLock(talk.run, { trustsNames: true })?.lock).toMatchObject({
+      pattern: 'lock:*',
+      tenure: 'work',
+    });
+  },
+);
 
 it('takes no signal for the lock, which a holder sets and a rival consumes at once', () => {
   const signal = (talk: Copies, copy: string, round: number) => {
@@ -107,7 +132,13 @@ it('takes no signal for the lock, which a holder sets and a rival consumes at on
 
 it("takes no queue's timer for the lock of one copy", () => {
   const talk = new Copies({ work: true });
-  for (const order of ['a', 'b']) talk.create('c1', 'check').work('c1', order).change({ what: 'expired', key: 'check' }).wait(100);
+  for (const order of ['a', 'b']) {
+    talk
+      .create('c1', 'check')
+      .work('c1', order)
+      .change({ what: 'expired', key: 'check' })
+      .wait(100);
+  }
   expect(findLock(talk.run, { trustsNames: true })).toBeUndefined();
 });
 
@@ -115,19 +146,31 @@ it.each<[string, (talk: Copies, copy: string) => Copies]>([
   ['a second call', (talk, copy) => talk.work(copy)],
   ['slow work after its call', (talk) => talk.wait(2_500)],
 ])('expects a release after %s', (_, more) => {
-  expect(lockOf((talk, copy) => more(talk.create(copy, 'mutex').work(copy), copy).remove(copy, 'mutex'))?.lock.tenure).toBe('work');
+  expect(
+    lockOf((talk, copy) => more(talk.create(copy, 'mutex').work(copy), copy).remove(copy, 'mutex'))
+      ?.lock.tenure,
+  ).toBe('work');
 });
 
 it('prefers the lock to a marker that is set under it, and is named after the work', () => {
   const talk = new Copies({ work: true });
-  for (const order of ['o-1', 'o-2']) talk.create('c1', 'mutex').create('c1', `seen:${order}`).work('c1', order).remove('c1', 'mutex');
+  for (const order of ['o-1', 'o-2']) {
+    talk
+      .create('c1', 'mutex')
+      .create('c1', `seen:${order}`)
+      .work('c1', order)
+      .remove('c1', 'mutex');
+  }
   expect(findLock(talk.run, { trustsNames: true })?.name).toBe('mutex');
 });
 
 it("takes no finished job's record for the lock of later jobs", () => {
   const record = (talk: Copies, copy: string, round: number) => {
     const key = `job:mail-${round}-eu`;
-    talk.send(copy, 'SET NX', 'OK', { what: 'created', key }).work(copy, `mail-${round}-eu`).wait(5);
+    talk
+      .send(copy, 'SET NX', 'OK', { what: 'created', key })
+      .work(copy, `mail-${round}-eu`)
+      .wait(5);
     talk.send(copy, 'EXPIRE', '1', { what: 'renewed', ttl: 600_000, key }).wait(400);
   };
   expect(lockOf(record, Array(6).fill('c1'))).toBeUndefined();

@@ -13,7 +13,9 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
   let [restingSince, interval, overlaps] = [undefined as Nanos | undefined, 0, false];
   for (const event of events) {
     if (event.type === 'enter' && event.at >= since) {
-      if (open.size === 0 && restingSince !== undefined) interval = Math.max(interval, event.at - restingSince);
+      if (open.size === 0 && restingSince !== undefined) {
+        interval = Math.max(interval, event.at - restingSince);
+      }
       overlaps ||= [...open.values()].some(({ key }) => key === event.key);
       open.set(event.op, event);
     }
@@ -25,14 +27,24 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
   }
   return {
     interval: Math.ceil(millis(interval)),
-    usualHold: Math.ceil(millis(lengths.toSorted((one, other) => one - other)[Math.floor(lengths.length / 2)] ?? 0)),
+    usualHold: Math.ceil(
+      millis(lengths.toSorted((one, other) => one - other)[Math.floor(lengths.length / 2)] ?? 0),
+    ),
     overlaps,
-    takesTurns: new Set(events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : []))).size > 1,
+    takesTurns:
+      new Set(events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])))
+        .size > 1,
   };
 };
 
-/** The longest time for which a copy slept between a refusal and its next request. A waiter that blocks, or is notified, does not sleep. */
-export const backOffIn = (events: readonly HistoryEvent[], { turns, traffic }: RunState): Millis => {
+/**
+ * The longest time for which a copy slept between a refusal and its next request. A waiter that
+ * blocks, or is notified, does not sleep.
+ */
+export const backOffIn = (
+  events: readonly HistoryEvent[],
+  { turns, traffic }: RunState,
+): Millis => {
   const { held } = turns;
   const refusedAt = new Map<string, Nanos>();
   let longest = 0;
@@ -41,7 +53,11 @@ export const backOffIn = (events: readonly HistoryEvent[], { turns, traffic }: R
     if (event.type === 'death') refusedAt.delete(event.contender);
     if (event.type !== 'request' && event.type !== 'reply') continue;
     const { by, at } = event;
-    if ((event.type === 'request' ? event : traffic.exchange(event.request))?.topic === 'heartbeat') continue;
+    if (
+      (event.type === 'request' ? event : traffic.exchange(event.request))?.topic === 'heartbeat'
+    ) {
+      continue;
+    }
     if (event.type === 'request') longest = Math.max(longest, at - (refusedAt.get(by) ?? at));
     const holders = held.filter(({ from, to }) => from <= at && at <= to);
     if (holders.length > 0 && holders.every(({ process }) => process !== by)) refusedAt.set(by, at);

@@ -1,6 +1,7 @@
 /**
- * Reads the lock of one working copy from its servers. A snapshot during a hold shows the lease, also where the tap watches no key or a key has
- * several holders. The record of the next holds shows the lock.
+ * Reads the lock of one working copy from its servers. A snapshot during a hold shows the lease,
+ * also where the tap watches no key or a key has several holders. The record of the next holds
+ * shows the lock.
  */
 
 import { type Contract, contractOfClaim, hasOneHolder, isMutex } from '../../../model/contract.ts';
@@ -38,37 +39,73 @@ interface Snapshot {
   readonly data: readonly LockEntries[];
 }
 
-const holdAfter = async ({ bed }: ServiceContext, since: Nanos, limit = NEXT_HOLD_LIMIT): Promise<Enter | undefined> => {
-  const event = await bed.next('its next hold', ({ type, at }) => type === 'enter' && at >= since, limit);
+const holdAfter = async (
+  { bed }: ServiceContext,
+  since: Nanos,
+  limit = NEXT_HOLD_LIMIT,
+): Promise<Enter | undefined> => {
+  const event = await bed.next(
+    'its next hold',
+    ({ type, at }) => type === 'enter' && at >= since,
+    limit,
+  );
   return event?.type === 'enter' ? event : undefined;
 };
 
 const endOf = async ({ bed, name }: ServiceContext, { op, key }: Enter): Promise<Nanos> => {
-  const exit = await bed.next('the end of its hold', (event) => event.type === 'exit' && event.op === op, HOLD_LIMIT);
+  const exit = await bed.next(
+    'the end of its hold',
+    (event) => event.type === 'exit' && event.op === op,
+    HOLD_LIMIT,
+  );
   if (exit) return exit.at;
   if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-  throw new UsageError(`${name} wrote \`enter\` for ${key}, but no \`exit\` within ${HOLD_LIMIT / 1_000} s`, { hint: EVENTS_HINT });
+  throw new UsageError(
+    `${name} wrote \`enter\` for ${key}, but no \`exit\` within ${HOLD_LIMIT / 1_000} s`,
+    { hint: EVENTS_HINT },
+  );
 };
 
-/** A busy machine may read the servers only after a short hold has ended. Then a later hold is tried. */
-const snapshotOf = async (context: ServiceContext, scout: RowScout, enter: Enter, tries = MOST_SNAPSHOTS): Promise<Snapshot> => {
+/**
+ * A busy machine may read the servers only after a short hold has ended. Then a later hold is
+ * tried.
+ */
+const snapshotOf = async (
+  context: ServiceContext,
+  scout: RowScout,
+  enter: Enter,
+  tries = MOST_SNAPSHOTS,
+): Promise<Snapshot> => {
   const { bed, on } = context;
-  const [keys, data] = await Promise.all([bed.servers.keys(), can(on, 'redis') ? bed.servers.entries() : undefined]);
+  const [keys, data] = await Promise.all([
+    bed.servers.keys(),
+    can(on, 'redis') ? bed.servers.entries() : undefined,
+  ]);
   const readAt = bed.now;
   await scout.look(enter);
   const exitAt = await endOf(context, enter);
-  const later = exitAt <= readAt + nanos(SHORTEST_HOLD) && tries > 1 && (await holdAfter(context, bed.now));
-  return later ? snapshotOf(context, scout, later, tries - 1) : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
+  const later =
+    exitAt <= readAt + nanos(SHORTEST_HOLD) && tries > 1 && (await holdAfter(context, bed.now));
+  return later
+    ? snapshotOf(context, scout, later, tries - 1)
+    : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
 };
 
-/** A late snapshot shows only the rest of a lease. The watch shows all of it, if it follows the key. */
+/**
+ * A late snapshot shows only the rest of a lease. The watch shows all of it, if it follows the key.
+ */
 const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]): Millis =>
   Math.max(
     ...(keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease),
-    ...events.flatMap((event) => (event.type === 'change' && event.key === key && !event.ephemeral ? (event.ttl ?? []) : [])),
+    ...events.flatMap((event) =>
+      event.type === 'change' && event.key === key && !event.ephemeral ? (event.ttl ?? []) : [],
+    ),
   );
 
-/** A job queue may store other keys that expire. The lock's lease is the one that the preflight asked for, or else the longest. */
+/**
+ * A job queue may store other keys that expire. The lock's lease is the one that the preflight
+ * asked for, or else the longest.
+ */
 const leaseIn = async (
   { bed, askedTtl }: ServiceContext,
   { keys }: Snapshot,
@@ -82,47 +119,80 @@ const leaseIn = async (
   );
   if (leases.length === 0) return { ownTtl: null };
   if (leases.includes(undefined)) return {};
-  return { ownTtl: Math.max(...leases.map((lease) => lease ?? 0)), ...(askedTtl !== PREFLIGHT_TTL && { askedTtl }) };
+  return {
+    ownTtl: Math.max(...leases.map((lease) => lease ?? 0)),
+    ...(askedTtl !== PREFLIGHT_TTL && { askedTtl }),
+  };
 };
 
-const lockAfter = async (context: ServiceContext, since: Nanos, holds = FURTHER_HOLDS): Promise<FoundLock | undefined> => {
+const lockAfter = async (
+  context: ServiceContext,
+  since: Nanos,
+  holds = FURTHER_HOLDS,
+): Promise<FoundLock | undefined> => {
   const { bed, on, options, contract } = context;
   const next = await holdAfter(context, since);
   await bed.catchUp();
-  const lock = findLock(bed.history.watch.run, { pattern: options.key, trustsNames: can(on, 'redis') })?.lock;
+  const lock = findLock(bed.history.watch.run, {
+    pattern: options.key,
+    trustsNames: can(on, 'redis'),
+  })?.lock;
   // Without a rival, a key that outlasts all holds may be the copy's own registration.
   if (lock && (lock.tenure !== 'term' || contract?.leader)) return lock;
   return next && holds > 1 ? lockAfter(context, await endOf(context, next), holds - 1) : undefined;
 };
 
-/** A queue stores its jobs: the job that `who` names is a member of a list, or the next job was waiting in the server's data during this one. */
-const isFromQueue = ({ enter, exitAt, data }: Snapshot, events: readonly HistoryEvent[]): boolean => {
+/**
+ * A queue stores its jobs: the job that `who` names is a member of a list, or the next job was
+ * waiting in the server's data during this one.
+ */
+const isFromQueue = (
+  { enter, exitAt, data }: Snapshot,
+  events: readonly HistoryEvent[],
+): boolean => {
   const next = events.find(({ type, at }) => type === 'enter' && at >= exitAt);
   const stored = data.flatMap((ofNode) => [...ofNode]);
   const isMember = (name: string): boolean => stored.some(([place]) => place.endsWith(` ${name}`));
-  const isStored = (name: string): boolean => isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));
-  return namesOfJob(enter).some(isMember) || (next?.type === 'enter' && next.key !== enter.key && isStored(next.key));
+  const isStored = (name: string): boolean =>
+    isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));
+  return (
+    namesOfJob(enter).some(isMember) ||
+    (next?.type === 'enter' && next.key !== enter.key && isStored(next.key))
+  );
 };
 
 export type LockFacts = Omit<LockTraits, 'key' | 'extends' | 'sameValue' | 'fenced'>;
 
-/** Reads the holds from `since` on. Undefined if the servers store no key during a hold. @throws UsageError for a mistake in its lines */
-export const readLock = async (context: ServiceContext, scout: RowScout, since: Nanos): Promise<LockFacts | undefined> => {
+/**
+ * Reads the holds from `since` on. Undefined if the servers store no key during a hold.
+ * @throws UsageError for a mistake in its lines
+ */
+export const readLock = async (
+  context: ServiceContext,
+  scout: RowScout,
+  since: Nanos,
+): Promise<LockFacts | undefined> => {
   const { bed, name } = context;
   const first = await holdAfter(context, since, HOLD_LIMIT);
   if (!first) return undefined;
   const snapshot = await snapshotOf(context, scout, first);
   const jobDuration = Math.ceil(millis(snapshot.exitAt - snapshot.enter.at));
-  if (jobDuration < SHORTEST_HOLD)
+  if (jobDuration < SHORTEST_HOLD) {
     throw new UsageError(`${name} wrote \`enter\` and \`exit\` within ${jobDuration} ms`, {
       hint: 'Write each line at once, without a buffer. Let a piece of work take a few seconds, so that faults can happen during it.',
     });
+  }
   if (snapshot.keys.size === 0) return undefined;
-  const claims = bed.events.flatMap((event) => (event.type === 'enter' ? contractOfClaim(event) : []));
+  const claims = bed.events.flatMap((event) =>
+    event.type === 'enter' ? contractOfClaim(event) : [],
+  );
   const contract: Contract = Object.assign({}, ...claims, context.contract);
   // Turns can be inferred only for a key with one holder.
   const isExclusive = hasOneHolder(contract);
-  const [lease, foundLock] = await Promise.all([leaseIn(context, snapshot, contract), isExclusive && lockAfter(context, snapshot.exitAt)]);
+  const [lease, foundLock] = await Promise.all([
+    leaseIn(context, snapshot, contract),
+    isExclusive && lockAfter(context, snapshot.exitAt),
+  ]);
   const queue = isExclusive && isFromQueue(snapshot, bed.events) && { isQueue: true as const };
   return {
     word: first.key,

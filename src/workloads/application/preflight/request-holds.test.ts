@@ -36,7 +36,9 @@ it('takes no cache, session, rate limit or job for a lock, unless --key names it
 
 it('finds the keys, the lease, the release and the key that comes again', () => {
   const lines = withOtherKeys();
-  for (const key of ['order:7', 'order:12', 'order:7', 'order:7']) lines.takes('c1', key).wait(200).releases('c1', key);
+  for (const key of ['order:7', 'order:12', 'order:7', 'order:7']) {
+    lines.takes('c1', key).wait(200).releases('c1', key);
+  }
   expect(traitsOf(lines)).toMatchObject({
     ownTtl: 1_000,
     jobDuration: 201,
@@ -45,25 +47,63 @@ it('finds the keys, the lease, the release and the key that comes again', () => 
 });
 
 it('finds a lock whose lease always ends before its release', () => {
-  const lines = new TapLines().takes('c1', 'order:7').wait(1_000).expires('order:7').wait(500).calls('c1', 'script abc123', 'order:7');
-  expect(traitsOf(lines)).toMatchObject({ jobDuration: 1_501, service: { locks: { releases: ['script abc123'] } } });
+  const lines = new TapLines()
+    .takes('c1', 'order:7')
+    .wait(1_000)
+    .expires('order:7')
+    .wait(500)
+    .calls('c1', 'script abc123', 'order:7');
+  expect(traitsOf(lines)).toMatchObject({
+    jobDuration: 1_501,
+    service: { locks: { releases: ['script abc123'] } },
+  });
 });
 
 it('counts the GET before a DEL as the start of the release, and no renewal', () => {
-  const lines = new TapLines().takes('c1', 'a').wait(500).calls('c1', 'PEXPIRE', 'a', { what: 'renewed', ttl: 1_000 });
+  const lines = new TapLines()
+    .takes('c1', 'a')
+    .wait(500)
+    .calls('c1', 'PEXPIRE', 'a', { what: 'renewed', ttl: 1_000 });
   lines.calls('c1', 'GET', 'a').calls('c1', 'DEL', 'a', { what: 'deleted' });
-  expect(traitsOf(lines)).toMatchObject({ renews: true, service: { locks: { releases: ['GET', 'DEL'] } } });
+  expect(traitsOf(lines)).toMatchObject({
+    renews: true,
+    service: { locks: { releases: ['GET', 'DEL'] } },
+  });
 });
 
 it('finds one holder at a time if a release overtakes an earlier request of another thread', () => {
-  const lines = new TapLines().takes('c1', 'a').wait(100).sends('c1', 'SET NX', 'a').releases('c1', 'a');
-  lines.line({ type: 'change', node: 'redis-1', key: 'a', what: 'created', by: 'c1', request: 2, ttl: 1_000 });
-  expect(traitsOf(lines.wait(100).releases('c1', 'a').takes('c1', 'a').wait(100).releases('c1', 'a'))?.service?.busiestKey).toBe('a');
+  const lines = new TapLines()
+    .takes('c1', 'a')
+    .wait(100)
+    .sends('c1', 'SET NX', 'a')
+    .releases('c1', 'a');
+  lines.line({
+    type: 'change',
+    node: 'redis-1',
+    key: 'a',
+    what: 'created',
+    by: 'c1',
+    request: 2,
+    ttl: 1_000,
+  });
+  expect(
+    traitsOf(lines.wait(100).releases('c1', 'a').takes('c1', 'a').wait(100).releases('c1', 'a'))
+      ?.service?.busiestKey,
+  ).toBe('a');
 });
 
 it('refuses a semaphore', () => {
-  const lines = new TapLines().calls('c1', 'script 444444', 'api', { what: 'created', entry: 'x', scored: true, ttl: 1_000 });
-  const kind = chooseKind(keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events), undefined, {});
+  const lines = new TapLines().calls('c1', 'script 444444', 'api', {
+    what: 'created',
+    entry: 'x',
+    scored: true,
+    ttl: 1_000,
+  });
+  const kind = chooseKind(
+    keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events),
+    undefined,
+    {},
+  );
   const traits = traitsOf(lines);
   expect(kind && traits && whyNoWitness(kind, traits)).toContain('as a semaphore');
 });
@@ -80,11 +120,19 @@ it.each([
 });
 
 it('does not take the version in a prefix for an ID', () => {
-  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(commonPatternOf)).toEqual([':1:order:*', ':1:order:*']);
+  expect([[':1:order:7'], [':1:order:7', ':1:order:8']].map(commonPatternOf)).toEqual([
+    ':1:order:*',
+    ':1:order:*',
+  ]);
 });
 
 it('finds a second lock that the user may mean, and no brief one', () => {
-  const lines = new TapLines().takes('c1', 'order:7').wait(200).releases('c1', 'order:7').takes('c1', 'mutex').releases('c1', 'mutex');
+  const lines = new TapLines()
+    .takes('c1', 'order:7')
+    .wait(200)
+    .releases('c1', 'order:7')
+    .takes('c1', 'mutex')
+    .releases('c1', 'mutex');
   const uses = keyUsesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
   const kind = chooseKind(uses, undefined, {});
   expect(kind && rivalKindsOf(kind, uses).map(({ pattern }) => pattern)).toEqual(['stock:*']);

@@ -1,6 +1,8 @@
 /**
- * Finds holds in the requests to Redis, for a service that shows them in no other way. A conditional request creates the key of a hold, and a
- * later request removes it or tries to. A cache is written without a condition, a session is overwritten, and a rate limit is left to expire.
+ * Finds holds in the requests to Redis, for a service that shows them in no other way. A
+ * conditional request creates the key of a hold, and a later request removes it or tries to. A
+ * cache is written without a condition, a session is overwritten, and a rate limit is left to
+ * expire.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -39,10 +41,19 @@ interface OpenUse {
 }
 
 const finished = ({ created, acquire, changes, requests }: OpenUse, last: Request): KeyUse => {
-  const renewals = changes.filter(({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION);
-  const otherShapes = [acquire, ...requests.filter(({ id }) => renewals.some(({ request }) => request === id))].map(({ shape }) => shape);
+  const renewals = changes.filter(
+    ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
+  );
+  const otherShapes = [
+    acquire,
+    ...requests.filter(({ id }) => renewals.some(({ request }) => request === id)),
+  ].map(({ shape }) => shape);
   const isOfRelease = ({ id, at, shape }: Request): boolean =>
-    id === last.id || (id < last.id && last.at - at < ONE_OPERATION && at - created.at > ONE_OPERATION && !otherShapes.includes(shape));
+    id === last.id ||
+    (id < last.id &&
+      last.at - at < ONE_OPERATION &&
+      at - created.at > ONE_OPERATION &&
+      !otherShapes.includes(shape));
   const releases = requests.filter(isOfRelease);
   return {
     key: created.key,
@@ -57,8 +68,14 @@ const finished = ({ created, acquire, changes, requests }: OpenUse, last: Reques
   };
 };
 
-/** Moves each change back to its request, since it may be written after later ones. The changes of a key stay in their server's order. */
-const besideTheirRequests = (events: readonly HistoryEvent[], requests: ReadonlyMap<number, Request>): HistoryEvent[] => {
+/**
+ * Moves each change back to its request, since it may be written after later ones. The changes of a
+ * key stay in their server's order.
+ */
+const besideTheirRequests = (
+  events: readonly HistoryEvent[],
+  requests: ReadonlyMap<number, Request>,
+): HistoryEvent[] => {
   const latest = new Map<string, Nanos>();
   const positioned = events.map((event) => {
     if (event.type !== 'change') return { event, at: event.at };
@@ -71,11 +88,14 @@ const besideTheirRequests = (events: readonly HistoryEvent[], requests: Readonly
 };
 
 /**
- * All keys that were created and released in these lines. Of independent servers, the first to have a key counts.
+ * All keys that were created and released in these lines. Of independent servers, the first to have
+ * a key counts.
  * @param pattern keys that count even if their request has no condition
  */
 export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): KeyUse[] => {
-  const requests = new Map(events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])));
+  const requests = new Map(
+    events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])),
+  );
   const open = new Map<string, OpenUse>();
   const uses: KeyUse[] = [];
   const finish = (use: OpenUse, last: Request): void => {
@@ -83,21 +103,38 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
     uses.push(finished(use, last));
   };
   for (const event of besideTheirRequests(events, requests)) {
-    if (event.type === 'request')
+    if (event.type === 'request') {
       for (const use of event.keys?.flatMap((key) => open.get(key) ?? []) ?? []) {
         if (event.node !== use.created.node) continue;
         use.requests.push(event);
-        if (use.hasExpired && event.shape !== use.acquire.shape && MAY_REMOVE.test(event.shape)) finish(use, event);
+        if (use.hasExpired && event.shape !== use.acquire.shape && MAY_REMOVE.test(event.shape)) {
+          finish(use, event);
+        }
       }
+    }
     if (event.type !== 'change' || event.replicated) continue;
     const [use, request] = [open.get(event.key), requests.get(event.request ?? -1)];
     if (use && event.node !== use.created.node) continue;
     if (event.what === 'created' && request && (!use || use.hasExpired)) {
-      if (mayExclude(request.shape, true) || (pattern !== undefined && matchesPattern(pattern, event.key)))
-        open.set(event.key, { created: event, acquire: request, changes: [], requests: [], hasExpired: false });
-    } else if (use && event.what === 'deleted' && request) finish(use, request);
-    else if (use && event.what === 'expired') use.hasExpired = true;
-    else use?.changes.push(event);
+      if (
+        mayExclude(request.shape, true) ||
+        (pattern !== undefined && matchesPattern(pattern, event.key))
+      ) {
+        open.set(event.key, {
+          created: event,
+          acquire: request,
+          changes: [],
+          requests: [],
+          hasExpired: false,
+        });
+      }
+    } else if (use && event.what === 'deleted' && request) {
+      finish(use, request);
+    } else if (use && event.what === 'expired') {
+      use.hasExpired = true;
+    } else {
+      use?.changes.push(event);
+    }
   }
   return uses;
 };
@@ -111,39 +148,58 @@ export interface KeyFamily {
   readonly uses: readonly KeyUse[];
 }
 
-export const timeHeld = ({ uses }: KeyFamily): Nanos => uses.reduce((sum, { from, to }) => sum + to - from, 0);
+export const timeHeld = ({ uses }: KeyFamily): Nanos =>
+  uses.reduce((sum, { from, to }) => sum + to - from, 0);
 
-const nameIn = (key: string): string | undefined => partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
+const nameIn = (key: string): string | undefined =>
+  partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
 
-/** Groups uses by their request, their lease, and the first word and the length of their key. The kind that was held for the longest time comes first. */
+/**
+ * Groups uses by their request, their lease, and the first word and the length of their key. The
+ * kind that was held for the longest time comes first.
+ */
 export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
   const groups = new Map<string, KeyUse[]>();
   for (const use of uses) {
-    const name = [use.acquire.shape, Math.round((use.lease ?? 0) / 500), countParts(use.key), nameIn(use.key)].join(' ');
+    const name = [
+      use.acquire.shape,
+      Math.round((use.lease ?? 0) / 500),
+      countParts(use.key),
+      nameIn(use.key),
+    ].join(' ');
     groups
       .set(name, groups.get(name) ?? [])
       .get(name)
       ?.push(use);
   }
-  const kinds = [...groups.values()].map((group) => ({ pattern: commonPatternOf(group.map(({ key }) => key)), uses: group }));
+  const kinds = [...groups.values()].map((group) => ({
+    pattern: commonPatternOf(group.map(({ key }) => key)),
+    uses: group,
+  }));
   return kinds.toSorted((one, other) => timeHeld(other) - timeHeld(one));
 };
 
 /** A cache may match the pattern too. Only if no key is used as a lock do all of them count. */
 export const kindWith = (pattern: string, uses: readonly KeyUse[]): KeyFamily => {
   const matching = uses.filter(({ key }) => matchesPattern(pattern, key));
-  return { pattern, uses: matching.some(looksLikeLock) ? matching.filter(looksLikeLock) : matching };
+  return {
+    pattern,
+    uses: matching.some(looksLikeLock) ? matching.filter(looksLikeLock) : matching,
+  };
 };
 
 /** Whether a copy has released a key that another one took. */
-export const isHandedOver = ({ acquire, releases }: KeyUse): boolean => releases.some(({ by }) => by !== acquire.by);
+export const isHandedOver = ({ acquire, releases }: KeyUse): boolean =>
+  releases.some(({ by }) => by !== acquire.by);
 
 /** Whether another process may have released the key. */
 export const changesConnection = ({ acquire, releases }: KeyUse): boolean =>
   releases.every(({ connection }) => connection !== acquire.connection);
 
 /** The key with the most uses, their number, and its lead over the next key. */
-export const busiestOf = (uses: readonly KeyUse[]): { readonly key: string; readonly count: number; readonly lead: number } | undefined => {
+export const busiestOf = (
+  uses: readonly KeyUse[],
+): { readonly key: string; readonly count: number; readonly lead: number } | undefined => {
   const counts = new Map<string, number>();
   for (const { key } of uses) counts.set(key, (counts.get(key) ?? 0) + 1);
   const [busiest, next] = [...counts].toSorted(([, one], [, other]) => other - one);
@@ -152,7 +208,16 @@ export const busiestOf = (uses: readonly KeyUse[]): { readonly key: string; read
 
 /** The median. */
 export const usualHoldOf = (uses: readonly KeyUse[]): Millis =>
-  Math.ceil(millis(uses.map(({ from, to }) => to - from).toSorted((one, other) => one - other)[Math.floor(uses.length / 2)] ?? 0));
+  Math.ceil(
+    millis(
+      uses.map(({ from, to }) => to - from).toSorted((one, other) => one - other)[
+        Math.floor(uses.length / 2)
+      ] ?? 0,
+    ),
+  );
 
 export const mostAtOnce = (uses: readonly KeyUse[]): number =>
-  Math.max(...uses.map(({ from }) => uses.filter((other) => other.from <= from && from < other.to).length), 1);
+  Math.max(
+    ...uses.map(({ from }) => uses.filter((other) => other.from <= from && from < other.to).length),
+    1,
+  );

@@ -1,6 +1,7 @@
 /**
- * Redis, etcd, ZooKeeper and Consul report every key, but the watch of PostgreSQL follows only locks that it knows by name. So this looks at the
- * database during a hold, and names all that may be a lock. The record of the next holds then shows which one is.
+ * Redis, etcd, ZooKeeper and Consul report every key, but the watch of PostgreSQL follows only
+ * locks that it knows by name. So this looks at the database during a hold, and names all that may
+ * be a lock. The record of the next holds then shows which one is.
  */
 
 import type { EventOf } from '../../../model/event.ts';
@@ -24,7 +25,9 @@ export class RowScout implements Disposable {
     this.#witness = witness;
     this.#stopListening = bed.history.watch.onEvent((event) => {
       // A job that never comes again has no later hold that could confirm its lock.
-      const recurs = event.type === 'enter' && bed.history.watch.run.turns.held.filter(({ key }) => key === event.key).length > 1;
+      const recurs =
+        event.type === 'enter' &&
+        bed.history.watch.run.turns.held.filter(({ key }) => key === event.key).length > 1;
       if (recurs) void this.look(event);
     });
   }
@@ -37,7 +40,9 @@ export class RowScout implements Disposable {
     const names = await servers.possibleLocks().catch(() => []);
     this.#witness.look();
     if (!history.workLog.inside.has(op)) return void this.#scouted.delete(key);
-    const added = names.filter((name) => !this.#watched.has(name)).slice(0, MOST_KEYS - this.#watched.size);
+    const added = names
+      .filter((name) => !this.#watched.has(name))
+      .slice(0, MOST_KEYS - this.#watched.size);
     for (const name of added) this.#watched.add(name);
     if (added.length > 0) await this.#bed.watchKeys(added).catch(() => {});
   }

@@ -1,4 +1,7 @@
-/** What the output of a service says about its holds in a preflight, and whether it can be a witness. */
+/**
+ * What the output of a service says about its holds in a preflight, and whether it can be a
+ * witness.
+ */
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isEnd, messageReader, recogniseLog } from '../witness/service-log.ts';
@@ -38,20 +41,37 @@ export interface SeenLog {
   readonly flaw: string | undefined;
 }
 
-const readAll = async (lines: readonly TimedLine[], sample: readonly string[], options: ServiceOptions) => {
+const readAll = async (
+  lines: readonly TimedLine[],
+  sample: readonly string[],
+  options: ServiceOptions,
+) => {
   const reading = await recogniseLog(sample, options);
   const read = reading && messageReader(reading);
   const messages = lines.flatMap(({ text, wall, number }, index) => {
     const message = read?.(text, wall);
-    return message ? [{ ...message, text, number: number ?? index, loggedAt: wall - (message.age ?? 0) }] : [];
+    return message
+      ? [{ ...message, text, number: number ?? index, loggedAt: wall - (message.age ?? 0) }]
+      : [];
   });
-  return { messages, isOfLeader: reading?.wording.sources.some(({ kind }) => kind === 'leader') === true };
+  return {
+    messages,
+    isOfLeader: reading?.wording.sources.some(({ kind }) => kind === 'leader') === true,
+  };
 };
 
-/** Undefined if no line is about a hold. @throws UsageError for a pattern that cannot be read */
-export const seenLogOf = async (lines: readonly TimedLine[], options: ServiceOptions): Promise<SeenLog | undefined> => {
+/**
+ * Undefined if no line is about a hold.
+ * @throws UsageError for a pattern that cannot be read
+ */
+export const seenLogOf = async (
+  lines: readonly TimedLine[],
+  options: ServiceOptions,
+): Promise<SeenLog | undefined> => {
   const texts = lines.map(({ text }) => text);
-  const sample = (await readAll(lines, texts, options)).messages.slice(0, SAMPLE_LINES).map(({ text }) => text);
+  const sample = (await readAll(lines, texts, options)).messages
+    .slice(0, SAMPLE_LINES)
+    .map(({ text }) => text);
   if (sample.length === 0) return undefined;
   // A run has only the sample to recognise the log by.
   const { messages, isOfLeader } = await readAll(lines, sample, options);
@@ -66,9 +86,13 @@ export const seenLogOf = async (lines: readonly TimedLine[], options: ServiceOpt
     if (type === 'enter' || type === 'holds') {
       repeatsEntry ||= since !== undefined;
       enteredAt.set(holder, since ?? loggedAt);
-    } else if (since !== undefined && enteredAt.delete(holder) && isEnd(type)) holds.push({ key, length: loggedAt - since });
+    } else if (since !== undefined && enteredAt.delete(holder) && isEnd(type)) {
+      holds.push({ key, length: loggedAt - since });
+    }
   }
-  const usualHold = holds.toSorted((one, other) => one.length - other.length)[Math.floor(holds.length / 2)]?.length ?? 0;
+  const usualHold =
+    holds.toSorted((one, other) => one.length - other.length)[Math.floor(holds.length / 2)]
+      ?.length ?? 0;
   const hasTimes = messages.every(({ age }) => age !== undefined);
   const isBuffered = hasTimes
     ? 2 * messages.filter(({ age = 0 }) => age > PROMPT).length > messages.length

@@ -29,9 +29,18 @@ it.each([
 });
 
 it.each([
-  [{ route: 'POST /orders/7/charge', fields: ['body.amount'] }, "--call 'POST /orders/{key}/charge'."],
-  [{ route: 'POST /charge', fields: ['body.amount', 'body.orderId'] }, "--call 'POST /charge' --call-key body.orderId."],
-  [{ route: 'POST /v1/charge', fields: ['body.orderId'] }, "--call 'POST /v1/charge' --call-key body.orderId."],
+  [
+    { route: 'POST /orders/7/charge', fields: ['body.amount'] },
+    "--call 'POST /orders/{key}/charge'.",
+  ],
+  [
+    { route: 'POST /charge', fields: ['body.amount', 'body.orderId'] },
+    "--call 'POST /charge' --call-key body.orderId.",
+  ],
+  [
+    { route: 'POST /v1/charge', fields: ['body.orderId'] },
+    "--call 'POST /v1/charge' --call-key body.orderId.",
+  ],
 ])('proposes options for %o', (call, options) => {
   expect(whichCall('app', [{ route: 'GET /rates', fields: [] }, call]).sentence).toContain(options);
 });

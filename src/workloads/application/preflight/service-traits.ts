@@ -1,4 +1,7 @@
-/** Derives the traits of a service on Redis from the keys that it was seen to use, and says what was found. */
+/**
+ * Derives the traits of a service on Redis from the keys that it was seen to use, and says what was
+ * found.
+ */
 
 import { namesKey } from '../../../model/conversation.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
@@ -21,7 +24,10 @@ import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often comes again. */
 const REPEATS = 3;
-/** How long keys get to repeat, and how long a lock that was seen only once or twice gets to come again. */
+/**
+ * How long keys get to repeat, and how long a lock that was seen only once or twice gets to come
+ * again.
+ */
 const [REPEAT_LIMIT, RARE_LIMIT] = [nanos(3_000), nanos(10_000)];
 /** A server reports the time that is left, a moment after the grant. */
 const LEASE_STEP: Millis = 50;
@@ -37,25 +43,39 @@ interface Sighting {
 }
 
 /** How the log's names stand in the keys, if most of them do so in one way. */
-const namingOf = ({ holds }: SeenLog, { uses }: KeyFamily): Pick<ServiceLog, 'prefix' | 'suffix'> | undefined => {
+const namingOf = (
+  { holds }: SeenLog,
+  { uses }: KeyFamily,
+): Pick<ServiceLog, 'prefix' | 'suffix'> | undefined => {
   const keys = new Set(uses.map(({ key }) => key));
   const namings = namingsIn([...keys], { writer: '', key: holds[0] ?? '' }).filter(
     ({ namedBy, lastWord }) => namedBy === 'key' && !lastWord,
   );
   const naming = namings.find(
-    ({ prefix, suffix }) => 2 * holds.filter((name) => keys.has(`${prefix}${name}${suffix}`)).length > holds.length,
+    ({ prefix, suffix }) =>
+      2 * holds.filter((name) => keys.has(`${prefix}${name}${suffix}`)).length > holds.length,
   );
   return naming && { prefix: naming.prefix, suffix: naming.suffix };
 };
 
-/** The lock to test: that of `--key`, the one that the log names, or the one that is held for the longest time. */
-export const chooseKind = (uses: readonly KeyUse[], log: SeenLog | undefined, { key }: ServiceOptions): KeyFamily | undefined => {
+/**
+ * The lock to test: that of `--key`, the one that the log names, or the one that is held for the
+ * longest time.
+ */
+export const chooseKind = (
+  uses: readonly KeyUse[],
+  log: SeenLog | undefined,
+  { key }: ServiceOptions,
+): KeyFamily | undefined => {
   if (key !== undefined) return [kindWith(key, uses)].find((kind) => kind.uses.length > 0);
   const locks = keyFamiliesOf(uses.filter(looksLikeLock));
   return (log && locks.find((kind) => namingOf(log, kind))) ?? locks[0];
 };
 
-/** Other locks that are held for so long that the user may mean them. A library's own lock, such as that of a queue, is held for a moment. */
+/**
+ * Other locks that are held for so long that the user may mean them. A library's own lock, such as
+ * that of a queue, is held for a moment.
+ */
 export const rivalKindsOf = (kind: KeyFamily, uses: readonly KeyUse[]): KeyFamily[] =>
   keyFamiliesOf(uses.filter((use) => looksLikeLock(use) && !kind.uses.includes(use))).filter(
     (other) => timeHeld(other) > timeHeld(kind) / 4,
@@ -67,7 +87,12 @@ export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): bo
   const [first] = recent;
   if (!first) return now - since > RARE_LIMIT;
   // The key of `--load` must stand out from those of the service's own work.
-  if ((busiestOf(recent)?.lead ?? 0) >= (new Set(recent.map(({ key }) => key)).size > 1 ? REPEATS + 1 : REPEATS)) return true;
+  if (
+    (busiestOf(recent)?.lead ?? 0) >=
+    (new Set(recent.map(({ key }) => key)).size > 1 ? REPEATS + 1 : REPEATS)
+  ) {
+    return true;
+  }
   const isOneKey = recent.every(({ key }) => key === first.key);
   const limit = recent.length < REPEATS || isOneKey ? RARE_LIMIT : REPEAT_LIMIT;
   return now - first.to > limit + 2 * (first.to - first.from);
@@ -81,21 +106,35 @@ const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
 };
 
 const logOf = (kind: KeyFamily, log: SeenLog | undefined): ServiceLog | undefined => {
-  const naming = log?.hasTimes && log.flaw === undefined && log.holds.length > 0 ? namingOf(log, kind) : undefined;
+  const naming =
+    log?.hasTimes && log.flaw === undefined && log.holds.length > 0
+      ? namingOf(log, kind)
+      : undefined;
   if (!log || !naming) return undefined;
   const outlastsRelease = log.usualHold > usualHoldOf(kind.uses) + LOG_DELAY;
   return { sample: log.sample, ...naming, ...(outlastsRelease && { outlastsRelease }) };
 };
 
-/** Why the lock that was found cannot show the holds of this service. It follows the service's name. */
-export const whyNoWitness = ({ pattern, uses }: KeyFamily, { service }: LockTraits): string | undefined => {
-  if (uses.some(({ mayBeShared }) => mayBeShared))
+/**
+ * Why the lock that was found cannot show the holds of this service. It follows the service's name.
+ */
+export const whyNoWitness = (
+  { pattern, uses }: KeyFamily,
+  { service }: LockTraits,
+): string | undefined => {
+  if (uses.some(({ mayBeShared }) => mayBeShared)) {
     return `keeps ${pattern} as a semaphore or a read-write lock does, and requests do not show how many may hold it`;
+  }
   const showsEnd = service?.log !== undefined || (service?.locks?.releases.length ?? 0) > 0;
-  return showsEnd ? undefined : `takes ${pattern}, and its requests do not show when it releases such a key`;
+  return showsEnd
+    ? undefined
+    : `takes ${pattern}, and its requests do not show when it releases such a key`;
 };
 
-export const serviceOnRedis = (kind: KeyFamily, { log: seenLog, loadedAt }: Sighting): LockTraits => {
+export const serviceOnRedis = (
+  kind: KeyFamily,
+  { log: seenLog, loadedAt }: Sighting,
+): LockTraits => {
   const { pattern, uses } = kind;
   const log = logOf(kind, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
@@ -111,14 +150,23 @@ export const serviceOnRedis = (kind: KeyFamily, { log: seenLog, loadedAt }: Sigh
     extends: false,
     sameValue: false,
     fenced: false,
-    jobDuration: Math.max(1, usualHoldOf(uses), log?.outlastsRelease ? (seenLog?.usualHold ?? 0) : 0),
+    jobDuration: Math.max(
+      1,
+      usualHoldOf(uses),
+      log?.outlastsRelease ? (seenLog?.usualHold ?? 0) : 0,
+    ),
     ...leaseOf(kind),
     ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
     foundLock: { keys: [], pattern, acquires, tenure: 'work', ...(isQueue && { isQueue }) },
     service: {
       hasOwnWork: loadedAt === undefined || uses.some(({ from }) => from < loadedAt),
-      locks: { pattern, parts: [...new Set(uses.map(({ key }) => countParts(key)))], acquires, releases: showsReleases ? releases : [] },
+      locks: {
+        pattern,
+        parts: [...new Set(uses.map(({ key }) => countParts(key)))],
+        acquires,
+        releases: showsReleases ? releases : [],
+      },
       ...(busiestKey !== undefined && { busiestKey }),
       ...(log && { log }),
     },
@@ -129,23 +177,40 @@ const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): stri
   if (service?.log) return 'Its log shows who holds the lock.';
   const why =
     log && log.holds.length > 0
-      ? (log.flaw ?? (log.hasTimes ? 'its lines do not name these keys' : 'its lines have no time in milliseconds'))
+      ? (log.flaw ??
+        (log.hasTimes
+          ? 'its lines do not name these keys'
+          : 'its lines have no time in milliseconds'))
       : undefined;
   return `Its requests show who holds the lock${why === undefined ? '' : `, and its log does not: ${why}`}.`;
 };
 
-export const locksInWords = (name: string, { pattern, uses }: KeyFamily, traits: LockTraits, sighting: Sighting): string[] => {
+export const locksInWords = (
+  name: string,
+  { pattern, uses }: KeyFamily,
+  traits: LockTraits,
+  sighting: Sighting,
+): string[] => {
   const { ownTtl = PREFLIGHT_TTL, renews, jobDuration = 0, service, isQueue } = traits;
   const shape = uses[0]?.acquire.shape.replace(/^script .*/, 'a script');
-  const lease = ownTtl === null ? 'no lease' : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
+  const lease =
+    ownTtl === null
+      ? 'no lease'
+      : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
   const longest = Math.max(...uses.map(({ from, to }) => millis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
-  const others = keyFamiliesOf(sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use))).map((other) => other.pattern);
+  const others = keyFamiliesOf(
+    sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use)),
+  ).map((other) => other.pattern);
   return [
     `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each copy. ${witnessInWords(traits, sighting.log)}`,
-    ...(others.length > 0 ? [`It also locks ${list(others)}. To test that instead, add --key '${others[0]}'.`] : []),
+    ...(others.length > 0
+      ? [`It also locks ${list(others)}. To test that instead, add --key '${others[0]}'.`]
+      : []),
     ...(service?.busiestKey === undefined && !isQueue
-      ? ['Its keys seldom repeat, so copies may never compete. Add a --load that asks for the same key each time.']
+      ? [
+          'Its keys seldom repeat, so copies may never compete. Add a --load that asks for the same key each time.',
+        ]
       : []),
   ];
 };

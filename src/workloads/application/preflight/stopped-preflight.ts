@@ -1,4 +1,7 @@
-/** Stores a preflight whose work has stopped as a run of `baseline`, and judges it. The cause may be a rare race, which a second try would miss. */
+/**
+ * Stores a preflight whose work has stopped as a run of `baseline`, and judges it. The cause may be
+ * a rare race, which a second try would miss.
+ */
 
 import { checkHistory } from '../../../judge/check-history.ts';
 import { applicationOf, type CustomLock } from '../../../model/custom-lock.ts';
@@ -16,7 +19,12 @@ import { writeRecipe } from '../../../run/conductor/recipe.ts';
 import { packageVersion } from '../../../servers/runtime/package-root.ts';
 import { infraOf } from '../../../testbed/deployment.ts';
 import { customLockDefinition } from '../../lock/planning/custom-lock-definition.ts';
-import { FIRST_COPY, type PreflightBed, type PreflightOptions, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+import {
+  FIRST_COPY,
+  type PreflightBed,
+  type PreflightOptions,
+  SECOND_COPY,
+} from '../../lock/preflight/preflight-bed.ts';
 import { planRun } from '../../plan-run.ts';
 import { commonestLine, linesPrintedBy } from '../stage/commonest-line.ts';
 import { WorkProgress } from '../stage/work-progress.ts';
@@ -24,7 +32,10 @@ import { WorkProgress } from '../stage/work-progress.ts';
 const SEED = 'preflight';
 const COPIES = [FIRST_COPY, SECOND_COPY];
 
-/** The preflight has ended with a finding, so no run can follow. A command that has reports puts `result` into them. */
+/**
+ * The preflight has ended with a finding, so no run can follow. A command that has reports puts
+ * `result` into them.
+ */
 export class StoppedWorkError extends RedlockChaosError {
   readonly exitCode: number;
   readonly result: RunResult;
@@ -46,12 +57,31 @@ const BASELINE: Scenario = {
   stories: {},
 };
 
-/** A preflight watches every key and records no value. Without its watch, no duty takes other data for the lock. */
-const historyOf = ({ foundLock: _, notFound: __, ...begin }: Begin, events: readonly HistoryEvent[], last: Body, now: Nanos): string => {
+/**
+ * A preflight watches every key and records no value. Without its watch, no duty takes other data
+ * for the lock.
+ */
+const historyOf = (
+  { foundLock: _, notFound: __, ...begin }: Begin,
+  events: readonly HistoryEvent[],
+  last: Body,
+  now: Nanos,
+): string => {
   const counts: Record<string, number> = {};
-  const ofConductor = (body: Body, at: Nanos): HistoryEvent => ({ writer: 'conductor', incarnation: 1, seq: 0, at, ...body });
+  const ofConductor = (body: Body, at: Nanos): HistoryEvent => ({
+    writer: 'conductor',
+    incarnation: 1,
+    seq: 0,
+    at,
+    ...body,
+  });
   const unwatched = events.filter(({ type }) => type !== 'watch' && type !== 'change');
-  const lines = [ofConductor(begin, 0), ...unwatched, ofConductor(last, now), ofConductor({ type: 'end', counts }, now)].map((event) => {
+  const lines = [
+    ofConductor(begin, 0),
+    ...unwatched,
+    ofConductor(last, now),
+    ofConductor({ type: 'end', counts }, now),
+  ].map((event) => {
     const seq = (counts[incarnationOf(event)] ?? 0) + 1;
     counts[incarnationOf(event)] = seq;
     return `${JSON.stringify({ ...event, seq })}\n`;
@@ -85,8 +115,14 @@ export const judgeStoppedWork = async (
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
   const startedAt = isoDate(clock.wall() - millis(now));
-  const begin = { ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }), startedAt };
-  folder.write('history.jsonl', historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now));
+  const begin = {
+    ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }),
+    startedAt,
+  };
+  folder.write(
+    'history.jsonl',
+    historyOf(begin, events, { ...standstill, ...(printed && { printed }) }, now),
+  );
   writeRecipe(folder, plan, { seed: SEED, infra, version: packageVersion(), compose });
   const judged = await checkHistory(folder.history);
   const result: RunResult = {

@@ -1,4 +1,7 @@
-/** Watches the first copy of a service until one witness has shown its holds: the work address, the events file, its log or its requests. */
+/**
+ * Watches the first copy of a service until one witness has shown its holds: the work address, the
+ * events file, its log or its requests.
+ */
 
 import { writeFileSync } from 'node:fs';
 import { Tail } from '../../../history/tail.ts';
@@ -11,7 +14,13 @@ import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { FIRST_COPY, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
-import { type KeyFamily, type KeyUse, keyFamiliesOf, keyUsesIn, looksLikeLock } from './request-holds.ts';
+import {
+  type KeyFamily,
+  type KeyUse,
+  keyFamiliesOf,
+  keyUsesIn,
+  looksLikeLock,
+} from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, unreadableWorkLog, whichCall } from './service-refusals.ts';
 import { chooseKind, hasSeenEnough } from './service-traits.ts';
@@ -20,7 +29,10 @@ const LOOK_INTERVAL: Millis = 200;
 const READ_INTERVAL: Millis = 10;
 /** A service that takes no lock for this long after it began to listen has no work of its own. */
 const BEFORE_LOAD: Millis = 600;
-/** A copy that is at work shows a hold within the first time. One that is idle may be waiting for a timer of a minute. */
+/**
+ * A copy that is at work shows a hold within the first time. One that is idle may be waiting for a
+ * timer of a minute.
+ */
 const LIMITS = { atWork: 12_000, idle: 65_000 } as const satisfies Record<string, Millis>;
 /** A copy that uses this share of a processor is still starting. */
 const STARTING_SHARE = 0.1;
@@ -74,7 +86,9 @@ class Output implements Disposable {
     writeFileSync(bed.serviceOutput, '', { flag: 'a' });
     this.#tail = new Tail(bed.serviceOutput);
     this.#timer = setInterval(() => {
-      for (const text of this.#tail.lines()) this.lines.push({ text, wall: bed.wall, number: this.count++ });
+      for (const text of this.#tail.lines()) {
+        this.lines.push({ text, wall: bed.wall, number: this.count++ });
+      }
       if (this.lines.length > 2 * MOST_LINES) this.lines.splice(0, this.lines.length - MOST_LINES);
     }, READ_INTERVAL);
   }
@@ -90,11 +104,22 @@ const namesWork = ({ texts, options }: ServiceContext): boolean =>
 
 /** Whether the work address stands in for an API, whose paths the user did not choose. */
 const isApi = ({ bed, texts, options }: ServiceContext): boolean => {
-  if (options.call !== undefined || !texts.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))) return false;
-  return options.load !== undefined || [...bed.work.seen.values()].some(({ route, fields }) => fields.length > 0 || /\/.+\/./.test(route));
+  if (options.call !== undefined || !texts.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))) {
+    return false;
+  }
+  return (
+    options.load !== undefined ||
+    [...bed.work.seen.values()].some(
+      ({ route, fields }) => fields.length > 0 || /\/.+\/./.test(route),
+    )
+  );
 };
 
-const observationOf = (context: ServiceContext, { uses, log }: Sighting, output: Output): Observation => {
+const observationOf = (
+  context: ServiceContext,
+  { uses, log }: Sighting,
+  output: Output,
+): Observation => {
   const { bed, on, options } = context;
   return {
     options,
@@ -111,7 +136,10 @@ const observationOf = (context: ServiceContext, { uses, log }: Sighting, output:
   };
 };
 
-/** Tells how long a copy that shows no hold is waited for. The time counts from the end of its start. */
+/**
+ * Tells how long a copy that shows no hold is waited for. The time counts from the end of its
+ * start.
+ */
 class Patience {
   readonly #context: ServiceContext;
   readonly #began: Nanos;
@@ -132,7 +160,9 @@ class Patience {
     const reruns = bed.events.filter(({ type }) => type === 'rerun').length;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
       const cpu = bed.contenders.cpu(FIRST_COPY);
-      const isResting = cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) && !bed.contenders.isRunnable(FIRST_COPY);
+      const isResting =
+        cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) &&
+        !bed.contenders.isRunnable(FIRST_COPY);
       const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
       if (reruns > 0 || isResting || hasAnswered) this.#readyAt = now;
       this.#last = { at: now, cpu };
@@ -140,15 +170,27 @@ class Patience {
     }
     if (this.#readyAt === undefined) return millis(now - this.#began) > SERVICE_START_LIMIT;
     // An entry without its end may be a long hold.
-    const isInHold = (log !== undefined && log.holds.length === 0 && !log.repeatsEntry) || (uses.length === 0 && this.#holdsKey);
-    const isAtWork = options.load !== undefined || reruns > 1 || uses.length > 1 || lines - this.#linesWhenReady > 5;
+    const isInHold =
+      (log !== undefined && log.holds.length === 0 && !log.repeatsEntry) ||
+      (uses.length === 0 && this.#holdsKey);
+    const isAtWork =
+      options.load !== undefined ||
+      reruns > 1 ||
+      uses.length > 1 ||
+      lines - this.#linesWhenReady > 5;
     const period = Math.min(contract?.oncePer?.length ?? 0, LIMITS.idle);
-    return millis(now - this.#readyAt) > (isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle);
+    return (
+      millis(now - this.#readyAt) > (isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle)
+    );
   }
 
   get #holdsKey(): boolean {
     const { bed, options } = this.#context;
-    return !namesWork(this.#context) && !options.enter && bed.events.some((event) => event.type === 'change' && event.what === 'created');
+    return (
+      !namesWork(this.#context) &&
+      !options.enter &&
+      bed.events.some((event) => event.type === 'change' && event.what === 'created')
+    );
   }
 }
 
@@ -166,28 +208,48 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   for (let wait = LOOK_INTERVAL; ; ) {
     const event = await bed.next('its first holds', ({ type }) => type === 'enter', wait);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    if (bed.work.wrongHeader !== undefined)
-      throw new UsageError(`${name} called the work address with a wrong header: ${bed.work.wrongHeader}`);
-    const blindness = awaitsReport || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
+    if (bed.work.wrongHeader !== undefined) {
+      throw new UsageError(
+        `${name} called the work address with a wrong header: ${bed.work.wrongHeader}`,
+      );
+    }
+    const blindness =
+      awaitsReport || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
     if (blindness && !event) throw new BlindTapError(blindnessInWords(blindness));
     if (event && isApi(context)) {
       await bed.rest(CALLS_WAIT);
       throw whichCall(name, [...bed.work.seen.values()]);
     }
     const lookedAt = bed.now;
-    const [uses, log] = [can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [], await seenLogOf(output.lines, options)];
+    const [uses, log] = [
+      can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [],
+      await seenLogOf(output.lines, options),
+    ];
     wait = Math.max(LOOK_INTERVAL, 3 * millis(bed.now - lookedAt));
     const kind = chooseKind(uses, log, options);
     const termLength = log?.insideSince === undefined ? 0 : bed.wall - log.insideSince;
     const isLeader = (contract?.leader === true || log?.isOfLeader === true) && termLength > TERM;
-    const sighting = { first: event?.type === 'enter' ? event : undefined, uses, kind, log, isLeader, loadedAt, linesBeforeLoad };
+    const sighting = {
+      first: event?.type === 'enter' ? event : undefined,
+      uses,
+      kind,
+      log,
+      isLeader,
+      loadedAt,
+      linesBeforeLoad,
+    };
     if (event) return sighting;
     const isOver = patience.isOver(output.count, sighting);
     const loggedHolds = log?.flaw === undefined ? (log?.holds.length ?? 0) : 0;
-    const isLast = isOver || contract?.oncePer !== undefined || bed.events.filter(({ type }) => type === 'rerun').length > 2;
+    const isLast =
+      isOver ||
+      contract?.oncePer !== undefined ||
+      bed.events.filter(({ type }) => type === 'rerun').length > 2;
     // What the user has named is obeyed, whatever else shows a lock.
     const mayUseKind = kind !== undefined && (!options.enter || loggedHolds > 0);
-    const hasEnough = mayUseKind ? isOver || hasSeenEnough(kind, began, bed.now) : loggedHolds > (isLast ? 0 : 1);
+    const hasEnough = mayUseKind
+      ? isOver || hasSeenEnough(kind, began, bed.now)
+      : loggedHolds > (isLast ? 0 : 1);
     if (!awaitsReport && (isLeader || hasEnough)) return sighting;
     if (isOver) throw noHoldSeen(name, observationOf(context, sighting, output));
   }

@@ -1,4 +1,7 @@
-/** Concludes from the record of a preflight what the work of an application is like: whether it has jobs, and which requests belong to it. */
+/**
+ * Concludes from the record of a preflight what the work of an application is like: whether it has
+ * jobs, and which requests belong to it.
+ */
 
 import { releaseOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -16,14 +19,22 @@ import type { ServiceContext } from './watch-service.ts';
 /** Each of them takes a run. */
 const LONGEST_APPROACH = { once: 8, periodic: 4 };
 
-/** A key that was done twice before the first experiment, or that no experiment touched, recurs by itself. */
+/**
+ * A key that was done twice before the first experiment, or that no experiment touched, recurs by
+ * itself.
+ */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
   const kept = events.filter((event) => event.type === 'kept');
-  const calm = work.pieces.filter(({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at));
+  const calm = work.pieces.filter(
+    ({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at),
+  );
   return new Set(calm.map(({ key }) => key)).size < calm.length;
 };
 
-/** A periodic job counts its requests from the moment when its timer fires, and a command from its start. */
+/**
+ * A periodic job counts its requests from the moment when its timer fires, and a command from its
+ * start.
+ */
 const approachOf = (
   {
     work: {
@@ -36,19 +47,33 @@ const approachOf = (
 ): NonNullable<ApplicationTraits['approach']> => {
   if (!first) return [];
   const { copy, began } = first;
-  const startedAt = events.findLast(({ type, writer, at }) => type === 'rerun' && writer === copy && at < began.at)?.at ?? 0;
+  const startedAt =
+    events.findLast(({ type, writer, at }) => type === 'rerun' && writer === copy && at < began.at)
+      ?.at ?? 0;
   const shapes = traffic
     .sentBy(copy, isPeriodic ? began.at - BUSY_DELAY : startedAt, began.at)
     .flatMap(({ topic, shape }) => (topic === 'lock' || topic === 'burst' ? shape : []));
   return shapes
-    .map((shape, index) => ({ shape, count: shapes.slice(0, index + 1).filter((other) => other === shape).length }))
+    .map((shape, index) => ({
+      shape,
+      count: shapes.slice(0, index + 1).filter((other) => other === shape).length,
+    }))
     .slice(-LONGEST_APPROACH[isPeriodic ? 'periodic' : 'once']);
 };
 
-/** A statement on another table than the lock's, which the holder sent under each of its last two grants. */
-const workStatementOf = (lock: FoundLock, { entries, traffic }: RunState, events: readonly HistoryEvent[]): string | undefined => {
+/**
+ * A statement on another table than the lock's, which the holder sent under each of its last two
+ * grants.
+ */
+const workStatementOf = (
+  lock: FoundLock,
+  { entries, traffic }: RunState,
+  events: readonly HistoryEvent[],
+): string | undefined => {
   const canFail = new Set(
-    events.flatMap((event) => (event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [])),
+    events.flatMap((event) =>
+      event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
+    ),
   );
   const [one = [], other = []] = entries.all
     .filter((entry) => exactKeysOf(lock).includes(entry.key) && releaseOf(entry))
@@ -57,7 +82,11 @@ const workStatementOf = (lock: FoundLock, { entries, traffic }: RunState, events
       traffic
         .sentBy(owner, created.earliestAt, ended?.earliestAt ?? to)
         .flatMap(({ shape, changes }) =>
-          canFail.has(shape) && changes.length === 0 && !shape.toLowerCase().includes(wordOfLock(key) ?? '') ? shape : [],
+          canFail.has(shape) &&
+          changes.length === 0 &&
+          !shape.toLowerCase().includes(wordOfLock(key) ?? '')
+            ? shape
+            : [],
         ),
     );
   return one.find((shape) => other.includes(shape));
@@ -70,7 +99,10 @@ export const workTraitsOf = (
 ): Partial<ApplicationTraits> => {
   const [{ events }, { run }] = [bed, bed.history.watch];
   const { pieces, submissions } = run.work;
-  if (options.load?.includes(JOB) && !submissions.some(({ job }) => pieces.some(({ key }) => key.includes(job))))
+  if (
+    options.load?.includes(JOB) &&
+    !submissions.some(({ job }) => pieces.some(({ key }) => key.includes(job)))
+  ) {
     throw new UsageError(
       submissions.length > 0
         ? `no key of the work contains the number that --load sent as ${JOB}`
@@ -79,8 +111,17 @@ export const workTraitsOf = (
         hint: 'Pass the number on to the work, and let that call $WORK_URL/NUMBER.',
       },
     );
-  const [deadline, grace, promise] = [timeIn('--job-deadline', options.jobDeadline), timeIn('--grace', options.grace), options.delivery];
-  const hasJobs = promise || submissions.length > 0 || worksOnce || (pace && !contract?.leader && !hasRecurringKeys(run, events));
+  }
+  const [deadline, grace, promise] = [
+    timeIn('--job-deadline', options.jobDeadline),
+    timeIn('--grace', options.grace),
+    options.delivery,
+  ];
+  const hasJobs =
+    promise ||
+    submissions.length > 0 ||
+    worksOnce ||
+    (pace && !contract?.leader && !hasRecurringKeys(run, events));
   const workStatement = seen && hasPhases(seen.lock) && workStatementOf(seen.lock, run, events);
   return {
     ...(hasJobs && { jobs: { ...(promise && { promise }), ...(deadline && { deadline }) } }),

@@ -1,6 +1,7 @@
 /**
- * Keeps the holder of an application inside, by not answering its call to the work address. A holder that a log shows cannot be kept, and a leader
- * stays by itself. Either is only marked as the one that the story tests.
+ * Keeps the holder of an application inside, by not answering its call to the work address. A
+ * holder that a log shows cannot be kept, and a leader stays by itself. Either is only marked as
+ * the one that the story tests.
  */
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import type { Detain, Step } from '../../../model/scenario.ts';
@@ -8,7 +9,10 @@ import type { Millis } from '../../../model/time.ts';
 import type { Detainer } from '../../../run/nemesis/detention.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
-/** After a rival has entered, the holder stays this long. It may still hang up, and further rivals may enter. */
+/**
+ * After a rival has entered, the holder stays this long. It may still hang up, and further rivals
+ * may enter.
+ */
 const BESIDE_RIVAL: Millis = 1_200;
 
 interface Detained {
@@ -35,13 +39,17 @@ export class ApplicationDetention implements Detainer {
     if (event.type === 'death') this.#inside.delete(event.contender);
     if (event.type !== 'enter') return;
     this.#inside.set(event.writer, event);
-    for (const [holder, { enter, timers, until }] of this.#detained)
-      if (enter.key === event.key && until !== 'done') timers.push(setTimeout(() => this.release(holder), BESIDE_RIVAL));
+    for (const [holder, { enter, timers, until }] of this.#detained) {
+      if (enter.key === event.key && until !== 'done') {
+        timers.push(setTimeout(() => this.release(holder), BESIDE_RIVAL));
+      }
+    }
   }
 
   /** A leader entered long ago, so a step that waits for any holder takes the present one. */
   presentHolder({ when, detain }: Step): HistoryEvent | undefined {
-    const waitsForAny = detain !== undefined && when.on === 'event' && when.type === 'enter' && !when.held;
+    const waitsForAny =
+      detain !== undefined && when.on === 'event' && when.type === 'enter' && !when.held;
     return this.#isLeader && waitsForAny ? [...this.#inside.values()].at(-1) : undefined;
   }
 
@@ -50,7 +58,11 @@ export class ApplicationDetention implements Detainer {
     if (!enter) return;
     for (const timer of this.#detained.get(holder)?.timers ?? []) clearTimeout(timer);
     this.#witness.keep(enter);
-    this.#detained.set(holder, { enter, until, timers: [setTimeout(() => this.release(holder), atMost)] });
+    this.#detained.set(holder, {
+      enter,
+      until,
+      timers: [setTimeout(() => this.release(holder), atMost)],
+    });
   }
 
   async release(holder: string): Promise<void> {

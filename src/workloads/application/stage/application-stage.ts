@@ -1,4 +1,7 @@
-/** What the nemesis gets for a run of an application: copies that are ready, and a way to keep a holder inside. */
+/**
+ * What the nemesis gets for a run of an application: copies that are ready, and a way to keep a
+ * holder inside.
+ */
 
 import { startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -63,20 +66,40 @@ export const applicationStage = ({
       if (application && !startsWithStory(application)) {
         await readiness.of(copies, { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork }, signal);
         onStarted();
-        if (application.takesTurns && hasOwnWork) await readiness.afterTurns(copies, application.interval, signal);
-        else if (isPeriodic) await pause(BACKLOG, signal);
-        writer.append({ type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' }, clock.now());
+        if (application.takesTurns && hasOwnWork) {
+          await readiness.afterTurns(copies, application.interval, signal);
+        } else if (isPeriodic) {
+          await pause(BACKLOG, signal);
+        }
+        writer.append(
+          { type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' },
+          clock.now(),
+        );
       }
-      const settle = (isTrial: boolean) => settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
-      return { key: '', contenders, watch, detainer, settle, failWork: witness.failWork, go: async () => {} };
+      const settle = (isTrial: boolean) =>
+        settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
+      return {
+        key: '',
+        contenders,
+        watch,
+        detainer,
+        settle,
+        failWork: witness.failWork,
+        go: async () => {},
+      };
     },
     async noteStandstill() {
       const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};
       const overdue = millis(clock.now() - from) - 2 * (application?.interval ?? 0);
       if (overdue < OVERDUE.suspect) return false;
       watch.mark();
-      const nextHold = watch.next(({ type }) => type === 'enter', Math.max(1, OVERDUE.certain - overdue), signal);
-      const standstill = !(await unlessLate(nextHold, undefined, signal)) && progress.standstillAt(clock.now());
+      const nextHold = watch.next(
+        ({ type }) => type === 'enter',
+        Math.max(1, OVERDUE.certain - overdue),
+        signal,
+      );
+      const standstill =
+        !(await unlessLate(nextHold, undefined, signal)) && progress.standstillAt(clock.now());
       if (!standstill) return false;
       const printed = commonestLine(linesPrintedBy(copies, logs));
       writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());

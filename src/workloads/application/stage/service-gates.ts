@@ -1,8 +1,11 @@
 /**
  * Lets the nemesis treat the copies of a service as contenders for one key.
- * - The acquire gate stops `--load`. Before a copy's first grant it also holds back the requests of its own work, at the tap.
- * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish within their leases.
- * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter` and `exit`. No history has these lines.
+ * - The acquire gate stops `--load`. Before a copy's first grant it also holds back the requests of
+ *   its own work, at the tap.
+ * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish
+ *   within their leases.
+ * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter`
+ *   and `exit`. No history has these lines.
  */
 
 import { expiryOf } from '../../../history/entries.ts';
@@ -24,9 +27,14 @@ const STOP_LIMIT: Millis = 1_000;
 const IN_FLIGHT: Millis = 15;
 /** The share of a lease that a detained holder has left when its work is done. */
 const SPARE_LEASE = 0.1;
-/** The share of a session for which its owner may be silent, wherever it is between two heartbeats. */
+/**
+ * The share of a session for which its owner may be silent, wherever it is between two heartbeats.
+ */
 const SESSION_SHARE = 0.3;
-/** A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot prove a shorter overlap. */
+/**
+ * A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot
+ * prove a shorter overlap.
+ */
 const BESIDE_RIVAL: Millis = 120;
 
 export interface ServiceGatesOptions {
@@ -69,16 +77,33 @@ export class ServiceGates implements Disposable {
 
   /** Call it before the copies start, if they have work of their own. */
   async holdFirstRequests(tap: TapControl): Promise<void> {
-    for (const contender of this.#options.begin.contenders)
-      this.#traps.set(contender, await tap.setTrap({ contender, topics: ['lock'], count: 1, holds: 'request', scope: 'contender' }));
+    for (const contender of this.#options.begin.contenders) {
+      this.#traps.set(
+        contender,
+        await tap.setTrap({
+          contender,
+          topics: ['lock'],
+          count: 1,
+          holds: 'request',
+          scope: 'contender',
+        }),
+      );
+    }
   }
 
-  /** Resolves when every copy has asked for a lock. @returns the key that the first copy asks for */
+  /**
+   * Resolves when every copy has asked for a lock.
+   * @returns the key that the first copy asks for
+   */
   async firstRequests(): Promise<string | undefined> {
     const { service, signal } = this.#options;
-    const sprung = [...this.#traps].map(([copy, trap]) => within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal));
+    const sprung = [...this.#traps].map(([copy, trap]) =>
+      within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal),
+    );
     const [first] = await Promise.all(sprung);
-    return first?.keys.find((word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word));
+    return first?.keys.find(
+      (word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word),
+    );
   }
 
   async #lift(copies: readonly string[]): Promise<void> {
@@ -102,7 +127,10 @@ export class ServiceGates implements Disposable {
         contenders.recover();
       },
       // A detained holder counts as being at work.
-      states: (copy) => contenders.states(copy).map((state) => (state === 'T' && !this.#stoppedByFault.has(copy) ? 'S' : state)),
+      states: (copy) =>
+        contenders
+          .states(copy)
+          .map((state) => (state === 'T' && !this.#stoppedByFault.has(copy) ? 'S' : state)),
       stop: (copy) => {
         this.#stoppedByFault.add(copy);
         contenders.stop(copy);
@@ -120,11 +148,20 @@ export class ServiceGates implements Disposable {
     });
   }
 
-  async #gate(copy: string, gate: GateName, state: GateState, atMost = Number.POSITIVE_INFINITY): Promise<void> {
+  async #gate(
+    copy: string,
+    gate: GateName,
+    state: GateState,
+    atMost = Number.POSITIVE_INFINITY,
+  ): Promise<void> {
     if (gate === 'acquire') {
-      await Promise.all([this.#options.contenders.gate(copy, gate, state), state === 'open' && this.#lift([copy])]);
-    } else if (state === 'closed') this.#exitGates.set(copy, atMost);
-    else {
+      await Promise.all([
+        this.#options.contenders.gate(copy, gate, state),
+        state === 'open' && this.#lift([copy]),
+      ]);
+    } else if (state === 'closed') {
+      this.#exitGates.set(copy, atMost);
+    } else {
       this.#exitGates.delete(copy);
       this.#release(copy);
     }
@@ -134,23 +171,37 @@ export class ServiceGates implements Disposable {
     if (this.#options.withholdsGrants) this.#followWithheldGrants(event);
     if (event.type === 'enter') {
       if (event.key === this.key) void this.#entered(event);
-    } else if (event.type === 'exit') this.#exited(event);
-    else {
+    } else if (event.type === 'exit') {
+      this.#exited(event);
+    } else {
       if (event.type === 'death') this.#shown.delete(event.contender);
       this.#show(event);
       if (event.type === 'request' || event.type === 'reply') this.#conversed(event);
     }
   }
 
-  /** Each thread of a copy may wait for a grant. The story goes on with the first of their keys that a rival takes. */
+  /**
+   * Each thread of a copy may wait for a grant. The story goes on with the first of their keys that
+   * a rival takes.
+   */
   #followWithheldGrants(event: HistoryEvent): void {
     if (event.type === 'reply' && event.request !== undefined) {
       this.#answered.add(event.request);
       this.#withheld.delete(event.request);
     } else if (event.type === 'change' && event.what === 'created' && event.request !== undefined) {
       if (!this.#answered.has(event.request)) this.#withheld.set(event.request, event);
-    } else if (event.type === 'enter' && this.#exitGates.has(processOf(event.writer)) && this.#shown.size + this.#detained.size === 0) {
-      if ([...this.#withheld.values()].some(({ key, by }) => key === event.key && by !== processOf(event.writer))) this.key = event.key;
+    } else if (
+      event.type === 'enter' &&
+      this.#exitGates.has(processOf(event.writer)) &&
+      this.#shown.size + this.#detained.size === 0
+    ) {
+      if (
+        [...this.#withheld.values()].some(
+          ({ key, by }) => key === event.key && by !== processOf(event.writer),
+        )
+      ) {
+        this.key = event.key;
+      }
     }
   }
 
@@ -160,7 +211,13 @@ export class ServiceGates implements Disposable {
   }
 
   #showAs(copy: string, body: Body): void {
-    this.#show({ writer: copy, incarnation: 1, seq: 0, at: this.#options.history.clock.now(), ...body });
+    this.#show({
+      writer: copy,
+      incarnation: 1,
+      seq: 0,
+      at: this.#options.history.clock.now(),
+      ...body,
+    });
   }
 
   /** An answered attempt counts as a refusal until its `enter` follows. */
@@ -170,9 +227,13 @@ export class ServiceGates implements Disposable {
       const { locks } = this.#options.service;
       const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
       // A rival's threads may all wait for other keys of the detained copy.
-      const heldKeys = [...this.#detained.keys()].flatMap((copy) => this.#options.witness.holds.of(copy).map((hold) => hold.key));
+      const heldKeys = [...this.#detained.keys()].flatMap((copy) =>
+        this.#options.witness.holds.of(copy).map((hold) => hold.key),
+      );
       // On other servers than Redis, `--load` causes every request, and it asks for this key.
-      const isAboutKey = locks ? [key, ...heldKeys].some((one) => namesKey(event, one)) : event.topic !== 'heartbeat';
+      const isAboutKey = locks
+        ? [key, ...heldKeys].some((one) => namesKey(event, one))
+        : event.topic !== 'heartbeat';
       // A holder's other threads may ask too, and its lock may renew.
       if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
       this.#requests.set(event.id, f);
@@ -190,7 +251,9 @@ export class ServiceGates implements Disposable {
     if (this.#shown.has(copy) || this.#detained.has(copy)) return;
     const atMost = this.#exitGates.get(copy);
     if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
-    if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) await pause(BESIDE_RIVAL);
+    if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) {
+      await pause(BESIDE_RIVAL);
+    }
     this.#shown.set(copy, op);
     this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
     this.#showAs(copy, { type: 'enter', op, key });
@@ -206,14 +269,17 @@ export class ServiceGates implements Disposable {
   /** @returns false if the holder had left before it stood still. Its next hold is tried then. */
   async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;
-    const hold = witness.holds.of(copy).find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
+    const hold = witness.holds
+      .of(copy)
+      .find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
     if (!hold) return false;
     const limit = Math.min(atMost, this.#timeLeft(copy));
     if (limit <= IN_FLIGHT) return true;
     contenders.stop(copy);
     const timer = setTimeout(() => this.#release(copy), limit);
     this.#detained.set(copy, timer);
-    const standsStill = async (): Promise<true | undefined> => contenders.states(copy).every((state) => state === 'T') || undefined;
+    const standsStill = async (): Promise<true | undefined> =>
+      contenders.states(copy).every((state) => state === 'T') || undefined;
     await until(STOP_LIMIT, copy, standsStill).catch(() => {});
     await pause(IN_FLIGHT);
     witness.look();
@@ -229,10 +295,17 @@ export class ServiceGates implements Disposable {
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
     const keys = witness.holds.of(copy).map(({ key }) => key);
-    const ends = history.watch.run.entries.open.filter(({ owner, key }) => owner === copy && keys.includes(key)).map(expiryOf);
-    const left = Math.min(lease, ...ends.filter((end) => end > now).map((end) => millis(end - now)));
+    const ends = history.watch.run.entries.open
+      .filter(({ owner, key }) => owner === copy && keys.includes(key))
+      .map(expiryOf);
+    const left = Math.min(
+      lease,
+      ...ends.filter((end) => end > now).map((end) => millis(end - now)),
+    );
     // A holder that renews needs only the time for that.
-    return Number.isFinite(lease) ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold) : left;
+    return Number.isFinite(lease)
+      ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold)
+      : left;
   }
 
   #release(copy: string): void {

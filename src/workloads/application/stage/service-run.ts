@@ -1,4 +1,7 @@
-/** What a run of a service has beside its test bed: the witness of its holds, and the gates of its copies. */
+/**
+ * What a run of a service has beside its test bed: the witness of its holds, and the gates of its
+ * copies.
+ */
 import { grantsNeeded } from '../../../history/quorum.ts';
 import type { CustomLock } from '../../../model/custom-lock.ts';
 import type { Begin } from '../../../model/event.ts';
@@ -25,7 +28,10 @@ interface ServiceRunOptions {
   readonly signal: AbortSignal;
 }
 
-/** Call it before the copies start. @returns undefined if the lock is no service */
+/**
+ * Call it before the copies start.
+ * @returns undefined if the lock is no service
+ */
 export const openServiceRun = async (
   customLock: CustomLock | undefined,
   { story, history, contenders, addresses, tap, logs, signal }: ServiceRunOptions,
@@ -35,30 +41,61 @@ export const openServiceRun = async (
   const { begin } = history;
   const { hasOwnWork } = service;
   const options = customLock.source.service ?? {};
-  const witness = await openWitness({ service, options, history, copies: begin.contenders, addresses, logs, quorum: grantsNeeded(begin) });
+  const witness = await openWitness({
+    service,
+    options,
+    history,
+    copies: begin.contenders,
+    addresses,
+    logs,
+    quorum: grantsNeeded(begin),
+  });
   const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
   const isPeriodic = begin.contract?.oncePer !== undefined;
-  if (service.application) return applicationStage({ service, copies, isPeriodic, history, witness, contenders, logs, signal });
+  if (service.application) {
+    return applicationStage({
+      service,
+      copies,
+      isPeriodic,
+      history,
+      witness,
+      contenders,
+      logs,
+      signal,
+    });
+  }
   const withholdsGrants = faultsOf(story).some(({ kind }) => effectsOf(kind).holdsReplies);
   const gates =
     steeringOf(customLock.traits) === 'gates'
-      ? new ServiceGates({ service, usualHold, withholdsGrants, begin, history, witness, contenders, signal })
+      ? new ServiceGates({
+          service,
+          usualHold,
+          withholdsGrants,
+          begin,
+          history,
+          witness,
+          contenders,
+          signal,
+        })
       : undefined;
   const close = (): void => {
     gates?.[Symbol.dispose]();
     witness[Symbol.dispose]();
   };
-  if (hasOwnWork)
+  if (hasOwnWork) {
     await gates?.holdFirstRequests(tap).catch((error: unknown) => {
       close();
       throw error;
     });
+  }
   return {
     async stage() {
       if (!gates) return undefined;
       const firstKey = await gates.firstRequests();
-      // A story that waits for a key while replies are held back needs the one that is certainly asked for.
-      const needsFirstKey = options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
+      // A story that waits for a key while replies are held back needs the one that is certainly
+      // asked for.
+      const needsFirstKey =
+        options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
       if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
       return {
         key: gates.key,

@@ -1,4 +1,7 @@
-/** Tells an application that has stopped with work left from one that has finished. Silence alone proves nothing: a drained queue is silent too. */
+/**
+ * Tells an application that has stopped with work left from one that has finished. Silence alone
+ * proves nothing: a drained queue is silent too.
+ */
 import type { RunState } from '../../../history/run-state.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import type { EventOf, HistoryEvent, Standstill } from '../../../model/event.ts';
@@ -32,13 +35,25 @@ export class WorkProgress {
     if (event.type === 'rerun') this.#reruns.push(event);
     if (event.type === 'request') this.#firstRequestAt ??= event.at;
     // A holder that the test has kept inside may have lost its lock by that.
-    if (event.type === 'fault' || event.type === 'death' || (event.type === 'kept' && this.#run.begin.longWork)) this.#isDisturbed = true;
+    if (
+      event.type === 'fault' ||
+      event.type === 'death' ||
+      (event.type === 'kept' && this.#run.begin.longWork)
+    ) {
+      this.#isDisturbed = true;
+    }
   }
 
-  /** Undefined unless work is left, and nobody does it. The caller decides whether that has lasted long enough. */
+  /**
+   * Undefined unless work is left, and nobody does it. The caller decides whether that has lasted
+   * long enough.
+   */
   standstillAt(now: Nanos): Standstill | undefined {
     if (this.#isDisturbed || this.#firstRequestAt === undefined) return undefined;
-    const from = this.#run.turns.held.reduce((latest, { to }) => Math.max(latest, to), this.#firstRequestAt);
+    const from = this.#run.turns.held.reduce(
+      (latest, { to }) => Math.max(latest, to),
+      this.#firstRequestAt,
+    );
     // The first half may still show the end of the last work.
     const sign = from < now && this.#signOfWork((from + now) / 2, now);
     return sign ? { type: 'standstill', from, sign } : undefined;
@@ -59,12 +74,16 @@ export class WorkProgress {
     const { foundLock, copies } = this.#work;
     if (!foundLock || !hasPhases(foundLock)) return false;
     const { entries, traffic } = this.#run;
-    const isLock = (key: string): boolean => exactKeysOf(foundLock).includes(key) || matchesPattern(foundLock.pattern ?? '', key);
+    const isLock = (key: string): boolean =>
+      exactKeysOf(foundLock).includes(key) || matchesPattern(foundLock.pattern ?? '', key);
     const attempts = copies
       .flatMap((copy) => traffic.lockRequestsOf(copy, from, to))
       .filter(({ shape }) => foundLock.acquires.includes(shape));
     // A statement of PostgreSQL names no key.
-    const isWanted = (key: string): boolean => attempts.some((request) => lockNameOf(key) !== undefined || namesKey(request, key));
-    return entries.all.some((entry) => entry.from < from && entry.to >= to && isLock(entry.key) && isWanted(entry.key));
+    const isWanted = (key: string): boolean =>
+      attempts.some((request) => lockNameOf(key) !== undefined || namesKey(request, key));
+    return entries.all.some(
+      (entry) => entry.from < from && entry.to >= to && isLock(entry.key) && isWanted(entry.key),
+    );
   }
 }

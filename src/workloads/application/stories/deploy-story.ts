@@ -7,27 +7,67 @@ import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { NOW, onHolder, SLACK, safeStayOf, story, watch } from './application-steps.ts';
 
-/** After its work, a copy may take this long to exit. SIGKILL could otherwise meet it while it hands a job back. */
+/**
+ * After its work, a copy may take this long to exit. SIGKILL could otherwise meet it while it hands
+ * a job back.
+ */
 const EXIT_LIMIT: Millis = 10_000;
 const DEFAULT_GRACE: Millis = 2_000;
 
-/** `end`: whether the work ends before SIGKILL is due. @returns the reason if the application cannot be asked this */
-export const deployStory = (application: Application, end: 'within-grace' | 'past-grace'): Story | Objection => {
-  const { period, takeover, renews, hangsUpAfter, isLeader, callsWork, grace = DEFAULT_GRACE } = application;
-  if (isLeader && !callsWork) return needsWorkAddress('must see when the work of a leader ends, and a log need not show that');
-  if (period === undefined && takeover === undefined) return { why: 'needs a lock that keeps rivals out without a fault' };
-  const stay = period === undefined ? safeStayOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
+/**
+ * `end`: whether the work ends before SIGKILL is due.
+ * @returns the reason if the application cannot be asked this
+ */
+export const deployStory = (
+  application: Application,
+  end: 'within-grace' | 'past-grace',
+): Story | Objection => {
+  const {
+    period,
+    takeover,
+    renews,
+    hangsUpAfter,
+    isLeader,
+    callsWork,
+    grace = DEFAULT_GRACE,
+  } = application;
+  if (isLeader && !callsWork) {
+    return needsWorkAddress(
+      'must see when the work of a leader ends, and a log need not show that',
+    );
+  }
+  if (period === undefined && takeover === undefined) {
+    return { why: 'needs a lock that keeps rivals out without a fault' };
+  }
+  const stay =
+    period === undefined ? safeStayOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
   const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(stay / 2));
   const isInTime = end === 'within-grace';
-  const inject = { kind: 'terminate-contender', contender: 'the holder', exitWithin: isInTime ? EXIT_LIMIT : untilKill } as const;
+  const inject = {
+    kind: 'terminate-contender',
+    contender: 'the holder',
+    exitWithin: isInTime ? EXIT_LIMIT : untilKill,
+  } as const;
   const steps: Step[] = [
     { ...onHolder(application, 'sigterm', isInTime ? stay : untilKill + SLACK), inject },
     { name: 'new-copy', when: NOW, let: ['c3'] },
     ...(isInTime ? [watch(stay)] : []),
     { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
   ];
-  const base = story(application, { steps, copies: 3, expect: holds('a holder keeps its lock until its work has ended') });
-  // However rare the work is, only its next hold shows that the lock is free again. Work that is done once is awaited as a job.
-  const recovery = { ...base.recovery, grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants) };
-  return { ...base, recovery, workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } } };
+  const base = story(application, {
+    steps,
+    copies: 3,
+    expect: holds('a holder keeps its lock until its work has ended'),
+  });
+  // However rare the work is, only its next hold shows that the lock is free again. Work that is
+  // done once is awaited as a job.
+  const recovery = {
+    ...base.recovery,
+    grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants),
+  };
+  return {
+    ...base,
+    recovery,
+    workload: { ...base.workload, waiting: ['c3'], roles: { c3: { connects: 'late' } } },
+  };
 };

@@ -1,4 +1,7 @@
-/** The work of an application fails in each way in turn. A broken connection comes first, since many clients ignore a status. */
+/**
+ * The work of an application fails in each way in turn. A broken connection comes first, since many
+ * clients ignore a status.
+ */
 
 import { type Application, patienceOf, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
@@ -18,16 +21,36 @@ export const failingWorkStory = (application: Application): Story | Objection =>
     ...onHolder(application, how, SLACK),
     inject: { kind: 'fail-work', contender: 'the holder', how, atMost: FAILING_TIME },
   });
-  // The copy that has failed may re-enter its own lock, so only another one shows that the lock is free.
+  // The copy that has failed may re-enter its own lock, so only another one shows that the lock is
+  // free.
   const next = {
     when: handsOver ? RIVAL_ENTERS : ({ on: 'event', type: 'enter' } as const),
     limit: takeoverLimit + FAILING_TIME + interval,
   };
   const ofStatement: Step[] =
-    shape && handsOver ? [{ name: 'statement', ...next, inject: { kind: 'fail-statement', contender: 'the holder', shape } }] : [];
+    shape && handsOver
+      ? [
+          {
+            name: 'statement',
+            ...next,
+            inject: { kind: 'fail-statement', contender: 'the holder', shape },
+          },
+        ]
+      : [];
   const sequel: Step[] = startsWithStory(application)
-    ? [{ name: 'next-holder', ...next, limit: application.worksOnce ? patienceOf(application) + FAILING_TIME : next.limit, let: [] }]
-    : [{ ...failure('status'), ...next }, ...ofStatement, { name: 'next-holder', ...next, let: [] }];
+    ? [
+        {
+          name: 'next-holder',
+          ...next,
+          limit: application.worksOnce ? patienceOf(application) + FAILING_TIME : next.limit,
+          let: [],
+        },
+      ]
+    : [
+        { ...failure('status'), ...next },
+        ...ofStatement,
+        { name: 'next-holder', ...next, let: [] },
+      ];
   const base = story(application, {
     steps: [failure('reset'), ...sequel],
     meeting: ['reset'],

@@ -1,4 +1,7 @@
-/** The server of a queue stays down until its clients have used up their retries. Its workers must then take jobs again. */
+/**
+ * The server of a queue stays down until its clients have used up their retries. Its workers must
+ * then take jobs again.
+ */
 
 import { type Application, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
@@ -11,15 +14,28 @@ import { after, onHolder, SLACK, safeStayOf, story } from './application-steps.t
 const OUTAGE: Millis = 13_000;
 
 /** Undefined unless the application is a queue on servers without a failover. */
-export const outageStory = (application: Application, topology: TopologyKind): Story | undefined => {
+export const outageStory = (
+  application: Application,
+  topology: TopologyKind,
+): Story | undefined => {
   const { jobs, callsWork, interval } = application;
-  if (!jobs || !callsWork || startsWithStory(application) || can(topology, 'succession')) return undefined;
+  if (!jobs || !callsWork || startsWithStory(application) || can(topology, 'succession')) {
+    return undefined;
+  }
   const stay = Math.min(safeStayOf(application), 2 * interval + 1_000);
   const steps: Step[] = [
     // Jobs that pass this one show that no single job can block the queue.
     { ...onHolder(application, 'inside', stay), let: [] },
-    { name: 'restart', when: after(stay + 500), limit: stay + SLACK, inject: { kind: 'kill', nodes: 'all' } },
+    {
+      name: 'restart',
+      when: after(stay + 500),
+      limit: stay + SLACK,
+      inject: { kind: 'kill', nodes: 'all' },
+    },
     { name: 'back', when: after(OUTAGE), limit: OUTAGE + SLACK, heal: ['restart'] },
   ];
-  return { ...story(application, { steps, expect: holds('its workers connect again') }), coverage: { faultsMeetLiveLock: false } };
+  return {
+    ...story(application, { steps, expect: holds('its workers connect again') }),
+    coverage: { faultsMeetLiveLock: false },
+  };
 };

@@ -1,4 +1,7 @@
-/** Directs the copies of an application in a trial. The test cannot make a copy ask, but it can keep a holder inside, and hold an attempt back. */
+/**
+ * Directs the copies of an application in a trial. The test cannot make a copy ask, but it can keep
+ * a holder inside, and hold an attempt back.
+ */
 
 import { expiryOf, renewalsOf } from '../../../history/entries.ts';
 import { NEVER } from '../../../history/time-span.ts';
@@ -43,16 +46,24 @@ export class Copies {
     return this.#stage.detainer.detain('trial', hold, { gate: 'exit', until: 'done', atMost });
   }
 
-  /** Keeps the next holder inside. @returns its writer, or undefined if none enters within the limit */
+  /**
+   * Keeps the next holder inside.
+   * @returns its writer, or undefined if none enters within the limit
+   */
   async keepEntering(limit: Millis): Promise<string | undefined> {
     const { cast } = this.#stage;
     const before = cast.count('enters');
-    const hold = (await cast.until(() => cast.count('enters') > before, limit)) ? cast.lastHold : undefined;
+    const hold = (await cast.until(() => cast.count('enters') > before, limit))
+      ? cast.lastHold
+      : undefined;
     if (hold !== undefined) await this.keep(hold);
     return hold;
   }
 
-  /** Lets the present holders go, and keeps the next one inside. @throws StuckError */
+  /**
+   * Lets the present holders go, and keeps the next one inside.
+   * @throws StuckError
+   */
   async keepNext(): Promise<string> {
     const { detainer, aftermath, watch } = this.#stage;
     await detainer.releaseAll();
@@ -60,7 +71,9 @@ export class Copies {
     // An entry that outlasts this is proof enough for the duties, unless it is going to expire.
     const enough = aftermath.patience + 2 * this.attempt;
     const first = await this.keepEntering(enough);
-    const isBlocked = blockers.some((entry) => entry.to === NEVER && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1));
+    const isBlocked = blockers.some(
+      (entry) => entry.to === NEVER && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1),
+    );
     const limit = isBlocked ? enough + millis(BUSY_DELAY) : Math.max(enough, this.patience);
     const hold = first ?? (await this.keepEntering(limit - enough));
     if (hold === undefined) throw new StuckError(`no copy entered within ${duration(limit)}`);
@@ -72,19 +85,28 @@ export class Copies {
     await this.#stage.cast.until(isOver, Math.min(time, this.longestStay));
   }
 
-  /** Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other copy waits at the tap, until `admitRivals`. */
+  /**
+   * Lets this holder go, and keeps the lock free for `copy`: the next attempt of each other copy
+   * waits at the tap, until `admitRivals`.
+   */
   async freeFor(copy: string, hold: string): Promise<void> {
     const { tap, names, watch, detainer, cast, ttl } = this.#stage;
     const { begin, lock } = watch.run;
     const specs = names
       .filter((name) => name !== copy)
-      .flatMap((contender) => begin.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? []);
+      .flatMap(
+        (contender) => begin.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? [],
+      );
     await this.admitRivals();
     this.#heldAttempts = await Promise.all(
-      specs.map((spec) => tap.setTrap({ ...spec, topics: ['lock'], count: 1, holds: 'request', scope: 'connection' })),
+      specs.map((spec) =>
+        tap.setTrap({ ...spec, topics: ['lock'], count: 1, holds: 'request', scope: 'connection' }),
+      ),
     );
-    // The history has no fault for this, so it must not cost a renewal that waits behind the attempt.
-    const harmless = lock.renews && lock.session !== undefined ? renewalInterval(ttl) : this.attempt;
+    // The history has no fault for this, so it must not cost a renewal that waits behind the
+    // attempt.
+    const harmless =
+      lock.renews && lock.session !== undefined ? renewalInterval(ttl) : this.attempt;
     this.#timer = setTimeout(() => this.admitRivals().catch(() => {}), harmless).unref();
     await detainer.release(hold);
     await cast.until(() => !cast.hasEntry(hold), MOMENT);

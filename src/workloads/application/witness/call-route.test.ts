@@ -7,7 +7,9 @@ const call = (line: string, more: Partial<ApiRequest> = {}): ApiRequest => {
 };
 
 it('takes the path and query of any call for its key', () => {
-  expect(['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => routeOf({})(call(line)))).toEqual(['jobs/7?at=1', 'backup', 'work']);
+  expect(
+    ['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => routeOf({})(call(line))),
+  ).toEqual(['jobs/7?at=1', 'backup', 'work']);
 });
 
 it.each([{}, { call: '/{key}' }])('keeps long keys apart: %j', (options) => {
@@ -18,13 +20,22 @@ it.each([{}, { call: '/{key}' }])('keeps long keys apart: %j', (options) => {
 
 it('takes only the named route for a hold', () => {
   const keyOf = routeOf({ call: 'post /v1.0/*/orders/{key}/charge' });
-  const lines = ['POST /v1.0/eu/orders/7/charge', 'GET /v1.0/eu/orders/7/charge', 'POST /v1x0/eu/orders/7/charge', 'POST /rates'];
+  const lines = [
+    'POST /v1.0/eu/orders/7/charge',
+    'GET /v1.0/eu/orders/7/charge',
+    'POST /v1x0/eu/orders/7/charge',
+    'POST /rates',
+  ];
   expect(lines.map((line) => keyOf(call(line)))).toEqual(['7', undefined, undefined, undefined]);
 });
 
 it.each([
   ['body.order.id', { body: '{"order":{"id":12345678901234567891}}' }, '12345678901234567891'],
-  ['body.order', { body: 'order=7&card=1', headers: { 'content-type': 'application/x-www-form-urlencoded' } }, '7'],
+  [
+    'body.order',
+    { body: 'order=7&card=1', headers: { 'content-type': 'application/x-www-form-urlencoded' } },
+    '7',
+  ],
   ['header.X-Order', { headers: { 'x-order': '7' } }, '7'],
   ['query.order', {}, '8'],
   ['body.order.id', { body: '{"order":null}' }, undefined],
@@ -39,7 +50,9 @@ it('refuses options that it cannot read', () => {
 });
 
 it('shows the fields of a call without their values', () => {
-  expect(seenCallOf(call('POST /charge?token=SECRET', { body: '{"order":{"id":7},"card":"SECRET"}' }))).toEqual({
+  expect(
+    seenCallOf(call('POST /charge?token=SECRET', { body: '{"order":{"id":7},"card":"SECRET"}' })),
+  ).toEqual({
     route: 'POST /charge',
     fields: ['query.token', 'body.order.id', 'body.card'],
   });

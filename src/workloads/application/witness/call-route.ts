@@ -1,4 +1,6 @@
-/** Decides which calls to the work address are holds, and of which key: `--call` and `--call-key`. */
+/**
+ * Decides which calls to the work address are holds, and of which key: `--call` and `--call-key`.
+ */
 import { createHash } from 'node:crypto';
 import { parseObject } from '../../../history/parse-object.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -34,14 +36,19 @@ const shortened = (key: string): string =>
 /** A body is JSON or a form. */
 const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>> => {
   const isForm = String(headers['content-type']).includes('x-www-form-urlencoded');
-  return { ...(parseObject(body) ?? (isForm ? Object.fromEntries(new URLSearchParams(body)) : {})) };
+  return {
+    ...(parseObject(body) ?? (isForm ? Object.fromEntries(new URLSearchParams(body)) : {})),
+  };
 };
 
 const fieldOf = (call: ApiRequest, place: string): string | undefined => {
   const [part, ...names] = place.split('.');
   const value =
     part === 'body'
-      ? names.reduce<unknown>((outer, name) => (outer as Readonly<Record<string, unknown>> | undefined)?.[name], bodyOf(call))
+      ? names.reduce<unknown>(
+          (outer, name) => (outer as Readonly<Record<string, unknown>> | undefined)?.[name],
+          bodyOf(call),
+        )
       : part === 'query'
         ? call.query.get(names.join('.'))
         : call.headers[names.join('.').toLowerCase()];
@@ -50,23 +57,43 @@ const fieldOf = (call: ApiRequest, place: string): string | undefined => {
 
 const patternOf = (path: string): RegExp => {
   const parts = withoutOuterSlashes(path).split(/(\{key\}|\*)/);
-  const pattern = parts.map((part) => (part === KEY ? '([^/]+)' : part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&')));
+  const pattern = parts.map((part) =>
+    part === KEY ? '([^/]+)' : part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&'),
+  );
   return new RegExp(`^${pattern.join('')}$`);
 };
 
-/** Without `--call`, every call is a hold, and its path and query are the key. @throws UsageError for options that cannot be read */
+/**
+ * Without `--call`, every call is a hold, and its path and query are the key.
+ * @throws UsageError for options that cannot be read
+ */
 export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => {
-  if (route === undefined)
-    return ({ path, query }) => shortened(`${withoutOuterSlashes(path) || 'work'}${query.size > 0 ? `?${query}` : ''}`);
+  if (route === undefined) {
+    return ({ path, query }) =>
+      shortened(`${withoutOuterSlashes(path) || 'work'}${query.size > 0 ? `?${query}` : ''}`);
+  }
   const [, method, path] = /^(?:([a-z]+)\s+)?(\/[^\s?]*)$/i.exec(route.trim()) ?? [];
-  if (path === undefined) throw new UsageError(`--call ${route}: not a route`, { hint: "Such as --call 'POST /orders/{key}/charge'." });
-  if (callKey !== undefined && !/^(?:body|query|header)\.\S+$/.test(callKey))
-    throw new UsageError(`--call-key ${callKey}: not a field of a request`, { hint: 'Such as body.order.id, query.id or header.X-Order.' });
-  if (callKey !== undefined && path.includes(KEY))
-    throw new UsageError(`--call has ${KEY}, and --call-key names another place for it`, { hint: 'Leave out one of them.' });
+  if (path === undefined) {
+    throw new UsageError(`--call ${route}: not a route`, {
+      hint: "Such as --call 'POST /orders/{key}/charge'.",
+    });
+  }
+  if (callKey !== undefined && !/^(?:body|query|header)\.\S+$/.test(callKey)) {
+    throw new UsageError(`--call-key ${callKey}: not a field of a request`, {
+      hint: 'Such as body.order.id, query.id or header.X-Order.',
+    });
+  }
+  if (callKey !== undefined && path.includes(KEY)) {
+    throw new UsageError(`--call has ${KEY}, and --call-key names another place for it`, {
+      hint: 'Leave out one of them.',
+    });
+  }
   const pattern = patternOf(path);
   return (call) => {
-    const match = method === undefined || method.toUpperCase() === call.method ? pattern.exec(withoutOuterSlashes(call.path)) : null;
+    const match =
+      method === undefined || method.toUpperCase() === call.method
+        ? pattern.exec(withoutOuterSlashes(call.path))
+        : null;
     if (!match) return undefined;
     const key = callKey === undefined ? (match[1] ?? (match[0] || 'work')) : fieldOf(call, callKey);
     return key && shortened(key);
@@ -82,11 +109,20 @@ export interface SeenCall {
 }
 
 const fieldsIn = (value: unknown, place: string, depth: number): string[] => {
-  if (!isRecord(value)) return typeof value === 'string' || typeof value === 'number' ? [place] : [];
-  return depth === 0 ? [] : Object.entries(value).flatMap(([name, inner]) => fieldsIn(inner, `${place}.${name}`, depth - 1));
+  if (!isRecord(value)) {
+    return typeof value === 'string' || typeof value === 'number' ? [place] : [];
+  }
+  return depth === 0
+    ? []
+    : Object.entries(value).flatMap(([name, inner]) =>
+        fieldsIn(inner, `${place}.${name}`, depth - 1),
+      );
 };
 
 export const seenCallOf = (call: ApiRequest): SeenCall => ({
   route: `${call.method} ${call.path.slice(0, LONGEST_KEY)}`,
-  fields: [...[...call.query.keys()].map((name) => `query.${name}`), ...fieldsIn(bodyOf(call), 'body', 3)].slice(0, FIELDS_SHOWN),
+  fields: [
+    ...[...call.query.keys()].map((name) => `query.${name}`),
+    ...fieldsIn(bodyOf(call), 'body', 3),
+  ].slice(0, FIELDS_SHOWN),
 });

@@ -1,17 +1,29 @@
 /**
- * Finds holds in the output of a service's copies. A line may be read long after it was logged, so a hold is dated by the times in its
- * lines, or by the request that released its key. A line without a time was logged between two reads, and its hold is taken to be the shortest.
+ * Finds holds in the output of a service's copies. A line may be read long after it was logged, so
+ * a hold is dated by the times in its lines, or by the request that released its key. A line
+ * without a time was logged between two reads, and its hold is taken to be the shortest.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Tail } from '../../../history/tail.ts';
 import type { LogReading } from '../../../logs/reading/log-reading.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { isLockKey, type ServiceLocks, type ServiceLog, serviceOutputOf } from '../../../model/service.ts';
+import {
+  isLockKey,
+  type ServiceLocks,
+  type ServiceLog,
+  serviceOutputOf,
+} from '../../../model/service.ts';
 import { type Clock, type Nanos, nanos } from '../../../model/time.ts';
 import { isRelease } from './request-witness.ts';
 import type { ServiceHolds } from './service-holds.ts';
-import { isEnd, type LockMessage, type LogLineReader, messageReader, UNNAMED_LOCK } from './service-log.ts';
+import {
+  isEnd,
+  type LockMessage,
+  type LogLineReader,
+  messageReader,
+  UNNAMED_LOCK,
+} from './service-log.ts';
 
 export interface LogWitnessOptions {
   readonly copies: readonly string[];
@@ -26,8 +38,15 @@ export interface LogWitnessOptions {
 
 export class LogWitness implements Disposable {
   readonly #options: LogWitnessOptions;
-  readonly #outputs: readonly { readonly copy: string; readonly tail: Tail; readonly read: LogLineReader }[];
-  /** The log says when the work ends, whenever the release is. Then work that outlasts its release shows. */
+  readonly #outputs: readonly {
+    readonly copy: string;
+    readonly tail: Tail;
+    readonly read: LogLineReader;
+  }[];
+  /**
+   * The log says when the work ends, whenever the release is. Then work that outlasts its release
+   * shows.
+   */
   readonly #logsEndOfWork: boolean;
   /** When each copy sent its last request. */
   readonly #requestedAt = new Map<string, Nanos>();
@@ -44,7 +63,9 @@ export class LogWitness implements Disposable {
       return { copy, tail: new Tail(file), read: messageReader(reading) };
     });
     const read = messageReader(reading);
-    const exits = log.sample.flatMap((line) => read(line, 0) ?? []).filter(({ type }) => isEnd(type));
+    const exits = log.sample
+      .flatMap((line) => read(line, 0) ?? [])
+      .filter(({ type }) => isEnd(type));
     this.#logsEndOfWork = log.outlastsRelease ?? exits.every(({ type }) => type === 'releasing');
   }
 
@@ -63,27 +84,43 @@ export class LogWitness implements Disposable {
         return [{ copy, message, at, earliest: message.age === undefined ? unreadSince : at }];
       });
     });
-    for (const { copy, message, at, earliest } of messages.toSorted((one, other) => one.at - other.at))
-      if (this.#options.log.leader) this.#applyToLeader(copy, message, at, earliest);
-      else if (message.type === 'enter' || isEnd(message.type)) this.#apply(copy, message, message.type === 'enter' ? at : earliest);
+    for (const { copy, message, at, earliest } of messages.toSorted(
+      (one, other) => one.at - other.at,
+    )) {
+      if (this.#options.log.leader) {
+        this.#applyToLeader(copy, message, at, earliest);
+      } else if (message.type === 'enter' || isEnd(message.type)) {
+        this.#apply(copy, message, message.type === 'enter' ? at : earliest);
+      }
+    }
   }
 
-  /** A whole copy leads, whichever of its threads says so, and not all of its lines name the lock. */
+  /**
+   * A whole copy leads, whichever of its threads says so, and not all of its lines name the lock.
+   */
   #applyToLeader(copy: string, { type }: LockMessage, at: Nanos, earliest: Nanos): void {
     const { holds } = this.#options;
     const [term] = holds.of(copy);
     this.#announced.add(copy);
     if (!term) {
       if (type === 'enter' || type === 'holds') holds.enter(copy, UNNAMED_LOCK, undefined, at);
-    } else if (type === 'outside') holds.abandon(term);
-    else if (isEnd(type)) holds.exit(term, Math.max(term.since, earliest));
-    else holds.confirm(term, Math.max(term.since, earliest));
+    } else if (type === 'outside') {
+      holds.abandon(term);
+    } else if (isEnd(type)) {
+      holds.exit(term, Math.max(term.since, earliest));
+    } else {
+      holds.confirm(term, Math.max(term.since, earliest));
+    }
   }
 
   /** Whether the followers of this source announce themselves, and this copy has not yet. */
   isUnannounced(copy: string): boolean {
     const { log, reading } = this.#options;
-    return log.leader !== undefined && reading.wording.sources.some(({ outside }) => outside) && !this.#announced.has(copy);
+    return (
+      log.leader !== undefined &&
+      reading.wording.sources.some(({ outside }) => outside) &&
+      !this.#announced.has(copy)
+    );
   }
 
   /** The copy's command has ended, and with it the holds whose end it did not log. */
@@ -104,19 +141,24 @@ export class LogWitness implements Disposable {
       if (own) holds.abandon(own);
       holds.enter(copy, key, who, at);
     } else if (own) {
-      // Where requests name no key, the last one is taken for the release. Its reply, and so the message, may have been delayed.
+      // Where requests name no key, the last one is taken for the release. Its reply, and so the
+      // message, may have been delayed.
       const releasedAt = !locks && type === 'released' ? (this.#requestedAt.get(copy) ?? at) : at;
       holds.exit(own, Math.max(own.since, releasedAt > own.since ? Math.min(at, releasedAt) : at));
     }
   }
 
-  /** A message after the release may come after the next grant. Such a hold ends with its release. */
+  /**
+   * A message after the release may come after the next grant. Such a hold ends with its release.
+   */
   requested(request: EventOf<'request'>): void {
     const { locks, holds } = this.#options;
     if (request.topic !== 'heartbeat') this.#requestedAt.set(request.by, request.at);
     if (this.#logsEndOfWork || !locks?.releases.includes(request.shape)) return;
     this.poll();
-    for (const hold of holds.of(request.by)) if (isRelease(locks, request, hold.key)) holds.exit(hold, request.at);
+    for (const hold of holds.of(request.by)) {
+      if (isRelease(locks, request, hold.key)) holds.exit(hold, request.at);
+    }
   }
 
   [Symbol.dispose](): void {

@@ -11,13 +11,22 @@ const holdsIn = ({ events }: TapLines, quorum = 1): string[] => {
     note() {},
     record: ({ who, type }, { left } = {}) => written.push(`${who} ${left ? 'left' : type}`) > 0,
   });
-  const witness = new RequestWitness({ pattern: 'order:*', releases: ['script abc123'] }, quorum, holds);
+  const witness = new RequestWitness(
+    { pattern: 'order:*', releases: ['script abc123'] },
+    quorum,
+    holds,
+  );
   for (const event of events) witness.see(event);
   return written;
 };
 
 it('ends a hold with its release request, also after its key has expired', () => {
-  const lines = new TapLines().takes('c1', KEY).wait(1_000).expires(KEY).takes('c2', KEY).sends('c1', 'script abc123', KEY);
+  const lines = new TapLines()
+    .takes('c1', KEY)
+    .wait(1_000)
+    .expires(KEY)
+    .takes('c2', KEY)
+    .sends('c1', 'script abc123', KEY);
   expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c2/1 enter', 'c1/1 exit']);
 });
 
@@ -34,7 +43,9 @@ it('ends a hold whose grant is reported after its release', () => {
 });
 
 it('does not take the clean-up of a failed attempt for a release that was lost with its connection', () => {
-  const lines = new TapLines().takes('c1', KEY).line({ type: 'connection', by: 'c1', node: 'redis-1', connection: 1, state: 'closed' });
+  const lines = new TapLines()
+    .takes('c1', KEY)
+    .line({ type: 'connection', by: 'c1', node: 'redis-1', connection: 1, state: 'closed' });
   lines.wait(500).takes('c2', KEY).calls('c1', 'SET NX', KEY).calls('c1', 'script abc123', KEY);
   expect(holdsIn(lines)).toEqual(['c1/1 enter', 'c2/1 enter', 'c1/1 left']);
 });
@@ -42,19 +53,32 @@ it('does not take the clean-up of a failed attempt for a release that was lost w
 it('needs the grants of a majority', () => {
   const lines = new TapLines().takes('c1', KEY);
   expect(holdsIn(lines, 2)).toEqual([]);
-  expect(holdsIn(lines.on('redis-2').takes('c1', KEY).on('redis-3').takes('c1', KEY), 2)).toEqual(['c1/1 enter']);
+  expect(holdsIn(lines.on('redis-2').takes('c1', KEY).on('redis-3').takes('c1', KEY), 2)).toEqual([
+    'c1/1 enter',
+  ]);
 });
 
 it('does not add up the votes of failed attempts', () => {
-  const lines = new TapLines().takes('c1', KEY).releases('c1', KEY).takes('c1', KEY).releases('c1', KEY);
+  const lines = new TapLines()
+    .takes('c1', KEY)
+    .releases('c1', KEY)
+    .takes('c1', KEY)
+    .releases('c1', KEY);
   expect(holdsIn(lines.on('redis-2').takes('c1', KEY), 2)).toEqual([]);
 });
 
 it('begins no hold with a write of another kind, or of a longer key', () => {
   const written: string[] = [];
   const holds = new ServiceHolds({ note() {}, record: ({ key }) => written.push(key) > 0 });
-  const witness = new RequestWitness({ pattern: 'order:*', parts: [2], acquires: ['SET NX'], releases: ['script abc123'] }, 1, holds);
-  const lines = new TapLines().calls('c1', 'SET', 'order:list', { what: 'created' }).takes('c1', 'order:7:customer').takes('c1', KEY);
+  const witness = new RequestWitness(
+    { pattern: 'order:*', parts: [2], acquires: ['SET NX'], releases: ['script abc123'] },
+    1,
+    holds,
+  );
+  const lines = new TapLines()
+    .calls('c1', 'SET', 'order:list', { what: 'created' })
+    .takes('c1', 'order:7:customer')
+    .takes('c1', KEY);
   for (const event of lines.events) witness.see(event);
   expect(written).toEqual([KEY]);
 });

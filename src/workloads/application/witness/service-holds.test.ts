@@ -6,7 +6,9 @@ it('confirms an overlap although further rivals keep entering', () => {
   const note = vi.fn();
   const holds = new ServiceHolds({ record: vi.fn(), note });
   holds.enter('c1', 'sync', undefined, 0);
-  for (const at of [100, 300]) holds.exit(holds.enter('c2', 'sync', undefined, nanos(at)), nanos(at + 50));
+  for (const at of [100, 300]) {
+    holds.exit(holds.enter('c2', 'sync', undefined, nanos(at)), nanos(at + 50));
+  }
   holds.confirmOverlaps(nanos(400));
   expect(note.mock.calls).toEqual([[{ who: 'c1/1', key: 'sync' }, 'inside', nanos(400)]]);
 });

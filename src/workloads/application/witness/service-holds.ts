@@ -1,4 +1,7 @@
-/** The open holds of a service's copies. A witness opens and closes them, and each gets its `enter` and `exit` in the history. */
+/**
+ * The open holds of a service's copies. A witness opens and closes them, and each gets its `enter`
+ * and `exit` in the history.
+ */
 
 import type { WorkLog } from '../../../history/work-log.ts';
 import type { Safeguards } from '../../../model/delivery.ts';
@@ -15,7 +18,9 @@ export interface ServiceHold {
   /** Tells holds of one key in one copy apart: the thread that a log names. */
   readonly owner: string | undefined;
   readonly since: Nanos;
-  /** The lowest number that no other open hold of its copy had. The history calls the holder `c1/2`. */
+  /**
+   * The lowest number that no other open hold of its copy had. The history calls the holder `c1/2`.
+   */
   readonly lane: number;
 }
 
@@ -45,7 +50,13 @@ export class ServiceHolds {
     return this.of(processOf(writer)).find((hold) => nameOf(hold) === writer);
   }
 
-  enter(copy: string, key: string, owner: string | undefined, at: Nanos, safeguards: Safeguards = {}): ServiceHold {
+  enter(
+    copy: string,
+    key: string,
+    owner: string | undefined,
+    at: Nanos,
+    safeguards: Safeguards = {},
+  ): ServiceHold {
     const holds = this.#open.get(copy) ?? new Set();
     this.#open.set(copy, holds);
     const lanes = new Set([...holds].map(({ lane }) => lane));
@@ -54,7 +65,9 @@ export class ServiceHolds {
     const hold = { copy, key, owner, since: at, lane };
     const rivals = this.all.filter((other) => other.key === key);
     holds.add(hold);
-    for (const one of rivals.length > 0 ? [...rivals, hold] : []) this.#meetings.add({ hold: one, at });
+    for (const one of rivals.length > 0 ? [...rivals, hold] : []) {
+      this.#meetings.add({ hold: one, at });
+    }
     this.#workLog.record({ who: nameOf(hold), type: 'enter', key, ...safeguards }, { at });
     return hold;
   }
@@ -64,10 +77,16 @@ export class ServiceHolds {
     if (this.#isOpen(hold)) this.#workLog.note({ who: nameOf(hold), key: hold.key }, 'inside', at);
   }
 
-  /** For a witness that would have seen each end by now: confirms the holds that have outlasted the entry of a rival. */
+  /**
+   * For a witness that would have seen each end by now: confirms the holds that have outlasted the
+   * entry of a rival.
+   */
   confirmOverlaps(now: Nanos): void {
-    for (const meeting of this.#meetings)
-      if (now - meeting.at >= LATE_END && this.#meetings.delete(meeting)) this.confirm(meeting.hold, now);
+    for (const meeting of this.#meetings) {
+      if (now - meeting.at >= LATE_END && this.#meetings.delete(meeting)) {
+        this.confirm(meeting.hold, now);
+      }
+    }
   }
 
   exit(hold: ServiceHold, at: Nanos, rejected?: Exit['rejected']): void {
@@ -84,8 +103,12 @@ export class ServiceHolds {
   }
 
   #close(hold: ServiceHold, details: Parameters<WorkLog['record']>[1]): void {
-    for (const meeting of this.#meetings) if (meeting.hold === hold) this.#meetings.delete(meeting);
-    if (this.#open.get(hold.copy)?.delete(hold)) this.#workLog.record({ who: nameOf(hold), type: 'exit', key: hold.key }, details);
+    for (const meeting of this.#meetings) {
+      if (meeting.hold === hold) this.#meetings.delete(meeting);
+    }
+    if (this.#open.get(hold.copy)?.delete(hold)) {
+      this.#workLog.record({ who: nameOf(hold), type: 'exit', key: hold.key }, details);
+    }
   }
 
   /** The work log writes the `death` lines. */

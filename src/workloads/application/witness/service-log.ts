@@ -10,17 +10,21 @@ import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
 /** A line about a hold. */
 export interface LockMessage {
   /**
-   * `releasing` is written before the release, and `released` after it. `finished` may be either. With `holds` a leader says that it still leads,
-   * and with `outside` a follower that it does not.
+   * `releasing` is written before the release, and `released` after it. `finished` may be either.
+   * With `holds` a leader says that it still leads, and with `outside` a follower that it does not.
    */
   readonly type: 'enter' | 'releasing' | 'released' | 'finished' | 'holds' | 'outside';
   readonly key: string;
   readonly who: string;
-  /** How long before it was read the line was logged. Undefined if it has no time, or only whole seconds. */
+  /**
+   * How long before it was read the line was logged. Undefined if it has no time, or only whole
+   * seconds.
+   */
   readonly age: Millis | undefined;
 }
 
-export const isEnd = (type: LockMessage['type']): boolean => type === 'releasing' || type === 'released' || type === 'finished';
+export const isEnd = (type: LockMessage['type']): boolean =>
+  type === 'releasing' || type === 'released' || type === 'finished';
 
 /** `wall`: when the line was read. */
 export type LogLineReader = (line: string, wall: Millis) => LockMessage | undefined;
@@ -29,7 +33,10 @@ export type LogLineReader = (line: string, wall: Millis) => LockMessage | undefi
 export const UNNAMED_LOCK = 'lock';
 
 const COARSEST_TIME: Nanos = nanos(10);
-/** All time zones differ by a multiple of this, so the age of a line follows without its zone and date. */
+/**
+ * All time zones differ by a multiple of this, so the age of a line follows without its zone and
+ * date.
+ */
 const ZONE_STEP: Millis = 15 * 60_000;
 
 const TYPES: Readonly<Record<string, LockMessage['type']>> = {
@@ -54,9 +61,18 @@ const fileOf = (lines: readonly string[]) => {
   };
 };
 
-/** Recognises the format and the wording. Undefined if the lines say nothing about a lock. @throws UsageError for a pattern that cannot be read */
-export const recogniseLog = async (lines: readonly string[], { enter, exit }: ServiceOptions): Promise<LogReading | undefined> => {
-  const [reading] = await readingsOf([fileOf(lines)], { ...(enter && { enter }), ...(exit && { exit }) });
+/**
+ * Recognises the format and the wording. Undefined if the lines say nothing about a lock.
+ * @throws UsageError for a pattern that cannot be read
+ */
+export const recogniseLog = async (
+  lines: readonly string[],
+  { enter, exit }: ServiceOptions,
+): Promise<LogReading | undefined> => {
+  const [reading] = await readingsOf([fileOf(lines)], {
+    ...(enter && { enter }),
+    ...(exit && { exit }),
+  });
   return reading?.format === 'records' && reading.roles.length > 0 ? reading : undefined;
 };
 
@@ -66,7 +82,12 @@ const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
 };
 
 /** Each copy needs its own reader. */
-export const messageReader = ({ wording, roles: [roles], precision, epoch }: LogReading): LogLineReader => {
+export const messageReader = ({
+  wording,
+  roles: [roles],
+  precision,
+  epoch,
+}: LogReading): LogLineReader => {
   const times = new LogTimes();
   const hasTimes = epoch !== undefined && epoch !== 'unknown' && precision <= COARSEST_TIME;
   let event: ReturnType<typeof eventIn>;
@@ -84,6 +105,11 @@ export const messageReader = ({ wording, roles: [roles], precision, epoch }: Log
     const meaning = type === 'exit' && /releas|unlock/i.test(line) ? 'released' : TYPES[type];
     if (!meaning) return undefined;
     const loggedAt = hasTimes ? times.read(time)?.millis : undefined;
-    return { type: meaning, key: key || UNNAMED_LOCK, who, age: loggedAt === undefined ? undefined : ageOf(loggedAt, wall) };
+    return {
+      type: meaning,
+      key: key || UNNAMED_LOCK,
+      who,
+      age: loggedAt === undefined ? undefined : ageOf(loggedAt, wall),
+    };
   };
 };

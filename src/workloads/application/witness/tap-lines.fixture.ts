@@ -24,7 +24,13 @@ export class TapLines {
 
   line(body: Body): this {
     this.#now += 1_000;
-    this.events.push({ writer: 'tap', incarnation: 1, seq: this.events.length + 1, at: this.#now, ...body });
+    this.events.push({
+      writer: 'tap',
+      incarnation: 1,
+      seq: this.events.length + 1,
+      at: this.#now,
+      ...body,
+    });
     return this;
   }
 
@@ -42,13 +48,22 @@ export class TapLines {
       text: `${shape} ${key}`,
       keys: [key],
     });
-    for (const effect of effects) this.line({ type: 'change', node: this.#node, key, by, request: this.#id, ...effect });
+    for (const effect of effects) {
+      this.line({ type: 'change', node: this.#node, key, by, request: this.#id, ...effect });
+    }
     return this;
   }
 
   /** The reply to the last request. */
   answers(by: string): this {
-    return this.line({ type: 'reply', by, node: this.#node, connection: 1, request: this.#id, text: 'OK' });
+    return this.line({
+      type: 'reply',
+      by,
+      node: this.#node,
+      connection: 1,
+      request: this.#id,
+      text: 'OK',
+    });
   }
 
   calls(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {

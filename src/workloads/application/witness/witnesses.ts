@@ -54,17 +54,28 @@ export const openWitness = async ({
   const { watch, clock } = history;
   const witness = witnessOf(service);
   const reading = log && (await recogniseLog(log.sample, options));
-  if (log && !reading) throw new InfrastructureError('the lines that the service logged in its preflight cannot be read any more');
+  if (log && !reading) {
+    throw new InfrastructureError(
+      'the lines that the service logged in its preflight cannot be read any more',
+    );
+  }
   const holds = new ServiceHolds(history.workLog);
-  const logWitness = log && reading && new LogWitness({ copies, logs, log, reading, locks, holds, clock });
-  const requestWitness = witness === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
-  const workWitness = witness === 'work' ? new WorkWitness({ addresses, options, holds, clock, onChange: () => watch.look() }) : undefined;
+  const logWitness =
+    log && reading && new LogWitness({ copies, logs, log, reading, locks, holds, clock });
+  const requestWitness =
+    witness === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
+  const workWitness =
+    witness === 'work'
+      ? new WorkWitness({ addresses, options, holds, clock, onChange: () => watch.look() })
+      : undefined;
   const stopListening = watch.onEvent((event) => {
     if (event.type === 'death') holds.died(event.contender);
     if (event.type === 'request') logWitness?.requested(event);
     if (event.type === 'rerun') logWitness?.ended(event.writer);
     // The work address announces each change, so only an overlap needs a later look.
-    if (event.type === 'enter' && workWitness) setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
+    if (event.type === 'enter' && workWitness) {
+      setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
+    }
     requestWitness?.see(event);
   });
   let isOpen = true;
@@ -96,7 +107,11 @@ export const openWitness = async ({
     [Symbol.dispose]() {
       if (!isOpen) return;
       look();
-      if (log?.leader === 'silent') for (const hold of holds.all) holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
+      if (log?.leader === 'silent') {
+        for (const hold of holds.all) {
+          holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));
+        }
+      }
       isOpen = false;
       timer?.[Symbol.dispose]();
       stopListening();

@@ -10,11 +10,19 @@ const witnessed = async (options: ServiceOptions = {}) => {
   const [lines, changes, addresses] = [[] as string[], new EventEmitter(), new WorkAddresses()];
   await addresses.open(['c1', 'c2']);
   const holds = new ServiceHolds({
-    record: ({ who, type, key }, { left } = {}) => lines.push(`${who} ${left ? 'left' : type} ${key}`) > 0,
+    record: ({ who, type, key }, { left } = {}) =>
+      lines.push(`${who} ${left ? 'left' : type} ${key}`) > 0,
     note: ({ who }, type) => void lines.push(`${who} ${type}`),
   });
-  const witness = new WorkWitness({ addresses, options, holds, clock: clockFrom(newOrigin()), onChange: () => changes.emit('change') });
-  const request = (copy: string, path: string, init?: RequestInit) => fetch(`${addresses.variablesOf(copy)['WORK_URL']}${path}`, init);
+  const witness = new WorkWitness({
+    addresses,
+    options,
+    holds,
+    clock: clockFrom(newOrigin()),
+    onChange: () => changes.emit('change'),
+  });
+  const request = (copy: string, path: string, init?: RequestInit) =>
+    fetch(`${addresses.variablesOf(copy)['WORK_URL']}${path}`, init);
   return {
     lines,
     holds,
@@ -71,20 +79,35 @@ it("takes a copy's parallel calls to an API for one hold, and answers other call
 it('refuses a call whose fencing token was overtaken for its key while it lasted', async () => {
   using work = await witnessed();
   const token = (value: string) => ({ headers: { 'Fencing-Token': value } });
-  const kept = [await work.keep('c1', '/7', token('9')), await work.keep('c1', '/8', token('9')), await work.keep('c2', '/7', token('10'))];
+  const kept = [
+    await work.keep('c1', '/7', token('9')),
+    await work.keep('c1', '/8', token('9')),
+    await work.keep('c2', '/7', token('10')),
+  ];
   for (const hold of work.holds.all) work.witness.finish(hold);
-  const answers = await Promise.all([...kept.map(({ answer }) => answer), work.request('c1', '/7', token('none'))]);
+  const answers = await Promise.all([
+    ...kept.map(({ answer }) => answer),
+    work.request('c1', '/7', token('none')),
+  ]);
   expect(answers.map((answer) => answer?.status)).toEqual([409, 200, 200, 400]);
 });
 
 it.each([
   ['status', 500],
   ['reset', undefined],
-] as const)('fails a call and its retries by %s, until another copy has the key', async (how, status) => {
-  using work = await witnessed();
-  const statusOf = async (copy: string, path: string) => (await work.request(copy, path).catch(() => undefined))?.status;
-  const kept = await work.keep('c1', '/7');
-  using _ = work.witness.fail('c1', how);
-  expect([(await kept.answer)?.status, await statusOf('c1', '/7'), await statusOf('c1', '/8')]).toEqual([status, status, 200]);
-  expect([await statusOf('c2', '/7'), await statusOf('c1', '/7')]).toEqual([200, 200]);
-});
+] as const)(
+  'fails a call and its retries by %s, until another copy has the key',
+  async (how, status) => {
+    using work = await witnessed();
+    const statusOf = async (copy: string, path: string) =>
+      (await work.request(copy, path).catch(() => undefined))?.status;
+    const kept = await work.keep('c1', '/7');
+    using _ = work.witness.fail('c1', how);
+    expect([
+      (await kept.answer)?.status,
+      await statusOf('c1', '/7'),
+      await statusOf('c1', '/8'),
+    ]).toEqual([status, status, 200]);
+    expect([await statusOf('c2', '/7'), await statusOf('c1', '/7')]).toEqual([200, 200]);
+  },
+);

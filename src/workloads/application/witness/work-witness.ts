@@ -1,4 +1,7 @@
-/** Turns calls to the work address into holds. A hold lasts until the test answers its call, or the caller hangs up. */
+/**
+ * Turns calls to the work address into holds. A hold lasts until the test answers its call, or the
+ * caller hangs up.
+ */
 
 import type { FailWork } from '../../../faults/fault.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
@@ -35,7 +38,9 @@ export class WorkWitness implements Disposable {
   readonly #highestTokens = new Map<string, bigint>();
   #lastKept: ServiceHold | undefined;
   /** The calls of this copy for this key fail. */
-  #failing: { readonly copy: string; readonly key: string; readonly how: Parameters<FailWork>[1] } | undefined;
+  #failing:
+    | { readonly copy: string; readonly key: string; readonly how: Parameters<FailWork>[1] }
+    | undefined;
 
   constructor(options: WorkWitnessOptions) {
     this.#options = options;
@@ -60,10 +65,16 @@ export class WorkWitness implements Disposable {
     const token = safeguards.fencing === undefined ? undefined : BigInt(safeguards.fencing);
     if (token !== undefined && !this.#isStale(key, token)) this.#highestTokens.set(key, token);
     if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
-    // One holder may call an API several times at once. A call to `WORK_URL/KEY` stands for a whole hold.
-    const joined = options.call === undefined ? undefined : holds.of(call.copy).find((one) => one.key === key);
+    // One holder may call an API several times at once. A call to `WORK_URL/KEY` stands for a whole
+    // hold.
+    const joined =
+      options.call === undefined ? undefined : holds.of(call.copy).find((one) => one.key === key);
     const hold = joined ?? holds.enter(call.copy, key, undefined, clock.now(), safeguards);
-    const work = this.#work.get(hold) ?? { token, calls: new Set(), timer: setTimeout(() => this.finish(hold), USUAL_WORK) };
+    const work = this.#work.get(hold) ?? {
+      token,
+      calls: new Set(),
+      timer: setTimeout(() => this.finish(hold), USUAL_WORK),
+    };
     this.#work.set(hold, work);
     work.calls.add(call);
     call.onHangUp(() => {
@@ -102,7 +113,10 @@ export class WorkWitness implements Disposable {
   /** The `exit` is written before the answer, so it never stands later than the release. */
   finish(hold: ServiceHold): void {
     const { holds, clock, onChange } = this.#options;
-    const failure = this.#failing?.copy === hold.copy && this.#failing.key === hold.key ? this.#failing.how : undefined;
+    const failure =
+      this.#failing?.copy === hold.copy && this.#failing.key === hold.key
+        ? this.#failing.how
+        : undefined;
     const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);
     const calls = this.#forget(hold);
     if (calls.length === 0) return;

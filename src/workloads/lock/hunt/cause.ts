@@ -44,10 +44,15 @@ export type Scope = 'own' | 'any';
 /** The fields of a result that are known before its run ends. */
 export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
 
-const failuresIn = ({ verdict, mistakes = [], checks }: RunFindings, scope: Scope): readonly string[] => {
+const failuresIn = (
+  { verdict, mistakes = [], checks }: RunFindings,
+  scope: Scope,
+): readonly string[] => {
   if (verdict !== 'violated' && verdict !== 'unavailable') return [];
   if (scope === 'own') return mistakes;
-  const counting = checks.flatMap((check) => (check.verdict === 'fail' ? check.findings.filter(({ counts }) => counts) : []));
+  const counting = checks.flatMap((check) =>
+    check.verdict === 'fail' ? check.findings.filter(({ counts }) => counts) : [],
+  );
   return [...mistakes, ...counting.map(violationInWords)];
 };
 
@@ -65,22 +70,40 @@ export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | unde
 export const idOf = ({ breach, name }: HuntCause): string => breach ?? name;
 
 /** `names`: of single causes, or of their groups. */
-export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean => names.has(cause.name) || names.has(idOf(cause));
+export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean =>
+  names.has(cause.name) || names.has(idOf(cause));
 
-/** Whether a breach can lead to a failure that names no duty: to a blocked lock, or to two holders. */
+/**
+ * Whether a breach can lead to a failure that names no duty: to a blocked lock, or to two holders.
+ */
 const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause): boolean =>
   breach !== undefined &&
   (effect.isStandstill
     ? isStandstill
-    : (effect.name === 'split-brain' || effect.name === 'lost-update') && (BREACHES[breach].endsLock || name === 'false-grant'));
+    : (effect.name === 'split-brain' || effect.name === 'lost-update') &&
+      (BREACHES[breach].endsLock || name === 'false-grant'));
 
-/** `ids`: of reported causes. A failure without a breach is taken for a reported breach of its group, or for one that explains it, unless that is `accepted`. */
-export const isReported = (cause: HuntCause, ids: ReadonlySet<string>, accepted: readonly string[] = []): boolean => {
+/**
+ * `ids`: of reported causes. A failure without a breach is taken for a reported breach of its
+ * group, or for one that explains it, unless that is `accepted`.
+ */
+export const isReported = (
+  cause: HuntCause,
+  ids: ReadonlySet<string>,
+  accepted: readonly string[] = [],
+): boolean => {
   const accountsForIt = (other: HuntCause): boolean =>
     !accepted.includes(idOf(other)) && (other.name === cause.name || explains(other, cause));
-  return CAUSES.some((other) => ids.has(idOf(other)) && (other === cause || (!cause.breach && accountsForIt(other))));
+  return CAUSES.some(
+    (other) => ids.has(idOf(other)) && (other === cause || (!cause.breach && accountsForIt(other))),
+  );
 };
 
 /** The first finding of a run that shows the cause. */
-export const firstFindingOf = (cause: HuntCause, { checks }: Pick<RunResult, 'checks'>): Finding | undefined =>
-  checks.flatMap(({ findings }) => findings).find((finding) => finding.counts && shows(violationInWords(finding), cause));
+export const firstFindingOf = (
+  cause: HuntCause,
+  { checks }: Pick<RunResult, 'checks'>,
+): Finding | undefined =>
+  checks
+    .flatMap(({ findings }) => findings)
+    .find((finding) => finding.counts && shows(violationInWords(finding), cause));

@@ -1,4 +1,7 @@
-/** The faults that a hunt draws from. One contender, the victim, is in trouble, and the others go on. */
+/**
+ * The faults that a hunt draws from. One contender, the victim, is in trouble, and the others go
+ * on.
+ */
 import { draw, drawOne, shuffled } from '../../../model/random.ts';
 import type { FaultSpec, NodeSelector } from '../../../model/scenario.ts';
 import { can } from '../../../model/topology.ts';
@@ -6,8 +9,9 @@ import { VICTIM } from '../../../model/trial.ts';
 import type { HuntProfile } from './profile.ts';
 
 /**
- * What a fault acts on. Two faults on one target would be in each other's way. They are injected in this order: a link can only be probed while its server runs,
- * and a clock only read while its process does.
+ * What a fault acts on. Two faults on one target would be in each other's way. They are injected in
+ * this order: a link can only be probed while its server runs, and a clock only read while its
+ * process does.
  */
 export const TARGETS = ['links', 'servers', 'clock', 'process'] as const;
 export type Target = (typeof TARGETS)[number];
@@ -29,7 +33,8 @@ const always = (): boolean => true;
 const hasProtocol = ({ topology }: HuntProfile): boolean => can(topology, 'protocol');
 
 const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
-const someOf = (voters: readonly string[], count: number, random: Random): string[] => shuffled(random, voters).slice(0, count).sort();
+const someOf = (voters: readonly string[], count: number, random: Random): string[] =>
+  shuffled(random, voters).slice(0, count).sort();
 
 /** All servers, or so many voters that a quorum is just lost or just kept. */
 const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
@@ -51,7 +56,10 @@ const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
   fits: ({ canSpareMinority }) => canSpareMinority,
   draw: ({ voters }, random) => ({
     kind,
-    nodes: voters.length > 0 ? someOf(voters, minorityOf(voters), random) : drawOne(random, ['primary', 'a replica']),
+    nodes:
+      voters.length > 0
+        ? someOf(voters, minorityOf(voters), random)
+        : drawOne(random, ['primary', 'a replica']),
   }),
 });
 
@@ -64,7 +72,12 @@ const onClock = (name: string, leases: number): Hazard => ({
 
 export const LATE_REPLIES = onLinks('late-replies', hasProtocol, { kind: 'hold-replies' });
 export const PARTITION = onLinks('partition', always, { kind: 'cut', direction: 'both' });
-export const STOP: Hazard = { name: 'stop', target: 'process', fits: always, draw: () => ({ kind: 'stop-contender', contender: VICTIM }) };
+export const STOP: Hazard = {
+  name: 'stop',
+  target: 'process',
+  fits: always,
+  draw: () => ({ kind: 'stop-contender', contender: VICTIM }),
+};
 export const CRASH: Hazard = {
   name: 'crash',
   target: 'process',
@@ -76,7 +89,11 @@ export const SLOW_NETWORK: Hazard = {
   name: 'slow-network',
   target: 'links',
   fits: always,
-  draw: (_, random) => ({ kind: 'latency', nodes: 'all', latency: Math.round(draw(random, [20, 40])) }),
+  draw: (_, random) => ({
+    kind: 'latency',
+    nodes: 'all',
+    latency: Math.round(draw(random, [20, 40])),
+  }),
 };
 
 export const HAZARDS: readonly Hazard[] = [

@@ -1,6 +1,6 @@
 /**
- * Runs schedule after schedule, and investigates each failure. A violation that can be repeated ends the hunt. After a standstill it goes on, since a
- * violation would matter more.
+ * Runs schedule after schedule, and investigates each failure. A violation that can be repeated
+ * ends the hunt. After a standstill it goes on, since a violation would matter more.
  */
 
 import { join } from 'node:path';
@@ -9,7 +9,13 @@ import type { Story } from '../../../model/scenario.ts';
 import type { Shard } from '../../../model/shard.ts';
 import { onWorkers } from '../../../search/workers.ts';
 import { type HuntCause, huntCauseOf, idOf, isAmong, isReported } from './cause.ts';
-import { type Failure, type Find, type InvestigationOptions, investigate, RELIABLE } from './investigate.ts';
+import {
+  type Failure,
+  type Find,
+  type InvestigationOptions,
+  investigate,
+  RELIABLE,
+} from './investigate.ts';
 import { nearestCallIn } from './nearest-call.ts';
 import type { HuntProfile } from './profile.ts';
 import { drawSchedule } from './schedule.ts';
@@ -41,9 +47,13 @@ const STORIES = 3;
 
 /** A shrunk find ranks first, then the higher rate. The extra run puts 3 of 4 above 1 of 1. */
 const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
-const bestOf = (finds: readonly Find[]): Find => finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
+const bestOf = (finds: readonly Find[]): Find =>
+  finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
 
-/** Yields a find as soon as its story fails reliably, and all others at the end: a violation is real even if it never happens again. */
+/**
+ * Yields a find as soon as its story fails reliably, and all others at the end: a violation is real
+ * even if it never happens again.
+ */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const search = new Search(options);
   const pending = new Map<HuntCause, readonly Find[]>();
@@ -59,7 +69,9 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
     }
     const finds = [...(pending.get(cause) ?? []), find];
     pending.set(cause, finds);
-    if (find.count < RELIABLE && finds.filter(({ isShrunk }) => isShrunk).length < STORIES) continue;
+    if (find.count < RELIABLE && finds.filter(({ isShrunk }) => isShrunk).length < STORIES) {
+      continue;
+    }
     pending.delete(cause);
     search.ignore(cause);
     yield bestOf(finds);
@@ -69,7 +81,9 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
 }
 
 export const withLockOptions = (story: Story, options: Readonly<Record<string, string>>): Story =>
-  Object.keys(options).length === 0 ? story : { ...story, options: { ...story.options, ...options } };
+  Object.keys(options).length === 0
+    ? story
+    : { ...story, options: { ...story.options, ...options } };
 
 interface DrawnFailure extends Failure {
   /** The number of its schedule. */
@@ -122,7 +136,11 @@ class Search {
   /** Leaves a failure to the hunt that resumes this one. */
   postpone({ index }: DrawnFailure): void {
     const { unfinished, undecided } = this.#tally;
-    this.#update({ ...this.#tally, unfinished: [index, ...unfinished], undecided: [...undecided, index] });
+    this.#update({
+      ...this.#tally,
+      unfinished: [index, ...unfinished],
+      undecided: [...undecided, index],
+    });
   }
 
   #deal(): number {
@@ -132,18 +150,33 @@ class Search {
   }
 
   async #run(index: number, signal: AbortSignal): Promise<void> {
-    const { profile, seed, lockOptions, runner, scope, shard: { index: part, total } = WHOLE } = this.#options;
+    const {
+      profile,
+      seed,
+      lockOptions,
+      runner,
+      scope,
+      shard: { index: part, total } = WHOLE,
+    } = this.#options;
     const schedule = drawSchedule(profile, seed, index * total + part - 1);
     const story = withLockOptions(storyOf(schedule, profile), lockOptions);
     const result = await runner.run({ story, seed: `${seed}-${index}`, signal });
     if (!result) return;
-    const nearest = result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
+    const nearest =
+      result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);
     const isOther = (one: number): boolean => one !== index;
-    this.#update({ ...tally, unfinished: tally.unfinished.filter(isOther), undecided: tally.undecided.filter(isOther) });
+    this.#update({
+      ...tally,
+      unfinished: tally.unfinished.filter(isOther),
+      undecided: tally.undecided.filter(isOther),
+    });
     const cause = huntCauseOf(result, scope);
-    if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) this.#failures.push({ story, result, cause, index });
-    else runner.discard(result);
+    if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) {
+      this.#failures.push({ story, result, cause, index });
+    } else {
+      runner.discard(result);
+    }
   }
 
   #update(tally: HuntTally): void {

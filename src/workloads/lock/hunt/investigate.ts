@@ -1,4 +1,7 @@
-/** Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story, and counts how often the smallest one fails. */
+/**
+ * Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story,
+ * and counts how often the smallest one fails.
+ */
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { breachClassOf } from '../../../model/failures.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
@@ -44,16 +47,24 @@ export interface Find extends Failure, Score {
 }
 
 export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
-  `${breach ? breachClassOf(breach) : name}-${seed.toLowerCase()}`.replace(/[^a-z\d]+/g, '-').replace(/-$/, '');
+  `${breach ? breachClassOf(breach) : name}-${seed.toLowerCase()}`
+    .replace(/[^a-z\d]+/g, '-')
+    .replace(/-$/, '');
 
 const REPEATS = 3;
 const COUNTED = 10;
 export const RELIABLE = 9;
-/** A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice as long as the first, and this much more. */
+/**
+ * A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice
+ * as long as the first, and this much more.
+ */
 const SLACK: Millis = 5_000;
 
 /** @returns `shared` if the built-in lock fails in the same way */
-export const investigate = async (failure: Failure, options: InvestigationOptions): Promise<Find | 'shared'> => {
+export const investigate = async (
+  failure: Failure,
+  options: InvestigationOptions,
+): Promise<Find | 'shared'> => {
   const { runner, scope, jobs, signal, doing } = options;
   const { cause } = failure;
   const name = nameOfFind(cause, failure.result.seed);
@@ -62,9 +73,19 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   const repeats = new Repeats(failure.result, [failure.story], { ...options, run, shows });
   const findOf = (story: Story): Find => {
     const score = repeats.scoreOf(story);
-    return { ...score, cause, name, isRepeatable: score.count >= REPEATS, isShrunk: false, isCutShort: false };
+    return {
+      ...score,
+      cause,
+      name,
+      isRepeatable: score.count >= REPEATS,
+      isShrunk: false,
+      isCutShort: false,
+    };
   };
-  /** Runs the built-in lock on the story. It names no survivor if there is no such lock, or its run proves nothing. */
+  /**
+   * Runs the built-in lock on the story. It names no survivor if there is no such lock, or its run
+   * proves nothing.
+   */
   const controlOf = async (story: Story): Promise<'fails' | Pick<Find, 'survivor'>> => {
     const reference = scope === 'own' ? referenceFor(story, runner) : undefined;
     const result = reference && (await run(story, signal, reference));
@@ -76,7 +97,10 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   const racing = failure.story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
   // The repeats may need every job.
   if (jobs <= REPEATS) await racing;
-  const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(failure.story, REPEATS)]);
+  const [mayBeRace, failsEachTime] = await Promise.all([
+    racing,
+    repeats.fails(failure.story, REPEATS),
+  ]);
   const isRace = mayBeRace && (await repeats.fails(race, REPEATS - 1));
   const start = isRace ? race : failure.story;
   if (!isRace && !failsEachTime) {
@@ -90,13 +114,17 @@ export const investigate = async (failure: Failure, options: InvestigationOption
     signal,
     fails: async (story, runs) => runner.canRun(story) && (await repeats.fails(story, runs)),
     onStory: ({ steps, workload }) =>
-      doing(`${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`),
+      doing(
+        `${cause.name}: shrinking ${plural(steps.length, 'step')}, ${plural(workload.contenders, 'contender')}`,
+      ),
   });
   // Three lucky runs may have made the story too small. Then an earlier one is the find.
   for (const story of [...smaller.toReversed(), start]) {
     const uncounted = { ...findOf(story), isCutShort: true };
     if (signal.aborted) return uncounted;
-    doing(`${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`);
+    doing(
+      `${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`,
+    );
     repeats.reset(story);
     const isReliable = await repeats.fails(story, COUNTED, story === start ? 0 : RELIABLE);
     if (signal.aborted) return uncounted;
@@ -107,11 +135,18 @@ export const investigate = async (failure: Failure, options: InvestigationOption
   return 'shared';
 };
 
-/** The built-in lock of the same kind, if it is another lock than the subject and can run the story. */
-const referenceFor = (story: Story, runner: InvestigationOptions['runner']): LockDefinition | undefined => {
+/**
+ * The built-in lock of the same kind, if it is another lock than the subject and can run the story.
+ */
+const referenceFor = (
+  story: Story,
+  runner: InvestigationOptions['runner'],
+): LockDefinition | undefined => {
   const { lock, topology } = runner.subject;
   const { lock: name } = referenceOf(story, topology, lock);
-  return SOUND_LOCKS.find((sound) => sound.name === name && sound !== lock && runner.canRun(story, sound));
+  return SOUND_LOCKS.find(
+    (sound) => sound.name === name && sound !== lock && runner.canRun(story, sound),
+  );
 };
 
 /** Runs stories for a failure, each with a seed of its own. */
@@ -119,9 +154,20 @@ const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['r
   const { phases, seed } = failure.result;
   const usual = phases.reduce((sum, { took }) => sum + took, 0);
   let started = 0;
-  return async (story: Story, signal: AbortSignal, lock?: LockDefinition): Promise<RunResult | undefined> => {
-    using deadline = story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
+  return async (
+    story: Story,
+    signal: AbortSignal,
+    lock?: LockDefinition,
+  ): Promise<RunResult | undefined> => {
+    using deadline =
+      story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
     started += 1;
-    return await runner.run({ story, name, seed: `${seed}-${started}`, signal: deadline?.signal ?? signal, ...(lock && { lock }) });
+    return await runner.run({
+      story,
+      name,
+      seed: `${seed}-${started}`,
+      signal: deadline?.signal ?? signal,
+      ...(lock && { lock }),
+    });
   };
 };

@@ -9,7 +9,9 @@ import { type Millis, millis } from '../../../model/time.ts';
 export interface NearestCall {
   /** The shortest time between two holders of which the first had not got its release through. */
   readonly apart?: Millis | undefined;
-  /** The fewest running servers that had the key of a holder, where some had it and others did not. */
+  /**
+   * The fewest running servers that had the key of a holder, where some had it and others did not.
+   */
   readonly servers?: number | undefined;
 }
 
@@ -25,12 +27,19 @@ export const nearerOf = (one: NearestCall, other: NearestCall): NearestCall => (
 const CONFIRMATION: Millis = 100;
 
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
-  first.grant && millis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION ? millis(second.enterAt - first.endAt) : undefined;
+  first.grant && millis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
+    ? millis(second.enterAt - first.endAt)
+    : undefined;
 
-const serversWithKey = ({ grant }: Hold, { nodes, from, at }: EventOf<'observed'>): number | undefined => {
+const serversWithKey = (
+  { grant }: Hold,
+  { nodes, from, at }: EventOf<'observed'>,
+): number | undefined => {
   const looks = Object.values(nodes);
   if (!grant || from < grant.okAt || at > grant.leaseEnd) return undefined;
-  const count = looks.filter((look) => look !== null && 'value' in look && look.value === grant.token).length;
+  const count = looks.filter(
+    (look) => look !== null && 'value' in look && look.value === grant.token,
+  ).length;
   return count > 0 && count < looks.length ? count : undefined;
 };
 
@@ -44,8 +53,14 @@ export const nearestCallIn = async (history: HistorySource): Promise<NearestCall
     const { opened, closed = [] } = run.observe(event, line) ?? {};
     for (const hold of closed) lastHolds.set(hold.key, hold);
     const last = opened && lastHolds.get(opened.key);
-    if (opened && last?.end === 'exit' && last.contender !== opened.contender) handovers.push([last, opened]);
-    if (event.type === 'observed') for (const hold of run.holds.open(event.key)) servers = least(servers, serversWithKey(hold, event));
+    if (opened && last?.end === 'exit' && last.contender !== opened.contender) {
+      handovers.push([last, opened]);
+    }
+    if (event.type === 'observed') {
+      for (const hold of run.holds.open(event.key)) {
+        servers = least(servers, serversWithKey(hold, event));
+      }
+    }
   });
   return { apart: handovers.map(timeApart).reduce(least, undefined), servers };
 };

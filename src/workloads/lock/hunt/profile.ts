@@ -1,4 +1,7 @@
-/** What a hunt knows of a lock and its servers. It decides which faults are tried: only those that a correct lock survives. */
+/**
+ * What a hunt knows of a lock and its servers. It decides which faults are tried: only those that a
+ * correct lock survives.
+ */
 
 import type { Contract } from '../../../model/contract.ts';
 import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
@@ -10,13 +13,19 @@ import { ARRANGEMENTS, can, type TopologyKind } from '../../../model/topology.ts
 
 export interface HuntProfile {
   readonly topology: TopologyKind;
-  /** Where the tap's faults are tried. They touch no server, so one server will do if the lock runs on one, and starts sooner. */
+  /**
+   * Where the tap's faults are tried. They touch no server, so one server will do if the lock runs
+   * on one, and starts sooner.
+   */
   readonly tapTopology: TopologyKind;
   /** The lease that contenders ask for. */
   readonly ttl: Millis;
   /** Neither the lock nor the user has fixed the lease. */
   readonly mayChangeTtl: boolean;
-  /** Names of independent servers that vote on the lock. Empty where one server, or all together, decide. */
+  /**
+   * Names of independent servers that vote on the lock. Empty where one server, or all together,
+   * decide.
+   */
   readonly voters: readonly string[];
   /** A minority of the servers may be down, since the others decide without it. */
   readonly canSpareMinority: boolean;
@@ -47,7 +56,10 @@ export interface HuntProfile {
   readonly hasPhases: boolean;
   /** It calls the work address. */
   readonly isApplication?: boolean;
-  /** The record has the lock of this application, so no third copy is needed to show that a holder has lost it. */
+  /**
+   * The record has the lock of this application, so no third copy is needed to show that a holder
+   * has lost it.
+   */
   readonly isLockFound?: boolean;
   /** No copy took over from a killed holder, and another run of this command shows that. */
   readonly lacksTakeover?: boolean;
@@ -62,8 +74,12 @@ const VOTERS = 5;
 /** `requested`: the lease of `--ttl`. */
 export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
   const { on, source, traits } = lock.customLock ?? {};
-  if (traits?.sharesLinks)
-    throw new UsageError('a hunt cuts the links of one contender, and with {announce} all contenders share them', { hint: 'Use run.' });
+  if (traits?.sharesLinks) {
+    throw new UsageError(
+      'a hunt cuts the links of one contender, and with {announce} all contenders share them',
+      { hint: 'Use run.' },
+    );
+  }
   const topology = on ?? (lock.topologies[0] as TopologyKind);
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
@@ -74,10 +90,15 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
   return {
     topology,
     tapTopology:
-      (lock.customLock || can(topology, 'consensus') ? lock.topologies.find((kind) => kind.endsWith('single')) : undefined) ?? topology,
+      (lock.customLock || can(topology, 'consensus')
+        ? lock.topologies.find((kind) => kind.endsWith('single'))
+        : undefined) ?? topology,
     ttl: fixedTtl ?? (can(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
-    voters: grants === 'majority' ? Array.from({ length: servers }, (_, index) => `redis-${index + 1}`) : [],
+    voters:
+      grants === 'majority'
+        ? Array.from({ length: servers }, (_, index) => `redis-${index + 1}`)
+        : [],
     canSpareMinority: needs === 'majority' && servers > 2,
     canPauseAll,
     canRestartAll: canPauseAll && can(topology, 'redis'),

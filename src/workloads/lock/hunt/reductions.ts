@@ -1,4 +1,7 @@
-/** Smaller versions of a story, the most promising first. What belongs together goes together: a fault with its healing, a contender with its gates. */
+/**
+ * Smaller versions of a story, the most promising first. What belongs together goes together: a
+ * fault with its healing, a contender with its gates.
+ */
 import type { Role, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasFault } from '../../../run/planning/story-steps.ts';
@@ -11,7 +14,12 @@ export interface Reduction {
 
 export const reductionsOf = (story: Story): Reduction[] => {
   const seen = new Set([JSON.stringify(story)]);
-  return [...fewerSteps(story), ...fewerContenders(story), ...simplerRoles(story), ...simplerSteps(story)].filter((reduction) => {
+  return [
+    ...fewerSteps(story),
+    ...fewerContenders(story),
+    ...simplerRoles(story),
+    ...simplerSteps(story),
+  ].filter((reduction) => {
     const text = JSON.stringify(reduction.story);
     return !seen.has(text) && seen.add(text);
   });
@@ -20,12 +28,21 @@ export const reductionsOf = (story: Story): Reduction[] => {
 /** Enough turns for a race between contenders to happen each time. */
 const TURNS = 60;
 
-/** The story without any step, and with contenders that ask as often as they can. A race needs no fault, only many tries. */
+/**
+ * The story without any step, and with contenders that ask as often as they can. A race needs no
+ * fault, only many tries.
+ */
 export const contentionAlone = (story: Story): Story => {
   const { workload, ...rest } = withRoles(withoutSteps(story, story.steps), {});
   return {
     ...rest,
-    workload: { ...workload, contenders: Math.max(3, workload.contenders), hold: [10, 20], think: [0, 2], retry: [0, 2] },
+    workload: {
+      ...workload,
+      contenders: Math.max(3, workload.contenders),
+      hold: [10, 20],
+      think: [0, 2],
+      retry: [0, 2],
+    },
     recovery: { grants: TURNS, within: story.recovery.within + TURNS * 1_000 },
   };
 };
@@ -34,18 +51,29 @@ const isGate = (step: Step): boolean => 'let' in step || 'keep' in step;
 
 function* fewerSteps(story: Story): Generator<Reduction> {
   const { steps } = story;
-  const without = (name: string, removed: readonly Step[]): Reduction => ({ name: `without ${name}`, story: withoutSteps(story, removed) });
+  const without = (name: string, removed: readonly Step[]): Reduction => ({
+    name: `without ${name}`,
+    story: withoutSteps(story, removed),
+  });
   const faults = steps.filter((step) => 'inject' in step);
-  for (let size = Math.ceil(faults.length / 2); size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2))
+  for (
+    let size = Math.ceil(faults.length / 2);
+    size >= 1;
+    size = size === 1 ? 0 : Math.ceil(size / 2)
+  ) {
     for (let from = 0; from < faults.length; from += size) {
       const removed = faults.slice(from, from + size);
       yield without(removed.map(({ name }) => name).join(', '), removed);
     }
+  }
   yield without('any gate', steps.filter(isGate));
-  for (const step of steps) if (!('inject' in step)) yield without(step.name, [step]);
+  for (const step of steps) {
+    if (!('inject' in step)) yield without(step.name, [step]);
+  }
 }
 
-const followsAtOnce = ({ when }: Step): boolean => when.on === 'previous' && when.plus === undefined;
+const followsAtOnce = ({ when }: Step): boolean =>
+  when.on === 'previous' && when.plus === undefined;
 
 /** A step that followed a removed one at once takes over its moment. */
 const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
@@ -56,19 +84,32 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
     const step: Step = followsAtOnce(original) ? { ...original, ...moment } : original;
     const { when, detain, atLatest, limit } = step;
     const stays = isLeft(step.name) && (!('heal' in step) || step.heal.some(isLeft));
-    moment = stays || when.on === 'gate' ? {} : { when, ...(detain && { detain }), ...(atLatest && { atLatest }), ...(limit && { limit }) };
+    moment =
+      stays || when.on === 'gate'
+        ? {}
+        : {
+            when,
+            ...(detain && { detain }),
+            ...(atLatest && { atLatest }),
+            ...(limit && { limit }),
+          };
     if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(isLeft) } : step);
   }
   const { faultsMeetLiveLock: demanded } = story.coverage;
-  const coverage = { faultsMeetLiveLock: typeof demanded === 'boolean' ? demanded : demanded.some(isLeft) && demanded.filter(isLeft) };
+  const coverage = {
+    faultsMeetLiveLock:
+      typeof demanded === 'boolean' ? demanded : demanded.some(isLeft) && demanded.filter(isLeft),
+  };
   return withoutUnusedDisk(withWaiting({ ...story, steps, coverage }), story);
 };
 
 /** A contender waits from the start if the first step about it lets it in. */
 const withWaiting = (story: Story): Story => {
   const { waiting: _, ...workload } = story.workload;
-  const gated = (step: Step): readonly string[] => ('let' in step ? step.let : 'keep' in step ? step.keep : []);
-  const waits = (name: string): boolean => 'let' in (story.steps.find((step) => gated(step).includes(name)) ?? {});
+  const gated = (step: Step): readonly string[] =>
+    'let' in step ? step.let : 'keep' in step ? step.keep : [];
+  const waits = (name: string): boolean =>
+    'let' in (story.steps.find((step) => gated(step).includes(name)) ?? {});
   const waiting = [...new Set(story.steps.flatMap(gated))].filter(waits).sort();
   return { ...story, workload: { ...workload, ...(waiting.length > 0 && { waiting }) } };
 };
@@ -76,14 +117,23 @@ const withWaiting = (story: Story): Story => {
 /** The append-only file goes with the last kill. Without it, a kill would make any lock fail. */
 const withoutUnusedDisk = (story: Story, before: Story): Story => {
   const { servers: { redis = {}, ...servers } = {}, ...rest } = story;
-  if (hasFault(story, 'losesKeys') || !hasFault(before, 'losesKeys') || Object.keys(redis).join() !== 'appendonly') return story;
+  if (
+    hasFault(story, 'losesKeys') ||
+    !hasFault(before, 'losesKeys') ||
+    Object.keys(redis).join() !== 'appendonly'
+  ) {
+    return story;
+  }
   return Object.keys(servers).length > 0 ? { servers, ...rest } : rest;
 };
 
 const withRoles = (story: Story, all: Readonly<Record<string, Role>>): Story => {
   const { roles: _, ...workload } = story.workload;
   const roles = Object.entries(all).filter(([, role]) => Object.keys(role).length > 0);
-  return { ...story, workload: { ...workload, ...(roles.length > 0 && { roles: Object.fromEntries(roles) }) } };
+  return {
+    ...story,
+    workload: { ...workload, ...(roles.length > 0 && { roles: Object.fromEntries(roles) }) },
+  };
 };
 
 function* fewerContenders(story: Story): Generator<Reduction> {
@@ -91,15 +141,27 @@ function* fewerContenders(story: Story): Generator<Reduction> {
   for (const contenders of [2, Math.ceil(workload.contenders / 2), workload.contenders - 1]) {
     if (contenders < 2 || contenders >= workload.contenders) continue;
     const isLeft = (name: string): boolean => Number(name.slice(1)) <= contenders;
-    const needless = story.steps.filter((step) => 'let' in step && step.let.length > 0 && !step.let.some(isLeft));
+    const needless = story.steps.filter(
+      (step) => 'let' in step && step.let.length > 0 && !step.let.some(isLeft),
+    );
     const steps = story.steps.map(
       (step): Step =>
-        'let' in step ? { ...step, let: step.let.filter(isLeft) } : 'keep' in step ? { ...step, keep: step.keep.filter(isLeft) } : step,
+        'let' in step
+          ? { ...step, let: step.let.filter(isLeft) }
+          : 'keep' in step
+            ? { ...step, keep: step.keep.filter(isLeft) }
+            : step,
     );
-    const fewer = withoutSteps({ ...story, steps, workload: { ...workload, contenders } }, needless);
+    const fewer = withoutSteps(
+      { ...story, steps, workload: { ...workload, contenders } },
+      needless,
+    );
     const roles = Object.entries(workload.roles ?? {}).filter(([name]) => isLeft(name));
     // A step may be all that needs a contender, so this is tried again after a step has gone.
-    yield { name: `${contenders} contenders for ${steps.length} steps`, story: withRoles(fewer, Object.fromEntries(roles)) };
+    yield {
+      name: `${contenders} contenders for ${steps.length} steps`,
+      story: withRoles(fewer, Object.fromEntries(roles)),
+    };
   }
 }
 
@@ -117,8 +179,9 @@ function* simplerRoles(story: Story): Generator<Reduction> {
       story: withRoles(story, { ...roles, [name]: simpler }),
     });
     yield as('like the others', {});
-    if (role.hold && role.hold[0] > story.workload.ttl / 2)
+    if (role.hold && role.hold[0] > story.workload.ttl / 2) {
       yield as('holds half as long', { ...role, hold: [half(role.hold[0]), half(role.hold[1])] });
+    }
   }
 }
 
@@ -129,15 +192,25 @@ function* simplerSteps(story: Story): Generator<Reduction> {
       story: { ...story, steps: story.steps.with(index, simpler) },
     });
     const { when } = step;
-    if (when.on === 'previous' && canHalve(when.plus)) yield as('sooner', { ...step, when: { ...when, plus: half(when.plus) } });
-    if (when.on === 'time' && canHalve(when.at)) yield as('sooner', { ...step, when: { ...when, at: half(when.at) } });
-    if (when.on === 'event' && when.count !== undefined && when.count > 1)
+    if (when.on === 'previous' && canHalve(when.plus)) {
+      yield as('sooner', { ...step, when: { ...when, plus: half(when.plus) } });
+    }
+    if (when.on === 'time' && canHalve(when.at)) {
+      yield as('sooner', { ...step, when: { ...when, at: half(when.at) } });
+    }
+    if (when.on === 'event' && when.count !== undefined && when.count > 1) {
       yield as('sooner', { ...step, when: { ...when, count: Math.floor(when.count / 2) } });
+    }
     if (!('inject' in step)) continue;
     if (canHalve(step.for)) yield as('shorter', { ...step, for: half(step.for) });
     const { nodes } = step.inject;
-    if (Array.isArray(nodes) && nodes.length > 1)
-      for (const node of nodes)
-        yield as(`spares ${node}`, { ...step, inject: { ...step.inject, nodes: nodes.filter((one) => one !== node) } });
+    if (Array.isArray(nodes) && nodes.length > 1) {
+      for (const node of nodes) {
+        yield as(`spares ${node}`, {
+          ...step,
+          inject: { ...step.inject, nodes: nodes.filter((one) => one !== node) },
+        });
+      }
+    }
   }
 }

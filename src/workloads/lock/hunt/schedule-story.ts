@@ -1,10 +1,19 @@
 /**
- * Turns a schedule into a story. The victim gets to its moment alone, the faults begin, and then the others ask for the lock. So a late answer
- * says "granted", and a late request meets the next holder.
+ * Turns a schedule into a story. The victim gets to its moment alone, the faults begin, and then
+ * the others ask for the lock. So a late answer says "granted", and a late request meets the next
+ * holder.
  */
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { contenderNames, type Range, type Role, type Servers, type Step, type Story, type Workload } from '../../../model/scenario.ts';
+import {
+  contenderNames,
+  type Range,
+  type Role,
+  type Servers,
+  type Step,
+  type Story,
+  type Workload,
+} from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { BACKOFF, ROUND_TRIP } from '../../../model/tolerances.ts';
@@ -33,7 +42,9 @@ export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story =>
   const servers = serversOf(schedule, profile);
   return {
     ...(Object.keys(servers).length > 0 && { servers }),
-    ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout } }),
+    ...(can(topology, 'redis') && {
+      options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: timeout },
+    }),
     workload: workloadOf(schedule, profile),
     steps: [...openingOf(schedule, profile), ...endingOf(schedule, profile)],
     recovery: { grants: 2, within: 4 * ttl + STANDSTILL },
@@ -45,17 +56,32 @@ export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story =>
 /** No lock survives a Redis that comes back empty. */
 const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntProfile): Servers => ({
   ...(voters.length > 0 && { independent: voters.length }),
-  ...(canRestartAll && faults.some(({ fault }) => effectsOf(fault.kind).losesKeys) && { redis: { appendonly: 'yes' } }),
+  ...(canRestartAll &&
+    faults.some(({ fault }) => effectsOf(fault.kind).losesKeys) && {
+      redis: { appendonly: 'yes' },
+    }),
 });
 
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
 
-/** What our own lock on these servers does. Only Redlock promises to check the time that is left at a grant. */
-const expectationOf = ({ moment, faults, worksBriefly }: DrawnSchedule, { voters }: HuntProfile): Expectation => {
-  if (voters.length === 0)
-    return mayViolate([...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'], 'a holder that is held up may outlast its lease');
-  // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can make the victim late.
-  const mayBeLate = ({ hazard, duration }: DrawnFault): boolean => hazard === STOP || hazard.target === 'servers' || duration === 'lease';
+/**
+ * What our own lock on these servers does. Only Redlock promises to check the time that is left at
+ * a grant.
+ */
+const expectationOf = (
+  { moment, faults, worksBriefly }: DrawnSchedule,
+  { voters }: HuntProfile,
+): Expectation => {
+  if (voters.length === 0) {
+    return mayViolate(
+      [...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'],
+      'a holder that is held up may outlast its lease',
+    );
+  }
+  // A late grant of a custom lock looks like an overrun. So an overrun counts if nothing else can
+  // make the victim late.
+  const mayBeLate = ({ hazard, duration }: DrawnFault): boolean =>
+    hazard === STOP || hazard.target === 'servers' || duration === 'lease';
   return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
     ? holds('a grant that comes after its lease is refused')
     : mayViolate(HELD_UP, 'a holder that is held up may outlast its lease');
@@ -68,7 +94,8 @@ const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: Hun
   const leases = moment === 'extending' ? 2 : moment === 'holding' ? 0.6 : 0.25;
   return {
     ...(!worksBriefly && { hold: exactly(leases * ttl) }),
-    ...(moment === 'extending' && profile.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
+    ...(moment === 'extending' &&
+      profile.extends && { extend: { every: Math.round(ttl / 4), onRefusal: 'leave' } }),
     ...(!retries && { attempts: 1 }),
     ...(moment === 'connecting' && { connects: 'late' }),
   };
@@ -83,7 +110,11 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): Workload => 
   const roles: Record<string, Role> = {
     [VICTIM]: victimOf(schedule, profile),
     // What was delayed finds the lock free after `next-exit`, and else taken.
-    [NEXT_HOLDER]: { [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(0.3 * ttl) },
+    [NEXT_HOLDER]: {
+      [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(
+        0.3 * ttl,
+      ),
+    },
     ...(moment === 'waiting' && { [FIRST_HOLDER]: { hold: exactly(0.7 * ttl), attempts: 1 } }),
   };
   return {
@@ -93,7 +124,9 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): Workload => 
     think: [30, 60],
     retry: [10, 30],
     waiting: contenderNames(contenders).filter((name) => !starters.includes(name)),
-    roles: Object.fromEntries(Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0)),
+    roles: Object.fromEntries(
+      Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0),
+    ),
   };
 };
 
@@ -118,30 +151,66 @@ const injection = ({ hazard, fault, length }: DrawnFault): Step => ({
   ...(length !== undefined && { for: length }),
 });
 
-const startingAt = (cue: Cue, steps: readonly Step[]): Step[] => steps.map((step, index) => (index === 0 ? { ...step, ...cue } : step));
+const startingAt = (cue: Cue, steps: readonly Step[]): Step[] =>
+  steps.map((step, index) => (index === 0 ? { ...step, ...cue } : step));
 
 /** Brings the victim to its moment, injects the faults, and lets the others in. */
-const openingOf = ({ moment, faults, contenders, isWarm }: DrawnSchedule, { ttl }: HuntProfile): Step[] => {
-  const late = contenderNames(contenders).filter((name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER));
+const openingOf = (
+  { moment, faults, contenders, isWarm }: DrawnSchedule,
+  { ttl }: HuntProfile,
+): Step[] => {
+  const late = contenderNames(contenders).filter(
+    (name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER),
+  );
   const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
   const warmUp = (keep: readonly string[]): Step[] =>
-    isWarm ? [{ name: 'warm-up', when: { on: 'gate', gate: 'acquire', after: 2 }, keep: [...keep, NEXT_HOLDER] }] : [];
+    isWarm
+      ? [
+          {
+            name: 'warm-up',
+            when: { on: 'gate', gate: 'acquire', after: 2 },
+            keep: [...keep, NEXT_HOLDER],
+          },
+        ]
+      : [];
   const injections = faults.map(injection);
   switch (moment) {
     case 'connecting':
-      return [...injections, ask, { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED }];
+      return [
+        ...injections,
+        ask,
+        { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED },
+      ];
     case 'acquiring': {
       // The victim must run until it has asked, and read its clock before the step.
-      const early = faults.filter(({ hazard }) => hazard.target === 'links' || hazard.target === 'servers').length;
-      return [...warmUp([VICTIM]), ...injections.slice(0, early), ask, ...startingAt(ONCE_SENT, [...injections.slice(early), others])];
+      const early = faults.filter(
+        ({ hazard }) => hazard.target === 'links' || hazard.target === 'servers',
+      ).length;
+      return [
+        ...warmUp([VICTIM]),
+        ...injections.slice(0, early),
+        ask,
+        ...startingAt(ONCE_SENT, [...injections.slice(early), others]),
+      ];
     }
     case 'waiting': {
-      const taken: Step[] = isWarm ? [{ name: 'holder-asks', ...AT_ONCE, let: [FIRST_HOLDER] }] : [];
-      return [...warmUp([VICTIM]), ...taken, { ...ask, ...onEnter(FIRST_HOLDER) }, ...startingAt(ONCE_SENT, injections), others];
+      const taken: Step[] = isWarm
+        ? [{ name: 'holder-asks', ...AT_ONCE, let: [FIRST_HOLDER] }]
+        : [];
+      return [
+        ...warmUp([VICTIM]),
+        ...taken,
+        { ...ask, ...onEnter(FIRST_HOLDER) },
+        ...startingAt(ONCE_SENT, injections),
+        others,
+      ];
     }
     case 'extending': {
-      const extended: Cue = { when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM }, atLatest: Math.round(0.8 * ttl) };
+      const extended: Cue = {
+        when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM },
+        atLatest: Math.round(0.8 * ttl),
+      };
       return [...startingAt(isWarm ? extended : onEnter(VICTIM), injections), others];
     }
     case 'holding':
@@ -162,12 +231,17 @@ const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile):
   const lasting = faults.filter(({ length }) => length === undefined);
   if (lasting.length === 0) return [];
   // A killed victim takes too long to start for the next holder to wait, and has nothing to say.
-  const entered = lasting.some(({ hazard }) => hazard === CRASH) ? onEnter(NEXT_HOLDER) : whileInside(NEXT_HOLDER, ttl);
+  const entered = lasting.some(({ hazard }) => hazard === CRASH)
+    ? onEnter(NEXT_HOLDER)
+    : whileInside(NEXT_HOLDER, ttl);
   const cue: Cue = lasting.some(({ duration }) => duration === 'next-exit')
     ? { when: { on: 'event', type: 'exit', by: NEXT_HOLDER } }
     : entered;
   // A session may last for twice its timeout.
-  const atLatest = Math.round(2.5 * ttl) + 2 * ownWork + (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
+  const atLatest =
+    Math.round(2.5 * ttl) +
+    2 * ownWork +
+    (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
   const namesOf = (isClock: boolean): string[] =>
     lasting.flatMap(({ hazard }) => ((hazard.target === 'clock') === isClock ? [hazard.name] : []));
   const [clock, others] = [namesOf(true), namesOf(false)];

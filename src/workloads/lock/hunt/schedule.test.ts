@@ -5,7 +5,10 @@ import { redlock } from '../../../locks/built-in/redis/redlock.ts';
 import type { CustomLock, LockTraits } from '../../../model/custom-lock.ts';
 import { faultsOf } from '../../../model/scenario.ts';
 import { itForSeeds } from '../../../model/seeds.fixture.ts';
-import { completeScenario, mistakesIn } from '../../../run/planning/scenario-file/check-scenario.ts';
+import {
+  completeScenario,
+  mistakesIn,
+} from '../../../run/planning/scenario-file/check-scenario.ts';
 import { planStory } from '../../../search/story-runner.ts';
 import { customLockDefinition } from '../planning/custom-lock-definition.ts';
 import { type HuntProfile, huntProfileOf } from './profile.ts';
@@ -20,7 +23,14 @@ const program = (name: string, on: CustomLock['on'], traits: Partial<LockTraits>
   customLockDefinition({
     source: { kind: 'program', command: [name] },
     on,
-    traits: { word: 'orders', key: 'orders', extends: false, sameValue: false, fenced: false, ...traits },
+    traits: {
+      word: 'orders',
+      key: 'orders',
+      extends: false,
+      sameValue: false,
+      fenced: false,
+      ...traits,
+    },
   });
 
 const LOCKS = [
@@ -35,7 +45,7 @@ const LOCKS = [
 describe('drawn schedules', () => {
   const profile = huntProfileOf(redlock, undefined);
 
-  for (const lock of LOCKS)
+  for (const lock of LOCKS) {
     itForSeeds(`fit ${lock.name}`, { quick: 30, full: 100 }, (seeds) => {
       const own = huntProfileOf(lock, undefined);
       for (const schedule of schedulesOn(own, seeds.length)) {
@@ -43,6 +53,7 @@ describe('drawn schedules', () => {
         expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));
       }
     });
+  }
 
   itForSeeds('are read from a file as they were written', { quick: 30, full: 100 }, (seeds) => {
     for (const schedule of schedulesOn(profile, seeds.length)) {
@@ -54,7 +65,12 @@ describe('drawn schedules', () => {
       };
       const written: unknown = parse(writeScenario(scenario, ['Found.']));
       expect(mistakesIn(written)).toEqual([]);
-      expect(completeScenario(written)).toEqual({ ...scenario, sources: [], broken: [], locks: ['redlock'] });
+      expect(completeScenario(written)).toEqual({
+        ...scenario,
+        sources: [],
+        broken: [],
+        locks: ['redlock'],
+      });
     }
   });
 
@@ -64,19 +80,26 @@ describe('drawn schedules', () => {
   });
 
   it('try each fault at each moment before the deck is dealt again', () => {
-    const pairsIn = (combinations: Iterable<string>) => new Set([...combinations].map((one) => one.replace(/ \S+$/, '')));
+    const pairsIn = (combinations: Iterable<string>) =>
+      new Set([...combinations].map((one) => one.replace(/ \S+$/, '')));
     const all = pairsIn(combinationsOn(profile));
     expect(pairsIn(schedulesOn(profile, all.size).flatMap(combinationsIn))).toEqual(all);
   });
 
   it('reach all combinations that a hunt counts, and no others', () => {
-    expect(new Set(schedulesOn(profile, 4_000).flatMap(combinationsIn))).toEqual(combinationsOn(profile));
+    expect(new Set(schedulesOn(profile, 4_000).flatMap(combinationsIn))).toEqual(
+      combinationsOn(profile),
+    );
   });
 
   it('kill only Redis servers that keep their keys, and take away a majority only for about a lease', () => {
     const hits = schedulesOn(profile, 500).flatMap((schedule) => {
       const { steps, servers } = storyOf(schedule, profile);
-      return steps.flatMap((step) => ('inject' in step && ['kill', 'pause'].includes(step.inject.kind) ? [{ ...step, servers }] : []));
+      return steps.flatMap((step) =>
+        'inject' in step && ['kill', 'pause'].includes(step.inject.kind)
+          ? [{ ...step, servers }]
+          : [],
+      );
     });
     expect(hits.length).toBeGreaterThan(100);
     for (const { inject, servers, for: length } of hits) {

@@ -1,6 +1,7 @@
 /**
- * Draws schedules: faults × a moment × a duration. Pairs of a moment and a fault are dealt like cards, so that each has its turn before any comes again.
- * Everything else is drawn, further faults too: a correct lock survives any mix, and shrinking removes what a find does not need.
+ * Draws schedules: faults × a moment × a duration. Pairs of a moment and a fault are dealt like
+ * cards, so that each has its turn before any comes again. Everything else is drawn, further faults
+ * too: a correct lock survives any mix, and shrinking removes what a find does not need.
  */
 import { draw, drawOne, randomFrom, shuffled } from '../../../model/random.ts';
 import type { FaultSpec, Range } from '../../../model/scenario.ts';
@@ -8,11 +9,24 @@ import type { Millis } from '../../../model/time.ts';
 import { HAZARDS, type Hazard, LATE_REPLIES, PARTITION, SLOW_NETWORK, TARGETS } from './hazards.ts';
 import type { HuntProfile } from './profile.ts';
 
-/** What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock that another contender holds. */
-const MOMENTS = ['connecting', 'acquiring', 'waiting', 'holding', 'extending', 'releasing'] as const;
+/**
+ * What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock
+ * that another contender holds.
+ */
+const MOMENTS = [
+  'connecting',
+  'acquiring',
+  'waiting',
+  'holding',
+  'extending',
+  'releasing',
+] as const;
 export type FaultMoment = (typeof MOMENTS)[number];
 
-/** Until the next holder enters, so that what was delayed meets it; until it has left again; or for a time, in leases. */
+/**
+ * Until the next holder enters, so that what was delayed meets it; until it has left again; or for
+ * a time, in leases.
+ */
 export type Duration = 'next-enter' | 'next-exit' | keyof typeof LEASES;
 const LEASES = { brief: [0.1, 0.5], lease: [0.9, 1.6] } as const satisfies Record<string, Range>;
 
@@ -29,13 +43,19 @@ export interface DrawnSchedule {
   /** At most one for each target, in their order. */
   readonly faults: readonly DrawnFault[];
   readonly contenders: number;
-  /** The lock was used before: its connections stand, its scripts are loaded, and a standstill is known to be new. */
+  /**
+   * The lock was used before: its connections stand, its scripts are loaded, and a standstill is
+   * known to be new.
+   */
   readonly isWarm: boolean;
   /** The victim asks again after its first attempt. */
   readonly retries: boolean;
   /** The victim leaves the critical section at once. */
   readonly worksBriefly: boolean;
-  /** A built-in lock waits for late answers. Clients without a timeout are as common as those with one. */
+  /**
+   * A built-in lock waits for late answers. Clients without a timeout are as common as those with
+   * one.
+   */
   readonly isPatient: boolean;
   /** The lease is so long that a key left behind stops everybody. */
   readonly hasLongLease: boolean;
@@ -43,7 +63,9 @@ export interface DrawnSchedule {
 
 /** A program that does its own work, such as a job queue, only reports its holds. */
 const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly FaultMoment[] =>
-  ownWork === undefined ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting') : ['holding'];
+  ownWork === undefined
+    ? MOMENTS.filter((moment) => isInProcess || moment !== 'connecting')
+    : ['holding'];
 
 const hazardsAt = (moment: FaultMoment, profile: HuntProfile): readonly Hazard[] =>
   HAZARDS.filter((hazard) => {
@@ -54,20 +76,29 @@ const hazardsAt = (moment: FaultMoment, profile: HuntProfile): readonly Hazard[]
   });
 
 const pairsOn = (profile: HuntProfile): (readonly [FaultMoment, Hazard])[] =>
-  momentsOn(profile).flatMap((moment) => hazardsAt(moment, profile).map((hazard) => [moment, hazard] as const));
+  momentsOn(profile).flatMap((moment) =>
+    hazardsAt(moment, profile).map((hazard) => [moment, hazard] as const),
+  );
 
 /** Repeated entries are drawn more often. */
 const durationsOf = (moment: FaultMoment, hazard: Hazard): readonly Duration[] => {
   if (hazard === SLOW_NETWORK) return ['next-enter'];
   if (hazard.isOutage) return ['brief', 'lease'];
-  return moment === 'connecting' ? ['next-enter'] : ['next-enter', 'next-enter', 'next-enter', 'next-exit', 'brief', 'lease'];
+  return moment === 'connecting'
+    ? ['next-enter']
+    : ['next-enter', 'next-enter', 'next-enter', 'next-exit', 'brief', 'lease'];
 };
 
-const combination = (moment: FaultMoment, { name }: Hazard, duration: Duration): string => `${moment} ${name} ${duration}`;
+const combination = (moment: FaultMoment, { name }: Hazard, duration: Duration): string =>
+  `${moment} ${name} ${duration}`;
 
 /** All combinations of a moment, a fault and a duration that can be drawn. */
 export const combinationsOn = (profile: HuntProfile): ReadonlySet<string> =>
-  new Set(pairsOn(profile).flatMap((pair) => durationsOf(...pair).map((duration) => combination(...pair, duration))));
+  new Set(
+    pairsOn(profile).flatMap((pair) =>
+      durationsOf(...pair).map((duration) => combination(...pair, duration)),
+    ),
+  );
 
 export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
   faults.map(({ hazard, duration }) => combination(moment, hazard, duration));
@@ -75,12 +106,21 @@ export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
 /** The chance of a further fault, for each target. */
 const FURTHER_FAULT = 0.15;
 
-const drawHazards = (moment: FaultMoment, dealt: Hazard, profile: HuntProfile, random: () => number): Hazard[] =>
+const drawHazards = (
+  moment: FaultMoment,
+  dealt: Hazard,
+  profile: HuntProfile,
+  random: () => number,
+): Hazard[] =>
   TARGETS.flatMap((target) => {
     if (target === dealt.target) return [dealt];
-    // An operation takes less than a millisecond. A fault of the process lands inside it only while the answer is held back.
-    const isInOperation = (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
-    if (target === 'links' && isInOperation) return [LATE_REPLIES.fits(profile) ? LATE_REPLIES : PARTITION];
+    // An operation takes less than a millisecond. A fault of the process lands inside it only while
+    // the answer is held back.
+    const isInOperation =
+      (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
+    if (target === 'links' && isInOperation) {
+      return [LATE_REPLIES.fits(profile) ? LATE_REPLIES : PARTITION];
+    }
     const possible = hazardsAt(moment, profile).filter((hazard) => hazard.target === target);
     return possible.length > 0 && random() < FURTHER_FAULT ? [drawOne(random, possible)] : [];
   });
@@ -96,13 +136,19 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
     const possible = durationsOf(moment, hazard);
     const duration = possible.includes(shared) ? shared : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';
-    const length = isTimed ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10) : undefined;
+    const length = isTimed
+      ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10)
+      : undefined;
     return { hazard, fault: hazard.draw(profile, random), duration, length };
   });
   // Every request arrives, and so a lock on voting servers can always take its keys back.
-  const canCleanUp = profile.voters.length > 0 && faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
-  const hasLongLease = canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
-  const isWarm = moment !== 'connecting' && profile.ownWork === undefined && (hasLongLease || random() < 0.5);
+  const canCleanUp =
+    profile.voters.length > 0 &&
+    faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
+  const hasLongLease =
+    canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
+  const isWarm =
+    moment !== 'connecting' && profile.ownWork === undefined && (hasLongLease || random() < 0.5);
   return {
     moment,
     faults,
@@ -111,7 +157,8 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
     retries: moment !== 'extending' && (isWarm || moment === 'waiting' || random() < 0.3),
     worksBriefly: moment === 'releasing' || (moment === 'acquiring' && random() < 0.6),
     // Without a timeout, any lock would wait for servers that are down.
-    isPatient: !hasLongLease && faults.every(({ hazard }) => hazard.target !== 'servers') && random() < 0.65,
+    isPatient:
+      !hasLongLease && faults.every(({ hazard }) => hazard.target !== 'servers') && random() < 0.65,
     hasLongLease,
   };
 };

@@ -12,10 +12,14 @@ export interface ShrinkOptions {
 }
 
 /**
- * Most reductions take away something that the failure needs. So several are screened at once, with one run each, and a rejected one is not tried again.
+ * Most reductions take away something that the failure needs. So several are screened at once, with
+ * one run each, and a rejected one is not tried again.
  * @returns the stories that still failed, each smaller than the one before
  */
-export const shrink = async (story: Story, { fails, jobs, signal, onStory }: ShrinkOptions): Promise<Story[]> => {
+export const shrink = async (
+  story: Story,
+  { fails, jobs, signal, onStory }: ShrinkOptions,
+): Promise<Story[]> => {
   const smaller: Story[] = [];
   const rejected = new Set<string>();
   while (!signal.aborted) {
@@ -29,10 +33,20 @@ export const shrink = async (story: Story, { fails, jobs, signal, onStory }: Shr
     for (const [index, { name }] of candidates.entries()) {
       // An earlier candidate may have changed the story, and made this one needless.
       const current = smaller.at(-1) ?? story;
-      const candidate = current === smallest ? candidates[index] : reductionsOf(current).find((one) => one.name === name);
+      const candidate =
+        current === smallest
+          ? candidates[index]
+          : reductionsOf(current).find((one) => one.name === name);
       if (screened[index] && !candidate) continue;
-      if (screened[index] && candidate && (await fails(candidate.story, current === smallest ? 2 : 3))) smaller.push(candidate.story);
-      else rejected.add(name);
+      if (
+        screened[index] &&
+        candidate &&
+        (await fails(candidate.story, current === smallest ? 2 : 3))
+      ) {
+        smaller.push(candidate.story);
+      } else {
+        rejected.add(name);
+      }
     }
   }
   return smaller;

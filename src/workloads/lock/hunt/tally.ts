@@ -53,10 +53,17 @@ export type HuntTally = Readonly<z.output<typeof tallySchema>>;
 
 export const NOTHING_TRIED: HuntTally = tallySchema.parse({});
 
-export const withRun = (tally: HuntTally, schedule: DrawnSchedule, result: RunResult, nearest: NearestCall): HuntTally => {
+export const withRun = (
+  tally: HuntTally,
+  schedule: DrawnSchedule,
+  result: RunResult,
+  nearest: NearestCall,
+): HuntTally => {
   const { verdict, failure, doubts } = result;
   const runs = tally.runs + 1;
-  const isJudged = verdict === 'violated' || (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));
+  const isJudged =
+    verdict === 'violated' ||
+    (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));
   if (!isJudged) return { ...tally, runs, doubt: failure ?? doubts[0] };
   return {
     ...tally,

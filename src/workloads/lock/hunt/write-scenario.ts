@@ -1,4 +1,7 @@
-/** Writes a scenario as people write theirs: short values on one line, and no field that only repeats a default. */
+/**
+ * Writes a scenario as people write theirs: short values on one line, and no field that only
+ * repeats a default.
+ */
 import { Document, isCollection, isScalar, visit } from 'yaml';
 import type { Scenario, Story } from '../../../model/scenario.ts';
 
@@ -15,13 +18,21 @@ const withoutDefaults = ({ steps, ...story }: Story): object => {
 };
 
 /** `comment`: lines above the scenario. */
-export const writeScenario = (scenario: Pick<Scenario, 'name' | 'sentence' | 'story' | 'stories'>, comment: readonly string[]): string => {
-  const stories = Object.fromEntries(Object.entries(scenario.stories).map(([topology, story]) => [topology, withoutDefaults(story)]));
+export const writeScenario = (
+  scenario: Pick<Scenario, 'name' | 'sentence' | 'story' | 'stories'>,
+  comment: readonly string[],
+): string => {
+  const stories = Object.fromEntries(
+    Object.entries(scenario.stories).map(([topology, story]) => [topology, withoutDefaults(story)]),
+  );
   const document = new Document({ ...scenario, stories }, { aliasDuplicateObjects: false });
   visit(document, {
     Pair(_, { key, value }) {
-      if (isScalar(key) && isCollection(value))
-        value.flow = value.items.length === 0 || ![...LONG, ...Object.keys(stories)].includes(String(key.value));
+      if (isScalar(key) && isCollection(value)) {
+        value.flow =
+          value.items.length === 0 ||
+          ![...LONG, ...Object.keys(stories)].includes(String(key.value));
+      }
     },
   });
   document.commentBefore = comment.map((line) => ` ${line}`).join('\n');

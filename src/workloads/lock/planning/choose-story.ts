@@ -1,10 +1,17 @@
-/** Finds the servers that a scenario and a lock have in common, and what the scenario does on them. */
+/**
+ * Finds the servers that a scenario and a lock have in common, and what the scenario does on them.
+ */
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Scenario, Story } from '../../../model/scenario.ts';
-import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind, topologyInWords } from '../../../model/topology.ts';
+import {
+  isSameKindOfServer,
+  TOPOLOGY_KINDS,
+  type TopologyKind,
+  topologyInWords,
+} from '../../../model/topology.ts';
 import { supportedByServers } from '../../../run/planning/abilities.ts';
 
 interface ChosenStory {
@@ -13,29 +20,54 @@ interface ChosenStory {
 }
 
 /** External servers are one Redis, or several that do not replicate. */
-export const externalTopology = (servers: number): TopologyKind => (servers === 1 ? 'single' : 'independent');
+export const externalTopology = (servers: number): TopologyKind =>
+  servers === 1 ? 'single' : 'independent';
 
-export const OWN_SERVERS_HINT = "Name your own lock and its servers: --server 'COMMAND' --server 'COMMAND' -- python worker.py.";
+export const OWN_SERVERS_HINT =
+  "Name your own lock and its servers: --server 'COMMAND' --server 'COMMAND' -- python worker.py.";
 
-const anyOf = (topologies: readonly string[]): string => topologies.map(topologyInWords).join(' or ');
+const anyOf = (topologies: readonly string[]): string =>
+  topologies.map(topologyInWords).join(' or ');
 
-/** The scenario's arrangements of the kind of server that a custom lock uses, the simplest first. */
+/**
+ * The scenario's arrangements of the kind of server that a custom lock uses, the simplest first.
+ */
 const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition): TopologyKind[] =>
-  customLock ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on)) : [];
+  customLock
+    ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on))
+    : [];
 
-/** For a built-in lock, the built-in locks that fit the scenario. For a custom lock, what its servers lack, and which to use instead. */
-const hintFor = ({ name, stories }: Scenario, lock: LockDefinition, nearest: TopologyKind | undefined): string => {
+/**
+ * For a built-in lock, the built-in locks that fit the scenario. For a custom lock, what its
+ * servers lack, and which to use instead.
+ */
+const hintFor = (
+  { name, stories }: Scenario,
+  lock: LockDefinition,
+  nearest: TopologyKind | undefined,
+): string => {
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
   if (fitting.length === 0) return OWN_SERVERS_HINT;
   const topology = lock.customLock?.on;
   if (!topology) return `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`;
-  const [objection] = Object.values(stories).flatMap((story) => supportedByServers({ story, topology, lock }) ?? []);
+  const [objection] = Object.values(stories).flatMap(
+    (story) => supportedByServers({ story, topology, lock }) ?? [],
+  );
   if (nearest) return `${objection ? `${name} ${objection.why}. ` : ''}Use --on ${nearest}.`;
-  return objection ? `${name} ${objection.why}.` : 'A scenario file of yours can tell the same story on these servers.';
+  return objection
+    ? `${name} ${objection.why}.`
+    : 'A scenario file of yours can tell the same story on these servers.';
 };
 
-/** `externalServers`: how many the user named with `--own-redis`. @throws UsageError if there are no such servers */
-export const chooseStory = (scenario: Scenario, lock: LockDefinition, externalServers: number | undefined): ChosenStory => {
+/**
+ * `externalServers`: how many the user named with `--own-redis`.
+ * @throws UsageError if there are no such servers
+ */
+export const chooseStory = (
+  scenario: Scenario,
+  lock: LockDefinition,
+  externalServers: number | undefined,
+): ChosenStory => {
   const { name, stories } = scenario;
   if (externalServers !== undefined) return onExternalServers(scenario, lock, externalServers);
   const topology = lock.topologies.find((kind) => stories[kind]);
@@ -43,21 +75,38 @@ export const chooseStory = (scenario: Scenario, lock: LockDefinition, externalSe
   if (story) return { topology, story };
   const alternatives = alternativesFor(scenario, lock);
   const needed = anyOf(alternatives.length > 0 ? alternatives : Object.keys(stories));
-  throw new UsageError(`scenario "${name}" does not support lock "${lock.name}": it needs ${needed}`, {
-    hint: hintFor(scenario, lock, alternatives[0]),
-  });
+  throw new UsageError(
+    `scenario "${name}" does not support lock "${lock.name}": it needs ${needed}`,
+    {
+      hint: hintFor(scenario, lock, alternatives[0]),
+    },
+  );
 };
 
-const onExternalServers = (scenario: Scenario, lock: LockDefinition, servers: number): ChosenStory => {
+const onExternalServers = (
+  scenario: Scenario,
+  lock: LockDefinition,
+  servers: number,
+): ChosenStory => {
   const isOther = lock.customLock?.on === 'other';
   const topology = isOther ? 'other' : externalTopology(servers);
   const story = scenario.stories[topology];
   const named = `${isOther ? '--server' : '--own-redis'} names ${plural(servers, 'server')}`;
-  if (!story) throw new UsageError(`scenario "${scenario.name}" needs ${anyOf(Object.keys(scenario.stories))}, and ${named}`);
-  if (!lock.topologies.includes(topology)) throw new UsageError(`lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${named}`);
-  if (lock.customLock && !isOther && !lock.customLock.traits.confined)
-    throw new UsageError(`${lock.name} may write other keys than its own, and your servers may hold other data`, {
-      hint: 'Name the lock again instead of --replay, with --infra external: the preflight then checks which keys it writes.',
-    });
+  if (!story) {
+    throw new UsageError(
+      `scenario "${scenario.name}" needs ${anyOf(Object.keys(scenario.stories))}, and ${named}`,
+    );
+  }
+  if (!lock.topologies.includes(topology)) {
+    throw new UsageError(`lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${named}`);
+  }
+  if (lock.customLock && !isOther && !lock.customLock.traits.confined) {
+    throw new UsageError(
+      `${lock.name} may write other keys than its own, and your servers may hold other data`,
+      {
+        hint: 'Name the lock again instead of --replay, with --infra external: the preflight then checks which keys it writes.',
+      },
+    );
+  }
   return { topology, story };
 };

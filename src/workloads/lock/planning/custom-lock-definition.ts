@@ -1,7 +1,13 @@
 /** Describes a custom lock in the same form as the built-in ones. */
 
 import { relative } from 'node:path';
-import { applicationOf, type CustomLock, hasLease, isOnRecord, type Source } from '../../../model/custom-lock.ts';
+import {
+  applicationOf,
+  type CustomLock,
+  hasLease,
+  isOnRecord,
+  type Source,
+} from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
@@ -12,7 +18,9 @@ import { clientsOf } from '../../../servers/kinds.ts';
 export const sourceInWords = (source: Source): string =>
   source.kind === 'module' ? relative(process.cwd(), source.file) : source.command.join(' ');
 
-/** Some scenarios use several servers and others one of the same kind. A custom lock runs in both. */
+/**
+ * Some scenarios use several servers and others one of the same kind. A custom lock runs in both.
+ */
 export const customLockDefinition = (customLock: CustomLock): LockDefinition => {
   const { source, on, traits } = customLock;
   return {
@@ -25,7 +33,10 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     // The lease of an application is measured, and no story asks for it.
     ...(clientsOf(on)?.leaseStep === 1_000 && !applicationOf(traits) && { wholeSeconds: true }),
     options: {},
-    keys: (resource) => (steeringOf(traits) === 'orders' && isOnRecord(on, traits) ? [traits.confined ? resource : traits.key] : []),
+    keys: (resource) =>
+      steeringOf(traits) === 'orders' && isOnRecord(on, traits)
+        ? [traits.confined ? resource : traits.key]
+        : [],
     customLock,
     async connect() {
       throw new UsageError('a custom lock is connected by its contenders');

@@ -7,12 +7,23 @@ import type { TopologyKind } from '../../../model/topology.ts';
 import { losesLockInFailover } from '../../../run/planning/story-steps.ts';
 
 /** The first that exists: for a broken lock, for this lock by name, for its kind, for the story. */
-export const expectationOf = ({ broken = [], expect }: Scenario, story: Story, lock: LockDefinition): Expectation => {
+export const expectationOf = (
+  { broken = [], expect }: Scenario,
+  story: Story,
+  lock: LockDefinition,
+): Expectation => {
   if (lock.customLock) return story.expect;
-  return broken.find(({ lock: name }) => name === lock.name)?.expect ?? expect?.[lock.name] ?? withRepeatedWork(story, lock);
+  return (
+    broken.find(({ lock: name }) => name === lock.name)?.expect ??
+    expect?.[lock.name] ??
+    withRepeatedWork(story, lock)
+  );
 };
 
-/** A fault that lets a second holder in repeats the work only if a timer fires in the rest of that period. In a failover, one does. */
+/**
+ * A fault that lets a second holder in repeats the work only if a timer fires in the rest of that
+ * period. In a failover, one does.
+ */
 const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
   const expectation = expectationOfKind(story, lock);
   if (!lock.contract?.oncePer || expectation.kind !== 'violations') return expectation;
@@ -25,15 +36,26 @@ const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
 };
 
 /** The expectation for locks of this kind. */
-const expectationOfKind = ({ expectOf, expect: defaultExpectation }: Story, { fenced, lease }: LockDefinition): Expectation => {
-  const kinds: readonly LockKind[] = [...(fenced ? (['fenced'] as const) : []), lease ? 'lease' : 'session'];
+const expectationOfKind = (
+  { expectOf, expect: defaultExpectation }: Story,
+  { fenced, lease }: LockDefinition,
+): Expectation => {
+  const kinds: readonly LockKind[] = [
+    ...(fenced ? (['fenced'] as const) : []),
+    lease ? 'lease' : 'session',
+  ];
   const kind = kinds.find((one) => expectOf?.[one]);
   return (kind && expectOf?.[kind]) ?? defaultExpectation;
 };
 
 /** `story`: before it was adapted to a custom lock. */
-export const referenceOf = (story: Story, topology: TopologyKind, lock: LockDefinition): Reference => {
+export const referenceOf = (
+  story: Story,
+  topology: TopologyKind,
+  lock: LockDefinition,
+): Reference => {
   const locksOnTopology = SOUND_LOCKS.filter(({ topologies }) => topologies.includes(topology));
-  const { name } = locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
+  const { name } =
+    locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
   return { lock: name, expectation: withRepeatedWork(story, lock) };
 };

@@ -5,7 +5,13 @@ import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { profileOf, steeringOf } from '../../../model/lock-profile.ts';
 import { LONGEST_AWAITED_PERIOD, lateTimerOf, type Period } from '../../../model/period.ts';
-import { contenderNames, hasTrials, type Role, type Step, type Story } from '../../../model/scenario.ts';
+import {
+  contenderNames,
+  hasTrials,
+  type Role,
+  type Step,
+  type Story,
+} from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   injects,
@@ -22,23 +28,44 @@ import { holdsAwaited, withLongerLimits } from './limits.ts';
  * The lock's own contract, with the values of the story and then of the command line.
  * @throws UsageError if they ask a built-in lock for a promise that it does not make
  */
-export const contractOf = (lock: LockDefinition, requested: Contract | undefined, ofStory?: Contract): Contract => {
+export const contractOf = (
+  lock: LockDefinition,
+  requested: Contract | undefined,
+  ofStory?: Contract,
+): Contract => {
   const { contract: own = MUTEX } = lock;
   const asked = { ...ofStory, ...requested };
-  if (!lock.customLock && Object.keys(asked).some((promise) => !(promise in own)))
-    throw new UsageError(`the lock ${lock.name} is ${contractInWords(own)}, not ${contractInWords(asked)}`, {
-      hint: '`redlock-chaos list` shows a built-in lock for each promise.',
-    });
+  if (!lock.customLock && Object.keys(asked).some((promise) => !(promise in own))) {
+    throw new UsageError(
+      `the lock ${lock.name} is ${contractInWords(own)}, not ${contractInWords(asked)}`,
+      {
+        hint: '`redlock-chaos list` shows a built-in lock for each promise.',
+      },
+    );
+  }
   return { ...own, ...asked };
 };
 
 /**
- * A story may kill a holder between two renewals, once a rival has asked. Many custom locks cannot be directed that way. But a dead holder is what
- * loses a permit or a period, so the holder of such a lock dies as it enters.
+ * A story may kill a holder between two renewals, once a rival has asked. Many custom locks cannot
+ * be directed that way. But a dead holder is what loses a permit or a period, so the holder of such
+ * a lock dies as it enters.
  */
-export const withDeathAtEntry = (story: Story, { permits, oncePer }: Contract, { customLock }: LockDefinition): Story => {
+export const withDeathAtEntry = (
+  story: Story,
+  { permits, oncePer }: Contract,
+  { customLock }: LockDefinition,
+): Story => {
   const kill = story.steps.at(-1);
-  if (!customLock || !(permits || oncePer) || !kill || !injects(kill, 'killsContender') || !isExtended(story)) return story;
+  if (
+    !customLock ||
+    !(permits || oncePer) ||
+    !kill ||
+    !injects(kill, 'killsContender') ||
+    !isExtended(story)
+  ) {
+    return story;
+  }
   const { steering, renewal } = profileOf(customLock);
   if (steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself')) return story;
   const rivals = ['c2', 'c3'];
@@ -47,16 +74,29 @@ export const withDeathAtEntry = (story: Story, { permits, oncePer }: Contract, {
     { ...kill, when: { on: 'event', type: 'enter', by: 'c1' } },
     { name: 'rivals', when: { on: 'previous' }, let: rivals },
   ];
-  return { ...story, steps, workload: { ...workload, contenders: 1 + rivals.length, waiting: rivals } };
+  return {
+    ...story,
+    steps,
+    workload: { ...workload, contenders: 1 + rivals.length, waiting: rivals },
+  };
 };
 
-/** A story that has a contract already, as in a replay, was adapted in its first run, or is written for that contract. */
-export const forContract = (story: Story, contract: Contract, { customLock }: LockDefinition): Story => {
+/**
+ * A story that has a contract already, as in a replay, was adapted in its first run, or is written
+ * for that contract.
+ */
+export const forContract = (
+  story: Story,
+  contract: Contract,
+  { customLock }: LockDefinition,
+): Story => {
   if (isMutex(contract)) return story;
   const { permits, readWrite, leader, oncePer } = contract;
   let adapted: Story = { ...story, workload: { ...story.workload, contract } };
   if (story.workload.contract) return adapted;
-  if (permits) adapted = withCompanions(adapted, permits, steeringOf(customLock?.traits) === 'orders');
+  if (permits) {
+    adapted = withCompanions(adapted, permits, steeringOf(customLock?.traits) === 'orders');
+  }
   if (readWrite) adapted = withReaders(adapted);
   if (permits || readWrite) adapted = withWholeLeases(adapted);
   if (leader) adapted = withSlowHandovers(adapted);
@@ -67,15 +107,23 @@ export const forContract = (story: Story, contract: Contract, { customLock }: Lo
 /** The next contender has taken over this long after a lease has ended. */
 const TAKEOVER: Millis = 3_000;
 
-const withRoles = (story: Story, names: readonly string[], change: (index: number) => Role): Story => {
+const withRoles = (
+  story: Story,
+  names: readonly string[],
+  change: (index: number) => Role,
+): Story => {
   const { roles = {} } = story.workload;
   const changed = names.map((name, index) => [name, { ...roles[name], ...change(index) }]);
-  return { ...story, workload: { ...story.workload, roles: { ...roles, ...Object.fromEntries(changed) } } };
+  return {
+    ...story,
+    workload: { ...story.workload, roles: { ...roles, ...Object.fromEntries(changed) } },
+  };
 };
 
 /**
- * Adds a contender for each further permit. Where a step waits for a holder, they fill the semaphore while that holder is inside, so that the story's
- * own contenders compete for one permit. Elsewhere they simply contend.
+ * Adds a contender for each further permit. Where a step waits for a holder, they fill the
+ * semaphore while that holder is inside, so that the story's own contenders compete for one permit.
+ * Elsewhere they simply contend.
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
   const { contenders, waiting = [], roles } = story.workload;
@@ -83,25 +131,43 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
   const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
-  const accompanied = { ...story, workload: { ...workload, companions, waiting: [...waiting, ...companions] } };
+  const accompanied = {
+    ...story,
+    workload: { ...workload, companions, waiting: [...waiting, ...companions] },
+  };
   if (takesOrders && hasTrials(story)) return accompanied;
   if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   // They must reach the same server as the holder, and keep their leases for as long.
   const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
   if (!extend && !connects) return accompanied;
-  return withRoles(accompanied, companions, () => ({ ...(extend && { extend }), ...(connects && { connects }) }));
+  return withRoles(accompanied, companions, () => ({
+    ...(extend && { extend }),
+    ...(connects && { connects }),
+  }));
 };
 
-/** Stories aim their faults at c1, and need it to conflict with all others. If a story names no contender, every other one reads. */
+/**
+ * Stories aim their faults at c1, and need it to conflict with all others. If a story names no
+ * contender, every other one reads.
+ */
 const withReaders = (story: Story): Story => {
-  const everyOther = contenderNames(story.workload.contenders).filter((_, index) => index % 2 === 0);
-  return withRoles(story, namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther, () => ({ shared: true }));
+  const everyOther = contenderNames(story.workload.contenders).filter(
+    (_, index) => index % 2 === 0,
+  );
+  return withRoles(story, namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther, () => ({
+    shared: true,
+  }));
 };
 
-/** The next holder of a self-driven program may use a free permit, and not that of the holder under test. So the step waits for a whole lease. */
+/**
+ * The next holder of a self-driven program may use a free permit, and not that of the holder under
+ * test. So the step waits for a whole lease.
+ */
 const withWholeLeases = (story: Story): Story =>
   mapSteps(story, (step) =>
-    step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER } } : step,
+    step.when.on === 'event' && step.when.held
+      ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER } }
+      : step,
   );
 
 /** Lets each step and the recovery wait this long for each hold that it counts. */
@@ -115,14 +181,19 @@ const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story 
 
 const LONGEST_TERM: Millis = 1_000;
 
-/** A leader that does not release keeps the others out for a lease. It would lead again at once, so in a story without steps it stays away. */
+/**
+ * A leader that does not release keeps the others out for a lease. It would lead again at once, so
+ * in a story without steps it stays away.
+ */
 const withSlowHandovers = (story: Story): Story => {
   const { workload, steps } = story;
   const handover = workload.ttl + TAKEOVER;
   const slower = withTimeForHolds(story, handover, Math.min(2, story.recovery.grants));
   // Its few terms must last long enough for the others to ask.
   const term = Math.max(workload.hold[1], Math.min(LONGEST_TERM, workload.ttl / 4));
-  return steps.length > 0 ? slower : { ...slower, workload: { ...workload, hold: [term, term], think: [handover, handover] } };
+  return steps.length > 0
+    ? slower
+    : { ...slower, workload: { ...workload, hold: [term, term], think: [handover, handover] } };
 };
 
 const TIMER_SKEW: Millis = 200;
@@ -130,9 +201,10 @@ const TIMER_SKEW: Millis = 200;
 const PERIODS_SEEN = 4;
 
 /**
- * Each timer fires a little later than the one before, and all within the first part of the period. A failover takes longer than that. So in its story
- * the last timer fires in the middle of the period, and asks the new primary for work that the old one has granted. If a story
- * names no contender, the first two timers fire together, as cron's do.
+ * Each timer fires a little later than the one before, and all within the first part of the period.
+ * A failover takes longer than that. So in its story the last timer fires in the middle of the
+ * period, and asks the new primary for work that the old one has granted. If a story names no
+ * contender, the first two timers fire together, as cron's do.
  */
 const withTimers = (story: Story, period: Period): Story => {
   const { length } = period;
@@ -140,11 +212,17 @@ const withTimers = (story: Story, period: Period): Story => {
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
   // The next job may have a key of its own period.
   const anyKey = mapSteps(story, (step) =>
-    step.when.on === 'event' && step.when.held ? { ...step, when: { on: 'event', type: 'enter' } } : step,
+    step.when.on === 'event' && step.when.held
+      ? { ...step, when: { on: 'event', type: 'enter' } }
+      : step,
   );
   const late = losesLockInFailover(story) ? names.length - 1 : undefined;
   const twins = Number(names.length > 2 && !namesContenders(story));
-  const timed = withRoles(anyKey, names, (index) => ({ timer: index === late ? lateTimerOf(period) : Math.max(0, index - twins) * skew }));
-  if (length > LONGEST_AWAITED_PERIOD) return { ...timed, recovery: { ...story.recovery, grants: 1 } };
+  const timed = withRoles(anyKey, names, (index) => ({
+    timer: index === late ? lateTimerOf(period) : Math.max(0, index - twins) * skew,
+  }));
+  if (length > LONGEST_AWAITED_PERIOD) {
+    return { ...timed, recovery: { ...story.recovery, grants: 1 } };
+  }
   return withTimeForHolds(timed, length, Math.min(PERIODS_SEEN, story.recovery.grants));
 };

@@ -37,8 +37,8 @@ import { outlasting } from './hold-time.ts';
 import { withLongerLimits } from './limits.ts';
 
 /**
- * Example: with a program on Sentinel, the holder in `failover` is detained for at most 0.9 of its lease, and the primary is killed even if the
- * lock grants nothing.
+ * Example: with a program on Sentinel, the holder in `failover` is detained for at most 0.9 of its
+ * lease, and the primary is killed even if the lock grants nothing.
  *
  * The four passes have this order:
  * 1. The lease scales the story's own times. Later passes add times that must not be scaled.
@@ -48,39 +48,74 @@ import { withLongerLimits } from './limits.ts';
  * @param requested the lease of `--ttl`
  * @throws UsageError if the lease is too short to be observed
  */
-export const forCustomLock = (original: Story, customLock: CustomLock, requested: Millis | undefined, scenario: string): Story => {
+export const forCustomLock = (
+  original: Story,
+  customLock: CustomLock,
+  requested: Millis | undefined,
+  scenario: string,
+): Story => {
   const lock = profileOf(customLock);
-  const worked = lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work' ? withDoubleWork(original) : original;
-  const leased = forRenewal(withLease(worked, leaseOf(original, customLock, requested), lock.delay), lock);
+  const worked =
+    lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work'
+      ? withDoubleWork(original)
+      : original;
+  const leased = forRenewal(
+    withLease(worked, leaseOf(original, customLock, requested), lock.delay),
+    lock,
+  );
   const tolerant = withTolerantSteps(leased, lock, scenario);
   const steered = forSteering(tolerant, lock);
   return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
 };
 
-/** If no server ends the lease, only a rival shows that its renewal has stopped. That rival may count a whole lease from its next look. */
+/**
+ * If no server ends the lease, only a rival shows that its renewal has stopped. That rival may
+ * count a whole lease from its next look.
+ */
 const withDoubleWork = (story: Story): Story =>
-  mapRoles(story, (role) => (role.hold ? { ...role, hold: [2 * role.hold[0], 2 * role.hold[1]] } : role));
+  mapRoles(story, (role) =>
+    role.hold ? { ...role, hold: [2 * role.hold[0], 2 * role.hold[1]] } : role,
+  );
 
 /** Applies `--ttl` to a replayed story, which was adapted to its lock in the first run. */
-export const withRequestedLease = (story: Story, customLock: CustomLock, requested: Millis | undefined): Story =>
+export const withRequestedLease = (
+  story: Story,
+  customLock: CustomLock,
+  requested: Millis | undefined,
+): Story =>
   requested === undefined ? story : withLease(story, leaseOf(story, customLock, requested));
 
 /** Servers that count in seconds round down: a lease of one second would read as zero. */
 const LEAST_STEPS = 3;
 
-/** The lock's own lease, or the requested one. @throws UsageError if it is too short to be observed */
-const leaseOf = ({ workload }: Story, customLock: CustomLock, requested: Millis | undefined): Millis => {
+/**
+ * The lock's own lease, or the requested one.
+ * @throws UsageError if it is too short to be observed
+ */
+const leaseOf = (
+  { workload }: Story,
+  customLock: CustomLock,
+  requested: Millis | undefined,
+): Millis => {
   const { on, traits } = customLock;
   const least = LEAST_STEPS * (clientsOf(on)?.leaseStep ?? 1);
-  const lease = traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
-  if (lease !== undefined && lease < least)
-    throw new UsageError(`a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`, {
-      hint: `Use ${least / 1_000} s or more.`,
-    });
+  const lease =
+    traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
+  if (lease !== undefined && lease < least) {
+    throw new UsageError(
+      `a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`,
+      {
+        hint: `Use ${least / 1_000} s or more.`,
+      },
+    );
+  }
   return lease ?? Math.max(least, workload.ttl);
 };
 
-/** Scales the times of a story to the lease of the lock. `delay`: how long the servers block a lock after its session has ended. */
+/**
+ * Scales the times of a story to the lease of the lock. `delay`: how long the servers block a lock
+ * after its session has ended.
+ */
 const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
   const before = story.workload.ttl;
   const ratio = ttl / before;
@@ -93,28 +128,43 @@ const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
     const { hold } = role;
     return hold && hold[0] > before ? { ...role, hold: [scale(hold[0]), scale(hold[1])] } : role;
   };
-  const scaled = mapRoles(withLongerLimits({ ...story, workload: { ...story.workload, ttl } }, { scale }), scaledRole);
+  const scaled = mapRoles(
+    withLongerLimits({ ...story, workload: { ...story.workload, ttl } }, { scale }),
+    scaledRole,
+  );
   return mapDetentions(scaled, (atMost) => Math.round(atMost * ratio) + extraDetention);
 };
 
 const mapDetentions = (story: Story, change: (atMost: Millis) => Millis): Story =>
-  mapSteps(story, (step) => (step.detain ? { ...step, detain: { ...step.detain, atMost: change(step.detain.atMost) } } : step));
+  mapSteps(story, (step) =>
+    step.detain
+      ? { ...step, detain: { ...step.detain, atMost: change(step.detain.atMost) } }
+      : step,
+  );
 
 /**
- * The test extends a lease only if the lock renews on demand. And it keeps no holder past a lease that nobody renews, since it would cause that
- * overlap itself. A lease that was timed by a takeover includes the wait for the rival's next attempt, so the real one may be half as long.
+ * The test extends a lease only if the lock renews on demand. And it keeps no holder past a lease
+ * that nobody renews, since it would cause that overlap itself. A lease that was timed by a
+ * takeover includes the wait for the rival's next attempt, so the real one may be half as long.
  */
-const forRenewal = (story: Story, { steering, renewal, hasLease, isObserved }: LockProfile): Story => {
+const forRenewal = (
+  story: Story,
+  { steering, renewal, hasLease, isObserved }: LockProfile,
+): Story => {
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
-  const share = (part: number): Millis => Math.round((isObserved ? part : 0.45) * story.workload.ttl);
-  const detained = (long: Story): Story => mapDetentions(long, (atMost) => Math.min(share(0.9), atMost));
+  const share = (part: number): Millis =>
+    Math.round((isObserved ? part : 0.45) * story.workload.ttl);
+  const detained = (long: Story): Story =>
+    mapDetentions(long, (atMost) => Math.min(share(0.9), atMost));
   if (!isExtended(story)) return isUnrenewed ? detained(story) : story;
   if (renewal === 'on-demand') return story;
   const unextended = withoutExtensions(story);
   // Such a story asks what the holder does at the end of its lease.
   if (!isUnrenewed || !hasLease || isLongWork(story) || expectsOverrun(story)) return unextended;
   const most = share(0.6);
-  return mapRoles(detained(unextended), (role) => (role.hold && role.hold[1] > most ? { ...role, hold: [most, most] } : role));
+  return mapRoles(detained(unextended), (role) =>
+    role.hold && role.hold[1] > most ? { ...role, hold: [most, most] } : role,
+  );
 };
 
 /** After a lease has ended, the next contender enters within this time. */
@@ -134,12 +184,17 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
     const follows = (other: number): boolean => other >= 0 && index > other;
     return {
       ...step,
-      // A lock that sends another request first would never write its key. So each reply does arrive, but too late for the lease.
+      // A lock that sends another request first would never write its key. So each reply does
+      // arrive, but too late for the lease.
       ...(index === holding && 'inject' in step && { inject: { ...step.inject, atMost } }),
       ...(follows(holding) && when.on === 'key' && when.state === 'present' && { limit, leftOut }),
-      // A story for sessions counts refusals. A program may ask seldom, and need not report them. With a lease, the next holder is the better signal.
-      ...(lock.hasLease && story.expectOf?.session && countsAnswers(when) && { when: exitOf(when) }),
-      // Some locks refuse every contender while no replica has their key. Then the primary dies without a holder.
+      // A story for sessions counts refusals. A program may ask seldom, and need not report them.
+      // With a lease, the next holder is the better signal.
+      ...(lock.hasLease &&
+        story.expectOf?.session &&
+        countsAnswers(when) && { when: exitOf(when) }),
+      // Some locks refuse every contender while no replica has their key. Then the primary dies
+      // without a holder.
       ...(follows(cut) && waitsFor(step, 'enter') && { refusable: true }),
       // The wait for a durable key may be long, and it is how such a lock survives the fault.
       ...(landsWithin !== undefined && !lock.waitsUntilDurable && { landsWithin }),
@@ -149,7 +204,11 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
   });
 };
 
-const exitOf = (when: Trigger): Trigger => ({ on: 'event', type: 'exit', ...('by' in when && { by: when.by }) });
+const exitOf = (when: Trigger): Trigger => ({
+  on: 'event',
+  type: 'exit',
+  ...('by' in when && { by: when.by }),
+});
 
 /** A waiter that backs off makes its next attempt within this time. */
 const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
@@ -157,22 +216,32 @@ const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
   const { recovery, expect } = story;
   const least = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
-  // A server of an unknown kind counts as restarted when it answers a probe, and may serve its clients only later.
-  const restart = !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
+  // A server of an unknown kind counts as restarted when it answers a probe, and may serve its
+  // clients only later.
+  const restart =
+    !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
   return { ...recovery, within: Math.max(least, recovery.within) + restart };
 };
 
-/** A custom lock is expected to hold, except where no lock could work. With fencing tokens, two holders are allowed. Trials say what they allow. */
+/**
+ * A custom lock is expected to hold, except where no lock could work. With fencing tokens, two
+ * holders are allowed. Trials say what they allow.
+ */
 const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story => {
   const { workload, expect } = story;
   if (expect.kind === 'unavailable' || hasTrials(story)) return story;
-  if (!workload.fenced || expect.kind !== 'violations') return { ...story, expect: holds('nothing else is known of it') };
-  return { ...story, expect: { ...expect, required: [], allowed: [...expect.required, ...expect.allowed] } };
+  if (!workload.fenced || expect.kind !== 'violations') {
+    return { ...story, expect: holds('nothing else is known of it') };
+  }
+  return {
+    ...story,
+    expect: { ...expect, required: [], allowed: [...expect.required, ...expect.allowed] },
+  };
 };
 
 /**
- * A client that waits inside its lock may not ask the new primary before the old lease has ended (Redisson). So a new contender joins after the
- * promotion, as new requests do in a real service.
+ * A client that waits inside its lock may not ask the new primary before the old lease has ended
+ * (Redisson). So a new contender joins after the promotion, as new requests do in a real service.
  */
 export const withNewcomer = (story: Story): Story => {
   const { steps, workload } = story;
@@ -182,7 +251,11 @@ export const withNewcomer = (story: Story): Story => {
   const name = `c${workload.contenders + 1}`;
   return {
     ...story,
-    workload: { ...workload, contenders: workload.contenders + 1, waiting: [...(workload.waiting ?? []), name] },
+    workload: {
+      ...workload,
+      contenders: workload.contenders + 1,
+      waiting: [...(workload.waiting ?? []), name],
+    },
     steps: steps.toSpliced(at, 0, { name: 'newcomer', when: { on: 'previous' }, let: [name] }),
   };
 };

@@ -16,19 +16,29 @@ const story = (steps: readonly Step[], more: Partial<Story> = {}): Story => ({
   expect: holds('any'),
   ...more,
 });
-const nodes = ({ steps }: Story): unknown[] => steps.map((step) => ('inject' in step ? step.inject['nodes'] : undefined));
+const nodes = ({ steps }: Story): unknown[] =>
+  steps.map((step) => ('inject' in step ? step.inject['nodes'] : undefined));
 
 describe('forServerCount', () => {
   it('aims at a minority of three where it was one of five, and at a majority where it was that', () => {
-    const ofFive = story([cut('c1', ['redis-4', 'redis-5']), cut('c2', ['redis-1', 'redis-2', 'redis-3']), cut('c1', 'redis-3')]);
+    const ofFive = story([
+      cut('c1', ['redis-4', 'redis-5']),
+      cut('c2', ['redis-1', 'redis-2', 'redis-3']),
+      cut('c1', 'redis-3'),
+    ]);
     const three = forServerCount(ofFive, 3);
     expect(nodes(three)).toEqual(['redis-3', ['redis-1', 'redis-2'], 'redis-2']);
     expect(three.servers).toEqual({ independent: 3 });
   });
 
   it('leaves words as they are, and settings', () => {
-    const ofFive = story([cut('c1', 'minority of votes')], { servers: { redis: { appendonly: 'yes' } } });
-    expect(forServerCount(ofFive, 3)).toEqual({ ...ofFive, servers: { redis: { appendonly: 'yes' }, independent: 3 } });
+    const ofFive = story([cut('c1', 'minority of votes')], {
+      servers: { redis: { appendonly: 'yes' } },
+    });
+    expect(forServerCount(ofFive, 3)).toEqual({
+      ...ofFive,
+      servers: { redis: { appendonly: 'yes' }, independent: 3 },
+    });
   });
 
   it('changes nothing where a story is about as many, as that of a run that is made again', () => {

@@ -1,7 +1,13 @@
-/** Adapts a story about five independent servers to fewer: a minority of five becomes a minority of three. */
+/**
+ * Adapts a story about five independent servers to fewer: a minority of five becomes a minority of
+ * three.
+ */
 import type { FaultSpec, NodeSelector, Step, Story, Trigger } from '../../../model/scenario.ts';
 
-/** Maps five servers to three, so that a majority of the five becomes a majority of the three, and a minority a minority. */
+/**
+ * Maps five servers to three, so that a majority of the five becomes a majority of the three, and a
+ * minority a minority.
+ */
 const SERVER_OF_THREE: Readonly<Record<string, string>> = {
   'redis-1': 'redis-1',
   'redis-2': 'redis-1',
@@ -11,18 +17,25 @@ const SERVER_OF_THREE: Readonly<Record<string, string>> = {
 };
 
 const ofThree = (nodes: NodeSelector): NodeSelector => {
-  const [first = '', ...more] = new Set([nodes].flat().map((name) => SERVER_OF_THREE[name] ?? name));
+  const [first = '', ...more] = new Set(
+    [nodes].flat().map((name) => SERVER_OF_THREE[name] ?? name),
+  );
   return more.length === 0 ? first : [first, ...more];
 };
 
 const faultOfThree = (fault: FaultSpec): FaultSpec =>
-  fault['nodes'] === undefined ? fault : { ...fault, nodes: ofThree(fault['nodes'] as NodeSelector) };
+  fault['nodes'] === undefined
+    ? fault
+    : { ...fault, nodes: ofThree(fault['nodes'] as NodeSelector) };
 
-const triggerOfThree = (when: Trigger): Trigger => (when.on === 'key' ? { ...when, nodes: ofThree(when.nodes) } : when);
+const triggerOfThree = (when: Trigger): Trigger =>
+  when.on === 'key' ? { ...when, nodes: ofThree(when.nodes) } : when;
 
 const stepOfThree = (step: Step): Step => {
   const when = triggerOfThree(step.when);
-  return 'inject' in step ? { ...step, when, inject: faultOfThree(step.inject) } : { ...step, when };
+  return 'inject' in step
+    ? { ...step, when, inject: faultOfThree(step.inject) }
+    : { ...step, when };
 };
 
 export const forServerCount = (story: Story, servers: number): Story => {

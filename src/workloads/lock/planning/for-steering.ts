@@ -2,7 +2,14 @@
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import { contenderNames, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { awaitsPromotion, injects, keptBy, letsIn, mapSteps, waitsFor } from '../../../run/planning/story-steps.ts';
+import {
+  awaitsPromotion,
+  injects,
+  keptBy,
+  letsIn,
+  mapSteps,
+  waitsFor,
+} from '../../../run/planning/story-steps.ts';
 import { holdsAwaited, withLongerLimits } from './limits.ts';
 
 /** `story`: it has the lease of the lock. */
@@ -13,25 +20,47 @@ export const forSteering = (story: Story, lock: LockProfile): Story => {
 };
 
 const FURTHER_TURNS = [2, 3];
-/** Enough to finish a hold, or to start a program again. A lock that stays taken is left to the liveness check. */
+/**
+ * Enough to finish a hold, or to start a program again. A lock that stays taken is left to the
+ * liveness check.
+ */
 const TURN_LIMIT: Millis = 15_000;
 
 /**
- * For a story that closes a holder's connection for a moment, and then only waits for that holder to leave. A lock without a lease is free at once,
- * and a holder that watches its connection leaves some milliseconds later. On a busy machine the waiter may miss that gap, so the connection is
+ * For a story that closes a holder's connection for a moment, and then only waits for that holder
+ * to leave. A lock without a lease is free at once, and a holder that watches its connection leaves
+ * some milliseconds later. On a busy machine the waiter may miss that gap, so the connection is
  * closed in three holds.
  */
 const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;
   const [loss, last] = steps.slice(-2);
-  if (!loss || !last || !('inject' in loss) || loss.for === undefined || !injects(loss, 'closesConnections')) return story;
+  if (
+    !loss ||
+    !last ||
+    !('inject' in loss) ||
+    loss.for === undefined ||
+    !injects(loss, 'closesConnections')
+  ) {
+    return story;
+  }
   const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
   if (holder === undefined || loss.inject['from'] !== holder) return story;
   const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
   const turns = FURTHER_TURNS.map(
-    (turn): Step => ({ ...loss, name: `${loss.name}-${turn}`, when: { on: 'event', type: 'enter', by: holder }, atLatest: TURN_LIMIT }),
+    (turn): Step => ({
+      ...loss,
+      name: `${loss.name}-${turn}`,
+      when: { on: 'event', type: 'enter', by: holder },
+      atLatest: TURN_LIMIT,
+    }),
   );
-  const end: Step = { name: last.name, when: { on: 'event', type: 'exit' }, atLatest: TURN_LIMIT, let: [] };
+  const end: Step = {
+    name: last.name,
+    when: { on: 'event', type: 'exit' },
+    atLatest: TURN_LIMIT,
+    let: [],
+  };
   return {
     ...story,
     workload: { ...workload, roles: { ...workload.roles, [holder]: role } },
@@ -40,9 +69,13 @@ const withRepeatedLoss = (story: Story): Story => {
   };
 };
 
-const onlyAwaitsExit = (step: Step): boolean => 'let' in step && step.let.length === 0 && waitsFor(step, 'exit');
+const onlyAwaitsExit = (step: Step): boolean =>
+  'let' in step && step.let.length === 0 && waitsFor(step, 'exit');
 
-/** Work of its own takes time, and a few grants prove as much as many. `holdsOf`: how many holds a step may have to wait for. */
+/**
+ * Work of its own takes time, and a few grants prove as much as many. `holdsOf`: how many holds a
+ * step may have to wait for.
+ */
 const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) => number): Story =>
   withLongerLimits(story, {
     forStep: (step) => 2 * usualHold * holdsOf(step),
@@ -50,7 +83,10 @@ const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) 
     grants: Math.min(story.recovery.grants, 2 * story.workload.contenders),
   });
 
-/** A service asks at its own pace, and no request shows while its servers are down. So a step that counts attempts waits only this long. */
+/**
+ * A service asks at its own pace, and no request shows while its servers are down. So a step that
+ * counts attempts waits only this long.
+ */
 const ATTEMPTS_LIMIT: Millis = 1_500;
 const ATTEMPT_EVENTS = ['invoke', 'ok', 'fail', 'info', 'done'] as const;
 
@@ -58,32 +94,46 @@ const forGates = (story: Story, lock: LockProfile): Story => {
   const { usualHold } = lock;
   const patient = withTimeForWork(story, usualHold, (step) => holdsAwaited(step, story));
   const paced = mapSteps(patient, (step) =>
-    ATTEMPT_EVENTS.some((type) => waitsFor(step, type)) ? { atLatest: ATTEMPTS_LIMIT + usualHold, ...step } : step,
+    ATTEMPT_EVENTS.some((type) => waitsFor(step, type))
+      ? { atLatest: ATTEMPTS_LIMIT + usualHold, ...step }
+      : step,
   );
   const gathered = lock.fallsIdle ? paced : gatheredFromStart(paced);
-  return lock.hasLease && story.workload.ttl < FAILOVER_TIME && lock.canHandOver ? withPromptTakeover(gathered) : gathered;
+  return lock.hasLease && story.workload.ttl < FAILOVER_TIME && lock.canHandOver
+    ? withPromptTakeover(gathered)
+    : gathered;
 };
 
 /** Servers may need this long to notice that the primary is gone, and to replace it. */
 const FAILOVER_TIME: Millis = 5_000;
 
-/** The holder is detained for less than its lease, which a failover would outlast. So the test requests the promotion at once, as an operator would. */
+/**
+ * The holder is detained for less than its lease, which a failover would outlast. So the test
+ * requests the promotion at once, as an operator would.
+ */
 const withPromptTakeover = (story: Story): Story => {
   const { steps, coverage } = story;
   const at = steps.findIndex(awaitsPromotion);
   const deposing = steps[at - 1];
-  if (deposing?.detain?.until !== 'another-exit' || !injects(deposing, 'deposesPrimary')) return story;
+  if (deposing?.detain?.until !== 'another-exit' || !injects(deposing, 'deposesPrimary')) {
+    return story;
+  }
   const faults = steps.filter((step) => 'inject' in step).map(({ name }) => name);
   return {
     ...story,
-    steps: steps.toSpliced(at, 0, { name: 'takeover', when: { on: 'previous' }, inject: { kind: 'planned-failover' } }),
-    coverage: coverage.faultsMeetLiveLock === true ? { ...coverage, faultsMeetLiveLock: faults } : coverage,
+    steps: steps.toSpliced(at, 0, {
+      name: 'takeover',
+      when: { on: 'previous' },
+      inject: { kind: 'planned-failover' },
+    }),
+    coverage:
+      coverage.faultsMeetLiveLock === true ? { ...coverage, faultsMeetLiveLock: faults } : coverage,
   };
 };
 
 /**
- * A copy with work of its own can be held back only before its first request. So a story that begins by gathering the contenders at their gates has
- * them wait there from the start.
+ * A copy with work of its own can be held back only before its first request. So a story that
+ * begins by gathering the contenders at their gates has them wait there from the start.
  */
 const gatheredFromStart = (story: Story): Story => {
   const [first, ...rest] = story.steps;
@@ -91,27 +141,52 @@ const gatheredFromStart = (story: Story): Story => {
   const { contenders, waiting = [] } = story.workload;
   const names = contenderNames(contenders);
   const free = names.filter((name) => !waiting.includes(name) && !keptBy(first).includes(name));
-  const steps: Step[] = [{ ...first, when: { on: 'previous' } }, { name: 'start', when: { on: 'previous' }, let: free }, ...rest];
+  const steps: Step[] = [
+    { ...first, when: { on: 'previous' } },
+    { name: 'start', when: { on: 'previous' }, let: free },
+    ...rest,
+  ];
   return { ...story, workload: { ...story.workload, waiting: names }, steps };
 };
 
-/** No attempt is delayed, and no holder is detained. A copy that should wait starts later instead. */
+/**
+ * No attempt is delayed, and no holder is detained. A copy that should wait starts later instead.
+ */
 const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
-  const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(({ detain: _, ...step }, index): Step => {
-    const hasHolder = story.steps.slice(0, index).some((before) => before.when.on === 'event');
-    return { ...step, when: unsteeredTrigger(step, hasHolder) };
-  });
-  return withTimeForWork({ ...story, steps }, usualHold, (step) => Math.max(1, holdsAwaited(step, story)));
+  const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(
+    ({ detain: _, ...step }, index): Step => {
+      const hasHolder = story.steps.slice(0, index).some((before) => before.when.on === 'event');
+      return { ...step, when: unsteeredTrigger(step, hasHolder) };
+    },
+  );
+  return withTimeForWork({ ...story, steps }, usualHold, (step) =>
+    Math.max(1, holdsAwaited(step, story)),
+  );
 };
 
-/** Work that is to end before SIGKILL must get that time even if a rival enters. Only work that is cut short has a next holder. */
+/**
+ * Work that is to end before SIGKILL must get that time even if a rival enters. Only work that is
+ * cut short has a next holder.
+ */
 const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
   const signal = steps.find((step) => injects(step, 'terminates'));
   if (!signal || !('inject' in signal)) return steps;
   const atLatest = Math.round(usualHold + 2 * workload.ttl);
-  const end = steps.find((step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'));
-  if (!end)
-    return [...steps, { name: 'next-holder', when: { on: 'event', type: 'enter', held: true }, atLatest, limit: 2 * atLatest, let: [] }];
+  const end = steps.find(
+    (step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'),
+  );
+  if (!end) {
+    return [
+      ...steps,
+      {
+        name: 'next-holder',
+        when: { on: 'event', type: 'enter', held: true },
+        atLatest,
+        limit: 2 * atLatest,
+        let: [],
+      },
+    ];
+  }
   const exitWithin = Number(signal.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
     .with(steps.indexOf(signal), { ...signal, inject: { ...signal.inject, exitWithin } })
@@ -121,13 +196,28 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
 /** After a fault on a holder, the next holder is the one that takes over its lock. */
 const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
   const { when } = step;
-  if (when.on === 'gate') return when.after > 0 ? { on: 'event', type: 'exit', count: when.after } : { on: 'previous' };
-  if (when.on === 'event' && when.by !== undefined && hasHolder && !onlyAwaitsExit(step)) return { on: 'event', type: 'enter', held: true };
+  if (when.on === 'gate') {
+    return when.after > 0 ? { on: 'event', type: 'exit', count: when.after } : { on: 'previous' };
+  }
+  if (when.on === 'event' && when.by !== undefined && hasHolder && !onlyAwaitsExit(step)) {
+    return { on: 'event', type: 'enter', held: true };
+  }
   return when;
 };
 
-/** Faults last while a holder is detained. Without the detention, a story that ends with `let` would heal them before that copy has started. */
+/**
+ * Faults last while a holder is detained. Without the detention, a story that ends with `let` would
+ * heal them before that copy has started.
+ */
 const withTimeToStart = (steps: readonly Step[], usualHold: Millis): readonly Step[] =>
   letsIn(steps.at(-1)) && steps.some(({ detain }) => detain)
-    ? [...steps, { name: 'end-of-work', when: { on: 'event', type: 'exit' }, atLatest: 2 * usualHold, let: [] }]
+    ? [
+        ...steps,
+        {
+          name: 'end-of-work',
+          when: { on: 'event', type: 'exit' },
+          atLatest: 2 * usualHold,
+          let: [],
+        },
+      ]
     : steps;

@@ -1,5 +1,11 @@
 /** Scales how long holders work: to longer than the lease, or to the time of `--work`. */
-import { askerNames, type Extension, isLongWork, type Role, type Story } from '../../../model/scenario.ts';
+import {
+  askerNames,
+  type Extension,
+  isLongWork,
+  type Role,
+  type Story,
+} from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { mapRoles } from '../../../run/planning/story-steps.ts';
 import { withLongerLimits } from './limits.ts';
@@ -7,11 +13,15 @@ import { withLongerLimits } from './limits.ts';
 /** Enough to notice renewals that stop after the first one, also with a lease of 30 s. */
 const LONGEST_PAST_LEASE: Millis = 15_000;
 
-/** Scales a role to another lease: it still works for longer than the lease, and renews it in time. */
+/**
+ * Scales a role to another lease: it still works for longer than the lease, and renews it in time.
+ */
 export const outlasting = ({ hold, extend, ...role }: Role, before: Millis, ttl: Millis): Role => {
   const ratio = ttl / before;
   const longer = (time: Millis): Millis =>
-    time > before ? Math.round(Math.max(time, Math.min(time * ratio, ttl + LONGEST_PAST_LEASE))) : time;
+    time > before
+      ? Math.round(Math.max(time, Math.min(time * ratio, ttl + LONGEST_PAST_LEASE)))
+      : time;
   return {
     ...role,
     ...(hold && { hold: [longer(hold[0]), longer(hold[1])] }),
@@ -27,10 +37,15 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
   return withLongerLimits(scaled, { forStep: () => 2 * ttl });
 };
 
-/** Makes each holder work for the time of `--work`. `renewable`: the lock supports renewal on demand. */
+/**
+ * Makes each holder work for the time of `--work`. `renewable`: the lock supports renewal on
+ * demand.
+ */
 export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean): Story => {
   const { steps, workload, recovery } = story;
-  const renewal: Extension | undefined = renewable ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' } : undefined;
+  const renewal: Extension | undefined = renewable
+    ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' }
+    : undefined;
   const roles = askerNames(workload).map((name): [string, Role] => {
     const role = workload.roles?.[name];
     const extend = role?.extend ?? workload.extend ?? renewal;
@@ -39,7 +54,11 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
   // After the last step, one more grant is enough to show that the lock works again.
   const grants = Math.min(recovery.grants, steps.length > 0 ? 1 : workload.contenders);
   return {
-    ...withLongerLimits(story, { forStep: () => 2 * holdTime, forRecovery: (grants + 1) * holdTime, grants }),
+    ...withLongerLimits(story, {
+      forStep: () => 2 * holdTime,
+      forRecovery: (grants + 1) * holdTime,
+      grants,
+    }),
     workload: { ...workload, roles: Object.fromEntries(roles) },
   };
 };

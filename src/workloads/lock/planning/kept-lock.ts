@@ -1,4 +1,7 @@
-/** A lock that stays taken after its release can answer no other question. Its only run proves that finding of the preflight. */
+/**
+ * A lock that stays taken after its release can answer no other question. Its only run proves that
+ * finding of the preflight.
+ */
 
 import { UsageError } from '../../../model/errors.ts';
 import { holds } from '../../../model/expectation.ts';
@@ -7,15 +10,33 @@ import type { Story } from '../../../model/scenario.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
 
-export const RELEASE_TRIAL = { name: 'release', trial: { phase: 'releasing', probe: 'release' } } as const;
+export const RELEASE_TRIAL = {
+  name: 'release',
+  trial: { phase: 'releasing', probe: 'release' },
+} as const;
 
 /** @throws UsageError for a scenario that would only repeat the finding */
-export const forKeptLock = (story: Story, scenario: string, { customLock }: LockDefinition, chosen: Overrides['chosen']): Story => {
+export const forKeptLock = (
+  story: Story,
+  scenario: string,
+  { customLock }: LockDefinition,
+  chosen: Overrides['chosen'],
+): Story => {
   if (!customLock?.traits.keepsLock) return story;
-  if (chosen === 'with-all' && scenario !== 'baseline')
-    throw new UsageError(`${scenario} needs a lock that is free after its release`, { hint: 'The scenario baseline shows the bug.' });
+  if (chosen === 'with-all' && scenario !== 'baseline') {
+    throw new UsageError(`${scenario} needs a lock that is free after its release`, {
+      hint: 'The scenario baseline shows the bug.',
+    });
+  }
   return {
-    workload: { contenders: 2, ttl: story.workload.ttl, hold: [0, 0], think: [0, 0], retry: [40, 60], waiting: [VICTIM, RIVAL] },
+    workload: {
+      contenders: 2,
+      ttl: story.workload.ttl,
+      hold: [0, 0],
+      think: [0, 0],
+      retry: [40, 60],
+      waiting: [VICTIM, RIVAL],
+    },
     steps: [{ ...RELEASE_TRIAL, when: { on: 'previous' } }],
     recovery: { grants: 0, within: 1_000 },
     coverage: { faultsMeetLiveLock: false },

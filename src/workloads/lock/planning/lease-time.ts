@@ -1,4 +1,7 @@
-/** Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl` and `--work` change it. */
+/**
+ * Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl`
+ * and `--work` change it.
+ */
 import { patienceOf } from '../../../model/application.ts';
 import { applicationOf } from '../../../model/custom-lock.ts';
 import { duration, list } from '../../../model/phrases.ts';
@@ -16,7 +19,10 @@ const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
   if (application) return patienceOf(application);
   const original = scenario.stories[topology];
   // If the lock holds, no other contender enters, and the holder is detained for the whole time.
-  const detained = story.steps.reduce((sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0), 0);
+  const detained = story.steps.reduce(
+    (sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0),
+    0,
+  );
   const leavesKey = hasFault(story, 'killsContender');
   const leases = Math.max(original ? leasesAwaited(original) : 0, Number(leavesKey));
   const stall = story.expect.kind === 'unavailable' ? story.recovery.within : 0;
@@ -24,17 +30,28 @@ const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
 };
 
 /** How long a run may wait for a lease that the test cannot shorten. */
-export const fixedLeaseTime = (plan: RunPlan): Millis => (typeof plan.lock.customLock?.traits.ownTtl === 'number' ? leaseTime(plan) : 0);
+export const fixedLeaseTime = (plan: RunPlan): Millis =>
+  typeof plan.lock.customLock?.traits.ownTtl === 'number' ? leaseTime(plan) : 0;
 
 /** Such a run leaves the machine idle for most of its time. */
 export const waitsForLongLease = (plan: RunPlan): boolean =>
-  (applicationOf(plan.lock.customLock?.traits) ? leaseTime(plan) : fixedLeaseTime(plan)) >= MOSTLY_IDLE;
+  (applicationOf(plan.lock.customLock?.traits) ? leaseTime(plan) : fixedLeaseTime(plan)) >=
+  MOSTLY_IDLE;
 
 /** Says that `--ttl` has no effect on a lock with a fixed lease. */
-export const fixedLeaseInWords = ([plan]: readonly RunPlan[], requested: Millis | undefined): string | undefined => {
+export const fixedLeaseInWords = (
+  [plan]: readonly RunPlan[],
+  requested: Millis | undefined,
+): string | undefined => {
   const ownTtl = plan?.lock.customLock?.traits.ownTtl;
-  if (!plan || requested === undefined || typeof ownTtl !== 'number' || plan.lock.customLock?.traits.askedTtl !== undefined)
+  if (
+    !plan ||
+    requested === undefined ||
+    typeof ownTtl !== 'number' ||
+    plan.lock.customLock?.traits.askedTtl !== undefined
+  ) {
     return undefined;
+  }
   return `--ttl ${requested} changes nothing: ${plan.lock.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
 
@@ -44,23 +61,42 @@ export const comparedLeaseInWords = (
   holdTime: Millis | undefined,
   requested: Millis | undefined,
 ): string | undefined => {
-  const plan = plans.find(({ lock: { customLock, lease }, story }) => customLock && lease && isLongWork(story));
-  if (!plan || holdTime === undefined || requested !== undefined || plan.lock.customLock?.traits.ownTtl !== undefined) return undefined;
+  const plan = plans.find(
+    ({ lock: { customLock, lease }, story }) => customLock && lease && isLongWork(story),
+  );
+  if (
+    !plan ||
+    holdTime === undefined ||
+    requested !== undefined ||
+    plan.lock.customLock?.traits.ownTtl !== undefined
+  ) {
+    return undefined;
+  }
   const { lock, story } = plan;
   const lease = duration(story.workload.ttl);
   return `${lock.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;
 };
 
-/** Names the scenarios that wait long for the lease, and how to save that time. Undefined if there are none. */
+/**
+ * Names the scenarios that wait long for the lease, and how to save that time. Undefined if there
+ * are none.
+ */
 export const longLeaseInWords = (plans: readonly RunPlan[]): string | undefined => {
-  const long = plans.map((plan) => ({ plan, time: fixedLeaseTime(plan) })).filter(({ time }) => time >= LONG);
+  const long = plans
+    .map((plan) => ({ plan, time: fixedLeaseTime(plan) }))
+    .filter(({ time }) => time >= LONG);
   const [first] = long;
   if (!first) return undefined;
   const { lock, story } = first.plan;
-  const names = list(long.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`));
+  const names = list(
+    long.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`),
+  );
   const lease = duration(story.workload.ttl);
   const { askedTtl = 0 } = lock.customLock?.traits ?? {};
   // A measured lease is somewhat longer than the requested one.
-  const remedy = story.workload.ttl < 1.5 * askedTtl ? 'ask for a shorter one with --ttl' : 'take the lease from LOCK_TTL_MS';
+  const remedy =
+    story.workload.ttl < 1.5 * askedTtl
+      ? 'ask for a shorter one with --ttl'
+      : 'take the lease from LOCK_TTL_MS';
   return `The lease of ${lock.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, ${remedy}.`;
 };

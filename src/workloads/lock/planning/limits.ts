@@ -1,4 +1,7 @@
-/** Lengthens the time limits of a story, for a lease or for holds that last longer than those it was written for. */
+/**
+ * Lengthens the time limits of a story, for a lease or for holds that last longer than those it was
+ * written for.
+ */
 import { DEFAULT_LIMIT, type Step, type Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 
@@ -20,7 +23,12 @@ interface LongerLimits {
 
 export const withLongerLimits = (
   story: Story,
-  { scale = (limit) => limit, forStep = () => 0, forRecovery = 0, grants = story.recovery.grants }: LongerLimits,
+  {
+    scale = (limit) => limit,
+    forStep = () => 0,
+    forRecovery = 0,
+    grants = story.recovery.grants,
+  }: LongerLimits,
 ): Story => ({
   ...story,
   steps: story.steps.map((step) => ({

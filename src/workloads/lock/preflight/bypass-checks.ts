@@ -10,19 +10,37 @@ export const checkLinksAreUsed = async (
   say: (line: string) => void,
 ): Promise<void> => {
   const connections = await contenders.connections();
-  if (!connections) say('Without lsof, nothing shows whether the lock reaches a server past the link where a fault is.');
+  if (!connections) {
+    say(
+      'Without lsof, nothing shows whether the lock reaches a server past the link where a fault is.',
+    );
+  }
   const node = servers.reachedDirectly(connections?.get(FIRST_COPY));
   if (node === undefined) return;
-  throw new BypassError(`${name} is connected to ${node}, but not by the address that it was given: no fault would reach it`, {
-    hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others: with --server, let each server announce {announce}.',
-  });
+  throw new BypassError(
+    `${name} is connected to ${node}, but not by the address that it was given: no fault would reach it`,
+    {
+      hint: 'Let its client use only the addresses in its environment. Some clients ask servers for the addresses of others: with --server, let each server announce {announce}.',
+    },
+  );
 };
 
-/** Must be called after a grant. @throws BypassError */
-export const checkBytesWereSent = ({ usedServers, blocked }: PreflightBed, name: string, { environment }: PreflightOptions): void => {
+/**
+ * Must be called after a grant.
+ * @throws BypassError
+ */
+export const checkBytesWereSent = (
+  { usedServers, blocked }: PreflightBed,
+  name: string,
+  { environment }: PreflightOptions,
+): void => {
   if (usedServers.size > 0) return;
-  const closed = blocked.size === 0 ? '' : ` while its links to ${list([...blocked])} were closed, and`;
-  throw new BypassError(`${name} got its lock${closed} without sending a byte over a link: no fault would reach it`, {
-    hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
-  });
+  const closed =
+    blocked.size === 0 ? '' : ` while its links to ${list([...blocked])} were closed, and`;
+  throw new BypassError(
+    `${name} got its lock${closed} without sending a byte over a link: no fault would reach it`,
+    {
+      hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
+    },
+  );
 };

@@ -1,4 +1,7 @@
-/** Asks a lock's module which servers it is for. The module is loaded in a process of its own, so that it cannot disturb the command. */
+/**
+ * Asks a lock's module which servers it is for. The module is loaded in a process of its own, so
+ * that it cannot disturb the command.
+ */
 import { fork } from 'node:child_process';
 import { UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -7,8 +10,14 @@ import type { FromContender, ToContender } from '../../../testbed/contender/prot
 
 const LIMIT: Millis = 20_000;
 
-/** @returns the module's `on`, if it exports one. @throws UsageError saying why it cannot be loaded */
-export const describeModule = async (file: string, env: NodeJS.ProcessEnv): Promise<readonly string[] | undefined> => {
+/**
+ * @returns the module's `on`, if it exports one.
+ * @throws UsageError saying why it cannot be loaded
+ */
+export const describeModule = async (
+  file: string,
+  env: NodeJS.ProcessEnv,
+): Promise<readonly string[] | undefined> => {
   const { file: program, options } = programOf('src/testbed/contender/main');
   const child = fork(program, [], {
     execArgv: [...options],
@@ -25,9 +34,10 @@ export const describeModule = async (file: string, env: NodeJS.ProcessEnv): Prom
   const isLate = child.killed;
   child.kill('SIGKILL');
   if (answer?.type === 'described') return answer.on;
-  if (isLate)
+  if (isLate) {
     throw new UsageError(`${file} is still loading after ${LIMIT / 1000} s`, {
       hint: 'Connect inside its function, not when it is imported.',
     });
+  }
   throw new UsageError(answer?.type === 'failed' ? answer.message : `${file} cannot be loaded`);
 };

@@ -9,7 +9,11 @@ it.each([
   ['whole seconds', '1798300729', { leaseInValue: true, ownTtl: 6_000 }],
   ['a lease just below the requested one', '1798300728.08', { leaseInValue: true, ownTtl: 6_000 }],
   ['milliseconds after an owner', 'host-7:1798300729050', { leaseInValue: true }],
-  ['nanoseconds in JSON', '{"since":1798300722,"until":1798300729050000000}', { leaseInValue: true }],
+  [
+    'nanoseconds in JSON',
+    '{"since":1798300722,"until":1798300729050000000}',
+    { leaseInValue: true },
+  ],
   ['a lease of its own', '1798300752.05', { leaseInValue: true, ownTtl: 30_000 }],
   ['the time of the grant', '1798300722.09', undefined],
   ['a token with such digits', 'ab1798300729cd', undefined],
@@ -23,8 +27,11 @@ it('takes the lease from the value only if the time to live is much longer', () 
 });
 
 it('finds a waiter that reads the value, but not by its release', () => {
-  const request = (at: number, shape: string) => ({ type: 'request', by: 'c2', topic: 'lock', at, shape }) as HistoryEvent;
+  const request = (at: number, shape: string) =>
+    ({ type: 'request', by: 'c2', topic: 'lock', at, shape }) as HistoryEvent;
   const enter = { type: 'enter', writer: 'c2', at: 3 } as HistoryEvent;
   expect(mayReadValue([request(1, 'SETNX'), request(2, 'GET'), enter], 'c2')).toBe(true);
-  expect(mayReadValue([request(1, 'SETNX'), request(2, 'SET NX'), enter, request(4, 'GET')], 'c2')).toBe(false);
+  expect(
+    mayReadValue([request(1, 'SETNX'), request(2, 'SET NX'), enter, request(4, 'GET')], 'c2'),
+  ).toBe(false);
 });

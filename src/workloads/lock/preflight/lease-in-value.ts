@@ -8,7 +8,10 @@ import { roundedLease } from './observed-keys.ts';
 /** A contender that sends only these never reads the value, so it cannot take the key over. */
 const BLIND_ATTEMPT = /^SET ?NX$/i;
 
-/** `now`: in Unix milliseconds. Undefined if the value has no time in the near future, or if the key expires at about that time. */
+/**
+ * `now`: in Unix milliseconds. Undefined if the value has no time in the near future, or if the key
+ * expires at about that time.
+ */
 export const leaseInValue = (
   value: string | undefined,
   now: number,
@@ -17,14 +20,28 @@ export const leaseInValue = (
   const { end } = decodeLock(fieldsOf(value ?? ''), now);
   if (!end || !isLease(end, timeToLive)) return undefined;
   // With whole seconds each lease has another length, and only the shortest is certain.
-  return { leaseInValue: true, ...(end.isWholeSeconds ? { ownTtl: Math.floor(end.ahead / 1_000) * 1_000 } : roundedLease(end.ahead)) };
+  return {
+    leaseInValue: true,
+    ...(end.isWholeSeconds
+      ? { ownTtl: Math.floor(end.ahead / 1_000) * 1_000 }
+      : roundedLease(end.ahead)),
+  };
 };
 
-/** Whether this copy may have read the value while it waited. Otherwise a time in the value is only information. */
+/**
+ * Whether this copy may have read the value while it waited. Otherwise a time in the value is only
+ * information.
+ */
 export const mayReadValue = (events: readonly HistoryEvent[], copy: string): boolean => {
-  const enteredAt = events.find(({ type, writer }) => type === 'enter' && writer === copy)?.at ?? Number.POSITIVE_INFINITY;
+  const enteredAt =
+    events.find(({ type, writer }) => type === 'enter' && writer === copy)?.at ??
+    Number.POSITIVE_INFINITY;
   return events.some(
     (event) =>
-      event.type === 'request' && event.by === copy && event.topic === 'lock' && event.at < enteredAt && !BLIND_ATTEMPT.test(event.shape),
+      event.type === 'request' &&
+      event.by === copy &&
+      event.topic === 'lock' &&
+      event.at < enteredAt &&
+      !BLIND_ATTEMPT.test(event.shape),
   );
 };

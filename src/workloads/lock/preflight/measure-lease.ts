@@ -1,4 +1,7 @@
-/** Finds the traits of a lock that no server shows, as on servers whose protocol is not known. Only its reports and the experiments show them. */
+/**
+ * Finds the traits of a lock that no server shows, as on servers whose protocol is not known. Only
+ * its reports and the experiments show them.
+ */
 
 import { MUTEX } from '../../../model/contract.ts';
 import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.ts';
@@ -13,7 +16,13 @@ import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
-import { handTo, isLeaseNeeded, keepsLockInWords, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
+import {
+  handTo,
+  isLeaseNeeded,
+  keepsLockInWords,
+  LONGEST_LEASE,
+  measureEnd,
+} from './lease-experiments.ts';
 import {
   EventsFound,
   endHold,
@@ -29,7 +38,10 @@ import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './
 import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
 import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
-/** Short, to save time in the preflight and in every run. But what is left of it when a holder is killed must tell it from a lock that ends at once. */
+/**
+ * Short, to save time in the preflight and in every run. But what is left of it when a holder is
+ * killed must tell it from a lock that ends at once.
+ */
 const SHORTEST_TTL: Millis = 4_000;
 /** A container takes seconds to restart, and a holder stays for less than half of its lease. */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
@@ -44,18 +56,29 @@ const NO_LEASE: LeaseBehaviour = { ownTtl: null };
 /** Leases are round numbers. */
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
 
-/** All runs get the lease of the preflight. Where servers take turns, it must outlast a failover. */
+/**
+ * All runs get the lease of the preflight. Where servers take turns, it must outlast a failover.
+ */
 const defaultLease = ({ stories = [], deployment: { usersServers } }: PreflightOptions): Millis => {
   const takesTurns = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
-  const restartsContainers = usersServers?.kind === 'compose' && stories.flatMap(faultsOf).some(({ kind }) => effectsOf(kind).losesKeys);
+  const restartsContainers =
+    usersServers?.kind === 'compose' &&
+    stories.flatMap(faultsOf).some(({ kind }) => effectsOf(kind).losesKeys);
   return Math.max(
     restartsContainers ? CONTAINER_RESTART_TTL : SHORTEST_TTL,
     ...stories.flatMap(({ inTurn, workload }) => (takesTurns && inTurn ? workload.ttl : [])),
   );
 };
 
-/** Waits for the first hold on servers that have just started. Until they are ready, the program may wait, be refused, or end. */
-const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: string) => void): Promise<void> => {
+/**
+ * Waits for the first hold on servers that have just started. Until they are ready, the program may
+ * wait, be refused, or end.
+ */
+const awaitReadiness = async (
+  bed: PreflightBed,
+  name: string,
+  say: (line: string) => void,
+): Promise<void> => {
   const isEntered = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
   if (await bed.next(FIRST_GRANT, isEntered, SILENT_WAIT)) return;
   const lastLine = bed.lastLineOf(FIRST_COPY);
@@ -65,7 +88,10 @@ const awaitReadiness = async (bed: PreflightBed, name: string, say: (line: strin
   await bed.next(FIRST_GRANT, isEntered, READINESS_LIMIT - SILENT_WAIT);
 };
 
-export const measureOpaqueLock = async (source: Source, options: PreflightOptions): Promise<CustomLock> => {
+export const measureOpaqueLock = async (
+  source: Source,
+  options: PreflightOptions,
+): Promise<CustomLock> => {
   const measure = async (): Promise<{ customLock: CustomLock }> => {
     const { traits, linkUse } = await findTraits(source, 'other', options);
     await checkUnusedLinks(source, linkUse, options);
@@ -75,8 +101,14 @@ export const measureOpaqueLock = async (source: Source, options: PreflightOption
 };
 
 /** For a lock on known servers that the preflight could not find there. */
-export const measureUnseenLock = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
-  options.say(`The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`);
+export const measureUnseenLock = async (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<CustomLock> => {
+  options.say(
+    `The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`,
+  );
   const { serverNames: _, ...traits } = (await findTraits(source, on, options)).traits;
   return { source, on, traits: { ...traits, unseen: true } };
 };
@@ -91,21 +123,44 @@ const findTraits = async (
   const { usersServers } = options.deployment;
   const needsLease = isLeaseNeeded(options);
   const askedTtl = needsLease ? Math.max(ttl, SHORTEST_TTL) : ttl;
-  if (askedTtl > ttl) say(`--ttl ${ttl} is too short to find out when the lock of ${name} ends: it is asked for ${duration(askedTtl)}.`);
-  if (options.ttl === undefined && ttl > SHORTEST_TTL)
-    say(`${name} is asked for a lease of ${duration(ttl)}, which outlasts a restart or a failover. --ttl sets another.`);
-  if (usersServers?.kind === 'commands' && usersServers.servers.some(({ command }) => !command.includes('{host}')))
-    say('A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.');
-  const workload: Workload = { contenders: 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [20, 60] };
+  if (askedTtl > ttl) {
+    say(
+      `--ttl ${ttl} is too short to find out when the lock of ${name} ends: it is asked for ${duration(askedTtl)}.`,
+    );
+  }
+  if (options.ttl === undefined && ttl > SHORTEST_TTL) {
+    say(
+      `${name} is asked for a lease of ${duration(ttl)}, which outlasts a restart or a failover. --ttl sets another.`,
+    );
+  }
+  if (
+    usersServers?.kind === 'commands' &&
+    usersServers.servers.some(({ command }) => !command.includes('{host}'))
+  ) {
+    say(
+      'A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.',
+    );
+  }
+  const workload: Workload = {
+    contenders: 1,
+    ttl: askedTtl,
+    hold: [0, 0],
+    think: [0, 0],
+    retry: [20, 60],
+  };
   // With one permit, the next holder shows the end of a lease.
-  await using bed = await PreflightBed.open(contract?.permits ? { ...options, contract: { ...contract, permits: 1 } } : options);
+  await using bed = await PreflightBed.open(
+    contract?.permits ? { ...options, contract: { ...contract, permits: 1 } } : options,
+  );
   await bed.prepare(source, on, workload);
   const { contenders } = bed;
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;
   contenders.go();
   const firstHold = async () => {
-    if (usersServers?.kind !== 'external') await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
+    if (usersServers?.kind !== 'external') {
+      await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
+    }
     return firstEnter(bed, name, say, source.kind === 'program');
   };
   // A command may end as soon as its call to the work address is answered.
@@ -122,7 +177,10 @@ const findTraits = async (
   const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
   // The name in LOCK_KEY changes with each run.
   const key = word === bed.lockName ? word : '';
-  const servers = { serverNames: serverNamesOf(usersServers), ...(sharesLinks(usersServers) && { sharesLinks: true as const }) };
+  const servers = {
+    serverNames: serverNamesOf(usersServers),
+    ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
+  };
   return {
     traits: { ...reported, ...servers, key, askedTtl, ...lease, sameValue: false, fenced },
     linkUse: { usedServers: bed.usedServers, workload, timeToGrant: millis(enter.at - began) },
@@ -146,21 +204,27 @@ const measureLease = async (
     return lease;
   };
   const assumed = () =>
-    announced(`The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`, { ownTtl: askedTtl });
+    announced(
+      `The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`,
+      { ownTtl: askedTtl },
+    );
   if (contract.oncePer) return needsLease ? assumed() : NO_LEASE;
   await endHold(bed, name, word);
   bed.startSecondCopy();
   await checkSecondCopyAsks(bed, name, word);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
-  if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined)
+  if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined) {
     return announced(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
+  }
   if (!needsLease) return NO_LEASE;
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':
       return contract.permits
         ? assumed()
-        : announced(`${name}: two copies were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`);
+        : announced(
+            `${name}: two copies were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`,
+          );
     case 'nothing':
       return announced(
         `Nobody got the lock of ${name} within ${duration(limit)} after its holder was killed: it stays taken until somebody frees it by hand.`,
@@ -171,8 +235,13 @@ const measureLease = async (
       );
     case 'lease': {
       const ownTtl = roundedUp(end.most);
-      const renewal = end.renews ? ' without a sign of its holder, which renews it' : ', and its holder does not renew it';
-      return announced(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.`, { ownTtl, ...(end.renews && { renews: true }) });
+      const renewal = end.renews
+        ? ' without a sign of its holder, which renews it'
+        : ', and its holder does not renew it';
+      return announced(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.`, {
+        ownTtl,
+        ...(end.renews && { renews: true }),
+      });
     }
   }
 };

@@ -1,10 +1,17 @@
 /**
- * Finds out the traits of a custom lock before it is tested, without faults. One copy acquires the lock twice, which shows its key and its lease.
- * During the second hold another copy asks for the lock, which shows whether it is refused. The experiments on its lease follow.
+ * Finds out the traits of a custom lock before it is tested, without faults. One copy acquires the
+ * lock twice, which shows its key and its lease. During the second hold another copy asks for the
+ * lock, which shows whether it is refused. The experiments on its lease follow.
  */
 
 import { type Contract, hasOneHolder, isMutex, MUTEX } from '../../../model/contract.ts';
-import { type CustomLock, type LockTraits, PREFLIGHT_TTL, type ReportedTraits, type Source } from '../../../model/custom-lock.ts';
+import {
+  type CustomLock,
+  type LockTraits,
+  PREFLIGHT_TTL,
+  type ReportedTraits,
+  type Source,
+} from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
@@ -56,7 +63,13 @@ const QUEUE_PATIENCE: Millis = 2_500;
 export const SILENT_WAIT: Millis = 5_000;
 export const FIRST_GRANT = 'its first copy to get the lock, and to print `enter`';
 
-const WORKLOAD: Workload = { contenders: 1, ttl: PREFLIGHT_TTL, hold: [0, 0], think: [0, 0], retry: [20, 60] };
+const WORKLOAD: Workload = {
+  contenders: 1,
+  ttl: PREFLIGHT_TTL,
+  hold: [0, 0],
+  think: [0, 0],
+  retry: [20, 60],
+};
 
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
@@ -67,7 +80,11 @@ export interface ObservedLock {
 }
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const observeLock = (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> =>
+export const observeLock = (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<ObservedLock> =>
   orAsService(source, on, options, () => observeSource(source, on, options));
 
 /** The program takes locks without saying so. It is started again, as a service. */
@@ -76,7 +93,10 @@ export class ServiceFound extends Error {}
 /** It reports its holds in the events file. */
 export class EventsFound extends ServiceFound {}
 
-/** Observes a service as such, and anything else with `observe`, which may find out that it is a service too. */
+/**
+ * Observes a service as such, and anything else with `observe`, which may find out that it is a
+ * service too.
+ */
 export const orAsService = async <T>(
   source: Source,
   on: TopologyKind,
@@ -96,9 +116,15 @@ export const orAsService = async <T>(
 };
 
 const ownWorkOnExternalServers = (name: string): UsageError =>
-  new UsageError(`${name} has work of its own, so its keys are not known, and it cannot run on external servers`);
+  new UsageError(
+    `${name} has work of its own, so its keys are not known, and it cannot run on external servers`,
+  );
 
-const observeSource = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<ObservedLock> => {
+const observeSource = async (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<ObservedLock> => {
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
   try {
@@ -111,8 +137,14 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
     await checkLinksAreUsed(bed, name, options.say);
     // A job queue names its jobs: `c1/job-7`.
     if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
-    const broken = options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
-    if (broken) return { customLock: { source, on, traits: broken }, servers: await servers.serversInUse(broken.key) };
+    const broken =
+      options.contract?.reentrant && (await inspectInnerRelease(bed, name, before, enter, options));
+    if (broken) {
+      return {
+        customLock: { source, on, traits: broken },
+        servers: await servers.serversInUse(broken.key),
+      };
+    }
     const hold = await inspectFirstHold(bed, name, on, before, enter, options);
     const traits = hold.keepsLock
       ? traitsOfKeptLock(hold)
@@ -123,29 +155,43 @@ const observeSource = async (source: Source, on: TopologyKind, options: Prefligh
   } catch (error) {
     const cause = bed.explained(error);
     if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
-    if (!options.signal.aborted) await checkConfined(bed, name); // refused access may have caused the error
-    if (cause instanceof InfrastructureError && !cause.message.startsWith(name))
+    // refused access may have caused the error
+    if (!options.signal.aborted) await checkConfined(bed, name);
+    if (cause instanceof InfrastructureError && !cause.message.startsWith(name)) {
       throw new InfrastructureError(`${name}: ${cause.message}`, {
         cause,
         choices: cause.choices,
         ...(cause.hint !== undefined && { hint: cause.hint }),
       });
+    }
     throw cause;
   }
 };
 
-/** Must be called during the first hold. @throws UsageError for a mistake in what the program prints */
-export const reportedTraits = async (contenders: Contenders, name: string, stated?: Contract): Promise<FirstHold['reported']> => {
+/**
+ * Must be called during the first hold.
+ * @throws UsageError for a mistake in what the program prints
+ */
+export const reportedTraits = async (
+  contenders: Contenders,
+  name: string,
+  stated?: Contract,
+): Promise<FirstHold['reported']> => {
   const { asks, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
   const { word } = reported;
-  if (unreadable !== undefined)
-    throw new UsageError(`${name} entered ${word} with ${unreadable}, and that is no whole number`, {
-      hint: 'A fencing token is a whole number, such as fencing=12, and a validity is in milliseconds, such as validity=5800.',
-    });
-  if (!asks)
+  if (unreadable !== undefined) {
+    throw new UsageError(
+      `${name} entered ${word} with ${unreadable}, and that is no whole number`,
+      {
+        hint: 'A fencing token is a whole number, such as fencing=12, and a validity is in milliseconds, such as validity=5800.',
+      },
+    );
+  }
+  if (!asks) {
     throw new UsageError(`${name} printed \`enter ${word}\` without \`try ${word}\` before it`, {
       hint: 'Print `try` before each attempt, and then read a line from standard input.',
     });
+  }
   const contract = { ...reported.contract, ...stated };
   return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
@@ -161,8 +207,9 @@ interface FirstHold {
 }
 
 /**
- * The traits of a reentrant lock whose inner release has removed its key. That breaks the promise under test, so a run must judge it, and the preflight
- * must not refuse it. Undefined if the copy still has a key.
+ * The traits of a reentrant lock whose inner release has removed its key. That breaks the promise
+ * under test, so a run must judge it, and the preflight must not refuse it. Undefined if the copy
+ * still has a key.
  */
 const inspectInnerRelease = async (
   bed: PreflightBed,
@@ -182,7 +229,10 @@ const inspectInnerRelease = async (
 /** On a busy machine, a short lease may end before its key is seen. */
 const MOST_HOLDS = 3;
 
-/** The copy holds the lock, and releases it. This shows the lock's key, and whether the program waits for a line before the release. */
+/**
+ * The copy holds the lock, and releases it. This shows the lock's key, and whether the program
+ * waits for a line before the release.
+ */
 const inspectFirstHold = async (
   bed: PreflightBed,
   name: string,
@@ -201,7 +251,11 @@ const inspectFirstHold = async (
   const { word } = reported;
   let newKeys = changedKeys(before, held);
   // Servers may report late that a lease has ended.
-  for (let holds = 1; holds < MOST_HOLDS && newKeys.length === 0 && hasExpired(word, await servers.keyEvents()); holds += 1) {
+  for (
+    let holds = 1;
+    holds < MOST_HOLDS && newKeys.length === 0 && hasExpired(word, await servers.keyEvents());
+    holds += 1
+  ) {
     await endHold(bed, name, word);
     held = await holdAgain(bed);
     newKeys = changedKeys(before, held);
@@ -215,29 +269,47 @@ const inspectFirstHold = async (
     newKeys = [...held.keys()];
     if (newKeys.length === 0 || mayKeepKey) throw new UnseenLock();
   }
-  const readsTtl = observedLeaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined && !clientsOf(on)?.sessions;
+  const readsTtl =
+    observedLeaseOf([held], keyOfLock(word, held, newKeys)).ownTtl === undefined &&
+    !clientsOf(on)?.sessions;
   if (newKeys.length > 0) bed.startSecondCopy(readsTtl ? shortLeaseOn(on, ttl) : undefined);
   await endHold(bed, name, word);
   if (newKeys.length === 0) throw keyGoneBeforeEnter(name, word, events) ?? noKeyFound(name, on);
-  let released = mayKeepKey ? newKeys : await (isRecord ? removedKeys(bed, newKeys) : keysOfRelease(bed, word, held, newKeys));
+  let released = mayKeepKey
+    ? newKeys
+    : await (isRecord ? removedKeys(bed, newKeys) : keysOfRelease(bed, word, held, newKeys));
   if (isRecord && released.length !== 1) throw new UnseenLock();
   if (released.length === 0) {
     const hasElections = clientsOf(on)?.hasElections;
     if (!hasElections && (await blocksRival(bed, name, word))) {
       say(keepsLockInWords(name));
-      return { reported, key: keyOfLock(word, held, newKeys), keysDuringHold: held, acquireTime, keepsLock: true };
+      return {
+        reported,
+        key: keyOfLock(word, held, newKeys),
+        keysDuringHold: held,
+        acquireTime,
+        keepsLock: true,
+      };
     }
     if (servers.hasRecords) throw new UnseenLock();
-    if (!hasElections)
-      throw new UsageError(`${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`, {
-        hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
-      });
+    if (!hasElections) {
+      throw new UsageError(
+        `${name} still had its key ${newKeys[0]} ${RELEASE_LIMIT / 1_000} s after the hold`,
+        {
+          hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
+        },
+      );
+    }
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
     released = newKeys;
   }
-  // A program that does not wait may work for longer than its hold lasted. It then takes the line for its next attempt, and enters unasked.
-  await bed.rest(UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT), 'a sign that it enters without permission');
+  // A program that does not wait may work for longer than its hold lasted. It then takes the line
+  // for its next attempt, and enters unasked.
+  await bed.rest(
+    UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT),
+    'a sign that it enters without permission',
+  );
   if ((await contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
   return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
 };
@@ -245,11 +317,17 @@ const inspectFirstHold = async (
 /** A copy gets a free lock within this time. */
 const FREE_GRANT: Millis = 1_000;
 
-/** Whether the first copy has finished its release, and the second one stays out until the key expires. */
+/**
+ * Whether the first copy has finished its release, and the second one stays out until the key
+ * expires.
+ */
 const blocksRival = async (bed: PreflightBed, name: string, word: string): Promise<boolean> => {
   if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
   await checkSecondCopyAsks(bed, name, word);
-  return (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined || hasExpired(word, await bed.servers.keyEvents());
+  return (
+    (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined ||
+    hasExpired(word, await bed.servers.keyEvents())
+  );
 };
 
 /** A run must prove the finding, with a lease that is long enough to show it. */
@@ -263,20 +341,43 @@ const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTra
   fenced: false,
 });
 
-/** Another key, such as a counter, may expire before the lock is released. So a key that is called like the lock comes first. */
-const keysOfRelease = async (bed: PreflightBed, word: string, held: Keys, newKeys: readonly string[]): Promise<readonly string[]> => {
+/**
+ * Another key, such as a counter, may expire before the lock is released. So a key that is called
+ * like the lock comes first.
+ */
+const keysOfRelease = async (
+  bed: PreflightBed,
+  word: string,
+  held: Keys,
+  newKeys: readonly string[],
+): Promise<readonly string[]> => {
   const namedKeys = newKeys.includes(word) ? await releasedKeys(bed, held, [word]) : [];
   const otherKeys = newKeys.filter((key) => key !== word);
-  return namedKeys.length > 0 || otherKeys.length === 0 ? namedKeys : releasedKeys(bed, held, otherKeys);
+  return namedKeys.length > 0 || otherKeys.length === 0
+    ? namedKeys
+    : releasedKeys(bed, held, otherKeys);
 };
 
 /** The lock is not granted again before the next period, so one hold must show its traits. */
-const inspectPeriodicHold = async (bed: PreflightBed, name: string, { reported, key, keysDuringHold }: FirstHold): Promise<LockTraits> => {
+const inspectPeriodicHold = async (
+  bed: PreflightBed,
+  name: string,
+  { reported, key, keysDuringHold }: FirstHold,
+): Promise<LockTraits> => {
   await checkSecondCopyAsks(bed, name, reported.word);
-  return { ...reported, key, ...observedLeaseOf([keysDuringHold], key), sameValue: false, fenced: false };
+  return {
+    ...reported,
+    key,
+    ...observedLeaseOf([keysDuringHold], key),
+    sameValue: false,
+    fenced: false,
+  };
 };
 
-/** The copy holds the lock again, and a second copy asks for it. This shows the lease, and whether each holder writes a value of its own. */
+/**
+ * The copy holds the lock again, and a second copy asks for it. This shows the lease, and whether
+ * each holder writes a value of its own.
+ */
 const inspectSecondHold = async (
   bed: PreflightBed,
   name: string,
@@ -303,16 +404,36 @@ const inspectSecondHold = async (
     can(on, 'redis') && hasOneHolder(contract)
       ? leaseInValue(contentIn(heldAgain, key), bed.wall, remainingTtl(heldAgain, key))
       : undefined;
-  const lease = session ? await leaseOfSession(bed, key, session) : observedLeaseOf([held, heldAgain], key);
+  const lease = session
+    ? await leaseOfSession(bed, key, session)
+    : observedLeaseOf([held, heldAgain], key);
   const patience = can(on, 'queues') ? QUEUE_PATIENCE : 0;
-  // After a hand-over the second copy holds the lock too. This shows whether it writes the same value, and which keys it uses.
-  const competition = { acquireTime, key, handOver: keepsValue || isConfined, patience, contract, say };
+  // After a hand-over the second copy holds the lock too. This shows whether it writes the same
+  // value, and which keys it uses.
+  const competition = {
+    acquireTime,
+    key,
+    handOver: keepsValue || isConfined,
+    patience,
+    contract,
+    say,
+  };
   const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
   if (isRow && keepsValue && secondValue === undefined && !contract.leader) throw new UnseenLock();
   const shown = inValue && mayReadValue(bed.events, SECOND_COPY) ? inValue : lease;
-  const seen = { name, on, word: reported.word, key, contract, free, hasSession: session !== undefined };
+  const seen = {
+    name,
+    on,
+    word: reported.word,
+    key,
+    contract,
+    free,
+    hasSession: session !== undefined,
+  };
   const needsMore = isLeaseNeeded(options) || !hasOneHolder(contract);
-  const measured = needsMore ? await bed.restartingPrograms(() => completeLease(bed, seen, shown)) : shown;
+  const measured = needsMore
+    ? await bed.restartingPrograms(() => completeLease(bed, seen, shown))
+    : shown;
   await checkConfined(bed, name);
   const waitsForDisk = await servers.hasWaitedFor('disk');
   return {
@@ -340,28 +461,41 @@ export const firstEnter = async (
   const check = async (): Promise<void> => {
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    if (mayBeService && (await actsAsService(bed)) && !bed.events.some(isEnter)) throw new ServiceFound();
+    if (mayBeService && (await actsAsService(bed)) && !bed.events.some(isEnter)) {
+      throw new ServiceFound();
+    }
     const refusal = bed.events.find(isRefusedAcquire);
     if (isReported || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
     isReported = true;
     const lastLine = bed.lastLineOf(FIRST_COPY);
-    say(`${name} is refused its lock, although no other copy has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`);
+    say(
+      `${name} is refused its lock, although no other copy has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
+    );
   };
   const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_COPY, isEnter, check);
   if (enter?.type === 'enter') return enter;
   const refusal = bed.events.findLast(isRefusedAcquire);
-  if (refusal?.type === 'fail')
+  if (refusal?.type === 'fail') {
     throw new InfrastructureError(
       `${name} never got the lock, though nobody else had it. The reason of the last refusal: ${refusal.reason}`,
       {
         hint: 'Try it by itself first, on a server of its own.',
       },
     );
+  }
   const change = bed.events.findLast((event) => event.type === 'change');
-  if (change?.type === 'change' && change.what === 'deleted' && bed.events.some(({ type }) => type === 'invoke'))
-    throw new InfrastructureError(`${name} set ${change.key}, deleted it again, and did not report that it has the lock`, {
-      hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
-    });
+  if (
+    change?.type === 'change' &&
+    change.what === 'deleted' &&
+    bed.events.some(({ type }) => type === 'invoke')
+  ) {
+    throw new InfrastructureError(
+      `${name} set ${change.key}, deleted it again, and did not report that it has the lock`,
+      {
+        hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
+      },
+    );
+  }
   const lastLine = bed.lastLineOf(FIRST_COPY);
   const output = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
   throw new InfrastructureError(
@@ -372,7 +506,10 @@ export const firstEnter = async (
   );
 };
 
-/** Lets the copy release the lock, and keeps it from the next attempt, so that its key is seen to go. */
+/**
+ * Lets the copy release the lock, and keeps it from the next attempt, so that its key is seen to
+ * go.
+ */
 export const endHold = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
   await bed.contenders.gate(FIRST_COPY, 'acquire', 'closed');
   await bed.contenders.gate(FIRST_COPY, 'exit', 'open');
@@ -389,9 +526,12 @@ export const didNotWait = (name: string, word: string): UsageError =>
 const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => {
   const refused = await bed.refusedAccess();
   if (refused.length === 0) return;
-  throw new UsageError(`${name} uses ${list(refused)}, but on your own servers it may only use the key that LOCK_KEY names`, {
-    hint: 'Give the lock exactly that name, without a prefix.',
-  });
+  throw new UsageError(
+    `${name} uses ${list(refused)}, but on your own servers it may only use the key that LOCK_KEY names`,
+    {
+      hint: 'Give the lock exactly that name, without a prefix.',
+    },
+  );
 };
 
 const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {

@@ -1,6 +1,7 @@
 /**
- * A lock may use fewer independent servers than it is given, such as three of five. Then it is tested on as many as it uses. Otherwise faults would
- * hit servers that do not matter to it, and a majority of all servers would not be a majority of its own.
+ * A lock may use fewer independent servers than it is given, such as three of five. Then it is
+ * tested on as many as it uses. Otherwise faults would hit servers that do not matter to it, and a
+ * majority of all servers would not be a majority of its own.
  */
 
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
@@ -16,16 +17,26 @@ import type { ServersInUse } from './server-inspector.ts';
 
 const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
-const usesFirstServers = ({ all, used }: ServersInUse): boolean => used.every((node, index) => node === all[index]);
-const usesSameServers = (one: ServersInUse, other: ServersInUse): boolean => one.used.join() === other.used.join();
+const usesFirstServers = ({ all, used }: ServersInUse): boolean =>
+  used.every((node, index) => node === all[index]);
+const usesSameServers = (one: ServersInUse, other: ServersInUse): boolean =>
+  one.used.join() === other.used.join();
 
-const HINT = 'REDIS_URLS has the addresses: use all of them, or the first three. A lock on one Redis is for --on single.';
+const HINT =
+  'REDIS_URLS has the addresses: use all of them, or the first three. A lock on one Redis is for --on single.';
 
 const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): UsageError =>
-  new UsageError(`${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${more}`, { hint: HINT });
+  new UsageError(
+    `${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${more}`,
+    { hint: HINT },
+  );
 
 /** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const observeOnUsedServers = async (source: Source, on: TopologyKind, options: PreflightOptions): Promise<CustomLock> => {
+export const observeOnUsedServers = async (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<CustomLock> => {
   const observed = await observeLock(source, on, options).catch((error: unknown) => {
     if (!(error instanceof UnseenLock)) throw error;
   });
@@ -34,19 +45,32 @@ export const observeOnUsedServers = async (source: Source, on: TopologyKind, opt
   const { all, used } = servers;
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);
-  if (used.length < majorityOf(all.length)) throw unusedServers(name, servers, ', and that is no majority');
+  if (used.length < majorityOf(all.length)) {
+    throw unusedServers(name, servers, ', and that is no majority');
+  }
   if (!usesFirstServers(servers)) {
     // A lock that uses the servers that answer first uses others the next time.
-    if (usesSameServers(servers, (await observeLock(source, on, options)).servers)) throw unusedServers(name, servers);
+    if (usesSameServers(servers, (await observeLock(source, on, options)).servers)) {
+      throw unusedServers(name, servers);
+    }
     return customLock;
   }
   const withFewer = await observeOnFewerServers(source, options, name, servers);
   // With fewer servers it uses fewer again: it stops asking as soon as it has a majority.
   if (withFewer.servers.used.length < used.length) return customLock;
-  if (options.confinedOn !== undefined)
-    throw new UsageError(`${name} uses ${used.length} of the ${all.length} servers that --own-redis names`, { hint: 'Name only those.' });
-  options.say(`${name} uses ${used.length} of ${all.length} independent Redis: it is tested on ${used.length}.`);
-  return { ...withFewer.customLock, traits: { ...withFewer.customLock.traits, servers: used.length } };
+  if (options.confinedOn !== undefined) {
+    throw new UsageError(
+      `${name} uses ${used.length} of the ${all.length} servers that --own-redis names`,
+      { hint: 'Name only those.' },
+    );
+  }
+  options.say(
+    `${name} uses ${used.length} of ${all.length} independent Redis: it is tested on ${used.length}.`,
+  );
+  return {
+    ...withFewer.customLock,
+    traits: { ...withFewer.customLock.traits, servers: used.length },
+  };
 };
 
 /** @throws UsageError if the lock does not run on that many servers */
@@ -61,8 +85,9 @@ const observeOnFewerServers = async (
     return await observeLock(source, 'independent', { ...options, servers: count });
   } catch (cause) {
     options.signal.throwIfAborted();
-    if (cause instanceof UsageError || cause instanceof InfrastructureError)
+    if (cause instanceof UsageError || cause instanceof InfrastructureError) {
       throw unusedServers(name, servers, `, and with ${count} it fails: ${cause.message}`);
+    }
     throw cause;
   }
 };

@@ -10,7 +10,12 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { Story, Workload } from '../../../model/scenario.ts';
-import { LISTEN, type ServiceOptions, type ServiceTraits, serviceOutputOf } from '../../../model/service.ts';
+import {
+  LISTEN,
+  type ServiceOptions,
+  type ServiceTraits,
+  serviceOutputOf,
+} from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../../model/topology.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
@@ -21,7 +26,12 @@ import type { Runtime } from '../../../servers/runtime/runtime.ts';
 import { makeTempFolder } from '../../../servers/runtime/temp-folder.ts';
 import { newProject, openRuntime } from '../../../testbed/choose-mode.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import { contenderEnvironment, type Deployment, keyPrefixOf, withUsersServers } from '../../../testbed/deployment.ts';
+import {
+  contenderEnvironment,
+  type Deployment,
+  keyPrefixOf,
+  withUsersServers,
+} from '../../../testbed/deployment.ts';
 import { assignCustomLock } from '../../../testbed/environment.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
@@ -50,7 +60,10 @@ export interface PreflightOptions {
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   /** Has processes for the copies. */
   readonly pool?: TestbedPool | undefined;
-  /** The number of external servers that the run will use. There a lock may access only its own key, so the preflight allows no other. */
+  /**
+   * The number of external servers that the run will use. There a lock may access only its own key,
+   * so the preflight allows no other.
+   */
   readonly confinedOn?: number;
   /** The number of independent servers, where the lock uses fewer than there are. */
   readonly servers?: number;
@@ -60,7 +73,10 @@ const FAILURE_INTERVAL: Millis = 100;
 /** A program that neither prints nor works for this time has stopped for good. */
 const IDLE_LIMIT: Millis = 10_000;
 const LONGEST_WAIT: Millis = 120_000;
-/** The share of processor time that counts as work. A program that starts on a busy machine may get no more. */
+/**
+ * The share of processor time that counts as work. A program that starts on a busy machine may get
+ * no more.
+ */
 const WORKING_SHARE = 0.01;
 const RESOURCE = 'orders';
 
@@ -77,7 +93,10 @@ export class PreflightBed implements AsyncDisposable {
   readonly #history: LiveHistory;
   #testbed: Testbed | undefined;
   #inspector: ServerInspector | undefined;
-  /** The first copy has had the lock. From then on a program may end when it is refused: it is started again. */
+  /**
+   * The first copy has had the lock. From then on a program may end when it is refused: it is
+   * started again.
+   */
   #wasAcquired = false;
   #on: TopologyKind = 'other';
   #restartsPrograms = false;
@@ -109,11 +128,20 @@ export class PreflightBed implements AsyncDisposable {
   static async open(options: PreflightOptions): Promise<PreflightBed> {
     const { deployment, compose, say } = options;
     const { mode, publishAddress } = deployment;
-    const runtime = await openRuntime(mode, { project: newProject(), outlivesUs: false, file: compose.path, say, publishAddress });
+    const runtime = await openRuntime(mode, {
+      project: newProject(),
+      outlivesUs: false,
+      file: compose.path,
+      say,
+      publishAddress,
+    });
     return new PreflightBed(runtime, options);
   }
 
-  /** `LOCK_KEY` of the copies. A confined lock gets a unique name, so that a lock with a fixed name is noticed. */
+  /**
+   * `LOCK_KEY` of the copies. A confined lock gets a unique name, so that a lock with a fixed name
+   * is noticed.
+   */
   get lockName(): string {
     const { confinedOn, deployment } = this.#options;
     return confinedOn === undefined
@@ -139,14 +167,28 @@ export class PreflightBed implements AsyncDisposable {
   /** Writes the holds of both copies into the history. */
   openWitness(service: ServiceTraits, options: ServiceOptions): Promise<ServiceWitness> {
     const copies = [FIRST_COPY, SECOND_COPY];
-    return openWitness({ service, options, history: this.#history, copies, addresses: this.work, logs: this.#folder, quorum: 1 });
+    return openWitness({
+      service,
+      options,
+      history: this.#history,
+      copies,
+      addresses: this.work,
+      logs: this.#folder,
+      quorum: 1,
+    });
   }
 
-  /** Copies the output of the copies to a folder that outlives the preflight. @returns that folder */
+  /**
+   * Copies the output of the copies to a folder that outlives the preflight.
+   * @returns that folder
+   */
   keepLogs(kept = join(RUNS, 'preflight')): string {
     this.#hasKeptLogs = true;
     rmSync(kept, { recursive: true, force: true });
-    cpSync(this.#folder, kept, { recursive: true, filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path) });
+    cpSync(this.#folder, kept, {
+      recursive: true,
+      filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path),
+    });
     return kept;
   }
 
@@ -155,7 +197,10 @@ export class PreflightBed implements AsyncDisposable {
     return this.#inspector;
   }
 
-  /** The servers to which a copy has sent a byte. Toxiproxy cannot tell: it counts only closed connections, and our probes too. */
+  /**
+   * The servers to which a copy has sent a byte. Toxiproxy cannot tell: it counts only closed
+   * connections, and our probes too.
+   */
   get usedServers(): ReadonlySet<string> {
     this.#history.watch.look();
     return new Set(this.events.flatMap((event) => (event.type === 'request' ? [event.node] : [])));
@@ -177,9 +222,25 @@ export class PreflightBed implements AsyncDisposable {
     return (await this.#inspector?.refusedAccess()) ?? [];
   }
 
-  /** Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`. */
-  async prepare(source: Source, on: TopologyKind, workload: Workload, beforeCopy?: () => Promise<void>): Promise<void> {
-    const { compose, deployment, signal, environment, contract, pool, confinedOn, servers: independent = confinedOn } = this.#options;
+  /**
+   * Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`.
+   */
+  async prepare(
+    source: Source,
+    on: TopologyKind,
+    workload: Workload,
+    beforeCopy?: () => Promise<void>,
+  ): Promise<void> {
+    const {
+      compose,
+      deployment,
+      signal,
+      environment,
+      contract,
+      pool,
+      confinedOn,
+      servers: independent = confinedOn,
+    } = this.#options;
     this.#on = on;
     const isConfined = confinedOn !== undefined;
     const { lockName } = this;
@@ -214,12 +275,22 @@ export class PreflightBed implements AsyncDisposable {
     });
     this.#testbed = testbed;
     const { cluster } = testbed;
-    await Promise.all(cluster.links.filter(({ to, ofContenders }) => ofContenders && this.blocked.has(to)).map((link) => link.disable()));
+    await Promise.all(
+      cluster.links
+        .filter(({ to, ofContenders }) => ofContenders && this.blocked.has(to))
+        .map((link) => link.disable()),
+    );
     this.#inspector = new ServerInspector(cluster, isConfined ? lockName : undefined);
     await this.#inspector.start();
     const confinedServersFor = (name: string): LockServers => {
       const servers = cluster.serversFor(name);
-      return { ...servers, nodes: servers.nodes.map((node) => ({ ...node, address: { ...node.address, ...CONFINED } })) };
+      return {
+        ...servers,
+        nodes: servers.nodes.map((node) => ({
+          ...node,
+          address: { ...node.address, ...CONFINED },
+        })),
+      };
     };
     await beforeCopy?.();
     const isLoaded = source.kind === 'program' && source.service?.load?.includes(LISTEN);
@@ -231,10 +302,18 @@ export class PreflightBed implements AsyncDisposable {
       resource: RESOURCE,
       key: lockName,
       // A read-write lock shows itself when its first copy reads.
-      workload: { ...workload, ...(contract && { contract }), roles: { [FIRST_COPY]: { shared: true } } },
+      workload: {
+        ...workload,
+        ...(contract && { contract }),
+        roles: { [FIRST_COPY]: { shared: true } },
+      },
       waiting: [SECOND_COPY],
       ttlOf: (name) => (name === SECOND_COPY ? this.#ttlOfSecondCopy : undefined),
-      customLock: assignCustomLock({ source, on }, cluster, { environment, workLog: this.#workLog, lockName }),
+      customLock: assignCustomLock({ source, on }, cluster, {
+        environment,
+        workLog: this.#workLog,
+        lockName,
+      }),
       ...(isConfined && { serversFor: confinedServersFor }),
     });
     await assigned.catch((error: unknown) => Promise.reject(this.explained(error)));
@@ -242,7 +321,9 @@ export class PreflightBed implements AsyncDisposable {
 
   /** Adds a hint to the crash of a program that has reached no server. */
   explained(error: unknown): unknown {
-    return this.usedServers.size > 0 || this.blocked.size > 0 ? error : withAddressHint(error, this.#on);
+    return this.usedServers.size > 0 || this.blocked.size > 0
+      ? error
+      : withAddressHint(error, this.#on);
   }
 
   /** During `work`, a program that ends is started again. */
@@ -309,7 +390,11 @@ export class PreflightBed implements AsyncDisposable {
    * @param what follows "waiting for"
    * @throws InfrastructureError if a program has ended by itself
    */
-  async next(what: string, matches: (event: HistoryEvent) => boolean, limit: Millis): Promise<HistoryEvent | undefined> {
+  async next(
+    what: string,
+    matches: (event: HistoryEvent) => boolean,
+    limit: Millis,
+  ): Promise<HistoryEvent | undefined> {
     this.doing(`waiting for ${what}`);
     const done = new AbortController();
     const signal = AbortSignal.any([this.#options.signal, done.signal]);
@@ -325,7 +410,10 @@ export class PreflightBed implements AsyncDisposable {
     }
   }
 
-  /** Like `next`, and waits for as long as the copy prints or works. `check` is called about once a second. */
+  /**
+   * Like `next`, and waits for as long as the copy prints or works. `check` is called about once a
+   * second.
+   */
   async nextWhileActive(
     what: string,
     copy: string,
@@ -352,11 +440,12 @@ export class PreflightBed implements AsyncDisposable {
     for (;;) {
       if (this.#tapFailure) throw this.#tapFailure;
       const [failure] = this.contenders.failures;
-      if (failure !== undefined)
+      if (failure !== undefined) {
         throw new CrashError(
           failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second copy: '),
           this.contenders.lastLines,
         );
+      }
       await pause(FAILURE_INTERVAL, signal);
     }
   }
@@ -389,10 +478,14 @@ export class PreflightBed implements AsyncDisposable {
     await this.#testbed?.[Symbol.asyncDispose]();
     await this.#runtime[Symbol.asyncDispose]();
     this.#history[Symbol.dispose]();
-    // A command that has called its work address and ended has not crashed: it gets the preflight of an application.
-    const hasCrashed = this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
+    // A command that has called its work address and ended has not crashed: it gets the preflight
+    // of an application.
+    const hasCrashed =
+      this.#testbed?.contenders.failures.length && !this.hasCalls && !this.#options.signal.aborted;
     try {
-      if (hasCrashed && !this.#hasKeptLogs) this.#options.say(`Your program's output is in ${this.keepLogs()}.`);
+      if (hasCrashed && !this.#hasKeptLogs) {
+        this.#options.say(`Your program's output is in ${this.keepLogs()}.`);
+      }
     } finally {
       rmSync(this.#folder, { recursive: true, force: true });
     }

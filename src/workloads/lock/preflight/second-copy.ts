@@ -1,4 +1,7 @@
-/** A second copy asks for the lock while the first one holds it, without faults: is it refused, and does it ask for the same lock? */
+/**
+ * A second copy asks for the lock while the first one holds it, without faults: is it refused, and
+ * does it ask for the same lock?
+ */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
@@ -13,36 +16,60 @@ import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
 const HOLD_LIMIT: Millis = 120_000;
-/** A lock that does not exclude the second copy grants within this time, and twice the time that the first copy took. */
+/**
+ * A lock that does not exclude the second copy grants within this time, and twice the time that the
+ * first copy took.
+ */
 const GRANT_MARGIN: Millis = 300;
 const GRANT_LIMIT: Millis = 10_000;
 const QUEUE_INTERVAL: Millis = 20;
 
-export const isRefusedAcquire = (event: HistoryEvent): boolean => event.type === 'fail' && event.f === 'acquire' && !event.waits;
+export const isRefusedAcquire = (event: HistoryEvent): boolean =>
+  event.type === 'fail' && event.f === 'acquire' && !event.waits;
 
-/** Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is closed, so it does not get it yet. */
-export const checkSecondCopyAsks = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
-  const isAtGate = (event: HistoryEvent): boolean => event.writer === SECOND_COPY && event.type === 'gate' && event.gate === 'acquire';
-  if (!(await bed.nextWhileActive('its second copy to print `try`', SECOND_COPY, isAtGate)))
-    throw new InfrastructureError(`${name}: the first copy printed \`try ${word}\`, but the second one did not`, {
-      hint: `Its last line: ${bed.lastLineOf(SECOND_COPY) ?? 'none'}. Can two copies run at the same time?`,
-    });
+/**
+ * Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is
+ * closed, so it does not get it yet.
+ */
+export const checkSecondCopyAsks = async (
+  bed: PreflightBed,
+  name: string,
+  word: string,
+): Promise<void> => {
+  const isAtGate = (event: HistoryEvent): boolean =>
+    event.writer === SECOND_COPY && event.type === 'gate' && event.gate === 'acquire';
+  if (!(await bed.nextWhileActive('its second copy to print `try`', SECOND_COPY, isAtGate))) {
+    throw new InfrastructureError(
+      `${name}: the first copy printed \`try ${word}\`, but the second one did not`,
+      {
+        hint: `Its last line: ${bed.lastLineOf(SECOND_COPY) ?? 'none'}. Can two copies run at the same time?`,
+      },
+    );
+  }
   const secondWord = (await bed.contenders.traits(SECOND_COPY)).word;
-  if (secondWord !== word)
+  if (secondWord !== word) {
     throw new UsageError(
       `${name}: ${FIRST_COPY} calls its lock ${word}, but ${SECOND_COPY} calls it ${secondWord}, so they never compete`,
       {
         hint: 'Let all copies ask for the lock that LOCK_KEY names.',
       },
     );
+  }
 };
 
 export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permits: --permits 2.';
 
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
-/** Both copies hold the lock. @throws UsageError if the servers know of both, as for a semaphore */
-const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByNode): Promise<void> => {
+/**
+ * Both copies hold the lock.
+ * @throws UsageError if the servers know of both, as for a semaphore
+ */
+const checkOneHolder = async (
+  bed: PreflightBed,
+  name: string,
+  first: EntriesByNode,
+): Promise<void> => {
   const both = await bed.servers.entries();
   await release(bed, FIRST_COPY);
   const second = await bed.servers.entries();
@@ -50,7 +77,12 @@ const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByN
   const nobody = await bed.servers.entries();
   for (const [node, entries] of both) {
     const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
-    const shared = entriesOfHolders({ first: entriesIn(first), both: entries, second: entriesIn(second), nobody: entriesIn(nobody) });
+    const shared = entriesOfHolders({
+      first: entriesIn(first),
+      both: entries,
+      second: entriesIn(second),
+      nobody: entriesIn(nobody),
+    });
     if (shared.length === 0) continue;
     const isCount = shared.length === 1;
     throw new UsageError(
@@ -58,7 +90,9 @@ const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByN
         `(${list(shared.map(shorten))}), as for a semaphore or a read lock`,
       {
         hint: `${SEMAPHORE_QUESTION}${
-          isCount ? '' : " Or do the copies give their lock different names, as Python's hash() does in each process?"
+          isCount
+            ? ''
+            : " Or do the copies give their lock different names, as Python's hash() does in each process?"
         }`,
       },
     );
@@ -66,7 +100,8 @@ const checkOneHolder = async (bed: PreflightBed, name: string, first: EntriesByN
 };
 
 const LONGEST_NAME = 32;
-const shorten = (entry: string): string => (entry.length > LONGEST_NAME ? `${entry.slice(0, LONGEST_NAME)}…` : entry);
+const shorten = (entry: string): string =>
+  entry.length > LONGEST_NAME ? `${entry.slice(0, LONGEST_NAME)}…` : entry;
 
 interface Competition {
   /** How long the first copy took to get the lock. */
@@ -86,10 +121,20 @@ export interface SecondCopyTraits extends Pick<LockTraits, 'givesUp' | 'queues'>
 }
 
 /** Whether the second copy gets an entry on a server while it waits, as in a queue. */
-const joinsQueue = async (bed: PreflightBed, before: EntriesByNode, signal: AbortSignal): Promise<boolean> => {
+const joinsQueue = async (
+  bed: PreflightBed,
+  before: EntriesByNode,
+  signal: AbortSignal,
+): Promise<boolean> => {
   while (!signal.aborted) {
     const now = await bed.servers.entries();
-    if ([...now].some(([node, entries]) => [...entries.keys()].some((entry) => !before.get(node)?.has(entry)))) return true;
+    if (
+      [...now].some(([node, entries]) =>
+        [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
+      )
+    ) {
+      return true;
+    }
     await pause(QUEUE_INTERVAL, signal).catch(() => {});
   }
   return false;
@@ -111,7 +156,8 @@ export const competeForLock = async (
   const answer = await bed
     .next(
       'its second copy to be refused',
-      (event) => event.writer === SECOND_COPY && (event.type === 'enter' || isRefusedAcquire(event)),
+      (event) =>
+        event.writer === SECOND_COPY && (event.type === 'enter' || isRefusedAcquire(event)),
       Math.max(patience, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
     )
     .finally(() => answered.abort());
@@ -124,10 +170,11 @@ export const competeForLock = async (
   }
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
-  if ((await handTo(bed, SECOND_COPY, HOLD_LIMIT)) === undefined)
+  if ((await handTo(bed, SECOND_COPY, HOLD_LIMIT)) === undefined) {
     throw new InfrastructureError(
       `${name}: the second copy did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
     );
+  }
   const value = valueIn(await bed.servers.keys(), key);
   await release(bed, SECOND_COPY);
   return { ...traits, value };

@@ -3,7 +3,13 @@ import type { ObservedKey } from '../../../model/event.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { confineTo, refusedTo } from '../../../servers/kinds/redis/confined.ts';
 import { redisOf } from '../../../servers/kinds/redis/server.ts';
-import type { KeyEvent, KeyEvents, LockSession, Server, WaitTarget } from '../../../servers/server.ts';
+import type {
+  KeyEvent,
+  KeyEvents,
+  LockSession,
+  Server,
+  WaitTarget,
+} from '../../../servers/server.ts';
 import type { LockEntries } from './shared-lock.ts';
 
 type StoredKey = Extract<ObservedKey, { readonly value: string }>;
@@ -37,12 +43,17 @@ export class ServerInspector implements AsyncDisposable {
   async start(): Promise<void> {
     const { lockNodes } = this.#cluster;
     const onlyKey = this.#onlyKey;
-    if (onlyKey !== undefined) await Promise.all(lockNodes.map((node) => confineTo(redisOf(node), onlyKey)));
+    if (onlyKey !== undefined) {
+      await Promise.all(lockNodes.map((node) => confineTo(redisOf(node), onlyKey)));
+    }
     for (const { name, server } of lockNodes) {
       const events = await server.keyEvents?.();
       if (events) this.#keyEvents.set(name, events);
     }
-    this.#earlierWaits = { replicas: await this.#countWaits('replicas'), disk: await this.#countWaits('disk') };
+    this.#earlierWaits = {
+      replicas: await this.#countWaits('replicas'),
+      disk: await this.#countWaits('disk'),
+    };
   }
 
   /** Whether a lock may hide among ordinary data on these servers. */
@@ -75,36 +86,58 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   async #names(listing: 'keys' | 'records'): Promise<string[]> {
-    return [...new Set((await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []))).flat())];
+    return [
+      ...new Set(
+        (
+          await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []))
+        ).flat(),
+      ),
+    ];
   }
 
   /** Everything that each server stores for locks. */
   async entries(): Promise<ReadonlyMap<string, LockEntries>> {
     const entries = this.#cluster.lockNodes.map(
-      async ({ name, server }) => [name, (await server.lockEntries?.()) ?? (await valuesByKey(server))] as const,
+      async ({ name, server }) =>
+        [name, (await server.lockEntries?.()) ?? (await valuesByKey(server))] as const,
     );
     return new Map(await Promise.all(entries));
   }
 
   /** What has happened to keys, on each server that reports it. */
   async keyEvents(): Promise<EventsByNode> {
-    return new Map(await Promise.all([...this.#keyEvents].map(async ([node, events]) => [node, await events.events()] as const)));
+    return new Map(
+      await Promise.all(
+        [...this.#keyEvents].map(async ([node, events]) => [node, await events.events()] as const),
+      ),
+    );
   }
 
-  /** The servers that have had the lock's key, or any key if it is undefined. A server that reports no key events counts as used. */
+  /**
+   * The servers that have had the lock's key, or any key if it is undefined. A server that reports
+   * no key events counts as used.
+   */
   async serversInUse(key: string | undefined): Promise<ServersInUse> {
     const events = await this.keyEvents();
-    const isUsed = (node: string): boolean => events.get(node)?.some((event) => key === undefined || event.key === key) ?? true;
+    const isUsed = (node: string): boolean =>
+      events.get(node)?.some((event) => key === undefined || event.key === key) ?? true;
     const all = this.#cluster.lockNodes.map(({ name }) => name);
     return { all, used: all.filter(isUsed) };
   }
 
-  /** The session that holds a key, where locks belong to sessions. Each server counts only the renewals that it was asked for. */
+  /**
+   * The session that holds a key, where locks belong to sessions. Each server counts only the
+   * renewals that it was asked for.
+   */
   async session(key: string): Promise<LockSession | undefined> {
-    const replies = await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.session?.(key).catch(() => undefined)));
+    const replies = await Promise.all(
+      this.#cluster.lockNodes.map(({ server }) => server.session?.(key).catch(() => undefined)),
+    );
     const sessions = replies.filter((session) => session !== undefined);
     const renewals = sessions.flatMap((session) => session.renewals ?? []);
-    return sessions[0] && { ...sessions[0], ...(renewals.length > 0 && { renewals: sum(renewals) }) };
+    return (
+      sessions[0] && { ...sessions[0], ...(renewals.length > 0 && { renewals: sum(renewals) }) }
+    );
   }
 
   /** Whether the lock has made a server wait for its replicas, or for its disk. */
@@ -113,20 +146,28 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   async #countWaits(target: WaitTarget): Promise<number> {
-    return sum(await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.waits?.(target) ?? 0)));
+    return sum(
+      await Promise.all(this.#cluster.lockNodes.map(({ server }) => server.waits?.(target) ?? 0)),
+    );
   }
 
   /** The keys and commands that were refused to a confined lock. */
   async refusedAccess(): Promise<readonly string[]> {
     if (this.#onlyKey === undefined) return [];
-    const refused = await Promise.all(this.#cluster.lockNodes.map((node) => refusedTo(redisOf(node))));
+    const refused = await Promise.all(
+      this.#cluster.lockNodes.map((node) => refusedTo(redisOf(node))),
+    );
     return [...new Set(refused.flat())];
   }
 
-  /** The server among these connections that was reached directly, past its link. No fault on the link would affect such a connection. */
+  /**
+   * The server among these connections that was reached directly, past its link. No fault on the
+   * link would affect such a connection.
+   */
   reachedDirectly(connections: ReadonlySet<string> | undefined): string | undefined {
-    return this.#cluster.lockNodes.find(({ name }) => this.#cluster.directAddresses(name).some((address) => connections?.has(address)))
-      ?.name;
+    return this.#cluster.lockNodes.find(({ name }) =>
+      this.#cluster.directAddresses(name).some((address) => connections?.has(address)),
+    )?.name;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -134,11 +175,18 @@ export class ServerInspector implements AsyncDisposable {
   }
 }
 
-const sum = (counts: readonly number[]): number => counts.reduce((total, count) => total + count, 0);
+const sum = (counts: readonly number[]): number =>
+  counts.reduce((total, count) => total + count, 0);
 
 /** For servers on which each key has one holder. */
 const valuesByKey = async (server: Server): Promise<LockEntries> => {
   const keys = (await server.keys?.()) ?? [];
-  const states = await Promise.all(keys.map(async (key) => [key, await server.observe(key)] as const));
-  return new Map(states.flatMap(([key, state]) => (state !== null && 'value' in state ? [[key, state.value] as const] : [])));
+  const states = await Promise.all(
+    keys.map(async (key) => [key, await server.observe(key)] as const),
+  );
+  return new Map(
+    states.flatMap(([key, state]) =>
+      state !== null && 'value' in state ? [[key, state.value] as const] : [],
+    ),
+  );
 };

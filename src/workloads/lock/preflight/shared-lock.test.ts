@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
 import { type EntrySnapshots, entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
-const snapshots = (...[first, both, second, nobody]: readonly Readonly<Record<string, string>>[]): EntrySnapshots => {
-  const of = (entries: Readonly<Record<string, string>> = {}): LockEntries => new Map(Object.entries(entries));
+const snapshots = (
+  ...[first, both, second, nobody]: readonly Readonly<Record<string, string>>[]
+): EntrySnapshots => {
+  const of = (entries: Readonly<Record<string, string>> = {}): LockEntries =>
+    new Map(Object.entries(entries));
   return { first: of(first), both: of(both), second: of(second), nobody: of(nobody) };
 };
 
@@ -17,9 +20,21 @@ it.each([
     snapshots({ 'orders:1': 'a' }, { 'orders:1': 'a', 'orders:2': 'b' }, { 'orders:2': 'b' }, {}),
     ['orders:1', 'orders:2'],
   ],
-  ['a count of readers', snapshots({ readers: '1' }, { readers: '2' }, { readers: '1' }, {}), ['readers']],
-  ['a count of permits left', snapshots({ permits: '2' }, { permits: '1' }, { permits: '2' }, { permits: '3' }), ['permits']],
-  ['the last permit, whose key is gone', snapshots({ permits: '1' }, {}, { permits: '1' }, { permits: '2' }), ['permits']],
+  [
+    'a count of readers',
+    snapshots({ readers: '1' }, { readers: '2' }, { readers: '1' }, {}),
+    ['readers'],
+  ],
+  [
+    'a count of permits left',
+    snapshots({ permits: '2' }, { permits: '1' }, { permits: '2' }, { permits: '3' }),
+    ['permits'],
+  ],
+  [
+    'the last permit, whose key is gone',
+    snapshots({ permits: '1' }, {}, { permits: '1' }, { permits: '2' }),
+    ['permits'],
+  ],
 ])('finds both holders in %s', (_, seen, entries) => {
   expect(entriesOfHolders(seen)).toEqual(entries);
 });
@@ -30,7 +45,12 @@ it.each([
   ['that has no key', snapshots({}, {}, {}, {})],
   [
     'with a fencing counter',
-    snapshots({ orders: 'a', token: '7' }, { orders: 'b', token: '8' }, { orders: 'b', token: '8' }, { token: '8' }),
+    snapshots(
+      { orders: 'a', token: '7' },
+      { orders: 'b', token: '8' },
+      { orders: 'b', token: '8' },
+      { token: '8' },
+    ),
   ],
   [
     'whose holders also store that they are alive',

@@ -1,9 +1,13 @@
 /**
- * Tells a lock with several holders, such as a semaphore, from a mutex that has failed. For a semaphore, servers store an entry for each holder, or
- * a count of them. For a mutex they store one value, which the second holder has overwritten or never written.
+ * Tells a lock with several holders, such as a semaphore, from a mutex that has failed. For a
+ * semaphore, servers store an entry for each holder, or a count of them. For a mutex they store one
+ * value, which the second holder has overwritten or never written.
  */
 
-/** Everything that one server stores for locks: keys, and members or fields of keys, with their values. */
+/**
+ * Everything that one server stores for locks: keys, and members or fields of keys, with their
+ * values.
+ */
 export type LockEntries = ReadonlyMap<string, string>;
 
 /** The entries of one server at four moments. */
@@ -26,19 +30,28 @@ const countIn = (entries: LockEntries, entry: string): number => {
   return /^-?\d+$/.test(value) ? Number(value) : Number.NaN;
 };
 
-/** Whether the entry changes by the same amount with each holder, and changes back when the holder leaves. */
+/**
+ * Whether the entry changes by the same amount with each holder, and changes back when the holder
+ * leaves.
+ */
 const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnapshots): boolean => {
   const none = countIn(nobody, entry);
   const one = countIn(first, entry);
-  return one !== none && countIn(both, entry) - one === one - none && countIn(second, entry) === one;
+  return (
+    one !== none && countIn(both, entry) - one === one - none && countIn(second, entry) === one
+  );
 };
 
 /** The entries that prove that this server knew of both holders. Empty for a mutex. */
 export const entriesOfHolders = (snapshots: EntrySnapshots): readonly string[] => {
   const { first, both, second, nobody } = snapshots;
   const entries = [...both.keys()];
-  const ofFirst = entries.find((entry) => isUnchanged(entry, first, both) && !second.has(entry) && !nobody.has(entry));
-  const ofSecond = entries.find((entry) => isUnchanged(entry, both, second) && !first.has(entry) && !nobody.has(entry));
+  const ofFirst = entries.find(
+    (entry) => isUnchanged(entry, first, both) && !second.has(entry) && !nobody.has(entry),
+  );
+  const ofSecond = entries.find(
+    (entry) => isUnchanged(entry, both, second) && !first.has(entry) && !nobody.has(entry),
+  );
   if (ofFirst !== undefined && ofSecond !== undefined) return [ofFirst, ofSecond];
   // A count of free permits may reach zero, where its key is missing while both hold the lock.
   const all = new Set([...entries, ...first.keys(), ...nobody.keys()]);

@@ -1,4 +1,7 @@
-/** Finds a lock that reaches its servers past its links, by the bytes that the links have carried. Unlike a look at its sockets, this misses no short connection. */
+/**
+ * Finds a lock that reaches its servers past its links, by the bytes that the links have carried.
+ * Unlike a look at its sockets, this misses no short connection.
+ */
 import type { Source } from '../../../model/custom-lock.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Workload } from '../../../model/scenario.ts';
@@ -21,8 +24,9 @@ export interface LinkUse {
 }
 
 /**
- * A lock may never need some of its servers, or it may reach them by other addresses. So it is run once more, with the links that it has used closed.
- * A correct client turns to the other links, or gets no lock.
+ * A lock may never need some of its servers, or it may reach them by other addresses. So it is run
+ * once more, with the links that it has used closed. A correct client turns to the other links, or
+ * gets no lock.
  * @throws BypassError
  */
 export const checkUnusedLinks = async (
@@ -41,12 +45,21 @@ export const checkUnusedLinks = async (
     await bed.prepare(source, 'other', workload);
     await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     bed.contenders.go();
-    if (!(await bed.next(`its first copy to turn to ${list(unused)}`, isEnter, GRANT_MARGIN + 2 * timeToGrant))) return;
+    if (
+      !(await bed.next(
+        `its first copy to turn to ${list(unused)}`,
+        isEnter,
+        GRANT_MARGIN + 2 * timeToGrant,
+      ))
+    ) {
+      return;
+    }
     await endHold(bed, name, bed.lockName);
     checkBytesWereSent(bed, name, options);
   });
-  if (bed.usedServers.size === 0)
+  if (bed.usedServers.size === 0) {
     options.say(
       `${name} sent nothing to ${list(unused)} in the preflight. If it should have, check its variables: no fault reaches another address.`,
     );
+  }
 };

@@ -22,10 +22,26 @@ it.each([
     .enter('c2');
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  writeFileSync(join(folder, 'history.jsonl'), events.map((event) => `${JSON.stringify(event)}\n`).join(''));
+  writeFileSync(
+    join(folder, 'history.jsonl'),
+    events.map((event) => `${JSON.stringify(event)}\n`).join(''),
+  );
   const breach = FOREIGN_DELETE;
-  const finding = { check: 'release', class: 'foreign-delete', text: '', contenders: ['c1'], lines, counts: true, breach } as const;
-  const trials = ['first', 'second'].map((name) => ({ name, trial: { phase: 'waiting', fault: 'late-request' } }) as const);
-  const { suspicions } = await outcomeOfBatch(result({ folder, checks: [check('release', 'fail', '', '', [finding])] }), trials);
+  const finding = {
+    check: 'release',
+    class: 'foreign-delete',
+    text: '',
+    contenders: ['c1'],
+    lines,
+    counts: true,
+    breach,
+  } as const;
+  const trials = ['first', 'second'].map(
+    (name) => ({ name, trial: { phase: 'waiting', fault: 'late-request' } }) as const,
+  );
+  const { suspicions } = await outcomeOfBatch(
+    result({ folder, checks: [check('release', 'fail', '', '', [finding])] }),
+    trials,
+  );
   expect(suspicions).toMatchObject([{ trials, blamed: { name: expected } }]);
 });

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf, type RunFindings } from '../hunt/cause.ts';
+import {
+  CAUSES,
+  firstFindingOf,
+  type HuntCause,
+  huntCauseOf,
+  type RunFindings,
+} from '../hunt/cause.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 import { hitsServers } from './trial-story.ts';
 
@@ -28,18 +34,31 @@ export interface BatchOutcome {
   readonly suspicions: readonly Suspicion[];
 }
 
-/** Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can explain. */
-export const causesIn = (result: RunFindings, trials: readonly PlannedTrial[], isStuck: boolean): HuntCause[] => {
+/**
+ * Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can
+ * explain.
+ */
+export const causesIn = (
+  result: RunFindings,
+  trials: readonly PlannedTrial[],
+  isStuck: boolean,
+): HuntCause[] => {
   const breaches = CAUSES.filter((cause) => cause.breach && firstFindingOf(cause, result));
   const other = huntCauseOf(result, 'own');
   if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;
   return (other.dependsOnTime ? other.isStandstill && isStuck : true) ? [other] : [];
 };
 
-export const outcomeOfBatch = async (result: RunResult, trials: readonly PlannedTrial[]): Promise<BatchOutcome> => {
+export const outcomeOfBatch = async (
+  result: RunResult,
+  trials: readonly PlannedTrial[],
+): Promise<BatchOutcome> => {
   const firstLines = new Map<string, number>();
   const ends = new Map<string, Milestone['what']>();
-  /** How often each trial began its phase. It begins again, at an earlier request, if its own does not come. */
+  /**
+   * How often each trial began its phase. It begins again, at an earlier request, if its own does
+   * not come.
+   */
   const starts = new Map<string, number>();
   const probed = new Set<string>();
   const faultLines: number[] = [];
@@ -55,16 +74,21 @@ export const outcomeOfBatch = async (result: RunResult, trials: readonly Planned
   const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
     const proof = firstFindingOf(cause, result)?.lines ?? [];
     const lastLine = Math.max(0, ...proof);
-    // A bug may show only when the next trial has begun. It still belongs to the latest fault, if that is in its proof.
+    // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
+    // that is in its proof.
     const latestFault = faultLines.findLast((line) => line <= lastLine);
     const blamedLine = proof.find((line) => line === latestFault) ?? lastLine;
-    const begunBy = (line: number): PlannedTrial[] => reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
+    const begunBy = (line: number): PlannedTrial[] =>
+      reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
     return { cause, trials: begunBy(lastLine), blamed: begunBy(blamedLine).at(-1) };
   });
-  const endedAs = (what: Milestone['what']): PlannedTrial[] => reached.filter(({ name }) => ends.get(name) === what);
+  const endedAs = (what: Milestone['what']): PlannedTrial[] =>
+    reached.filter(({ name }) => ends.get(name) === what);
   const ended = [...endedAs('settled'), ...(suspicions.length > 0 ? endedAs('stuck') : [])];
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
-  const judged = ended.filter((trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)));
+  const judged = ended.filter(
+    (trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)),
+  );
   // A run that was ended for its bug has not failed in the next trial.
   const candidates = suspicions.length > 0 && reached.length > 0 ? reached : trials;
   const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));

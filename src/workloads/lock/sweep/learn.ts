@@ -18,7 +18,10 @@ export interface LearnedRequest {
   readonly isSetup?: true;
   /** The tap cannot read it, so only its number identifies it. */
   readonly isBurst?: true;
-  /** Its number in the phase, among the heartbeats or among the other requests. On independent servers, among those to one server. */
+  /**
+   * Its number in the phase, among the heartbeats or among the other requests. On independent
+   * servers, among those to one server.
+   */
   readonly number: number;
   readonly isHeartbeat: boolean;
   readonly shape: string;
@@ -26,7 +29,9 @@ export interface LearnedRequest {
   readonly effects: ReadonlySet<ChangeKind>;
   /** The errors that the tap has listed for its shape. */
   readonly errors?: readonly string[];
-  /** For an application without phases: the roles in which a copy sends it for its lock or its job. */
+  /**
+   * For an application without phases: the roles in which a copy sends it for its lock or its job.
+   */
   readonly roles?: readonly CopyRole[];
 }
 
@@ -42,7 +47,10 @@ export interface LearnedLock {
   readonly expires: boolean;
   /** Its waiters are notified, and do not poll. */
   readonly listens: boolean;
-  /** It reaches Sentinel's primary as it would reach one Redis: it asks no sentinel, and waits for no replica. */
+  /**
+   * It reaches Sentinel's primary as it would reach one Redis: it asks no sentinel, and waits for
+   * no replica.
+   */
   readonly usesOneRedis?: boolean;
   /** The lease in its runs. */
   readonly ttl: Millis;
@@ -64,30 +72,61 @@ interface LearningStep {
 }
 
 /**
- * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells it from other transactions, and its EXEC.
+ * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells
+ * it from other transactions, and its EXEC.
  * @returns the others
  */
-const restOfTransactions = (events: readonly HistoryEvent[], sent: readonly Request[]): ReadonlySet<Request> => {
-  const deferred = new Set(events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])));
-  const isQueued = (request?: Request): boolean => request !== undefined && deferred.has(request.id);
+const restOfTransactions = (
+  events: readonly HistoryEvent[],
+  sent: readonly Request[],
+): ReadonlySet<Request> => {
+  const deferred = new Set(
+    events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])),
+  );
+  const isQueued = (request?: Request): boolean =>
+    request !== undefined && deferred.has(request.id);
   const isStart = ({ shape }: Request): boolean => shape === 'MULTI';
   // A statement in a transaction of PostgreSQL is deferred too, but it reads and locks at once.
-  const connections = [...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values()].filter((all) => all.some(isStart));
-  return new Set(connections.flatMap((all) => all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1])))));
+  const connections = [
+    ...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values(),
+  ].filter((all) => all.some(isStart));
+  return new Set(
+    connections.flatMap((all) =>
+      all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1]))),
+    ),
+  );
 };
 
-/** The requests that follow an unknown script. They come only once, and the fault NOSCRIPT covers them. */
-const scriptLoads = (events: readonly HistoryEvent[], sent: readonly Request[]): ReadonlySet<Request> => {
-  const failed = new Set(events.flatMap((event) => (event.type === 'reply' && event.errorKind === 'unknown-script' ? event.request : [])));
+/**
+ * The requests that follow an unknown script. They come only once, and the fault NOSCRIPT covers
+ * them.
+ */
+const scriptLoads = (
+  events: readonly HistoryEvent[],
+  sent: readonly Request[],
+): ReadonlySet<Request> => {
+  const failed = new Set(
+    events.flatMap((event) =>
+      event.type === 'reply' && event.errorKind === 'unknown-script' ? event.request : [],
+    ),
+  );
   const byContender = [...grouped(sent, ({ by }) => by).values()];
-  return new Set(byContender.flatMap((all) => all.filter((_, at) => failed.has(all[at - 1]?.id ?? -1))));
+  return new Set(
+    byContender.flatMap((all) => all.filter((_, at) => failed.has(all[at - 1]?.id ?? -1))),
+  );
 };
 
 const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['what']): number =>
-  events.findIndex((event) => event.type === 'milestone' && event.step === step && event.what === what);
+  events.findIndex(
+    (event) => event.type === 'milestone' && event.step === step && event.what === what,
+  );
 
 /** The victim's requests in this step. */
-const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningStep, begin: Begin | undefined): Request[] => {
+const requestsIn = (
+  events: readonly HistoryEvent[],
+  { name, trial }: LearningStep,
+  begin: Begin | undefined,
+): Request[] => {
   const { phase } = trial;
   const topics = [...sweptTopics(begin, phase), 'heartbeat'];
   const [from, to] = [lineOf(events, name, 'entered-phase'), lineOf(events, name, 'left-phase')];
@@ -95,25 +134,44 @@ const requestsIn = (events: readonly HistoryEvent[], { name, trial }: LearningSt
     .slice(from, Math.max(from, to))
     .filter(
       (event): event is Request =>
-        event.type === 'request' && (event.by === victimOf(trial) || phase === 'working') && topics.includes(event.topic),
+        event.type === 'request' &&
+        (event.by === victimOf(trial) || phase === 'working') &&
+        topics.includes(event.topic),
     );
-  // A queue with a backlog may take each job with the end of the last one, and sent its plain acquire only at the start.
-  for (const shape of begin?.foundLock?.isQueue && begin.witness === 'work' ? begin.foundLock.acquires : []) {
+  // A queue with a backlog may take each job with the end of the last one, and sent its plain
+  // acquire only at the start.
+  for (const shape of begin?.foundLock?.isQueue && begin.witness === 'work'
+    ? begin.foundLock.acquires
+    : []) {
     const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
-    if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) sent.push({ ...acquire, topic: 'lock' });
+    if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) {
+      sent.push({ ...acquire, topic: 'lock' });
+    }
   }
   // In the other phases a trap finds its request by counting, so none can be left out.
-  const rest = new Set(phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : []);
-  const isToFirstServer = ({ node }: Request): boolean => begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
+  const rest = new Set(
+    phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
+  );
+  const isToFirstServer = ({ node }: Request): boolean =>
+    begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
   return sent.filter((request) => isToFirstServer(request) && !rest.has(request));
 };
 
-/** A request that follows the same request as before is a repetition. Bursts all look alike, so each counts. */
-const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Request, number])[] => {
+/**
+ * A request that follows the same request as before is a repetition. Bursts all look alike, so each
+ * counts.
+ */
+const distinct = (
+  requests: readonly Request[],
+  phase: LockPhase,
+): (readonly [Request, number])[] => {
   const seen = new Set<string>();
   const numbered = requests.map((request, index) => [request, index + 1] as const);
   const isNew = ([{ shape, topic }, number]: readonly [Request, number]): boolean => {
-    const context = phase === 'working' || phase === 'holding' || phase === 'starting' ? shape : `${requests[number - 2]?.shape} ${shape}`;
+    const context =
+      phase === 'working' || phase === 'holding' || phase === 'starting'
+        ? shape
+        : `${requests[number - 2]?.shape} ${shape}`;
     if (topic === 'burst' && number <= MOST_IN_PHASE / 2) return true;
     if (seen.has(context)) return false;
     seen.add(context);
@@ -122,67 +180,108 @@ const distinct = (requests: readonly Request[], phase: LockPhase): (readonly [Re
   return numbered.filter(isNew);
 };
 
-const effectsByShape = (events: readonly HistoryEvent[]): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
-  const shapes = new Map(events.flatMap((event) => (event.type === 'request' ? [[event.id, event.shape] as const] : [])));
+const effectsByShape = (
+  events: readonly HistoryEvent[],
+): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
+  const shapes = new Map(
+    events.flatMap((event) => (event.type === 'request' ? [[event.id, event.shape] as const] : [])),
+  );
   const effects = new Map<string, Set<ChangeKind>>();
   for (const event of events) {
     const shape = event.type === 'change' ? shapes.get(event.request ?? -1) : undefined;
-    if (event.type === 'change' && shape !== undefined) effects.set(shape, (effects.get(shape) ?? new Set()).add(event.what));
+    if (event.type === 'change' && shape !== undefined) {
+      effects.set(shape, (effects.get(shape) ?? new Set()).add(event.what));
+    }
   }
   return effects;
 };
 
 /** `steps`: the phases of one victim. */
-const learnRole = (events: readonly HistoryEvent[], steps: readonly LearningStep[], begin: Begin | undefined) => {
+const learnRole = (
+  events: readonly HistoryEvent[],
+  steps: readonly LearningStep[],
+  begin: Begin | undefined,
+) => {
   const effects = effectsByShape(events);
-  const errors = new Map(events.flatMap((event) => (event.type === 'request' && event.errors ? [[event.shape, event.errors]] : [])));
+  const errors = new Map(
+    events.flatMap((event) =>
+      event.type === 'request' && event.errors ? [[event.shape, event.errors]] : [],
+    ),
+  );
   const victim = steps[0]?.trial.victim;
   const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
-  const sent = begin?.witness === 'work' && hasPhases(begin.foundLock) ? byPhase(played.get('working') ?? [], events, begin) : played;
+  const sent =
+    begin?.witness === 'work' && hasPhases(begin.foundLock)
+      ? byPhase(played.get('working') ?? [], events, begin)
+      : played;
   const name = steps[0]?.name ?? '';
-  const ofStep = events.slice(lineOf(events, name, 'triggered'), lineOf(events, name, 'left-phase'));
-  const roles = begin?.witness === 'work' ? rolesByShape(ofStep, sent.get('working') ?? [], begin.foundLock !== undefined) : undefined;
+  const ofStep = events.slice(
+    lineOf(events, name, 'triggered'),
+    lineOf(events, name, 'left-phase'),
+  );
+  const roles =
+    begin?.witness === 'work'
+      ? rolesByShape(ofStep, sent.get('working') ?? [], begin.foundLock !== undefined)
+      : undefined;
   const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt.
-  if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) sent.delete('waking');
+  if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) {
+    sent.delete('waking');
+  }
   // A request that changes the lock, such as its release, is never left out for one that does not.
   const weightOf = ([{ shape, topic }]: readonly [Request, number]): number =>
-    Number(effects.has(shape)) + Number(topic !== 'other') + Number(roles?.get(shape)?.length !== 0);
+    Number(effects.has(shape)) +
+    Number(topic !== 'other') +
+    Number(roles?.get(shape)?.length !== 0);
   const byWeight = (kinds: ReturnType<typeof distinct>) =>
-    kinds.length > MOST_IN_PHASE ? kinds.toSorted((one, other) => weightOf(other) - weightOf(one)) : kinds;
+    kinds.length > MOST_IN_PHASE
+      ? kinds.toSorted((one, other) => weightOf(other) - weightOf(one))
+      : kinds;
   let leftOut = 0;
   const requests = [...sent].flatMap(([phase, all]) => {
     const isLong = phase === 'waiting' || phase === 'holding';
     // A waiter with a long session may send none in the time that it was watched.
-    const heartbeat = isLong ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat') : undefined;
+    const heartbeat = isLong
+      ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat')
+      : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     const kinds = distinct(others, begin?.work ? 'working' : phase);
     // The lock's own requests come at the end of a start.
-    const kept = phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
+    const kept =
+      phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
     leftOut += kinds.length - kept.length;
-    return [...kept, ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(([{ topic, shape }, number]) => ({
-      phase,
-      ...(victim !== undefined && { victim }),
-      ...(topic === 'other' && { isSetup: true as const }),
-      ...(topic === 'burst' && { isBurst: true as const }),
-      number,
-      isHeartbeat: topic === 'heartbeat',
-      shape,
-      effects: effects.get(shape) ?? new Set<ChangeKind>(),
-      errors: errors.get(shape) ?? [],
-      ...(roles?.has(shape) && { roles: roles.get(shape) ?? [] }),
-    }));
+    return [...kept, ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(
+      ([{ topic, shape }, number]) => ({
+        phase,
+        ...(victim !== undefined && { victim }),
+        ...(topic === 'other' && { isSetup: true as const }),
+        ...(topic === 'burst' && { isBurst: true as const }),
+        number,
+        isHeartbeat: topic === 'heartbeat',
+        shape,
+        effects: effects.get(shape) ?? new Set<ChangeKind>(),
+        errors: errors.get(shape) ?? [],
+        ...(roles?.has(shape) && { roles: roles.get(shape) ?? [] }),
+      }),
+    );
   });
   return { requests, leftOut, listens };
 };
 
-/** The copies of an application then wait for their turns, which keeps no other run from starting. */
+/**
+ * The copies of an application then wait for their turns, which keeps no other run from starting.
+ */
 const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
-  millis(events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))?.at ?? 0);
+  millis(
+    events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))
+      ?.at ?? 0,
+  );
 
 const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
-  const [from, to] = (['triggered', 'settled'] as const).map((what) => events[lineOf(events, step, what)]?.at);
+  const [from, to] = (['triggered', 'settled'] as const).map(
+    (what) => events[lineOf(events, step, what)]?.at,
+  );
   return from === undefined || to === undefined ? 0 : millis(to - from);
 };
 
@@ -190,24 +289,38 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
 const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
   begin?.topology === 'sentinel' &&
   begin.witness !== undefined &&
-  !events.some((event) => event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')));
+  !events.some(
+    (event) =>
+      event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')),
+  );
 
 /** `ttl`: the lease that was asked for. */
-export const learnFrom = async (history: HistorySource, steps: readonly LearningStep[], ttl: Millis): Promise<LearnedLock> => {
+export const learnFrom = async (
+  history: HistorySource,
+  steps: readonly LearningStep[],
+  ttl: Millis,
+): Promise<LearnedLock> => {
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
   const warm = steps.filter(({ isCold }) => !isCold);
-  const roles = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofRole) => learnRole(events, ofRole, begin));
+  const roles = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofRole) =>
+    learnRole(events, ofRole, begin),
+  );
   const requests = roles.flatMap((role) => role.requests);
-  const first = steps.flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : [])).filter(({ topic }) => topic === 'lock');
+  const first = steps
+    .flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : []))
+    .filter(({ topic }) => topic === 'lock');
   const loads = scriptLoads(events, first);
   const isUsual = (request: Request): boolean =>
-    loads.has(request) || requests.some(({ phase, shape }) => phase === 'acquiring' && shape === request.shape);
+    loads.has(request) ||
+    requests.some(({ phase, shape }) => phase === 'acquiring' && shape === request.shape);
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     requests,
     leftOut: roles.reduce((sum, role) => sum + role.leftOut, 0),
-    renews: begin?.renewed === true || (!begin?.work && requests.some(({ phase }) => phase === 'holding')),
+    renews:
+      begin?.renewed === true ||
+      (!begin?.work && requests.some(({ phase }) => phase === 'holding')),
     ...(!first.every(isUsual) && { firstUse: Math.min(first.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,
     listens: roles.some(({ listens }) => listens),

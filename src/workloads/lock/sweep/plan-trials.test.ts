@@ -10,7 +10,11 @@ import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults } from './plan-trials.ts';
 import { storyOfTrials } from './trial-story.ts';
 
-const request = (phase: LearnedRequest['phase'], shape: string, ...effects: ('created' | 'deleted')[]): LearnedRequest => ({
+const request = (
+  phase: LearnedRequest['phase'],
+  shape: string,
+  ...effects: ('created' | 'deleted')[]
+): LearnedRequest => ({
   phase,
   number: 1,
   isHeartbeat: false,
@@ -19,7 +23,11 @@ const request = (phase: LearnedRequest['phase'], shape: string, ...effects: ('cr
 });
 
 const LEARNED: LearnedLock = {
-  requests: [request('acquiring', 'SET NX', 'created'), request('waiting', 'GET'), request('releasing', 'script 1', 'deleted')],
+  requests: [
+    request('acquiring', 'SET NX', 'created'),
+    request('waiting', 'GET'),
+    request('releasing', 'script 1', 'deleted'),
+  ],
   leftOut: 0,
   renews: false,
   expires: true,
@@ -30,7 +38,8 @@ const LEARNED: LearnedLock = {
 };
 
 const lockOf = (name: string) => findByName('lock', name, LOCKS);
-const singleFaultsOn = (name: string) => singleFaults(LEARNED, huntProfileOf(lockOf(name), undefined));
+const singleFaultsOn = (name: string) =>
+  singleFaults(LEARNED, huntProfileOf(lockOf(name), undefined));
 
 describe('the trials of a sweep', () => {
   it('give a request only the errors that Redis can give it', () => {
@@ -52,54 +61,112 @@ describe('the trials of a sweep', () => {
   it('let a writer meet a reader, and another writer once it has lost its lock', () => {
     const lock = lockOf('read-write');
     const profile = huntProfileOf(lock, undefined);
-    const learned = { ...LEARNED, renews: true, requests: [{ ...request('releasing', 'DEL', 'deleted'), victim: 'c2' }] };
-    const late = singleFaults(learned, profile).filter(({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease');
-    const { roles } = planStory(storyOfTrials(late, profile, true), { lock, topology: 'single' }, 'seed').story.workload;
-    expect(late.map(({ trial }) => castOf(trial).map((name) => (roles?.[name]?.shared ? 'reader' : 'writer')))).toEqual([
+    const learned = {
+      ...LEARNED,
+      renews: true,
+      requests: [{ ...request('releasing', 'DEL', 'deleted'), victim: 'c2' }],
+    };
+    const late = singleFaults(learned, profile).filter(
+      ({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease',
+    );
+    const { roles } = planStory(
+      storyOfTrials(late, profile, true),
+      { lock, topology: 'single' },
+      'seed',
+    ).story.workload;
+    expect(
+      late.map(({ trial }) =>
+        castOf(trial).map((name) => (roles?.[name]?.shared ? 'reader' : 'writer')),
+      ),
+    ).toEqual([
       ['writer', 'reader'],
       ['writer', 'writer'],
     ]);
   });
 
   it("give an application's request each fault as a holder and as a waiter, but no error that it cannot get", () => {
-    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
-    const trials = singleFaults({ ...LEARNED, requests: [request('working', 'script 1')] }, profile);
-    const rivalsAt = (fault: string) => trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
+    const profile = {
+      ...huntProfileOf(lockOf('single'), undefined),
+      ownWork: 200,
+      isApplication: true,
+    };
+    const trials = singleFaults(
+      { ...LEARNED, requests: [request('working', 'script 1')] },
+      profile,
+    );
+    const rivalsAt = (fault: string) =>
+      trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
     expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
   });
 
   it("leave the other roles of an application's request to the further stage", () => {
-    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
+    const profile = {
+      ...huntProfileOf(lockOf('single'), undefined),
+      ownWork: 200,
+      isApplication: true,
+    };
     const requests = [
       { ...request('working', 'take'), roles: ['holder' as const] },
       { ...request('working', 'add'), roles: [] },
     ];
     const namesIn = (plan: typeof singleFaults) =>
-      plan({ ...LEARNED, requests }, profile).flatMap(({ name, trial }) => (trial.fault === 'LOADING' ? name : []));
+      plan({ ...LEARNED, requests }, profile).flatMap(({ name, trial }) =>
+        trial.fault === 'LOADING' ? name : [],
+      );
     expect(namesIn(singleFaults)).toEqual(['working-take-loading']);
-    expect(namesIn(furtherTrials)).toEqual(['working-take-loading-inside', 'working-add-loading', 'working-add-loading-inside']);
+    expect(namesIn(furtherTrials)).toEqual([
+      'working-take-loading-inside',
+      'working-add-loading',
+      'working-add-loading-inside',
+    ]);
   });
 
   it('kill no holder whose takeover has been awaited in vain', () => {
-    const trials = singleFaults(LEARNED, { ...huntProfileOf(lockOf('single'), undefined), lacksTakeover: true });
-    expect(trials.flatMap(({ name, trial }) => (name.includes('kill') ? trial.phase : []))).toEqual(['waiting']);
+    const trials = singleFaults(LEARNED, {
+      ...huntProfileOf(lockOf('single'), undefined),
+      lacksTakeover: true,
+    });
+    expect(trials.flatMap(({ name, trial }) => (name.includes('kill') ? trial.phase : []))).toEqual(
+      ['waiting'],
+    );
   });
 
   it("have names of their own, also for an application's bursts and for similar shapes", () => {
-    const profile = { ...huntProfileOf(lockOf('single'), undefined), ownWork: 200, isApplication: true };
-    const bursts = [1, 2].map((number) => ({ ...request('working', 'burst'), number, isBurst: true as const }));
-    const trials = singleFaults({ ...LEARNED, requests: [...bursts, request('working', 'a_b'), request('working', 'a.b')] }, profile);
+    const profile = {
+      ...huntProfileOf(lockOf('single'), undefined),
+      ownWork: 200,
+      isApplication: true,
+    };
+    const bursts = [1, 2].map((number) => ({
+      ...request('working', 'burst'),
+      number,
+      isBurst: true as const,
+    }));
+    const trials = singleFaults(
+      { ...LEARNED, requests: [...bursts, request('working', 'a_b'), request('working', 'a.b')] },
+      profile,
+    );
     expect(new Set(trials.flatMap(({ trial }) => trial.request ?? []))).toEqual(new Set([1, 2]));
     expect(new Set(trials.map(({ name }) => name)).size).toBe(trials.length);
   });
 
   it('begin with the requests that change the lock', () => {
-    const phases = singleFaultsOn('single').flatMap(({ trial }) => (trial.request ? trial.phase : []));
-    expect(phases.slice(0, 5)).toEqual(['acquiring', 'releasing', 'acquiring', 'releasing', 'waiting']);
+    const phases = singleFaultsOn('single').flatMap(({ trial }) =>
+      trial.request ? trial.phase : [],
+    );
+    expect(phases.slice(0, 5)).toEqual([
+      'acquiring',
+      'releasing',
+      'acquiring',
+      'releasing',
+      'waiting',
+    ]);
   });
 
   it('hit all independent servers, one, and a majority', () => {
-    const trials = singleFaultsOn('redlock').filter(({ name }) => name.startsWith('releasing-1-late-request-lease'));
+    const trials = singleFaultsOn('redlock').filter(({ name }) =>
+      name.startsWith('releasing-1-late-request-lease'),
+    );
     expect(trials.map(({ trial }) => trial.nodes?.length)).toEqual([5, 1, 3]);
   });
 
@@ -119,17 +186,21 @@ describe('the trials of a sweep', () => {
 });
 
 const batchesOf = (profile = huntProfileOf(lockOf('etcd'), undefined)) => {
-  const queue = new TrialQueue(singleFaults({ ...LEARNED, renews: true, ttl: profile.ttl }, profile), {
-    timeOf: () => 1,
-    startTime: 1_000,
-  });
+  const queue = new TrialQueue(
+    singleFaults({ ...LEARNED, renews: true, ttl: profile.ttl }, profile),
+    {
+      timeOf: () => 1,
+      startTime: 1_000,
+    },
+  );
   const batches = [];
   for (let batch = queue.open(); batch; batch = queue.open()) batches.push(batch.planned);
   return batches;
 };
 
 it('lets no probe of health follow a kill, and no probe a fault', () => {
-  const letterOf = ({ trial: { probe, fault } }: PlannedTrial) => (probe ? (fault ? 'F' : probe[0]) : '.');
+  const letterOf = ({ trial: { probe, fault } }: PlannedTrial) =>
+    probe ? (fault ? 'F' : probe[0]) : '.';
   const orders = batchesOf().map((trials) => trials.map(letterOf).join(''));
   expect(orders.filter((order) => !/^(?:n|(?:h*t*|F)\.*)$/.test(order))).toEqual([]);
   expect(orders).toContainEqual(expect.stringMatching(/^hhttt\.+$/));
@@ -138,7 +209,10 @@ it('lets no probe of health follow a kill, and no probe a fault', () => {
 it('starts a third contender of a queue only for the trials that use it', () => {
   const profile = huntProfileOf(lockOf('etcd'), undefined);
   const batches = batchesOf(profile);
-  const contendersOf = (trials: readonly PlannedTrial[]) => storyOfTrials(trials, profile, true).workload.contenders;
-  const withWaiters = batches.filter((trials) => trials.some(({ name }) => name === 'waiting-1-late-request-lease'));
+  const contendersOf = (trials: readonly PlannedTrial[]) =>
+    storyOfTrials(trials, profile, true).workload.contenders;
+  const withWaiters = batches.filter((trials) =>
+    trials.some(({ name }) => name === 'waiting-1-late-request-lease'),
+  );
   expect([contendersOf(batches[0] ?? []), withWaiters.map(contendersOf)]).toEqual([2, [3]]);
 });

@@ -33,14 +33,22 @@ export interface PlannedTrial {
   readonly ttl?: Millis;
   /** It changes the servers or the roles of the contenders, so no other trial shares its run. */
   readonly isAlone?: true;
-  /** It needs fresh processes or a further contender, so only trials of its series precede it in a run. Plain trials, which have no series, may follow. */
+  /**
+   * It needs fresh processes or a further contender, so only trials of its series precede it in a
+   * run. Plain trials, which have no series, may follow.
+   */
   readonly series?: string;
   /** It is the first use of the lock on its servers, so nothing warms up before it. */
   readonly isCold?: true;
 }
 
-/** A fault, and the phases in which it tells something that the others do not. Default: all but `starting`. */
-type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next' | 'race'> & { readonly phases?: readonly LockPhase[] };
+/**
+ * A fault, and the phases in which it tells something that the others do not. Default: all but
+ * `starting`.
+ */
+type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next' | 'race'> & {
+  readonly phases?: readonly LockPhase[];
+};
 
 const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
@@ -48,9 +56,15 @@ const CALLS = ['acquiring', 'releasing'] as const;
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
 /** These find most bugs, and most often at a request that changes the lock. */
-const LIKELIEST_FAULTS: readonly Variant[] = [{ fault: 'late-request', lasts: 'lease' }, { fault: 'close-after' }];
+const LIKELIEST_FAULTS: readonly Variant[] = [
+  { fault: 'late-request', lasts: 'lease' },
+  { fault: 'close-after' },
+];
 
-/** With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder from its successor. */
+/**
+ * With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder
+ * from its successor.
+ */
 const OTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
   { fault: 'late-reply', phases: NOT_WAITING },
@@ -90,7 +104,9 @@ const RACES: readonly Variant[] = [
 /** Each of these trials starts a process. */
 const AT_START: Variant = { fault: 'close-after', phases: ['starting'] };
 
-const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({ fault: { kind: 'cancel', contender: VICTIM, operation } });
+const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({
+  fault: { kind: 'cancel', contender: VICTIM, operation },
+});
 
 const CANCEL_AT_REQUESTS: readonly Variant[] = [
   { ...cancel('acquire'), phases: ['acquiring', 'waiting', 'waking'] },
@@ -123,22 +139,49 @@ const FURTHER_FAULTS: readonly Variant[] = [
   { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
 ];
 
-const fits = ({ fault, phases, sibling }: Variant, request: LearnedRequest, profile: HuntProfile): boolean => {
+const fits = (
+  { fault, phases, sibling }: Variant,
+  request: LearnedRequest,
+  profile: HuntProfile,
+): boolean => {
   if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
   if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
-  return (phases?.includes(request.phase) ?? request.phase !== 'starting') && (!isServerError(fault) || canFail(request, fault, profile));
+  return (
+    (phases?.includes(request.phase) ?? request.phase !== 'starting') &&
+    (!isServerError(fault) || canFail(request, fault, profile))
+  );
 };
 
 /** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
-const nodeChoices = ({ fault, lasts }: Variant, { voters }: HuntProfile): readonly Pick<Trial, 'nodes'>[] => {
+const nodeChoices = (
+  { fault, lasts }: Variant,
+  { voters }: HuntProfile,
+): readonly Pick<Trial, 'nodes'>[] => {
   if (voters.length === 0) return [{}];
   const counts =
-    typeof fault !== 'string' ? [voters.length] : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
+    typeof fault !== 'string'
+      ? [voters.length]
+      : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
   return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
 };
 
 const nameOf = (
-  { phase, request, heartbeat, shape, nodes, fault, lasts, rival, sibling, next, victim, against, race, probe }: Trial,
+  {
+    phase,
+    request,
+    heartbeat,
+    shape,
+    nodes,
+    fault,
+    lasts,
+    rival,
+    sibling,
+    next,
+    victim,
+    against,
+    race,
+    probe,
+  }: Trial,
   repeat: number,
 ): string =>
   [
@@ -162,21 +205,33 @@ const nameOf = (
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
 
-const planned = (trial: Trial, more: Omit<PlannedTrial, 'name' | 'trial'> = {}, repeat = 0): PlannedTrial => ({
+const planned = (
+  trial: Trial,
+  more: Omit<PlannedTrial, 'name' | 'trial'> = {},
+  repeat = 0,
+): PlannedTrial => ({
   name: nameOf(trial, repeat),
   trial,
   ...more,
 });
 
 /** No trial precedes it in its run. */
-const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial => planned(trial, { ...more, series: nameOf(trial, 0) });
+const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
+  planned(trial, { ...more, series: nameOf(trial, 0) });
 
-/** A waiter that has missed its notification may sleep for a lease. That shows only if the lease is long. */
+/**
+ * A waiter that has missed its notification may sleep for a lease. That shows only if the lease is
+ * long.
+ */
 const LISTENERS_TTL: Millis = 4_000;
 /** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
 const SELF_DRIVEN_REPEATS = 4;
 
-const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile: HuntProfile): PlannedTrial[] =>
+const atEachRequest = (
+  variants: readonly Variant[],
+  lock: LearnedLock,
+  profile: HuntProfile,
+): PlannedTrial[] =>
   variants.flatMap((variant) =>
     lock.requests
       .filter((request) => fits(variant, request, profile))
@@ -194,35 +249,70 @@ const atEachRequest = (variants: readonly Variant[], lock: LearnedLock, profile:
           !profile.isApplication &&
           profile.mayChangeTtl &&
           can(profile.topology, 'redis');
-        if (profile.isApplication && phase === 'working')
+        if (profile.isApplication && phase === 'working') {
           return nodeChoices(variant, profile).flatMap((nodes) =>
-            roles.map((role) => planned({ phase, ...which, ...nodes, ...fault, ...(role === 'waiter' && { rival: 'inside' }) })),
+            roles.map((role) =>
+              planned({
+                phase,
+                ...which,
+                ...nodes,
+                ...fault,
+                ...(role === 'waiter' && { rival: 'inside' }),
+              }),
+            ),
           );
+        }
         const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
         // A writer meets a reader. If it loses its lock, it also meets the next writer.
-        const casts = victim === undefined ? [{}] : [{ victim }, ...(fault.lasts === 'lease' ? [{ victim, against: THIRD }] : [])];
-        const aims = nodeChoices(variant, profile).flatMap((nodes) => casts.map((cast) => ({ ...nodes, ...cast })));
+        const casts =
+          victim === undefined
+            ? [{}]
+            : [{ victim }, ...(fault.lasts === 'lease' ? [{ victim, against: THIRD }] : [])];
+        const aims = nodeChoices(variant, profile).flatMap((nodes) =>
+          casts.map((cast) => ({ ...nodes, ...cast })),
+        );
         const needs = {
           ...(needsLongLease && { ttl: LISTENERS_TTL }),
-          ...(profile.queues && hasSecondWaiter({ phase, ...fault }) && { series: 'second waiter' }),
+          ...(profile.queues &&
+            hasSecondWaiter({ phase, ...fault }) && { series: 'second waiter' }),
         };
         return aims.flatMap((aim) =>
-          Array.from({ length: repeats }, (_, repeat) => planned({ phase, ...which, ...aim, ...fault }, needs, repeat)),
+          Array.from({ length: repeats }, (_, repeat) =>
+            planned({ phase, ...which, ...aim, ...fault }, needs, repeat),
+          ),
         );
       }),
   );
 
-/** Far shorter than the time between two renewals. It adds up in a lock that counts on instant replies. */
+/**
+ * Far shorter than the time between two renewals. It adds up in a lock that counts on instant
+ * replies.
+ */
 const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
-  fault: { kind: 'latency', nodes: 'all', from: VICTIM, latency: Math.min(200, Math.max(5, Math.round(ttl / 20))) },
+  fault: {
+    kind: 'latency',
+    nodes: 'all',
+    from: VICTIM,
+    latency: Math.min(200, Math.max(5, Math.round(ttl / 20))),
+  },
 });
 
 const LEASES_OF_LONG_HOLD = 8;
 const LONGEST_HOLD: Millis = 70_000;
 
-const longHold = (lock: LearnedLock, { ownWork }: HuntProfile, links: Pick<Trial, 'fault'> = {}): PlannedTrial[] =>
+const longHold = (
+  lock: LearnedLock,
+  { ownWork }: HuntProfile,
+  links: Pick<Trial, 'fault'> = {},
+): PlannedTrial[] =>
   ownWork === undefined && lock.renews
-    ? [opening({ phase: 'holding', ...links, lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD) })]
+    ? [
+        opening({
+          phase: 'holding',
+          ...links,
+          lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD),
+        }),
+      ]
     : [];
 
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
@@ -240,7 +330,10 @@ const longWait = (
 
 const LONG_WAIT: Millis = 16_000;
 
-/** A lock that does not renew needs a run with a longer lease for the long wait. That run takes longest, and needs none of the lock's requests. */
+/**
+ * A lock that does not renew needs a run with a longer lease for the long wait. That run takes
+ * longest, and needs none of the lock's requests.
+ */
 export const earlyTrialOf = (profile: HuntProfile): PlannedTrial | undefined => {
   const { renews, ttl, keepsLock } = profile;
   return renews || profile.extends || keepsLock
@@ -258,14 +351,20 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 const NAMES_TTL: Millis = 5_000;
 
 /**
- * A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so another may follow it. Health is judged only
- * before the first kill, so those probes lead their series.
+ * A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so
+ * another may follow it. Health is judged only before the first kill, so those probes lead their
+ * series.
  */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
-  thirdRoleOf(trial) ? { isAlone: true } : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
+  thirdRoleOf(trial)
+    ? { isAlone: true }
+    : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
 /** Work that is due once in each period changes hands only with its period. */
-const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: HuntProfile): PlannedTrial[] => {
+const probes = (
+  lock: LearnedLock,
+  { ownWork, contract, mayChangeTtl, ttl }: HuntProfile,
+): PlannedTrial[] => {
   if (ownWork !== undefined || contract?.oncePer) return [];
   const plan = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
     planned(trial, { ...companyOf(trial), ...(mayChangeTtl && least > ttl && { ttl: least }) });
@@ -279,7 +378,10 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
     { phase: 'waiting', probe: 'takeover' },
     { phase: 'releasing', request: 1, fault: 'close-after', probe: 'takeover' },
     ...(contract?.readWrite
-      ? [{ phase: 'holding', probe: 'health' } as const, ...ofHolder].map((trial) => ({ ...trial, victim: RIVAL }))
+      ? [{ phase: 'holding', probe: 'health' } as const, ...ofHolder].map((trial) => ({
+          ...trial,
+          victim: RIVAL,
+        }))
       : []),
   ];
   return [
@@ -291,20 +393,41 @@ const probes = (lock: LearnedLock, { ownWork, contract, mayChangeTtl, ttl }: Hun
   ];
 };
 
-/** The servers are away for longer than a session, while one contender holds the lock and one waits. Only consensus keeps a lock through a kill. */
+/**
+ * The servers are away for longer than a session, while one contender holds the lock and one waits.
+ * Only consensus keeps a lock through a kill.
+ */
 const outages = (lock: LearnedLock, { ownWork, topology }: HuntProfile): PlannedTrial[] => {
-  const kinds = can(topology, 'consensus') || clientsOf(topology)?.sessions ? (['refuse', 'kill'] as const) : (['refuse'] as const);
+  const kinds =
+    can(topology, 'consensus') || clientsOf(topology)?.sessions
+      ? (['refuse', 'kill'] as const)
+      : (['refuse'] as const);
   if (ownWork !== undefined || !lock.renews) return [];
   return kinds.map((kind) => {
-    const trial: Trial = { phase: 'waiting', fault: { kind, nodes: 'all' }, lasts: longerThan(lock.ttl, 2) };
+    const trial: Trial = {
+      phase: 'waiting',
+      fault: { kind, nodes: 'all' },
+      lasts: longerThan(lock.ttl, 2),
+    };
     return kind === 'kill' ? planned(trial, { isAlone: true }) : opening(trial);
   });
 };
 
-/** After a pause, a holder's own timer may stop it before its next heartbeat. If PostgreSQL's clock ends the lease, only that heartbeat can tell it. */
-const earlyExpiry = ({ renews, expires, ttl }: LearnedLock, profile: HuntProfile): PlannedTrial[] =>
+/**
+ * After a pause, a holder's own timer may stop it before its next heartbeat. If PostgreSQL's clock
+ * ends the lease, only that heartbeat can tell it.
+ */
+const earlyExpiry = (
+  { renews, expires, ttl }: LearnedLock,
+  profile: HuntProfile,
+): PlannedTrial[] =>
   isPostgres(profile) && renews && expires && profile.ownWork === undefined
-    ? [planned({ phase: 'holding', fault: { kind: 'step-clock', nodes: 'all', by: ttl }, lasts: 1 }, { isAlone: true })]
+    ? [
+        planned(
+          { phase: 'holding', fault: { kind: 'step-clock', nodes: 'all', by: ttl }, lasts: 1 },
+          { isAlone: true },
+        ),
+      ]
     : [];
 
 /** The lease outlasts two attempts that wait for replicas. */
@@ -320,11 +443,16 @@ const unreplicated = ({ topology, ownWork, mayChangeTtl }: HuntProfile): Planned
 
 /** Of the requests that set up a connection, only the first gets a single fault. */
 const firstRequests = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const requests = lock.requests.filter(({ phase }) => phase === 'starting').filter(({ isSetup }, index) => !isSetup || index === 0);
+  const requests = lock.requests
+    .filter(({ phase }) => phase === 'starting')
+    .filter(({ isSetup }, index) => !isSetup || index === 0);
   return atEachRequest([AT_START], { ...lock, requests }, profile);
 };
 
-/** The first use of a lock may create a row, a node or its permits. A rival then does the same, between two of these requests. */
+/**
+ * The first use of a lock may create a row, a node or its permits. A rival then does the same,
+ * between two of these requests.
+ */
 const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault): PlannedTrial[] =>
   Array.from({ length: requests }, (_, index) => ({
     name: `first-use-${index + 1}-${fault}`,
@@ -346,7 +474,9 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
     atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
-  const stops = (['inside', 'gone'] as const).map((rival) => planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }));
+  const stops = (['inside', 'gone'] as const).map((rival) =>
+    planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }),
+  );
   return withUniqueNames([
     ...longWait(LONG_WAIT, lock, profile),
     ...longHold(lock, profile, mildLatency(lock)),
@@ -368,10 +498,14 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
 const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
   ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
   ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
-  ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one' ? [{ kind: 'kill', nodes: 'primary' } as const] : []),
+  ...(can(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one'
+    ? [{ kind: 'kill', nodes: 'primary' } as const]
+    : []),
 ];
 
-/** The requests of an application without phases, in the roles that the single faults have left out. */
+/**
+ * The requests of an application without phases, in the roles that the single faults have left out.
+ */
 const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
   ...lock,
   requests: lock.requests.flatMap(({ roles, ...request }) =>
@@ -380,7 +514,8 @@ const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
 });
 
 export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const phases = profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
+  const phases =
+    profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
   const onServers = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );
@@ -392,14 +527,30 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...onServers,
     ...firstUse(lock, 'close-after'),
     ...atEachRequest(FURTHER_FAULTS, lock, profile),
-    ...atEachRequest([...LIKELIEST_FAULTS, ...OTHER_FAULTS, ...FURTHER_FAULTS], inOtherRoles(lock), profile),
+    ...atEachRequest(
+      [...LIKELIEST_FAULTS, ...OTHER_FAULTS, ...FURTHER_FAULTS],
+      inOtherRoles(lock),
+      profile,
+    ),
   ]);
 };
 
 /** Roughly, with its aftermath. */
-export const timeOf = ({ trial: { lasts = 'moment', phase, probe, fault: kind }, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
+export const timeOf = (
+  { trial: { lasts = 'moment', phase, probe, fault: kind }, ttl }: PlannedTrial,
+  lock: LearnedLock,
+): Millis => {
   const lease = ttl ?? lock.ttl;
-  const fault = typeof lasts === 'number' ? lasts : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
-  const extra = probe ? (lock.renews ? longerThan(lease, 3) : 2_000) : phase === 'starting' || kind === KILL ? lock.startTime / 2 : 0;
+  const fault =
+    typeof lasts === 'number'
+      ? lasts
+      : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
+  const extra = probe
+    ? lock.renews
+      ? longerThan(lease, 3)
+      : 2_000
+    : phase === 'starting' || kind === KILL
+      ? lock.startTime / 2
+      : 0;
   return 1_000 + fault + extra + (lock.renews ? Math.max(1_200, lease / 3) : 0);
 };

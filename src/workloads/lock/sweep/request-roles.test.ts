@@ -7,16 +7,30 @@ const rolesIn = (story: string, isLockKnown = true) => {
   const events = story.split(' ').map((word, at) => {
     const [by = '', shape = ''] = word.split(':');
     const request = { type: 'request', by, shape, topic: /[A-Z]/.test(shape) ? 'lock' : 'other' };
-    return { at, ...(/^(enter|kept|exit)$/.test(shape) ? { type: shape, writer: `${by}/1`, op: Number(by[1]) } : request) } as HistoryEvent;
+    return {
+      at,
+      ...(/^(enter|kept|exit)$/.test(shape)
+        ? { type: shape, writer: `${by}/1`, op: Number(by[1]) }
+        : request),
+    } as HistoryEvent;
   });
   const requests = events.filter((event) => event.type === 'request');
-  return Object.fromEntries([...rolesByShape(events, requests, isLockKnown)].map(([shape, roles]) => [shape, roles.join()]));
+  return Object.fromEntries(
+    [...rolesByShape(events, requests, isLockKnown)].map(([shape, roles]) => [shape, roles.join()]),
+  );
 };
 
-const QUEUE = 'c1:kept c2:add c2:TAKE c2:enter c1:RENEW c2:exit c2:ack c2:FREE c1:exit c1:ack c1:FREE c1:add';
+const QUEUE =
+  'c1:kept c2:add c2:TAKE c2:enter c1:RENEW c2:exit c2:ack c2:FREE c1:exit c1:ack c1:FREE c1:add';
 
 it('finds no waiter in a queue, and no role for a request that adds a job', () => {
-  expect(rolesIn(QUEUE)).toEqual({ add: '', TAKE: 'holder', RENEW: 'holder', ack: 'holder', FREE: 'holder' });
+  expect(rolesIn(QUEUE)).toEqual({
+    add: '',
+    TAKE: 'holder',
+    RENEW: 'holder',
+    ack: 'holder',
+    FREE: 'holder',
+  });
 });
 
 it('keeps every request if the lock is not known', () => {
@@ -24,5 +38,9 @@ it('keeps every request if the lock is not known', () => {
 });
 
 it('gives a waiter the requests that it sends while it is kept out', () => {
-  expect(rolesIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({ SET: 'holder,waiter', PTTL: 'waiter', DEL: 'holder' });
+  expect(rolesIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({
+    SET: 'holder,waiter',
+    PTTL: 'waiter',
+    DEL: 'holder',
+  });
 });

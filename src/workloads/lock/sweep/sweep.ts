@@ -1,6 +1,7 @@
 /**
- * The sweep learns a lock's requests, and tries each with every fault. Trials share servers and processes for as long as their aftermath is clean.
- * A bug is confirmed on fresh ones, and reported once.
+ * The sweep learns a lock's requests, and tries each with every fault. Trials share servers and
+ * processes for as long as their aftermath is clean. A bug is confirmed on fresh ones, and reported
+ * once.
  */
 
 import { createHash } from 'node:crypto';
@@ -22,7 +23,13 @@ import { type Find, nameOfFind } from '../hunt/investigate.ts';
 import type { HuntTally, SweepTally } from '../hunt/tally.ts';
 import { causesIn, outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
-import { earlyTrialOf, furtherTrials, type PlannedTrial, singleFaults, timeOf } from './plan-trials.ts';
+import {
+  earlyTrialOf,
+  furtherTrials,
+  type PlannedTrial,
+  singleFaults,
+  timeOf,
+} from './plan-trials.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
 export type SweepStage = 'single' | 'further';
@@ -39,9 +46,15 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
-  /** Bugs that are reported, but fail nothing. They explain no other failure, which could be a second bug. */
+  /**
+   * Bugs that are reported, but fail nothing. They explain no other failure, which could be a
+   * second bug.
+   */
   readonly accepted?: readonly string[];
-  /** Its finds are not written as scenario files, so they may come from other servers than the user has named. */
+  /**
+   * Its finds are not written as scenario files, so they may come from other servers than the user
+   * has named.
+   */
   readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
   readonly onProgress: (progress: SweepProgress) => void;
@@ -55,14 +68,26 @@ const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
 const [SELF_DRIVEN_TRIES, PHASED_TRIES] = [6, 2];
 
-const whyUnlearned = ({ failure, doubts }: RunResult, phasesLeft: number, signal: AbortSignal): string => {
+const whyUnlearned = (
+  { failure, doubts }: RunResult,
+  phasesLeft: number,
+  signal: AbortSignal,
+): string => {
   if (signal.aborted) return "the time ran out while the sweep was learning the lock's requests";
-  return failure ?? doubts[0] ?? (phasesLeft > 0 ? 'the lock stopped working without a fault' : 'the tap saw no request of the lock');
+  return (
+    failure ??
+    doubts[0] ??
+    (phasesLeft > 0
+      ? 'the lock stopped working without a fault'
+      : 'the tap saw no request of the lock')
+  );
 };
 
 /** Each machine learns for itself, so a trial belongs to a part by its name alone. */
-export const isInShard = (trial: string, { index, total }: SweepOptions['shard'] = WHOLE): boolean =>
-  createHash('sha1').update(trial).digest().readUInt32BE() % total === index - 1;
+export const isInShard = (
+  trial: string,
+  { index, total }: SweepOptions['shard'] = WHOLE,
+): boolean => createHash('sha1').update(trial).digest().readUInt32BE() % total === index - 1;
 
 export class Sweep {
   readonly #options: SweepOptions;
@@ -94,26 +119,40 @@ export class Sweep {
     this.#early = early;
     let { lock, phasesLeft } = await learning;
     // Unless a bug explains it, a busy machine may have spoiled that run.
-    if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) ({ lock, phasesLeft } = await this.#learn());
+    if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) {
+      ({ lock, phasesLeft } = await this.#learn());
+    }
     if (!lock) return;
     this.#renews = lock.renews;
     this.#isOnOneRedis = this.#options.mayUseOneRedis === true && lock.usesOneRedis === true;
     const isMine = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
-    const plans = stages.map((stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const);
-    const requests = lock.requests.filter(({ roles }) => roles?.length !== 0 || stages.includes('further')).length;
+    const plans = stages.map(
+      (stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const,
+    );
+    const requests = lock.requests.filter(
+      ({ roles }) => roles?.length !== 0 || stages.includes('further'),
+    ).length;
     const leftOut = lock.leftOut + lock.requests.length - requests;
     this.#update({ requests, ...(leftOut > 0 && { leftOut }) });
     // A phase whose requests are not known counts as a fault that is left.
-    for (const [stage, trials] of plans)
-      this.#updateStage(stage, () => ({ trials: trials.length + phasesLeft, tried: trials.filter((trial) => this.#isDone(trial)).length }));
-    for (const [stage, trials] of plans) if (!signal.aborted) await this.#sweep(stage, trials, lock);
+    for (const [stage, trials] of plans) {
+      this.#updateStage(stage, () => ({
+        trials: trials.length + phasesLeft,
+        tried: trials.filter((trial) => this.#isDone(trial)).length,
+      }));
+    }
+    for (const [stage, trials] of plans) {
+      if (!signal.aborted) await this.#sweep(stage, trials, lock);
+    }
   }
 
   #startEarly(): EarlyRun | undefined {
     const { profile, stages, shard, admit, signal } = this.#options;
     const trial = stages.includes('single') ? earlyTrialOf(profile) : undefined;
     if (!trial || !isInShard(trial.name, shard) || this.#isDone(trial)) return undefined;
-    return new EarlyRun(trial, admit, (needless) => this.#run([trial], { signal: AbortSignal.any([signal, needless]) }));
+    return new EarlyRun(trial, admit, (needless) =>
+      this.#run([trial], { signal: AbortSignal.any([signal, needless]) }),
+    );
   }
 
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
@@ -129,57 +168,105 @@ export class Sweep {
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
-    if (phasesLeft > 0 || lock.requests.length === 0) this.#setTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
-    return { ...(lock.requests.length > 0 && !this.#options.signal.aborted && { lock }), phasesLeft };
+    if (phasesLeft > 0 || lock.requests.length === 0) {
+      this.#setTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
+    }
+    return {
+      ...(lock.requests.length > 0 && !this.#options.signal.aborted && { lock }),
+      phasesLeft,
+    };
   }
 
-  async #sweep(stage: SweepStage, trials: readonly PlannedTrial[], lock: LearnedLock): Promise<void> {
+  async #sweep(
+    stage: SweepStage,
+    trials: readonly PlannedTrial[],
+    lock: LearnedLock,
+  ): Promise<void> {
     const { admit, signal, clock, onProgress, onInternalError } = this.#options;
     const open = trials.filter((trial) => !this.#isDone(trial));
-    const queue = new TrialQueue(open, { timeOf: (trial) => timeOf(trial, lock), startTime: lock.startTime, warmUp: lock.warmUp });
+    const queue = new TrialQueue(open, {
+      timeOf: (trial) => timeOf(trial, lock),
+      startTime: lock.startTime,
+      warmUp: lock.warmUp,
+    });
     const began = clock.now();
     const run = (batch: Batch, runsAtOnce: () => number) =>
       this.#try(stage, batch, queue, () => {
         // As in the summary, a trial whose request never came does not count.
         const { trials: total } = this.#sweepTally[stage];
-        onProgress({ stage, begun: total - queue.size, trials: total, timeLeft: queue.timeLeft(runsAtOnce()) });
+        onProgress({
+          stage,
+          begun: total - queue.size,
+          trials: total,
+          timeLeft: queue.timeLeft(runsAtOnce()),
+        });
       });
     await runBatches(queue, { admit, signal, run, onInternalError });
-    this.#updateStage(stage, ({ took }) => ({ took: took + Math.round(millis(clock.now() - began)) }));
+    this.#updateStage(stage, ({ took }) => ({
+      took: took + Math.round(millis(clock.now() - began)),
+    }));
   }
 
-  async #try(stage: SweepStage, batch: Batch, queue: TrialQueue, onStep: () => void): Promise<'done' | 'overloaded'> {
+  async #try(
+    stage: SweepStage,
+    batch: Batch,
+    queue: TrialQueue,
+    onStep: () => void,
+  ): Promise<'done' | 'overloaded'> {
     const { signal, runner } = this.#options;
-    const isWanted = claimUntilFind(batch, (soFar) => causesIn(soFar, batch.taken, false).some((cause) => this.#isNew(cause)));
+    const isWanted = claimUntilFind(batch, (soFar) =>
+      causesIn(soFar, batch.taken, false).some((cause) => this.#isNew(cause)),
+    );
     const early = batch.planned.length === 1 ? this.#early?.resultOf(batch.planned[0]) : undefined;
     const result = await (early ?? this.#run(batch.planned, { onStep, isWanted }));
     batch.close();
     if (!result) return 'done';
-    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(result, batch.taken);
+    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(
+      result,
+      batch.taken,
+    );
     // The program may need Sentinel's variables, although it does not use them.
     if (!isWarm) this.#isOnOneRedis = false;
     queue.giveBack(unreached, failed);
     if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
     const undecided = new Set<PlannedTrial | undefined>();
-    // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are too much for its timeouts.
-    // A broken duty has its proof all the same: no timeout excuses a hang.
-    const credible = suspicions.filter(({ cause }) => isWarm || !cause.dependsOnTime || cause.breach);
-    for (const suspicion of credible) if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.blamed);
+    // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are
+    // too much for its timeouts. A broken duty has its proof all the same: no timeout excuses a
+    // hang.
+    const credible = suspicions.filter(
+      ({ cause }) => isWarm || !cause.dependsOnTime || cause.breach,
+    );
+    for (const suspicion of credible) {
+      if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.blamed);
+    }
     const tried = judged.filter((trial) => !undecided.has(trial));
-    this.#update({ done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)] });
-    this.#updateStage(stage, (before) => ({ trials: before.trials - absent.length, tried: before.tried + tried.length }));
+    this.#update({
+      done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)],
+    });
+    this.#updateStage(stage, (before) => ({
+      trials: before.trials - absent.length,
+      tried: before.tried + tried.length,
+    }));
     runner.discard(result);
     return isWarm ? 'done' : 'overloaded';
   }
 
   #isNew(cause: HuntCause): boolean {
     const { ignored, proved = [], accepted } = this.#options;
-    return !isAmong(cause, new Set(ignored)) && !isReported(cause, new Set([...this.#known, ...proved]), accepted);
+    return (
+      !isAmong(cause, new Set(ignored)) &&
+      !isReported(cause, new Set([...this.#known, ...proved]), accepted)
+    );
   }
 
-  /** A second sighting waits for the first, and gets its own chance if that one does not repeat. @returns false if there was no time */
+  /**
+   * A second sighting waits for the first, and gets its own chance if that one does not repeat.
+   * @returns false if there was no time
+   */
   #confirm(suspicion: Suspicion, first: RunResult): Promise<boolean> {
-    const confirmation = Promise.resolve(this.#confirmations.get(suspicion.cause)).then(() => this.#repeat(suspicion, first));
+    const confirmation = Promise.resolve(this.#confirmations.get(suspicion.cause)).then(() =>
+      this.#repeat(suspicion, first),
+    );
     this.#confirmations.set(
       suspicion.cause,
       confirmation.catch(() => {}),
@@ -187,26 +274,38 @@ export class Sweep {
     return confirmation;
   }
 
-  /** Reports the bug if it shows again: in its trial alone, or else after the trials before it. @returns false if there was no time */
+  /**
+   * Reports the bug if it shows again: in its trial alone, or else after the trials before it.
+   * @returns false if there was no time
+   */
   async #repeat({ cause, trials, blamed }: Suspicion, first: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
     if (!this.#isNew(cause)) return true;
     this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
-    const tries = profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
+    const tries =
+      profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
     const alone = trials
       .filter((trial) => trial === blamed)
       .flatMap((trial) =>
-        Array.from({ length: tries }, (_, index) => ({ ...trial, name: index === 0 ? trial.name : `${trial.name}-again-${index}` })),
+        Array.from({ length: tries }, (_, index) => ({
+          ...trial,
+          name: index === 0 ? trial.name : `${trial.name}-again-${index}`,
+        })),
       );
     const [aloneStory, batchStory] = [this.#storyOf(alone), this.#storyOf(trials)];
-    const trialsOf = (story: Story): readonly PlannedTrial[] => (story === aloneStory ? alone : trials);
+    const trialsOf = (story: Story): readonly PlannedTrial[] =>
+      story === aloneStory ? alone : trials;
     const repeats = new Repeats(first, [aloneStory, batchStory], {
       runner,
       signal,
       jobs: 1,
-      run: (story) => this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
-      shows: async (result, story) => (await outcomeOfBatch(result, trialsOf(story))).suspicions.some((again) => again.cause === cause),
+      run: (story) =>
+        this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
+      shows: async (result, story) =>
+        (await outcomeOfBatch(result, trialsOf(story))).suspicions.some(
+          (again) => again.cause === cause,
+        ),
     });
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
     const isRepeatable = isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, 1)));
@@ -230,7 +329,10 @@ export class Sweep {
   }
 
   #storyOf(trials: readonly PlannedTrial[]): Story {
-    return withLockOptions(storyOfTrials(trials, this.#options.profile, this.#renews), this.#options.lockOptions);
+    return withLockOptions(
+      storyOfTrials(trials, this.#options.profile, this.#renews),
+      this.#options.lockOptions,
+    );
   }
 
   #run(
@@ -238,7 +340,10 @@ export class Sweep {
     more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted' | 'signal'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
-    const topology = topologyFor(trials, this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile);
+    const topology = topologyFor(
+      trials,
+      this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile,
+    );
     const { lock } = runner.subject;
     this.#runs += 1;
     return runner.run({
@@ -260,10 +365,21 @@ export class Sweep {
   }
 
   get #sweepTally(): SweepTally {
-    return this.#tally.sweep ?? { requests: 0, single: NOT_BEGUN, further: NOT_BEGUN, done: [], found: [] };
+    return (
+      this.#tally.sweep ?? {
+        requests: 0,
+        single: NOT_BEGUN,
+        further: NOT_BEGUN,
+        done: [],
+        found: [],
+      }
+    );
   }
 
-  #updateStage(stage: SweepStage, change: (before: SweepTally[SweepStage]) => Partial<SweepTally[SweepStage]>): void {
+  #updateStage(
+    stage: SweepStage,
+    change: (before: SweepTally[SweepStage]) => Partial<SweepTally[SweepStage]>,
+  ): void {
     const before = this.#sweepTally[stage];
     this.#update({ [stage]: { ...before, ...change(before) } });
   }

@@ -5,16 +5,34 @@ import { mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type Step, type Story } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
-import { castOf, hasSecondWaiter, type LockPhase, RIVAL, THIRD, thirdRoleOf, VICTIM } from '../../../model/trial.ts';
+import {
+  castOf,
+  hasSecondWaiter,
+  type LockPhase,
+  RIVAL,
+  THIRD,
+  thirdRoleOf,
+  VICTIM,
+} from '../../../model/trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
 import type { PlannedTrial } from './plan-trials.ts';
 
-const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined', 'mutual-exclusion:expired-grant', 'grant'] as const;
+const HELD_UP = [
+  'mutual-exclusion:overrun',
+  'mutual-exclusion:undetermined',
+  'mutual-exclusion:expired-grant',
+  'grant',
+] as const;
 
-/** The first shows whether the lock renews, which decides how long a rival can hold it in the others. */
+/**
+ * The first shows whether the lock renews, which decides how long a rival can hold it in the
+ * others.
+ */
 const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
-  ownWork === undefined ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing', 'starting'] : ['working'];
+  ownWork === undefined
+    ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing', 'starting']
+    : ['working'];
 
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
   if (typeof fault !== 'object') return false;
@@ -23,11 +41,22 @@ export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
 };
 
 /** Only a fault of some servers needs the others. */
-export const topologyFor = (trials: readonly PlannedTrial[], { topology, tapTopology }: HuntProfile): TopologyKind =>
-  trials.filter(hitsServers).some(({ trial: { fault } }) => typeof fault === 'object' && fault['nodes'] !== 'all') ? topology : tapTopology;
+export const topologyFor = (
+  trials: readonly PlannedTrial[],
+  { topology, tapTopology }: HuntProfile,
+): TopologyKind =>
+  trials
+    .filter(hitsServers)
+    .some(({ trial: { fault } }) => typeof fault === 'object' && fault['nodes'] !== 'all')
+    ? topology
+    : tapTopology;
 
 /** All trials must ask for the same lease. `renews`: the lock is known to renew. */
-export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProfile, renews: boolean): Story => {
+export const storyOfTrials = (
+  trials: readonly PlannedTrial[],
+  profile: HuntProfile,
+  renews: boolean,
+): Story => {
   const { topology, voters, queues, ownWork, isApplication, isLockFound } = profile;
   const needsThird = ({ trial }: PlannedTrial): boolean =>
     castOf(trial).includes(THIRD) || (queues && (ownWork !== undefined || hasSecondWaiter(trial)));
@@ -42,7 +71,8 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
     contenders: needsThirdCopy || trials.some(needsThird) ? 3 : 2,
     ...(Object.keys(roles).length > 0 && { roles }),
   };
-  // It loads scripts, and shows the judge how this lock renews, hands over and releases without a fault.
+  // It loads scripts, and shows the judge how this lock renews, hands over and releases without a
+  // fault.
   const warmUp: PlannedTrial = {
     name: 'warm-up',
     trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
@@ -54,14 +84,17 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
   );
   return {
     ...(voters.length > 0 && { servers: { independent: voters.length } }),
-    ...(can(topology, 'redis') && { options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' } }),
+    ...(can(topology, 'redis') && {
+      options: { [voters.length > 0 ? 'nodeTimeout' : 'timeout']: '20000' },
+    }),
     workload: {
       ...cast,
       ttl,
       ...(isCold && { cold: true }),
       hold: [0, 0],
       think: [0, 0],
-      // Each request of `--load` starts a process. An application's holder is kept inside, so one request in each moment is enough.
+      // Each request of `--load` starts a process. An application's holder is kept inside, so one
+      // request in each moment is enough.
       retry: isApplication ? [150, 150] : [40, 60],
       ...(profile.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
       ...(ownWork === undefined && { waiting: askerNames(cast) }),
@@ -80,9 +113,13 @@ export const storyOfTrials = (trials: readonly PlannedTrial[], profile: HuntProf
 export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
   if (profile.keepsLock) return [RELEASE_TRIAL];
   const phases = phasesOn(profile);
-  const ofWriter = profile.contract?.readWrite ? phases.filter((phase) => phase !== 'starting' && phase !== 'working') : [];
+  const ofWriter = profile.contract?.readWrite
+    ? phases.filter((phase) => phase !== 'starting' && phase !== 'working')
+    : [];
   return [
-    ...(profile.ownWork === undefined ? [{ name: 'first-use', trial: { phase: 'acquiring' }, isCold: true } as const] : []),
+    ...(profile.ownWork === undefined
+      ? [{ name: 'first-use', trial: { phase: 'acquiring' }, isCold: true } as const]
+      : []),
     ...phases.map((phase) => ({ name: phase, trial: { phase } })),
     ...ofWriter.map((phase) => ({ name: `${RIVAL}-${phase}`, trial: { phase, victim: RIVAL } })),
   ];

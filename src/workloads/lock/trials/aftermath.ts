@@ -1,4 +1,7 @@
-/** Most real bugs are state that a fault leaves behind. With everything healed, the aftermath lets that state show. */
+/**
+ * Most real bugs are state that a fault leaves behind. With everything healed, the aftermath lets
+ * that state show.
+ */
 
 import { lockModelOf } from '../../../history/lock-model.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -15,7 +18,9 @@ const LONGEST_SLEEP: Millis = millis(BACKOFF + BUSY_DELAY);
 export const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's request to be on its way. */
 export const SENT: Millis = millis(ROUND_TRIP);
-/** The last hold outlasts a lease up to this length. Of a longer lease, the first renewal is enough. */
+/**
+ * The last hold outlasts a lease up to this length. Of a longer lease, the first renewal is enough.
+ */
 const SHORT_LEASE: Millis = 1_500;
 
 /** The share of an unrenewed lease for which a companion stays. */
@@ -59,7 +64,10 @@ export class Aftermath {
     this.#isKnownToRenew = begin.renewed === true;
   }
 
-  /** A holder can keep the lock for longer than a lease. A trial in the phase `holding` finds that out. */
+  /**
+   * A holder can keep the lock for longer than a lease. A trial in the phase `holding` finds that
+   * out.
+   */
   get renews(): boolean {
     return this.#isKnownToRenew || this.#cast.count('renewals') > 0;
   }
@@ -69,17 +77,32 @@ export class Aftermath {
     return this.renews ? wanted : Math.min(wanted, this.#ttl / 2);
   }
 
-  /** `atMost`: how long it stays by itself. @throws StuckError */
+  /**
+   * `atMost`: how long it stays by itself.
+   * @throws StuckError
+   */
   async take(name: string, atMost?: Millis): Promise<void> {
     const cast = this.#cast;
-    if (!(await cast.until(() => cast.is(name, 'idle', 'asking', 'inside'), this.patience + START_LIMIT)))
-      throw new StuckError(`${name} did not ask for the lock again within ${duration(this.patience + START_LIMIT)}`);
+    if (
+      !(await cast.until(
+        () => cast.is(name, 'idle', 'asking', 'inside'),
+        this.patience + START_LIMIT,
+      ))
+    ) {
+      throw new StuckError(
+        `${name} did not ask for the lock again within ${duration(this.patience + START_LIMIT)}`,
+      );
+    }
     await cast.ask(name, 'until-inside', atMost);
-    if (!(await cast.until(() => cast.is(name, 'inside'), this.patience)))
+    if (!(await cast.until(() => cast.is(name, 'inside'), this.patience))) {
       throw new StuckError(`${name} did not get the lock within ${duration(this.patience)}`);
+    }
   }
 
-  /** All askers fall idle, and the lock has room for one of them. @throws StuckError */
+  /**
+   * All askers fall idle, and the lock has room for one of them.
+   * @throws StuckError
+   */
   async reset(): Promise<void> {
     const cast = this.#cast;
     await Promise.all(this.#names.map((name) => cast.keep(name)));
@@ -99,17 +122,24 @@ export class Aftermath {
     }
   }
 
-  /** Holders leave, and no contender begins to ask: every waiter must get the lock. @throws StuckError */
+  /**
+   * Holders leave, and no contender begins to ask: every waiter must get the lock.
+   * @throws StuckError
+   */
   async drain(): Promise<void> {
     const cast = this.#cast;
     await Promise.all(this.#names.map((name) => cast.leave(name)));
-    const active = (): string[] => this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
+    const active = (): string[] =>
+      this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
     while (active().length > 0) {
       const before = active().length;
       // A program that has ended must start again, before it can ask.
       await cast.until(() => !active().some((name) => cast.is(name, 'busy')), START_LIMIT);
-      if (!(await cast.until(() => active().length < before, this.patience)))
-        throw new StuckError(`${list(active())} did not get the lock within ${duration(this.patience)}`);
+      if (!(await cast.until(() => active().length < before, this.patience))) {
+        throw new StuckError(
+          `${list(active())} did not get the lock within ${duration(this.patience)}`,
+        );
+      }
     }
   }
 
@@ -128,14 +158,20 @@ export class Aftermath {
     await this.drain();
   }
 
-  /** The victim works while the rival asks. It stays for a renewal, unless the trial has only played another phase. */
+  /**
+   * The victim works while the rival asks. It stays for a renewal, unless the trial has only played
+   * another phase.
+   */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;
     const renewals = cast.count('renewals', victim);
     const hasRenewed = (): boolean => cast.count('renewals', victim) > renewals;
     await cast.ask(rival);
-    const isOver = (): boolean => !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    if (this.renews && (phase === 'holding' || (fault ?? lasts) !== undefined)) await cast.until(isOver, 1.2 * this.#ttl);
+    const isOver = (): boolean =>
+      !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
+    if (this.renews && (phase === 'holding' || (fault ?? lasts) !== undefined)) {
+      await cast.until(isOver, 1.2 * this.#ttl);
+    }
     await pause(SENT, this.#signal);
   }
 }

@@ -1,4 +1,7 @@
-/** Directs each contender by its gates, one move at a time, and knows from the history what it is doing. */
+/**
+ * Directs each contender by its gates, one move at a time, and knows from the history what it is
+ * doing.
+ */
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
@@ -6,10 +9,16 @@ import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { Watch } from '../../../testbed/watch.ts';
 
-/** `idle`: it waits at its acquire gate. `busy`: it starts, releases the lock, or is between two attempts. */
+/**
+ * `idle`: it waits at its acquire gate. `busy`: it starts, releases the lock, or is between two
+ * attempts.
+ */
 type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
-/** `renewals`: of the lock or its session, during a hold. `requests`: about the lock. `heartbeats`: of a session that holds the lock. */
+/**
+ * `renewals`: of the lock or its session, during a hold. `requests`: about the lock. `heartbeats`:
+ * of a session that holds the lock.
+ */
 type Counted = 'enters' | 'renewals' | 'requests' | 'heartbeats';
 
 export class Cast {
@@ -46,7 +55,9 @@ export class Cast {
     const { writer } = event;
     switch (event.type) {
       case 'gate':
-        if (event.gate === 'acquire') this.#activities.set(writer, event.state === 'waiting' ? 'idle' : 'asking');
+        if (event.gate === 'acquire') {
+          this.#activities.set(writer, event.state === 'waiting' ? 'idle' : 'asking');
+        }
         return;
       case 'invoke':
         if (event.f !== 'acquire') return;
@@ -62,7 +73,9 @@ export class Cast {
       case 'exit':
         return void this.#activities.set(writer, 'busy');
       case 'death':
-        for (const name of this.#activities.keys()) if (processOf(name) === event.contender) this.#activities.set(name, 'busy');
+        for (const name of this.#activities.keys()) {
+          if (processOf(name) === event.contender) this.#activities.set(name, 'busy');
+        }
         return;
       case 'ok':
         if (event.f === 'extend') this.#count('renewals', processOf(writer));
@@ -75,8 +88,14 @@ export class Cast {
         this.#count('renewals', event.by);
         return;
       case 'change':
-        if ((event.what === 'renewed' || event.what === 'overwritten') && !event.replicated && event.by && this.#isHolder(event.by))
+        if (
+          (event.what === 'renewed' || event.what === 'overwritten') &&
+          !event.replicated &&
+          event.by &&
+          this.#isHolder(event.by)
+        ) {
           this.#count('renewals', event.by);
+        }
     }
   }
 
@@ -86,7 +105,10 @@ export class Cast {
   }
 
   #holdsBySession(name: string): boolean {
-    return this.#isHolder(name) && this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral);
+    return (
+      this.#isHolder(name) &&
+      this.#watch.run.entries.open.some(({ owner, created }) => owner === name && created.ephemeral)
+    );
   }
 
   #count(what: Counted, name: string): void {
@@ -96,7 +118,9 @@ export class Cast {
   /** Without a name: of all contenders. */
   count(what: Counted, name?: string): number {
     const counts = this.#counts[what];
-    return name === undefined ? [...counts.values()].reduce((sum, count) => sum + count, 0) : (counts.get(name) ?? 0);
+    return name === undefined
+      ? [...counts.values()].reduce((sum, count) => sum + count, 0)
+      : (counts.get(name) ?? 0);
   }
 
   #closeGate(name: string): void {
@@ -122,7 +146,11 @@ export class Cast {
   }
 
   /** Lets it ask for the lock. Once inside, it stays until `leave`, or for `atMost`. */
-  async ask(name: string, duration: 'once' | 'until-inside' = 'until-inside', atMost?: Millis): Promise<void> {
+  async ask(
+    name: string,
+    duration: 'once' | 'until-inside' = 'until-inside',
+    atMost?: Millis,
+  ): Promise<void> {
     if (this.is(name, 'inside')) return;
     this.#openGates.set(name, duration);
     await this.#contenders.gate(name, 'exit', 'closed', atMost);
@@ -158,6 +186,10 @@ export class Cast {
   async until(condition: () => boolean, limit: Millis): Promise<boolean> {
     const signal = AbortSignal.any([this.#signal, this.#waits.signal]);
     this.#watch.mark();
-    return condition() || (await unlessLate(this.#watch.next(condition, limit, signal), undefined, this.#signal)) !== undefined;
+    return (
+      condition() ||
+      (await unlessLate(this.#watch.next(condition, limit, signal), undefined, this.#signal)) !==
+        undefined
+    );
   }
 }

@@ -1,11 +1,26 @@
-/** The moves of the contenders in a trial: before the victim's phase, during the fault, and after it. */
+/**
+ * The moves of the contenders in a trial: before the victim's phase, during the fault, and after
+ * it.
+ */
 
 import { pause } from '../../../model/deadline.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
-import { CLOCK_ERROR, leastRemaining, REACTION_TIME, RECORDING_LAG } from '../../../model/tolerances.ts';
-import { hasSecondWaiter, rivalOf, THIRD, type Trial, VICTIM, victimOf } from '../../../model/trial.ts';
+import {
+  CLOCK_ERROR,
+  leastRemaining,
+  REACTION_TIME,
+  RECORDING_LAG,
+} from '../../../model/tolerances.ts';
+import {
+  hasSecondWaiter,
+  rivalOf,
+  THIRD,
+  type Trial,
+  VICTIM,
+  victimOf,
+} from '../../../model/trial.ts';
 import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
@@ -47,16 +62,33 @@ export const renewAgain = async ({ cast, ttl }: TrialStage, victim: string): Pro
   for (let round = 0; round < 2; round += 1) {
     await cast.until(hasLeft, 1.5 * SENT);
     const requests = cast.count('requests', processOf(victim));
-    if (!(await cast.until(() => hasLeft() || cast.count('requests', processOf(victim)) > requests, ttl))) return;
+    if (
+      !(await cast.until(
+        () => hasLeft() || cast.count('requests', processOf(victim)) > requests,
+        ttl,
+      ))
+    ) {
+      return;
+    }
   }
   await cast.until(hasLeft, REACTION);
 };
 
-/** A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the rival enters and shows two renewals. */
-export const resumeRenewal = async ({ cast, aftermath, ttl }: TrialStage, victim: string): Promise<void> => {
-  const sent = (): number => cast.count('requests', processOf(victim)) + cast.count('heartbeats', processOf(victim));
+/**
+ * A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the
+ * rival enters and shows two renewals.
+ */
+export const resumeRenewal = async (
+  { cast, aftermath, ttl }: TrialStage,
+  victim: string,
+): Promise<void> => {
+  const sent = (): number =>
+    cast.count('requests', processOf(victim)) + cast.count('heartbeats', processOf(victim));
   const before = sent();
-  await cast.until(() => !cast.is(victim, 'inside') || sent() > before, Math.max(aftermath.patience, aftermath.expiry + 2 * ttl));
+  await cast.until(
+    () => !cast.is(victim, 'inside') || sent() > before,
+    Math.max(aftermath.patience, aftermath.expiry + 2 * ttl),
+  );
 };
 
 /** For contenders that obey their gates. */
@@ -75,17 +107,27 @@ export const directedMoves = (stage: TrialStage): Moves => {
 
   /** Under a fault of the servers, a second attempt meets what a failed one has left. */
   const endCall = async ({ phase, fault }: Trial): Promise<void> => {
-    if (!(await cast.until(isVictimDone, TIMEOUTS)) || phase !== 'acquiring' || typeof fault !== 'object') return;
+    if (
+      !(await cast.until(isVictimDone, TIMEOUTS)) ||
+      phase !== 'acquiring' ||
+      typeof fault !== 'object'
+    ) {
+      return;
+    }
     await cast.ask(victim, 'once');
     await cast.until(isVictimDone, TIMEOUTS);
   };
 
-  /** One request of the victim is held back, and it sends its next one. A lock may also wait for the first. */
+  /**
+   * One request of the victim is held back, and it sends its next one. A lock may also wait for the
+   * first.
+   */
   const race = async (trial: Trial): Promise<void> => {
     const requests = cast.count('requests', victim);
     await cast.leave(victim);
     if (trial.phase === 'holding') await cast.until(() => cast.is(victim, 'idle'), MOMENT);
-    else await cast.until(() => cast.count('requests', victim) > requests, leastRemaining(ttl) + SENT);
+    else
+      await cast.until(() => cast.count('requests', victim) > requests, leastRemaining(ttl) + SENT);
     await rivalMoves(trial, MOMENT);
   };
 
@@ -94,8 +136,9 @@ export const directedMoves = (stage: TrialStage): Moves => {
       const { phase } = trial;
       victim = victimOf(trial);
       await aftermath.reset();
-      if (phase !== 'acquiring' && phase !== 'starting')
+      if (phase !== 'acquiring' && phase !== 'starting') {
         await aftermath.take(phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : victim);
+      }
       if (phase !== 'waking') return;
       await cast.ask(victim);
       await pause(stay(MOMENT), signal);
@@ -106,16 +149,25 @@ export const directedMoves = (stage: TrialStage): Moves => {
       const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
       if (phase === 'holding') {
         const renewals = cast.count('renewals', victim);
-        const hasShownAll = (): boolean => (fault ?? askedLength) === undefined && cast.count('renewals', victim) > renewals;
-        await cast.until(() => !cast.is(victim, 'inside') || hasShownAll(), askedLength ?? LAST_RENEWAL * ttl);
+        const hasShownAll = (): boolean =>
+          (fault ?? askedLength) === undefined && cast.count('renewals', victim) > renewals;
+        await cast.until(
+          () => !cast.is(victim, 'inside') || hasShownAll(),
+          askedLength ?? LAST_RENEWAL * ttl,
+        );
       } else if (phase === 'releasing') {
         await cast.leave(victim);
         await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
       } else {
         await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(victim, 'once'));
         if (phase === 'starting') await cast.until(() => !cast.is(victim, 'busy'), START_LIMIT);
-        const usualWait = stay(Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS));
-        await cast.until(isVictimDone, phase === 'waiting' ? (askedLength ?? usualWait) : aftermath.patience);
+        const usualWait = stay(
+          Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS),
+        );
+        await cast.until(
+          isVictimDone,
+          phase === 'waiting' ? (askedLength ?? usualWait) : aftermath.patience,
+        );
       }
       // Some requests, such as the end of a subscription, come after the call has returned.
       await pause(SENT, signal);
@@ -124,14 +176,18 @@ export const directedMoves = (stage: TrialStage): Moves => {
     async duringFault(trial) {
       const { lasts = 'moment' } = trial;
       if (trial.race) return race(trial);
-      if (lasts === 'moment') return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
+      if (lasts === 'moment') {
+        return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
+      }
       const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
       const holderStays = canStay && hasSecondWaiter(trial);
       if (!holderStays) await cast.leave(rivalOf(trial));
       else if (names.includes(THIRD)) await cast.ask(THIRD);
       if (lasts === 'timeouts') await endCall(trial);
       else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
-      if (holderStays && lasts === 'lease') await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
+      if (holderStays && lasts === 'lease') {
+        await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
+      }
       await rivalMoves(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
     },
 
@@ -139,13 +195,25 @@ export const directedMoves = (stage: TrialStage): Moves => {
       const { phase, lasts = 'moment' } = trial;
       if (trial.race) await pause(SENT, signal);
       const isRenewing = phase === 'holding' && aftermath.renews;
-      if (isRenewing && lasts !== 'moment') await renewAgain(stage, victim);
+      if (isRenewing && lasts !== 'moment') {
+        await renewAgain(stage, victim);
+      }
       // With a sibling, no hold outlasts its lease.
-      else if (isRenewing && typeof trial.fault === 'string' && !trial.sibling && !trial.race && cast.hasEntry(victim))
+      else if (
+        isRenewing &&
+        typeof trial.fault === 'string' &&
+        !trial.sibling &&
+        !trial.race &&
+        cast.hasEntry(victim)
+      ) {
         await resumeRenewal(stage, victim);
+      }
       // A waiter may have to connect again.
-      else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) await cast.until(isVictimDone, stay(2 * REACTION));
-      else await cast.until(isVictimDone, stay(MOMENT));
+      else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) {
+        await cast.until(isVictimDone, stay(2 * REACTION));
+      } else {
+        await cast.until(isVictimDone, stay(MOMENT));
+      }
       // A client that backs off may stay away for as long as its servers did.
       if (phase === 'waiting' && typeof lasts === 'number') {
         await Promise.all(names.map((name) => cast.leave(name)));

@@ -17,8 +17,15 @@ export interface ProbeStage extends TrialStage {
   readonly kill: (contender: string) => Promise<() => Promise<unknown>>;
 }
 
-/** The victim takes the lock. In the phase `waiting`, the rival first keeps it out for `wait`. @throws StuckError */
-export const enterAfter = async (wait: Millis, trial: Trial, { cast, aftermath, signal }: ProbeStage): Promise<void> => {
+/**
+ * The victim takes the lock. In the phase `waiting`, the rival first keeps it out for `wait`.
+ * @throws StuckError
+ */
+export const enterAfter = async (
+  wait: Millis,
+  trial: Trial,
+  { cast, aftermath, signal }: ProbeStage,
+): Promise<void> => {
   const [victim, rival] = [victimOf(trial), rivalOf(trial)];
   if (trial.phase === 'waiting') {
     await aftermath.take(rival);

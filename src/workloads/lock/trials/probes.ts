@@ -1,4 +1,7 @@
-/** The experiments that show a bug by the lock's behaviour alone. They only direct the contenders, and the judge decides. */
+/**
+ * The experiments that show a bug by the lock's behaviour alone. They only direct the contenders,
+ * and the judge decides.
+ */
 
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -10,7 +13,10 @@ import { MOMENT } from './moves.ts';
 import { enterAfter, type ProbeStage } from './probe-stage.ts';
 import { probeTakeover, takeOverBesideSuspect } from './takeovers.ts';
 
-/** @returns why nothing was tested, if so. @throws StuckError */
+/**
+ * @returns why nothing was tested, if so.
+ * @throws StuckError
+ */
 type Probe = (trial: Trial, stage: ProbeStage) => Promise<string | undefined>;
 
 /** A rival that polls asks again within this time. */
@@ -39,12 +45,19 @@ const probeHealth: Probe = async (trial, stage) => {
     const turn = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
     const work = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SENT;
-    const isLost = await cast.until(() => !cast.is(victim, 'inside') || cast.is(rival, 'inside'), work);
+    const isLost = await cast.until(
+      () => !cast.is(victim, 'inside') || cast.is(rival, 'inside'),
+      work,
+    );
     // The duties that name a cause need to see the holder work on.
     if (isLost) await cast.until(() => !cast.is(victim, 'inside'), NEXT_POLL);
     await Promise.all([cast.keep(rival), cast.leave(victim), cast.leave(rival)]);
-    // A lost lock may stay blocked for a while. A timer that the release has left running fires within a lease.
-    await pause(MOMENT + (isLost ? aftermath.expiry : hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1))), signal);
+    // A lost lock may stay blocked for a while. A timer that the release has left running fires
+    // within a lease.
+    await pause(
+      MOMENT + (isLost ? aftermath.expiry : hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1))),
+      signal,
+    );
     return isLost || turn?.lateReport !== undefined;
   };
   await aftermath.reset();
@@ -56,13 +69,17 @@ const probeNames: Probe = async (trial, stage) => {
   const { cast, aftermath, contenders, begin } = stage;
   const [victim, rival] = [victimOf(trial), rivalOf(trial)];
   const [own, other] = await Promise.all([victim, THIRD].map((name) => contenders.traits?.(name)));
-  if (own?.word && own.word === other?.word) return `the program calls its lock ${own.word}, whatever LOCK_KEY says`;
+  if (own?.word && own.word === other?.word) {
+    return `the program calls its lock ${own.word}, whatever LOCK_KEY says`;
+  }
   const moment = aftermath.stay(2 * NEXT_POLL) / 2;
   for (const otherName of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
     begin(otherName ? 'two-names' : 'one-name');
     // A lock may need a row that was prepared for its name.
-    if (otherName === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) return `${THIRD} did not get a lock of another name`;
+    if (otherName === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) {
+      return `${THIRD} did not get a lock of another name`;
+    }
     // One name may block the other, so no round insists that both are held at once.
     if (!(await cast.take(victim, moment))) await cast.leave(THIRD);
     await aftermath.take(victim);
@@ -74,8 +91,14 @@ const probeNames: Probe = async (trial, stage) => {
   await aftermath.reset();
   if (!aftermath.renews || !aftermath.expires) return undefined;
   await aftermath.take(victim);
-  if (await cast.take(THIRD, moment))
-    await takeOverBesideSuspect(stage, { round: 'takeover-beside-name', holder: victim, rival, suspect: THIRD });
+  if (await cast.take(THIRD, moment)) {
+    await takeOverBesideSuspect(stage, {
+      round: 'takeover-beside-name',
+      holder: victim,
+      rival,
+      suspect: THIRD,
+    });
+  }
   return void (await aftermath.drain());
 };
 
@@ -90,12 +113,22 @@ const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal 
     if (!(await cast.take(THIRD, work))) return `${THIRD} did not read beside ${victim}`;
     await pause(work, signal);
     await cast.leave(leaver);
-    // The lease of the reader that has left must run out, and then the writer may still be backing off.
-    if (await cast.take(writer, aftermath.renews ? aftermath.patience : work)) await pause(MOMENT, signal);
+    // The lease of the reader that has left must run out, and then the writer may still be backing
+    // off.
+    if (await cast.take(writer, aftermath.renews ? aftermath.patience : work)) {
+      await pause(MOMENT, signal);
+    }
   }
   return void (await aftermath.drain());
 };
 
-const BY_NAME = { release: probeRelease, health: probeHealth, takeover: probeTakeover, names: probeNames, readers: probeReaders } as const;
+const BY_NAME = {
+  release: probeRelease,
+  health: probeHealth,
+  takeover: probeTakeover,
+  names: probeNames,
+  readers: probeReaders,
+} as const;
 
-export const probe: Probe = async (trial, stage) => trial.probe && BY_NAME[trial.probe](trial, stage);
+export const probe: Probe = async (trial, stage) =>
+  trial.probe && BY_NAME[trial.probe](trial, stage);

@@ -1,4 +1,7 @@
-/** The traps of one fault of a trial: one for all servers together, or one for each of several independent ones. */
+/**
+ * The traps of one fault of a trial: one for all servers together, or one for each of several
+ * independent ones.
+ */
 
 import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
 import { within } from '../../../model/deadline.ts';
@@ -26,7 +29,9 @@ export class TrialTraps implements AsyncDisposable {
     this.sprung = Promise.race(springs).then(async () => {
       await within(TOGETHER, 'the other traps', Promise.all(springs)).catch(() => {});
       // A request that comes later would be held back without a fault in the history.
-      await Promise.all(traps.filter((trap) => !sprung.some((one) => one.trap === trap)).map((trap) => trap.lift()));
+      await Promise.all(
+        traps.filter((trap) => !sprung.some((one) => one.trap === trap)).map((trap) => trap.lift()),
+      );
       return sprung;
     });
   }

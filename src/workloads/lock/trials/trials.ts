@@ -1,6 +1,14 @@
-/** Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when the trap springs, and ends with the aftermath. */
+/**
+ * Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when
+ * the trap springs, and ends with the aftermath.
+ */
 
-import { aimAtRequests, isServerError, kindOfRequestFault, type SprungTrap } from '../../../faults/at-request.ts';
+import {
+  aimAtRequests,
+  isServerError,
+  kindOfRequestFault,
+  type SprungTrap,
+} from '../../../faults/at-request.ts';
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../faults/fault.ts';
 import type { Begin, HistoryEvent } from '../../../model/event.ts';
@@ -56,13 +64,25 @@ export class Trials implements TrialRunner {
   constructor(options: TrialsOptions) {
     const { begin, workload, contenders, watch, signal, detainer } = options;
     const { companions = [], ttl } = workload;
-    const setting = { names: askerNames(workload).filter((name) => !companions.includes(name)), companions, ttl, signal };
+    const setting = {
+      names: askerNames(workload).filter((name) => !companions.includes(name)),
+      companions,
+      ttl,
+      signal,
+    };
     this.#options = options;
     this.#cast = new Cast(contenders, watch, signal);
-    const stage = { ...setting, cast: this.#cast, aftermath: new Aftermath(this.#cast, begin, setting) };
+    const stage = {
+      ...setting,
+      cast: this.#cast,
+      aftermath: new Aftermath(this.#cast, begin, setting),
+    };
     this.#stage = stage;
-    if (detainer && begin.witness === 'work') this.#moves = applicationMoves({ ...stage, detainer, tap: options.tap, watch });
-    else this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
+    if (detainer && begin.witness === 'work') {
+      this.#moves = applicationMoves({ ...stage, detainer, tap: options.tap, watch });
+    } else {
+      this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
+    }
   }
 
   /** Must be called with every event of the history. */
@@ -76,14 +96,23 @@ export class Trials implements TrialRunner {
     try {
       let outcome = trial.probe && !trial.fault ? 'done' : await this.#try(step, trial);
       // A lock that was mended may send fewer requests. Then its last one takes the fault.
-      for (let request = (trial.request ?? 1) - 1; outcome === 'absent' && request > 0 && !isServerError(trial.fault); request -= 1)
+      for (
+        let request = (trial.request ?? 1) - 1;
+        outcome === 'absent' && request > 0 && !isServerError(trial.fault);
+        request -= 1
+      ) {
         outcome = await this.#try(step, { ...trial, request });
+      }
       if (outcome === 'unproved') return false;
       const untested =
         outcome === 'absent'
           ? `${this.#moves.victim()} sent no request that the fault fits while ${trial.phase}`
           : await this.#conclude(step, trial);
-      log.milestone(step, untested === undefined ? 'settled' : 'missed', untested ?? 'the lock works again');
+      log.milestone(
+        step,
+        untested === undefined ? 'settled' : 'missed',
+        untested ?? 'the lock works again',
+      );
       return true;
     } catch (error) {
       if (!(error instanceof StuckError)) throw error;
@@ -97,14 +126,26 @@ export class Trials implements TrialRunner {
     if (!trial.probe) return void (await this.#moves.aftermath(trial));
     const { log, clock, contenders, watch } = this.#options;
     const kill = (contender: string) => this.#kill(step, contender);
-    return probe(trial, { ...this.#stage, clock, contenders, turns: watch.run.turns, kill, begin: (round) => log.round(step, round) });
+    return probe(trial, {
+      ...this.#stage,
+      clock,
+      contenders,
+      turns: watch.run.turns,
+      kill,
+      begin: (round) => log.round(step, round),
+    });
   }
 
-  /** @returns a function that starts the contender again. @throws StuckError */
+  /**
+   * @returns a function that starts the contender again.
+   * @throws StuckError
+   */
   async #kill(step: string, contender: string): Promise<() => Promise<unknown>> {
     const { inject, heal, watch } = this.#options;
     const name = `${step}-kill-${watch.run.faults.all.length + 1}`;
-    if (!(await inject(name, checkFault({ kind: 'kill-contender', contender })))) throw new StuckError(`${contender} could not be killed`);
+    if (!(await inject(name, checkFault({ kind: 'kill-contender', contender })))) {
+      throw new StuckError(`${contender} could not be killed`);
+    }
     return () => heal(name);
   }
 
@@ -114,7 +155,10 @@ export class Trials implements TrialRunner {
     using _ = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
-    await using traps = fault !== undefined && (request ?? shape) !== undefined ? await this.#setTraps(trial) : undefined;
+    await using traps =
+      fault !== undefined && (request ?? shape) !== undefined
+        ? await this.#setTraps(trial)
+        : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
     // The start may wait for the request that a trap holds back.
     const started = restart?.();
@@ -136,11 +180,16 @@ export class Trials implements TrialRunner {
     if (cancels && (await this.#hasReturned(trial))) return 'absent';
     if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
     if (!traps && !playsFirst) void play();
-    // The contender gets its reply as soon as a fault of the catalogue stands. A cancellation must reach it before the reply.
+    // The contender gets its reply as soon as a fault of the catalogue stands. A cancellation must
+    // reach it before the reply.
     if (typeof fault !== 'string' && !cancels) await traps?.lift();
     await this.#moves.duringFault(trial);
     if (cancels) await traps?.lift();
-    const next = trial.next && { phase, fault: trial.next, ...(trial.nodes && { nodes: trial.nodes }) };
+    const next = trial.next && {
+      phase,
+      fault: trial.next,
+      ...(trial.nodes && { nodes: trial.nodes }),
+    };
     await using nextTraps = next && (await this.#setTraps(next));
     if (!(await this.#options.heal(step))) return 'unproved';
     if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
@@ -153,15 +202,29 @@ export class Trials implements TrialRunner {
     return TrialTraps.set(tap, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
   }
 
-  /** Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its last request. */
+  /**
+   * Whether the victim's call is over. A lock may give up at once, or not wait for the reply to its
+   * last request.
+   */
   #hasReturned({ phase }: Trial): Promise<boolean> {
-    const endStates = phase === 'releasing' || phase === 'holding' ? (['idle'] as const) : (['idle', 'inside'] as const);
+    const endStates =
+      phase === 'releasing' || phase === 'holding'
+        ? (['idle'] as const)
+        : (['idle', 'inside'] as const);
     return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...endStates), SENT / 2);
   }
 
-  async #tryNext(step: string, trial: Trial, fault: RequestFault, traps: TrialTraps): Promise<void> {
+  async #tryNext(
+    step: string,
+    trial: Trial,
+    fault: RequestFault,
+    traps: TrialTraps,
+  ): Promise<void> {
     const { workload, heal } = this.#options;
-    const sprung = await Promise.race([traps.sprung, this.#cast.until(() => false, Math.max(workload.ttl / 2, MOMENT)).then(() => [])]);
+    const sprung = await Promise.race([
+      traps.sprung,
+      this.#cast.until(() => false, Math.max(workload.ttl / 2, MOMENT)).then(() => []),
+    ]);
     if (fits(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
       await this.#moves.duringFault(trial);
       await heal(step);
@@ -178,9 +241,15 @@ export class Trials implements TrialRunner {
   ): Promise<boolean> {
     const { begin, inject } = this.#options;
     const victim = this.#moves.victim();
-    if (typeof fault !== 'string') return inject(step, checkFault(fault['contender'] === VICTIM ? { ...fault, contender: victim } : fault));
+    if (typeof fault !== 'string') {
+      return inject(
+        step,
+        checkFault(fault['contender'] === VICTIM ? { ...fault, contender: victim } : fault),
+      );
+    }
     const scope = traps?.scope ?? 'connection';
-    const hit = scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
+    const hit =
+      scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
     return inject(step, {
       kind: kindOfRequestFault(fault),
       aim: async () => aimAtRequests(fault, sprung, { contender: victim, scope, nodes: hit }),
@@ -189,4 +258,5 @@ export class Trials implements TrialRunner {
 }
 
 const fits = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
-  sprung.length > 0 && (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));
+  sprung.length > 0 &&
+  (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));

@@ -1,4 +1,7 @@
-/** An election on Redis, as in Kubernetes: one record with the leader and the end of its lease. No leader releases it. */
+/**
+ * An election on Redis, as in Kubernetes: one record with the leader and the end of its lease. No
+ * leader releases it.
+ */
 import { randomUUID } from 'node:crypto';
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
@@ -26,7 +29,8 @@ export const election: LockDefinition = {
   ...ON_ONE_PRIMARY,
   name: 'election',
   topologies: ['single'],
-  sentence: 'An election on one Redis: a record that stays, and that a candidate takes over when its lease has ended.',
+  sentence:
+    'An election on one Redis: a record that stays, and that a candidate takes over when its lease has ended.',
   contract: { leader: true },
   connect: connectWith(SCRIPTS),
 };
@@ -37,11 +41,17 @@ export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
   mistaken(
     'election-in-seconds',
     'it adds the lease in seconds to a time in milliseconds',
-    connectWith({ ...SCRIPTS, acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)') }),
+    connectWith({
+      ...SCRIPTS,
+      acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)'),
+    }),
   ),
   mistaken(
     'election-for-life',
     'a candidate takes over only an empty record',
-    connectWith({ ...SCRIPTS, acquire: `${START}if leader and leader ~= token then return 0 end ${LEAD}` }),
+    connectWith({
+      ...SCRIPTS,
+      acquire: `${START}if leader and leader ~= token then return 0 end ${LEAD}`,
+    }),
   ),
 ];

@@ -1,4 +1,7 @@
-/** A lock for scheduled work on Redis: its key lasts until the end of the period, whether or not the work is over. */
+/**
+ * A lock for scheduled work on Redis: its key lasts until the end of the period, whether or not the
+ * work is over.
+ */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { parsePeriod } from '../../../../model/period.ts';
 import { withMistake } from '../../with-mistake.ts';
@@ -23,7 +26,8 @@ const connectWith =
 export const oncePerPeriod: LockDefinition = {
   ...ON_ONE_PRIMARY,
   name: 'once-per-period',
-  sentence: 'A lock for work that is due once a second: Redis stores the last period that was begun.',
+  sentence:
+    'A lock for work that is due once a second: Redis stores the last period that was begun.',
   contract: { oncePer: PERIOD },
   connect: connectWith(SCRIPTS),
 };

@@ -1,4 +1,7 @@
-/** A read-write lock on Redis: a sorted set of leases, in which the name of each holder begins with its mode. */
+/**
+ * A read-write lock on Redis: a sorted set of leases, in which the name of each holder begins with
+ * its mode.
+ */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
@@ -19,7 +22,8 @@ const connectWith = (isBlocked: string): LockDefinition['connect'] => {
 export const readWrite: LockDefinition = {
   ...ON_ONE_PRIMARY,
   name: 'read-write',
-  sentence: 'A read-write lock on Redis: a sorted set with the lease of each reader, or of one writer.',
+  sentence:
+    'A read-write lock on Redis: a sorted set with the lease of each reader, or of one writer.',
   contract: { readWrite: true },
   connect: connectWith(`(${IS_WRITTEN}) or (first and setting == 0)`),
 };

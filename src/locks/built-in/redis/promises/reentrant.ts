@@ -1,4 +1,7 @@
-/** A reentrant lock on Redis: a hash from the holder's token to its depth. Each holder takes it twice, and releases it once before it enters. */
+/**
+ * A reentrant lock on Redis: a hash from the holder's token to its depth. Each holder takes it
+ * twice, and releases it once before it enters.
+ */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';

@@ -1,6 +1,17 @@
-/** A lock on one Redis primary whose operations are Lua scripts. The locks that promise more than a mutex share it. */
+/**
+ * A lock on one Redis primary whose operations are Lua scripts. The locks that promise more than a
+ * mutex share it.
+ */
 import { randomBytes } from 'node:crypto';
-import type { Granted, Lock, LockContext, LockDefinition, Refused, ReleaseOrExtension, Unanswered } from '../../../../model/lock.ts';
+import type {
+  Granted,
+  Lock,
+  LockContext,
+  LockDefinition,
+  Refused,
+  ReleaseOrExtension,
+  Unanswered,
+} from '../../../../model/lock.ts';
 import { failedOutcome } from '../one-primary.ts';
 import { connectSentinel } from '../sentinel.ts';
 import { connectSingle, single } from '../single.ts';
@@ -30,26 +41,50 @@ export interface ScriptedLock extends Lock {
 }
 
 /** `setting`: a number for the scripts, such as the permits. */
-export const scriptedLock = async (context: LockContext, scripts: LockScripts, setting = 0): Promise<ScriptedLock> => {
+export const scriptedLock = async (
+  context: LockContext,
+  scripts: LockScripts,
+  setting = 0,
+): Promise<ScriptedLock> => {
   const { servers, ttl, clock, shared } = context;
   const node = servers.sentinels.length > 0 ? connectSentinel(context) : connectSingle(context);
   await node.connected().catch((error: unknown) => {
     node.close(); // or it would keep trying to connect
     throw error;
   });
-  const run = (script: string, key: string, token: string) => node.run(PRELUDE + script, key, [token, ttl, setting]);
-  const change = async (script: string, key: string, token: string): Promise<ReleaseOrExtension> => {
+  const run = (script: string, key: string, token: string) =>
+    node.run(PRELUDE + script, key, [token, ttl, setting]);
+  const change = async (
+    script: string,
+    key: string,
+    token: string,
+  ): Promise<ReleaseOrExtension> => {
     const answer = await run(script, key, token);
     return answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
   };
   const acquireAs: ScriptedLock['acquireAs'] = async (key, token) => {
     const start = clock.now();
     const answer = await run(scripts.acquire, key, token);
-    if (answer.said === '1')
-      return { outcome: 'granted', token, start, ...(shared && { shared }), answers: [{ ...answer, said: 'granted' }] };
-    if (answer.said === '0') return { outcome: 'refused', reason: 'held by others', answers: [{ ...answer, said: 'refused' }] };
+    if (answer.said === '1') {
+      return {
+        outcome: 'granted',
+        token,
+        start,
+        ...(shared && { shared }),
+        answers: [{ ...answer, said: 'granted' }],
+      };
+    }
+    if (answer.said === '0') {
+      return {
+        outcome: 'refused',
+        reason: 'held by others',
+        answers: [{ ...answer, said: 'refused' }],
+      };
+    }
     const reason = answer.detail ?? answer.said;
-    if (answer.said === 'refused' || answer.said === 'unsent') return { outcome: 'refused', reason, answers: [answer] };
+    if (answer.said === 'refused' || answer.said === 'unsent') {
+      return { outcome: 'refused', reason, answers: [answer] };
+    }
     // The script may have run. Without this, the others would have to wait for the ttl.
     await run(scripts.release, key, token);
     return { outcome: 'unknown', reason, answers: [answer] };

@@ -34,7 +34,11 @@ export const semaphore: LockDefinition = {
 const mistaken = withMistake(semaphore, 'A semaphore');
 
 export const BROKEN_SEMAPHORES: readonly LockDefinition[] = [
-  mistaken('semaphore-off-by-one', 'it admits one holder too many', connectWith(scriptsWith(`redis.call('zcard', key) > setting`))),
+  mistaken(
+    'semaphore-off-by-one',
+    'it admits one holder too many',
+    connectWith(scriptsWith(`redis.call('zcard', key) > setting`)),
+  ),
   mistaken(
     'semaphore-counter',
     'it only counts its holders, so a dead one keeps its permit',

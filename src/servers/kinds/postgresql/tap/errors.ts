@@ -1,6 +1,7 @@
 /**
- * PostgreSQL's errors: their names, and how the tap provokes one. The server gets a statement that fails in place of the real one, so it aborts the
- * transaction and skips the rest of a pipeline by itself. The tap changes only the error's code and message.
+ * PostgreSQL's errors: their names, and how the tap provokes one. The server gets a statement that
+ * fails in place of the real one, so it aborts the transaction and skips the rest of a pipeline by
+ * itself. The tap changes only the error's code and message.
  */
 import { POSTGRES_ERRORS, type PostgresError } from '../../../../model/trap.ts';
 import type { Reply } from '../../../links/tap/protocol.ts';
@@ -44,25 +45,45 @@ interface ProvokedError {
   readonly report?: readonly [code: string, message: string];
 }
 
-/** An operator can set the timeouts and the isolation level for all sessions, so the session's own settings do not matter. */
+/**
+ * An operator can set the timeouts and the isolation level for all sessions, so the session's own
+ * settings do not matter.
+ */
 const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
   'serialization-failure': {
     fits: ({ writes, commits }, hasUsedTable) => writes || (commits && hasUsedTable),
-    report: ['40001', 'could not serialize access due to read/write dependencies among transactions'],
+    report: [
+      '40001',
+      'could not serialize access due to read/write dependencies among transactions',
+    ],
   },
   deadlock: { fits: ({ mayWait }) => mayWait, report: ['40P01', 'deadlock detected'] },
   'statement-timeout': {
     fits: ({ mayWait, namesTable, unlocks }) => mayWait || (namesTable && !unlocks),
     report: ['57014', 'canceling statement due to statement timeout'],
   },
-  'lock-timeout': { fits: ({ mayWait }) => mayWait, report: ['55P03', 'canceling statement due to lock timeout'] },
+  'lock-timeout': {
+    fits: ({ mayWait }) => mayWait,
+    report: ['55P03', 'canceling statement due to lock timeout'],
+  },
   'terminated-backend': { fits: () => true },
-  'read-only': { fits: ({ writes }) => writes, report: ['25006', 'cannot execute this statement in a read-only transaction'] },
+  'read-only': {
+    fits: ({ writes }) => writes,
+    report: ['25006', 'cannot execute this statement in a read-only transaction'],
+  },
 };
 
-/** `hasUsedTable`: in the open transaction. Without a table, that cannot conflict with another one. */
-export const errorsFor = (statement: SqlStatement, state: TransactionState, hasUsedTable = state === 'open'): PostgresError[] =>
-  state === 'failed' ? [] : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
+/**
+ * `hasUsedTable`: in the open transaction. Without a table, that cannot conflict with another one.
+ */
+export const errorsFor = (
+  statement: SqlStatement,
+  state: TransactionState,
+  hasUsedTable = state === 'open',
+): PostgresError[] =>
+  state === 'failed'
+    ? []
+    : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
 /** No portal or statement has this name. */
 const NAME = 'redlock_chaos';
@@ -78,20 +99,42 @@ const ROLLBACK = [
 export interface Substitute {
   /** In place of the Query or Execute message. */
   readonly bytes: Buffer;
-  /** The types of the replies that the client must not see, in their order. They come just before the error. */
+  /**
+   * The types of the replies that the client must not see, in their order. They come just before
+   * the error.
+   */
   readonly hidden: string;
   /** The error for the client, given the code of the server's. Undefined: the server's own. */
   errorFor(code: string): Buffer | undefined;
 }
 
-export const substituteFor = ({ sql, commits, kind }: SqlStatement, error: PostgresError, isSimple: boolean): Substitute => {
+export const substituteFor = (
+  { sql, commits, kind }: SqlStatement,
+  error: PostgresError,
+  isSimple: boolean,
+): Substitute => {
   const { report } = ERRORS[error];
   const errorFor = (code: string): Buffer | undefined =>
-    report && code === NO_SUCH_PORTAL ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`) : undefined;
-  const query = (text: string, hidden = ''): Substitute => ({ bytes: encode('Q', `${text}\0`), hidden, errorFor });
-  if (!report) return query('do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$');
+    report && code === NO_SUCH_PORTAL
+      ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`)
+      : undefined;
+  const query = (text: string, hidden = ''): Substitute => ({
+    bytes: encode('Q', `${text}\0`),
+    hidden,
+    errorFor,
+  });
+  if (!report) {
+    return query(
+      'do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$',
+    );
+  }
   // A COMMIT that fails ends its transaction.
-  if (commits && kind === 'control')
-    return isSimple ? query(`rollback; close ${NAME}`, 'C') : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
-  return isSimple ? query(`${/^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? ''}close ${NAME}`) : { bytes: EXECUTE, hidden: '', errorFor };
+  if (commits && kind === 'control') {
+    return isSimple
+      ? query(`rollback; close ${NAME}`, 'C')
+      : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
+  }
+  return isSimple
+    ? query(`${/^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? ''}close ${NAME}`)
+    : { bytes: EXECUTE, hidden: '', errorFor };
 };

@@ -15,5 +15,8 @@ export interface FollowerContext {
   readonly write: (change: LockChange) => void;
 }
 
-/** Writes the lock's changes since the last call. The first call lists what is there. @throws if a change may have been missed */
+/**
+ * Writes the lock's changes since the last call. The first call lists what is there.
+ * @throws if a change may have been missed
+ */
 export type Look = () => Promise<void>;

@@ -1,12 +1,19 @@
 /**
- * Reads one connection to PostgreSQL or PgBouncer. A request is a simple query, or an Execute with the messages that prepare it. Its reply is the
- * command's tag or the error's code. Parameters and rows pass unread, except for the boolean of an advisory function.
+ * Reads one connection to PostgreSQL or PgBouncer. A request is a simple query, or an Execute with
+ * the messages that prepare it. Its reply is the command's tag or the error's code. Parameters and
+ * rows pass unread, except for the boolean of an advisory function.
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
 import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
-import { errorReply, errorsFor, type Substitute, substituteFor, type TransactionState } from './errors.ts';
+import {
+  errorReply,
+  errorsFor,
+  type Substitute,
+  substituteFor,
+  type TransactionState,
+} from './errors.ts';
 import { MARK, type SentStatement, type Sessions, type TappedSession } from './sessions.ts';
 import { protocolStep, type SqlStatement, shortenedSql } from './statement.ts';
 import { booleanIn, HEADER, MessageBuffer, reportIn, stringsOf, typeOf } from './wire.ts';
@@ -40,11 +47,15 @@ const PREPARE = 'prepare';
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
 const DISCONNECT: SqlStatement = { ...protocolStep('disconnect'), mayRelease: true };
-const UNKNOWN: SqlStatement = { ...protocolStep('call', 'call a function or a cursor'), kind: 'work' };
+const UNKNOWN: SqlStatement = {
+  ...protocolStep('call', 'call a function or a cursor'),
+  kind: 'work',
+};
 const STATES: Readonly<Record<string, TransactionState>> = { I: 'idle', T: 'open', E: 'failed' };
 const NAMES_REMEMBERED = 5_000;
 
-const sizeOf = (messages: readonly Buffer[]): number => messages.reduce((sum, { length }) => sum + length, 0);
+const sizeOf = (messages: readonly Buffer[]): number =>
+  messages.reduce((sum, { length }) => sum + length, 0);
 
 export class PostgresProtocol implements Protocol {
   readonly #context: ConnectionContext;
@@ -69,13 +80,23 @@ export class PostgresProtocol implements Protocol {
   constructor(context: ConnectionContext, options: ProtocolOptions) {
     this.#context = context;
     this.#options = options;
-    this.#session = { by: context.by, unsettled: [], isHolder: false, isClosed: false, resume: () => context.resume?.() };
+    this.#session = {
+      by: context.by,
+      unsettled: [],
+      isHolder: false,
+      isClosed: false,
+      resume: () => context.resume?.(),
+    };
   }
 
   fromClient(chunk: Buffer): void {
     const input = this.#input.client;
     input.add(chunk);
-    for (let message = input.peekMessage(this.#hasStarted); message; message = input.peekMessage(this.#hasStarted)) {
+    for (
+      let message = input.peekMessage(this.#hasStarted);
+      message;
+      message = input.peekMessage(this.#hasStarted)
+    ) {
       const isLast = this.#hasStarted ? this.#readRequest(message) : this.#readStartup(message);
       input.skip(message);
       this.#output.client.push(message);
@@ -86,10 +107,13 @@ export class PostgresProtocol implements Protocol {
 
   #readStartup(message: Buffer): true {
     const code = message.readInt32BE(4);
-    if (code === SSL_CODE || code === GSS_CODE) this.#asksForEncryption = true;
-    else if (code === CANCEL_CODE) this.#begin(CANCEL, true);
-    else if (code >> 16 !== 3) throw new Error('an unknown version of the protocol');
-    else {
+    if (code === SSL_CODE || code === GSS_CODE) {
+      this.#asksForEncryption = true;
+    } else if (code === CANCEL_CODE) {
+      this.#begin(CANCEL, true);
+    } else if (code >> 16 !== 3) {
+      throw new Error('an unknown version of the protocol');
+    } else {
       this.#hasStarted = true;
       this.#begin(CONNECT, true);
     }
@@ -115,8 +139,11 @@ export class PostgresProtocol implements Protocol {
         break;
       case 'S':
       case 'H':
-        if (this.#parsed) this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
-        else if (type === 'S') this.#queue.push(READY);
+        if (this.#parsed) {
+          this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
+        } else if (type === 'S') {
+          this.#queue.push(READY);
+        }
         break;
       case 'Q':
         this.#begin(this.#options.describe(first), true, message);
@@ -133,11 +160,22 @@ export class PostgresProtocol implements Protocol {
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
     const { sql, shape, commits, unlocks, mayRelease } = statement;
     const [id, offset] = [this.#context.newId(), sizeOf(this.#output.client)];
-    const pending: Pending = { by: this.#context.by, request: id, statement, message, offset, endsWhenReady, tags: [] };
+    const pending: Pending = {
+      by: this.#context.by,
+      request: id,
+      statement,
+      message,
+      offset,
+      endsWhenReady,
+      tags: [],
+    };
     this.#queue.push(pending);
     if (endsWhenReady) this.#queue.push(READY);
     this.#parsed = undefined;
-    const topic = statement === CANCEL || (mayRelease && this.#session.isHolder) ? 'lock' : this.#options.topicOf(statement);
+    const topic =
+      statement === CANCEL || (mayRelease && this.#session.isHolder)
+        ? 'lock'
+        : this.#options.topicOf(statement);
     const isNew = message !== undefined && !this.#options.listed.has(shape);
     this.#options.listed.add(shape);
     this.#request = {
@@ -187,18 +225,29 @@ export class PostgresProtocol implements Protocol {
 
   #readReply(message: Buffer): void {
     const [type, pending] = [typeOf(message), this.#current];
-    if (type === 'Z') this.#readReady(message);
-    else if (type === 'E') this.#readError(message, pending);
-    else if (type === 'N') this.#readNotice(message, pending);
-    else if (type === 'K') this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
-    else if (type === 'A') this.#emitReply({ text: 'notification' });
-    else if (!pending || pending.substitute) return;
+    if (type === 'Z') {
+      this.#readReady(message);
+    } else if (type === 'E') {
+      this.#readError(message, pending);
+    } else if (type === 'N') {
+      this.#readNotice(message, pending);
+    } else if (type === 'K') {
+      this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
+    } else if (type === 'A') {
+      this.#emitReply({ text: 'notification' });
+    } else if (!pending || pending.substitute) {
+      return;
+    }
     // After a Flush, no ReadyForQuery follows ParseComplete.
-    else if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) this.#answer(pending, { text: 'OK' });
-    else if (type === 'D' && pending.statement.shape.includes('advisory')) pending.answer ??= booleanIn(message);
+    else if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) {
+      this.#answer(pending, { text: 'OK' });
+    } else if (type === 'D' && pending.statement.shape.includes('advisory')) {
+      pending.answer ??= booleanIn(message);
+    }
     // The server ignores a Sync while it reads the data of a COPY.
-    else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) this.#queue.splice(1, 1);
-    else if ('CIs'.includes(type)) {
+    else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) {
+      this.#queue.splice(1, 1);
+    } else if ('CIs'.includes(type)) {
       const [tag = type === 's' ? 'some rows' : 'OK'] = stringsOf(message, 1);
       pending.tags.push(tag);
       if (tag === 'BEGIN') this.#state = 'open';
@@ -210,8 +259,14 @@ export class PostgresProtocol implements Protocol {
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
     this.#hasUsedTable &&= this.#state === 'open';
-    for (let pending = this.#current; pending; pending = this.#current)
-      this.#answer(pending, pending.endsWhenReady ? this.#resultOf(pending) : { text: 'skipped after an error', error: true });
+    for (let pending = this.#current; pending; pending = this.#current) {
+      this.#answer(
+        pending,
+        pending.endsWhenReady
+          ? this.#resultOf(pending)
+          : { text: 'skipped after an error', error: true },
+      );
+    }
     this.#queue.shift();
   }
 
@@ -226,7 +281,10 @@ export class PostgresProtocol implements Protocol {
         if (at >= 0) output.splice(at, 1);
       }
     }
-    const reply: Reply = { ...errorReply(reportIn(replaced ?? message).code), ...(substitute && { injected: true }) };
+    const reply: Reply = {
+      ...errorReply(reportIn(replaced ?? message).code),
+      ...(substitute && { injected: true }),
+    };
     // A request that a trap holds back cannot be the cause.
     if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
     else this.#emitReply(reply);
@@ -241,8 +299,12 @@ export class PostgresProtocol implements Protocol {
 
   #resultOf({ tags, answer, statement }: Pending): Reply {
     const counts = tags.filter((tag) => /\d$/.test(tag));
-    const isRefused = answer === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
-    const awaitsCommit = this.#state === 'open' && statement.writes && !counts.every((tag) => tag.startsWith('SELECT'));
+    const isRefused =
+      answer === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
+    const awaitsCommit =
+      this.#state === 'open' &&
+      statement.writes &&
+      !counts.every((tag) => tag.startsWith('SELECT'));
     return {
       text: answer === undefined ? tags.join('; ') || 'OK' : String(answer),
       ...(isRefused ? { refused: true } : awaitsCommit && { deferred: true }),
@@ -286,6 +348,10 @@ export class PostgresProtocol implements Protocol {
     if (!pending?.message) return bytes;
     const { statement, message, offset, endsWhenReady } = pending;
     pending.substitute = substituteFor(statement, error, endsWhenReady);
-    return Buffer.concat([bytes.subarray(0, offset), pending.substitute.bytes, bytes.subarray(offset + message.length)]);
+    return Buffer.concat([
+      bytes.subarray(0, offset),
+      pending.substitute.bytes,
+      bytes.subarray(offset + message.length),
+    ]);
   }
 }

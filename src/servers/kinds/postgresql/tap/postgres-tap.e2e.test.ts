@@ -1,4 +1,7 @@
-/** The tap on a real PostgreSQL: each change has its statement, and each provoked error leaves the state that the real one does. */
+/**
+ * The tap on a real PostgreSQL: each change has its statement, and each provoked error leaves the
+ * state that the real one does.
+ */
 import { once } from 'node:events';
 import { expect, it, onTestFinished } from 'vitest';
 import type { PostgresError } from '../../../../model/trap.ts';
@@ -20,8 +23,16 @@ const connect = async ({ addressOf }: TappedPostgres, name: 'c1' | 'c2') => {
 
 const expectChanges = ({ lines }: TappedPostgres, ...expected: string[]): Promise<void> => {
   const changes = (): string[] => {
-    const verbs = new Map(lines().flatMap((line) => (line.type === 'request' ? [[line.id, line.shape.split(' ')[0]]] : [])));
-    return lines().flatMap((line) => (line.type === 'change' ? [line.what, line.by, verbs.get(line.request ?? 0)].join(' ').trim() : []));
+    const verbs = new Map(
+      lines().flatMap((line) =>
+        line.type === 'request' ? [[line.id, line.shape.split(' ')[0]]] : [],
+      ),
+    );
+    return lines().flatMap((line) =>
+      line.type === 'change'
+        ? [line.what, line.by, verbs.get(line.request ?? 0)].join(' ').trim()
+        : [],
+    );
   };
   return expect.poll(changes, { timeout: 20_000 }).toEqual(expected);
 };
@@ -31,7 +42,10 @@ it.each(SERVERS)('%s: follows the commits of a lease row, and records no other d
     const [one, other] = [await connect(postgres, 'c1'), await connect(postgres, 'c2')];
     const notices: unknown[] = [];
     one.on('notice', (notice) => notices.push(notice));
-    await one.query("update leases set owner = 'secret', note = $1, expires = 'infinity' where name = 'other' returning *", ['secret']);
+    await one.query(
+      "update leases set owner = 'secret', note = $1, expires = 'infinity' where name = 'other' returning *",
+      ['secret'],
+    );
     await expect(one.query("select 'secret'::int")).rejects.toThrow('secret');
     await other.query('begin');
     await other.query(TAKE, ['b', '1 h']);
@@ -60,8 +74,16 @@ it.each(SERVERS)('%s: follows the commits of a lease row, and records no other d
 );
 
 it.each([
-  { key: 'advisory lock -7', take: 'select pg_advisory_lock(-7)', release: 'SELECT pg_advisory_unlock(-7)' },
-  { key: 'row of leases (orders)', take: "begin; select from leases where name = 'orders' for update", release: 'COMMIT' },
+  {
+    key: 'advisory lock -7',
+    take: 'select pg_advisory_lock(-7)',
+    release: 'SELECT pg_advisory_unlock(-7)',
+  },
+  {
+    key: 'row of leases (orders)',
+    take: "begin; select from leases where name = 'orders' for update",
+    release: 'COMMIT',
+  },
 ])('sees each hold of $key, however short, and the end of its session', ({ key, take, release }) =>
   withTappedPostgres({ key, tables }, async (postgres) => {
     const [one, other] = [await connect(postgres, 'c1'), await connect(postgres, 'c2')];
@@ -71,7 +93,13 @@ it.each([
     one.connection.stream.destroy();
     await waiting;
     const holds = Array(20).fill(['created c1 SELECT', `deleted c1 ${release.split(' ')[0]}`]);
-    await expectChanges(postgres, ...holds.flat(), 'created c1 SELECT', 'expired', 'created c2 SELECT');
+    await expectChanges(
+      postgres,
+      ...holds.flat(),
+      'created c1 SELECT',
+      'expired',
+      'created c2 SELECT',
+    );
   }),
 );
 
@@ -86,18 +114,33 @@ it.each(SERVERS.flatMap((on) => ['simple', 'extended'].map((queryMode) => ({ on,
           ({ code }) => code,
         );
       const provoke = async (text: string, error: PostgresError): Promise<string> => {
-        const trap = await postgres.tap.setTrap({ contender: 'c1', topics: ['lock'], count: 1, holds: 'request', scope: 'connection' });
+        const trap = await postgres.tap.setTrap({
+          contender: 'c1',
+          topics: ['lock'],
+          count: 1,
+          holds: 'request',
+          scope: 'connection',
+        });
         const code = codeOf(text);
         await trap.sprung;
         await trap.fail(error);
         return code;
       };
       const write = "update leases set owner = 'a'";
-      expect([await provoke(write, 'read-only'), await provoke(write, 'lock-timeout')]).toEqual(['25006', '55P03']);
+      expect([await provoke(write, 'read-only'), await provoke(write, 'lock-timeout')]).toEqual([
+        '25006',
+        '55P03',
+      ]);
       await client.query('begin');
-      expect([await provoke(write, 'deadlock'), await codeOf('select 1')]).toEqual(['40P01', '25P02']);
+      expect([await provoke(write, 'deadlock'), await codeOf('select 1')]).toEqual([
+        '40P01',
+        '25P02',
+      ]);
       await client.query(`rollback; begin; ${write}`);
-      expect([await provoke('commit', 'serialization-failure'), await codeOf('savepoint a')]).toEqual(['40001', '25P01']);
+      expect([
+        await provoke('commit', 'serialization-failure'),
+        await codeOf('savepoint a'),
+      ]).toEqual(['40001', '25P01']);
       expect((await client.query('select from leases where owner is not null')).rowCount).toBe(0);
       expect(await provoke(write, 'terminated-backend')).toBe('57P01');
     }),

@@ -1,4 +1,7 @@
-/** Turns the committed versions of a lock's row into the changes of an entry. The row may stay when its lease is over, and the entry does not. */
+/**
+ * Turns the committed versions of a lock's row into the changes of an entry. The row may stay when
+ * its lease is over, and the entry does not.
+ */
 import type { Millis } from '../../../../model/time.ts';
 import type { LockRow } from '../lock-row.ts';
 import type { LockChange } from './follower.ts';
@@ -6,7 +9,9 @@ import type { LockChange } from './follower.ts';
 export interface RowVersion extends LockRow {
   /** All of its fields. */
   readonly content: string;
-  /** The end of its lease by the server's clock, in Unix milliseconds. Infinite if it states none. */
+  /**
+   * The end of its lease by the server's clock, in Unix milliseconds. Infinite if it states none.
+   */
   readonly end: number;
 }
 
@@ -43,12 +48,19 @@ export class RowChanges {
     this.#write({ what: 'expired' });
   }
 
-  /** `row`: undefined if it was deleted. `writtenAt` and `now` are the server's times of the statement and of its commit. */
+  /**
+   * `row`: undefined if it was deleted. `writtenAt` and `now` are the server's times of the
+   * statement and of its commit.
+   */
   committed(row: RowVersion | undefined, author: Author, writtenAt: number, now: number): void {
     this.passTo(writtenAt);
     const [before, { shape, ...origin }] = [this.#row, author];
     // A renewal from a clock that is behind may end in the past too.
-    const endsNow = row && this.#isHeld && row.end <= writtenAt + ROUNDING && !(shape && this.#renewals.has(shape));
+    const endsNow =
+      row &&
+      this.#isHeld &&
+      row.end <= writtenAt + ROUNDING &&
+      !(shape && this.#renewals.has(shape));
     if (!row || row.isFree || endsNow || row.end < now - LONG_AGO) {
       if (this.#isHeld) this.#write({ what: 'deleted', ...origin });
       [this.#row, this.#isHeld] = [undefined, false];
@@ -57,23 +69,39 @@ export class RowChanges {
     this.#row = row;
     // A refused upsert may write the row back as it was.
     const hasEnd = Number.isFinite(row.end);
-    if (before?.holder === row.holder && (hasEnd ? before.end === row.end : before.content === row.content)) return;
+    if (
+      before?.holder === row.holder &&
+      (hasEnd ? before.end === row.end : before.content === row.content)
+    ) {
+      return;
+    }
     const change = this.#changeOf(row, before?.holder === row.holder, author);
     if (!change) return;
     if (change.what !== 'renewed') {
       this.#owner = change.by;
       this.#names.set(change.by, row.holder);
-    } else if (author.by === this.#owner && row.end >= (before?.end ?? 0)) this.#renewals.add(shape);
+    } else if (author.by === this.#owner && row.end >= (before?.end ?? 0)) {
+      this.#renewals.add(shape);
+    }
     if (change.what === 'created' && !change.resumes && row.end > now) this.#acquires.add(shape);
     this.#isHeld = true;
-    this.#write({ ...change, value: row.value, ...(hasEnd && { ttl: Math.max(0, Math.round(row.end - now)) }) });
+    this.#write({
+      ...change,
+      value: row.value,
+      ...(hasEnd && { ttl: Math.max(0, Math.round(row.end - now)) }),
+    });
     this.passTo(now);
   }
 
   /** Undefined if the write leaves the lock as it was, such as a waiter's count. */
-  #changeOf({ holder, end }: RowVersion, hasSameHolder: boolean, { shape, ...origin }: Author): LockChange | undefined {
+  #changeOf(
+    { holder, end }: RowVersion,
+    hasSameHolder: boolean,
+    { shape, ...origin }: Author,
+  ): LockChange | undefined {
     const hasEnd = Number.isFinite(end);
-    const mayBeOwner = this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
+    const mayBeOwner =
+      this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
     const isOwner = origin.by !== undefined && origin.by === this.#owner;
     if (!this.#isHeld) {
       const resumes = hasSameHolder && mayBeOwner;
@@ -84,7 +112,8 @@ export class RowChanges {
     const isHeartbeat = this.#renewals.has(shape) && !this.#acquires.has(shape);
     const hasOtherName = (this.#names.get(origin.by) ?? holder) !== holder;
     if (hasOtherName) return hasEnd || isHeartbeat ? { what: 'renewed', ...origin } : undefined;
-    // Contenders may share a name, or write none. Without an end, even the statement of a heartbeat may then be a rightful takeover.
+    // Contenders may share a name, or write none. Without an end, even the statement of a heartbeat
+    // may then be a rightful takeover.
     if (hasEnd && isHeartbeat) return { what: 'renewed', ...origin };
     return { what: 'overwritten', ...(hasEnd && origin) };
   }

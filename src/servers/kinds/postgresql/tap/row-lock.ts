@@ -1,6 +1,7 @@
 /**
- * Follows the row of a lease through a trigger. Its notifications come in the order of commits, and only for what was committed. The trigger also sends
- * a notice down the author's own connection, which names the statement even behind PgBouncer.
+ * Follows the row of a lease through a trigger. Its notifications come in the order of commits, and
+ * only for what was committed. The trigger also sends a notice down the author's own connection,
+ * which names the statement even behind PgBouncer.
  */
 import type { StoredFields } from '../../../../history/stored-lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../../model/time.ts';
@@ -32,12 +33,16 @@ interface Commit {
 const MARK_LIMIT: Nanos = nanos(100);
 const CLOCK_INTERVAL: Millis = 20;
 
-const isRowSql = ({ table, id }: WatchedRow, row: string): string => `${idSql(table, row)} = ${quoted(id)}`;
+const isRowSql = ({ table, id }: WatchedRow, row: string): string =>
+  `${idSql(table, row)} = ${quoted(id)}`;
 
 const rowSql = ({ table, column }: WatchedRow, row: string): string =>
   `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeColumnOf(table, column, row)?.sql ?? 'null')})`;
 
-/** No error may reach the user's statement, such as that of a payload over 8,000 bytes. An empty payload says that a change is missing. */
+/**
+ * No error may reach the user's statement, such as that of a payload over 8,000 bytes. An empty
+ * payload says that a change is missing.
+ */
 const triggerSql = (row: WatchedRow, name: string): string => {
   const body = `declare its_mark text := gen_random_uuid(); is_there boolean;
 begin
@@ -57,16 +62,28 @@ create or replace trigger ${name} after insert or update or delete on ${row.tabl
 };
 
 /** Undefined while several statements can be the author, and its notice may still come. */
-const authorOf = ({ mark, pid }: Commit, sessions: Sessions, mayWait: boolean): Author | undefined => {
+const authorOf = (
+  { mark, pid }: Commit,
+  sessions: Sessions,
+  mayWait: boolean,
+): Author | undefined => {
   const [marked, session] = [sessions.byMark.get(mark), sessions.byBackend.get(pid)];
-  const running = (session ? [session] : [...sessions.active]).flatMap(({ unsettled }) => unsettled);
-  const [sent, ...others] = marked ? [marked] : running.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
-  if (sent && others.length === 0 && (marked || session || !mayWait))
+  const running = (session ? [session] : [...sessions.active]).flatMap(
+    ({ unsettled }) => unsettled,
+  );
+  const [sent, ...others] = marked
+    ? [marked]
+    : running.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
+  if (sent && others.length === 0 && (marked || session || !mayWait)) {
     return { by: sent.by, request: sent.request, shape: sent.statement.shape };
+  }
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };
 
-export const followRow = async (watched: WatchedRow, { client, name, sessions, clock, write }: FollowerContext): Promise<Look> => {
+export const followRow = async (
+  watched: WatchedRow,
+  { client, name, sessions, clock, write }: FollowerContext,
+): Promise<Look> => {
   const { table } = watched;
   // TRUNCATE and DROP fire no row trigger, but they change the table's file.
   const status = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
@@ -86,7 +103,11 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
 
   const versionOf = (row: StoredRow | undefined): RowVersion | undefined =>
     row
-      ? { ...readLockRow(row.fields, table, watched.column !== undefined), content: JSON.stringify(row.fields), end: Number(row.end) }
+      ? {
+          ...readLockRow(row.fields, table, watched.column !== undefined),
+          content: JSON.stringify(row.fields),
+          end: Number(row.end),
+        }
       : undefined;
   const listing = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
   let listed: RowVersion | undefined;
@@ -107,7 +128,12 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
       const author = authorOf(commit, sessions, clock.now() - next.at < MARK_LIMIT);
       if (!author) return false;
       notifications.shift();
-      changes.committed(versionOf(commit.row), author, commit.at, Math.max(commit.at, last.now + millis(clock.now() - last.at)));
+      changes.committed(
+        versionOf(commit.row),
+        author,
+        commit.at,
+        Math.max(commit.at, last.now + millis(clock.now() - last.at)),
+      );
     }
     return true;
   };

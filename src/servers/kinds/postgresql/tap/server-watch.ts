@@ -1,4 +1,7 @@
-/** Watches the locks of a run on one PostgreSQL, from the moment when it is a primary and has their tables. */
+/**
+ * Watches the locks of a run on one PostgreSQL, from the moment when it is a primary and has their
+ * tables.
+ */
 import { createHash } from 'node:crypto';
 import type { Client } from 'pg';
 import { pause } from '../../../../model/deadline.ts';
@@ -52,8 +55,13 @@ export class ServerWatch implements KeyWatch {
     try {
       await client.connect();
       await client.query(`set ${LOCK_TIMEOUT}; set synchronous_commit = local`);
-      const tables = locks.flatMap((lock) => ('table' in lock ? ` and to_regclass(${quoted(lock.table)}) is not null` : []));
-      const isReady = { name: 'ready', text: `select where not pg_is_in_recovery()${tables.join('')}` };
+      const tables = locks.flatMap((lock) =>
+        'table' in lock ? ` and to_regclass(${quoted(lock.table)}) is not null` : [],
+      );
+      const isReady = {
+        name: 'ready',
+        text: `select where not pg_is_in_recovery()${tables.join('')}`,
+      };
       while ((await client.query(isReady)).rowCount === 0) {
         // The contenders may be the ones that create the table.
         onAttached();
@@ -71,12 +79,23 @@ export class ServerWatch implements KeyWatch {
     const { node, sessions, clock, write } = this.#options;
     const key = keyOf(lock);
     const name = `redlock_chaos_${createHash('sha256').update(key).digest('hex').slice(0, 8)}`;
-    const context: FollowerContext = { client, name, sessions, clock, write: (change) => write({ type: 'change', node, key, ...change }) };
+    const context: FollowerContext = {
+      client,
+      name,
+      sessions,
+      clock,
+      write: (change) => write({ type: 'change', node, key, ...change }),
+    };
     if (lock.form === 'advisory') return followSessionLock(lock.id, undefined, context);
-    const table = (await readTables(async (text) => (await client.query(text)).rows)).find((one) => one.name === lock.table);
+    const table = (await readTables(async (text) => (await client.query(text)).rows)).find(
+      (one) => one.name === lock.table,
+    );
     if (!table) throw new Error(`${lock.table} cannot be read now`);
     if (lock.form === 'locked-row') return followSessionLock(lock.id, table, context);
-    return followRow({ table, id: lock.id, column: lock.form === 'lease-row' ? lock.column : undefined }, context);
+    return followRow(
+      { table, id: lock.id, column: lock.form === 'lease-row' ? lock.column : undefined },
+      context,
+    );
   }
 
   async #keepLooking(looks: readonly Look[], onAttached: () => void): Promise<void> {

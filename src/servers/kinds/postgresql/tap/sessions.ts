@@ -1,4 +1,7 @@
-/** What the connections of one server tell its watch, so that a change can be traced to its statement. */
+/**
+ * What the connections of one server tell its watch, so that a change can be traced to its
+ * statement.
+ */
 import type { Reply } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 import type { SqlStatement } from './statement.ts';
@@ -22,7 +25,10 @@ export interface TappedSession {
   resume(): void;
 }
 
-/** The SQLSTATE of the notice by which the trigger marks the statement that changes the lock's row. The tap removes the notice. */
+/**
+ * The SQLSTATE of the notice by which the trigger marks the statement that changes the lock's row.
+ * The tap removes the notice.
+ */
 export const MARK = 'RC000';
 
 const REMEMBERED = 1_000;
@@ -37,7 +43,10 @@ export class Sessions {
   onNews: () => void = () => {};
   #awaitsLooks = false;
 
-  /** While this is on, a session's next request waits until the watch has looked at what its last one did. So no hold is too short to be seen. */
+  /**
+   * While this is on, a session's next request waits until the watch has looked at what its last
+   * one did. So no hold is too short to be seen.
+   */
   awaitLooks(isOn: boolean): void {
     this.#awaitsLooks = isOn;
     if (!isOn) this.settle(this.answered());
@@ -67,16 +76,22 @@ export class Sessions {
   closed(session: TappedSession): void {
     session.isClosed = true;
     if (session.isHolder) this.onNews();
-    if (!session.unsettled.some(({ statement }) => statement.kind === 'work')) this.active.delete(session);
+    if (!session.unsettled.some(({ statement }) => statement.kind === 'work')) {
+      this.active.delete(session);
+    }
   }
 
   /** A look that begins now sees the effects of these statements. */
   answered(): ReadonlySet<SentStatement> {
-    return new Set([...this.active].flatMap(({ unsettled }) => unsettled.filter(({ reply }) => reply)));
+    return new Set(
+      [...this.active].flatMap(({ unsettled }) => unsettled.filter(({ reply }) => reply)),
+    );
   }
 
   settle(seen: ReadonlySet<SentStatement>): void {
-    for (const session of [...this.active].filter(({ unsettled }) => unsettled.some((sent) => seen.has(sent)))) {
+    for (const session of [...this.active].filter(({ unsettled }) =>
+      unsettled.some((sent) => seen.has(sent)),
+    )) {
       this.#forget(session, (sent) => seen.has(sent));
       session.resume();
     }

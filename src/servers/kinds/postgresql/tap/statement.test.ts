@@ -3,13 +3,17 @@ import { errorsFor } from './errors.ts';
 import { describeStatement, withoutValues } from './statement.ts';
 
 it.each([
-  ["update t1 set a = 'it''s', b = E'\\'x' where c = 1.5 and d = $12;", 'update t1 set a = ?, b = ? where c = ? and d = $12'],
+  [
+    "update t1 set a = 'it''s', b = E'\\'x' where c = 1.5 and d = $12;",
+    'update t1 set a = ?, b = ? where c = ? and d = $12',
+  ],
   ['select $$a$$, $x$ $$ b $x$, "o\'1"\n from t', 'select ?, ?, "o\'1" from t'],
   ["select /* a /* b */ it's */ 'c' -- d's\n, 'cut off", 'select ? , ?'],
 ])('leaves out the values of %s', (sql, text) => expect(withoutValues(sql)).toBe(text));
 
 it('gives a statement one shape whatever its values, and another for another condition', () => {
-  const shapeOf = (condition: string): string => describeStatement(`delete from locks where ${condition}`).shape;
+  const shapeOf = (condition: string): string =>
+    describeStatement(`delete from locks where ${condition}`).shape;
   expect(shapeOf('id in (-1, 2)')).toBe(shapeOf('id in (3)'));
   expect(shapeOf('id = 1')).not.toBe(shapeOf("id = 1 and owner = 'a'"));
 });
@@ -19,7 +23,10 @@ it.each([
   ['rollback', []],
   ['commit', ['serialization-failure']],
   ['select pg_advisory_lock(1)', ['statement-timeout', 'deadlock', 'lock-timeout']],
-  ['select from t for update skip locked', ['statement-timeout', 'serialization-failure', 'read-only']],
+  [
+    'select from t for update skip locked',
+    ['statement-timeout', 'serialization-failure', 'read-only'],
+  ],
 ])('offers %s only the errors that it can get', (sql, errors) =>
   expect(errorsFor(describeStatement(sql), 'open')).toEqual(['terminated-backend', ...errors]),
 );
@@ -27,8 +34,9 @@ it.each([
 it('offers no serialization failure to a transaction without a table', () =>
   expect(errorsFor(describeStatement('commit'), 'open', false)).toEqual(['terminated-backend']));
 
-it.each(["select 'O\\'Brien', 'from secret'", "select E'a'\n'b\\'c', 'secret(1)'"])('hides what may be a value in %j', (sql) =>
-  expect(JSON.stringify(describeStatement(sql))).not.toMatch(/secret|Brien/i),
+it.each(["select 'O\\'Brien', 'from secret'", "select E'a'\n'b\\'c', 'secret(1)'"])(
+  'hides what may be a value in %j',
+  (sql) => expect(JSON.stringify(describeStatement(sql))).not.toMatch(/secret|Brien/i),
 );
 
 it('keeps the traits of a statement whose end is hidden', () =>

@@ -1,4 +1,7 @@
-/** Describes SQL without its values. Its traits choose the faults that fit it, and no verdict rests on them alone. */
+/**
+ * Describes SQL without its values. Its traits choose the faults that fit it, and no verdict rests
+ * on them alone.
+ */
 import { createHash } from 'node:crypto';
 
 export interface SqlStatement {
@@ -24,7 +27,10 @@ export interface SqlStatement {
   readonly mayRelease: boolean;
 }
 
-/** A text may have been cut, so each literal also ends with the text. Names are matched so that their digits and quotes start no literal. */
+/**
+ * A text may have been cut, so each literal also ends with the text. Names are matched so that
+ * their digits and quotes start no literal.
+ */
 const TOKEN = new RegExp(
   [
     /(?<comment>--[^\n]*|\/\*)/,
@@ -49,8 +55,8 @@ const endOfComment = (sql: string, from: number): number => {
 };
 
 /**
- * In a plain string, `\'` usually ends it. It does not with `standard_conforming_strings=off`, or in the continuation of an `E'…'`. So the text
- * after it may be a value.
+ * In a plain string, `\'` usually ends it. It does not with `standard_conforming_strings=off`, or
+ * in the continuation of an `E'…'`. So the text after it may be a value.
  */
 const UNCERTAIN_END = /^[nN]?'.*\\'/s;
 
@@ -58,7 +64,9 @@ const UNCERTAIN_END = /^[nN]?'.*\\'/s;
 export const withoutValues = (sql: string, hidesUncertain = true): string => {
   let [text, at] = ['', 0];
   for (let token = TOKEN.exec(sql); token; token = TOKEN.exec(sql)) {
-    text += sql.slice(at, token.index) + (token.groups?.['name'] ?? (token.groups?.['comment'] ? ' ' : '?'));
+    text +=
+      sql.slice(at, token.index) +
+      (token.groups?.['name'] ?? (token.groups?.['comment'] ? ' ' : '?'));
     if (token[0] === '/*') TOKEN.lastIndex = endOfComment(sql, TOKEN.lastIndex);
     if (hidesUncertain && UNCERTAIN_END.test(token[0]) && TOKEN.lastIndex < sql.length) {
       text += ' …';
@@ -73,7 +81,8 @@ const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release)\b/
 const SETUP =
   /^(?:set|reset|show|create|alter|drop|comment|grant|prepare|deallocate)\b|^select (?:pg_catalog\.)?(?:version|current_schema|current_setting|set_config)\([^()]*\)$/;
 const PING = /^(?:select \?(?: as \S+)?)?$/;
-const TABLE = /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
+const TABLE =
+  /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
 const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
 
 const kindOf = (part: string): SqlStatement['kind'] => {
@@ -93,10 +102,16 @@ const digestOf = (sql: string): string =>
 export const describeStatement = (source: string): SqlStatement => {
   const sql = withoutValues(source);
   // The traits show no text, so they may come from the hidden part too.
-  const isShown = (word: string | undefined): boolean => word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
-  const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql).toLowerCase().split(/ ?; ?/);
+  const isShown = (word: string | undefined): boolean =>
+    word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
+  const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql)
+    .toLowerCase()
+    .split(/ ?; ?/);
   const working = parts.filter((part) => kindOf(part) === 'work');
-  const [work, main = ''] = [working.join('; '), working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0]];
+  const [work, main = ''] = [
+    working.join('; '),
+    working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0],
+  ];
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
   const table = TABLE.exec(work)?.[1];
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
@@ -107,18 +122,28 @@ export const describeStatement = (source: string): SqlStatement => {
     kind: kindOf(main),
     namesTable: table !== undefined,
     writes,
-    mayWait: (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) && !/\b(?:skip locked|nowait)\b/.test(work),
+    mayWait:
+      (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
+      !/\b(?:skip locked|nowait)\b/.test(work),
     commits: parts.some((part) => /^(?:commit|end)\b/.test(part)),
     unlocks,
-    mayRelease: unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
+    mayRelease:
+      unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
   };
 };
 
 /** A step of the protocol that runs no SQL. */
-export const protocolStep = (shape: string, sql = shape): SqlStatement => ({ ...describeStatement(''), kind: 'setup', shape, sql });
+export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
+  ...describeStatement(''),
+  kind: 'setup',
+  shape,
+  sql,
+});
 
 const [HEAD, TAIL] = [56, 100];
 
 /** The condition of a statement is at its end, so a long one loses its middle. */
 export const shortenedSql = (sql: string): string =>
-  sql.length > HEAD + TAIL + 3 ? `${sql.slice(0, HEAD).replace(/ \S*$/, '')} … ${sql.slice(-TAIL).replace(/^\S* /, '')}` : sql;
+  sql.length > HEAD + TAIL + 3
+    ? `${sql.slice(0, HEAD).replace(/ \S*$/, '')} … ${sql.slice(-TAIL).replace(/^\S* /, '')}`
+    : sql;

@@ -41,10 +41,21 @@ export const withTappedPostgres = async (
   using tail = new Tail(history);
   await using runtime = await openTestRuntime('local');
   await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
-  await using admin = new PostgresClient(cluster.addresses.get(cluster.lockNodes[0]?.name ?? '') as Address);
+  await using admin = new PostgresClient(
+    cluster.addresses.get(cluster.lockNodes[0]?.name ?? '') as Address,
+  );
   await admin.query(tables);
-  const options = { history, origin: newOrigin(), contenders: ['c1', 'c2'], keys: { exact: [key] } };
-  await using tap = await openTap(cluster, plan, { ...options, onWrite: () => {}, onFailure: assert.ifError });
+  const options = {
+    history,
+    origin: newOrigin(),
+    contenders: ['c1', 'c2'],
+    keys: { exact: [key] },
+  };
+  await using tap = await openTap(cluster, plan, {
+    ...options,
+    onWrite: () => {},
+    onFailure: assert.ifError,
+  });
   const lines: HistoryEvent[] = [];
   await use({
     tap,

@@ -1,4 +1,7 @@
-/** The framing of PostgreSQL's protocol, version 3. `pg-protocol` does not serve here: it reads only the server's side, and drops the bytes. */
+/**
+ * The framing of PostgreSQL's protocol, version 3. `pg-protocol` does not serve here: it reads only
+ * the server's side, and drops the bytes.
+ */
 
 /** The server's own limit. */
 const LONGEST_MESSAGE = 2 ** 30;
@@ -22,12 +25,17 @@ export class MessageBuffer {
     return this.#chunks[0]?.subarray(0, count);
   }
 
-  /** The next message, if it is complete. A client's first messages have no type. @throws if its length is impossible */
+  /**
+   * The next message, if it is complete. A client's first messages have no type.
+   * @throws if its length is impossible
+   */
   peekMessage(hasType = true): Buffer | undefined {
     const offset = Number(hasType);
     const length = this.peek(offset + LENGTH)?.readInt32BE(offset);
     if (length === undefined) return undefined;
-    if (length < LENGTH || length > (hasType ? LONGEST_MESSAGE : 10_000)) throw new Error('not a message of PostgreSQL');
+    if (length < LENGTH || length > (hasType ? LONGEST_MESSAGE : 10_000)) {
+      throw new Error('not a message of PostgreSQL');
+    }
     return this.peek(offset + length);
   }
 
@@ -64,7 +72,8 @@ export const stringsOf = (message: Buffer, count: number, offset = 0): string[] 
 /** The SQLSTATE and the message of an error or a notice. */
 export const reportIn = (message: Buffer): { readonly code: string; readonly text: string } => {
   const fields = stringsOf(message, Number.POSITIVE_INFINITY);
-  const field = (letter: string): string => fields.find((one) => one.startsWith(letter))?.slice(1) ?? '';
+  const field = (letter: string): string =>
+    fields.find((one) => one.startsWith(letter))?.slice(1) ?? '';
   return { code: field('C'), text: field('M') };
 };
 

@@ -1,4 +1,7 @@
-/** Connects to a Redis that requires AUTH or TLS, and authenticates. Clients of the relay then need neither password nor certificate. */
+/**
+ * Connects to a Redis that requires AUTH or TLS, and authenticates. Clients of the relay then need
+ * neither password nor certificate.
+ */
 import { connect } from 'node:net';
 import { connect as connectSafely } from 'node:tls';
 import type { Endpoint } from '../../../../model/topology.ts';
@@ -9,13 +12,19 @@ const inBytes = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 const greetingsOf = ({ username, password, db }: Endpoint): readonly string[] => [
-  ...(password === undefined ? [] : [inBytes(['AUTH', ...(username === undefined ? [] : [username]), password])]),
+  ...(password === undefined
+    ? []
+    : [inBytes(['AUTH', ...(username === undefined ? [] : [username]), password])]),
   ...(db === undefined ? [] : [inBytes(['SELECT', String(db)])]),
 ];
 
-export const needsAuthentication = ({ host: _, port: __, ...access }: Endpoint): boolean => Object.keys(access).length > 0;
+export const needsAuthentication = ({ host: _, port: __, ...access }: Endpoint): boolean =>
+  Object.keys(access).length > 0;
 
-/** The client's data follows AUTH and SELECT, whose replies are filtered out. The connection closes if one of them fails. */
+/**
+ * The client's data follows AUTH and SELECT, whose replies are filtered out. The connection closes
+ * if one of them fails.
+ */
 export const connectAuthenticated = (endpoint: Endpoint): ServerConnection => {
   const { host, port, tls } = endpoint;
   const socket = tls ? connectSafely({ host, port, ...tls }) : connect(port, host);

@@ -1,4 +1,7 @@
-/** The addresses for clients of Redis. Clients that use Sentinel get relays whose answers lead through the contender's links. */
+/**
+ * The addresses for clients of Redis. Clients that use Sentinel get relays whose answers lead
+ * through the contender's links.
+ */
 import { isIP } from 'node:net';
 import { until } from '../../../../model/deadline.ts';
 import { UsageError } from '../../../../model/errors.ts';
@@ -18,20 +21,34 @@ const ASK_AGAIN: Millis = 50;
 
 const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
 
-/** Servers that require AUTH are reached through an authenticating relay, since a program may print its environment. */
+/**
+ * Servers that require AUTH are reached through an authenticating relay, since a program may print
+ * its environment.
+ */
 const openTo = async (address: Endpoint, open: Open): Promise<Address> =>
-  needsAuthentication(address) ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening() : address;
+  needsAuthentication(address)
+    ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening()
+    : address;
 
-const addresses = async (servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses> => {
-  const nodes = (await Promise.all(servers.nodes.map(({ address }) => openTo(address, open)))).map(urlOf);
+const addresses = async (
+  servers: LockServers,
+  open: Open,
+  onDiscovery?: () => void,
+): Promise<ClientAddresses> => {
+  const nodes = (await Promise.all(servers.nodes.map(({ address }) => openTo(address, open)))).map(
+    urlOf,
+  );
   const [first] = nodes;
   if (first === undefined) throw new UsageError('there is no server for this lock');
   const { group, sentinels, sentinelPorts = [] } = servers;
   const ofNodes = { REDIS_URL: first, REDIS_URLS: nodes.join() };
-  if (group === undefined || sentinels.length === 0) return { nodes, url: first, sentinels: [], variables: ofNodes };
+  if (group === undefined || sentinels.length === 0) {
+    return { nodes, url: first, sentinels: [], variables: ofNodes };
+  }
   const here: Address[] = [];
   const mapAddress = (host: string, port: string): Address | undefined =>
-    servers.natMap[`${host}:${port}`] ?? (isIP(host) === 0 ? undefined : here[sentinelPorts.indexOf(Number(port))]);
+    servers.natMap[`${host}:${port}`] ??
+    (isIP(host) === 0 ? undefined : here[sentinelPorts.indexOf(Number(port))]);
   const answers = addressTranslator(mapAddress);
   let isDiscovering = false;
   const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
@@ -39,12 +56,30 @@ const addresses = async (servers: LockServers, open: Open, onDiscovery?: () => v
     isDiscovering = true;
     return connectAuthenticated(sentinel);
   };
-  for (const sentinel of sentinels) here.push(await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening());
-  const connections = sentinels.map((address, index) => open(new RedisConnection(`sentinel ${index + 1}`, address)));
-  const balancer = open(new Relay({ connect: async () => connectAuthenticated(await primaryOf(connections, group, servers.natMap)) }));
+  for (const sentinel of sentinels) {
+    here.push(await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening());
+  }
+  const connections = sentinels.map((address, index) =>
+    open(new RedisConnection(`sentinel ${index + 1}`, address)),
+  );
+  const balancer = open(
+    new Relay({
+      connect: async () =>
+        connectAuthenticated(await primaryOf(connections, group, servers.natMap)),
+    }),
+  );
   const url = urlOf(await balancer.listening());
-  const ofSentinels = { REDIS_SENTINELS: here.map(({ host, port }) => `${host}:${port}`).join(), REDIS_SENTINEL_NAME: group };
-  return { nodes, url, sentinels: here, group, variables: { ...ofNodes, REDIS_URL: url, ...ofSentinels } };
+  const ofSentinels = {
+    REDIS_SENTINELS: here.map(({ host, port }) => `${host}:${port}`).join(),
+    REDIS_SENTINEL_NAME: group,
+  };
+  return {
+    nodes,
+    url,
+    sentinels: here,
+    group,
+    variables: { ...ofNodes, REDIS_URL: url, ...ofSentinels },
+  };
 };
 
 export const redisClients: ClientSupport = {
@@ -56,15 +91,23 @@ export const redisClients: ClientSupport = {
 };
 
 /** The primary that a majority of sentinels names. */
-const primaryOf = (sentinels: readonly RedisConnection[], group: string, natMap: LockServers['natMap']): Promise<Address> =>
+const primaryOf = (
+  sentinels: readonly RedisConnection[],
+  group: string,
+  natMap: LockServers['natMap'],
+): Promise<Address> =>
   until(
     PRIMARY_LIMIT,
     'a primary that most sentinels agree on',
     async () => {
       const answers = await Promise.all(
-        sentinels.map((sentinel) => sentinel.call('SENTINEL', 'get-master-addr-by-name', group).catch(() => undefined)),
+        sentinels.map((sentinel) =>
+          sentinel.call('SENTINEL', 'get-master-addr-by-name', group).catch(() => undefined),
+        ),
       );
-      const most = majorityOf(answers.map((answer) => (Array.isArray(answer) ? answer.join(':') : undefined)));
+      const most = majorityOf(
+        answers.map((answer) => (Array.isArray(answer) ? answer.join(':') : undefined)),
+      );
       return most === undefined ? undefined : natMap[most];
     },
     undefined,

@@ -1,4 +1,7 @@
-/** Replaces addresses in replies of sentinels and cluster nodes by the contender's links, for clients without an address map. */
+/**
+ * Replaces addresses in replies of sentinels and cluster nodes by the contender's links, for
+ * clients without an address map.
+ */
 import type { Address } from '../../../../model/topology.ts';
 import { encodeValue, type RespPiece, RespReader, type RespValue } from '../tap/resp-reader.ts';
 
@@ -8,19 +11,30 @@ export type AddressMapper = (host: string, port: string) => Address | undefined;
 /** `redis-7 6407` in events, or `redis-7:6407`. */
 const PAIR = /(?<![\w.-])([\w.-]{1,253})([: ])(\d{1,5})(?![\d.])/g;
 /**
- * The port follows its host: `ip`, `127.0.0.1`, `port`, `26401`, or host and port without names. CLUSTER SHARDS has it before: `port`, `6434`,
- * `ip`, …, `endpoint`, `127.0.0.1`.
+ * The port follows its host: `ip`, `127.0.0.1`, `port`, `26401`, or host and port without names.
+ * CLUSTER SHARDS has it before: `port`, `6434`, `ip`, …, `endpoint`, `127.0.0.1`.
  */
 const PORT_WITHIN = 2;
 const PORT_BEFORE = 4;
 
-/** The index of the port that belongs to this host; undefined if the text is no host, or has no link. */
-const portOf = (texts: readonly string[], at: number, mapAddress: AddressMapper): number | undefined => {
+/**
+ * The index of the port that belongs to this host; undefined if the text is no host, or has no
+ * link.
+ */
+const portOf = (
+  texts: readonly string[],
+  at: number,
+  mapAddress: AddressMapper,
+): number | undefined => {
   const leads = (place: number): boolean =>
-    /^\d{1,5}$/.test(texts[place] ?? '') && mapAddress(texts[at] ?? '', texts[place] ?? '') !== undefined;
+    /^\d{1,5}$/.test(texts[place] ?? '') &&
+    mapAddress(texts[at] ?? '', texts[place] ?? '') !== undefined;
   const after = Array.from({ length: PORT_WITHIN }, (_, step) => at + 1 + step).find(leads);
   return (
-    after ?? Array.from({ length: PORT_BEFORE }, (_, step) => at - 1 - step).find((place) => texts[place - 1] === 'port' && leads(place))
+    after ??
+    Array.from({ length: PORT_BEFORE }, (_, step) => at - 1 - step).find(
+      (place) => texts[place - 1] === 'port' && leads(place),
+    )
   );
 };
 
@@ -33,16 +47,18 @@ const translate = (texts: readonly string[], mapAddress: AddressMapper): readonl
     if (port !== undefined && address) {
       changed[at] = address.host;
       changed[port] = String(address.port);
-    } else if (changed[at] === host)
+    } else if (changed[at] === host) {
       changed[at] = host.replace(PAIR, (all, name: string, mark: string, number: string) => {
         const found = mapAddress(name, number);
         return found ? `${found.host}${mark}${found.port}` : all;
       });
+    }
   }
   return changed;
 };
 
-const allTextsOf = ({ text, items }: RespValue): string[] => items?.flatMap(allTextsOf) ?? (text === undefined ? [] : [text]);
+const allTextsOf = ({ text, items }: RespValue): string[] =>
+  items?.flatMap(allTextsOf) ?? (text === undefined ? [] : [text]);
 
 const withTexts = (value: RespValue, texts: Iterator<string>): RespValue => {
   if (value.items) return { ...value, items: value.items.map((item) => withTexts(item, texts)) };
@@ -56,12 +72,17 @@ const translateReply = ({ value, bytes }: RespPiece, mapAddress: AddressMapper):
   return Buffer.from(encodeValue(withTexts(value, translated.values())), 'latin1');
 };
 
-/** Creates a translator for each connection, which takes the server's data in pieces. Data that is no RESP passes unchanged. */
+/**
+ * Creates a translator for each connection, which takes the server's data in pieces. Data that is
+ * no RESP passes unchanged.
+ */
 export const addressTranslator = (mapAddress: AddressMapper) => (): ((chunk: Buffer) => Buffer) => {
   let reader: RespReader | undefined = new RespReader('server', { lossless: true });
   return (chunk) => {
     try {
-      return reader ? Buffer.concat(reader.push(chunk).map((reply) => translateReply(reply, mapAddress))) : chunk;
+      return reader
+        ? Buffer.concat(reader.push(chunk).map((reply) => translateReply(reply, mapAddress)))
+        : chunk;
     } catch {
       const unread = reader?.unread() ?? chunk;
       reader = undefined;

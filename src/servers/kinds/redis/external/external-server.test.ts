@@ -3,9 +3,15 @@ import { readExternalServers } from './external-server.ts';
 
 it.each([
   ['redis://127.0.0.1', { host: '127.0.0.1', port: 6379 }],
-  ['redis://:p%40ss%2Cword@staging:6380/3', { host: 'staging', port: 6380, password: 'p@ss,word', db: 3 }],
+  [
+    'redis://:p%40ss%2Cword@staging:6380/3',
+    { host: 'staging', port: 6380, password: 'p@ss,word', db: 3 },
+  ],
   ['redis://me:pass@[::1]:7000/', { host: '::1', port: 7000, username: 'me', password: 'pass' }],
-  ['rediss://staging.example', { host: 'staging.example', port: 6379, tls: { servername: 'staging.example' } }],
+  [
+    'rediss://staging.example',
+    { host: 'staging.example', port: 6379, tls: { servername: 'staging.example' } },
+  ],
 ])('reads %s', (address, endpoint) => {
   expect(readExternalServers([address])).toMatchObject([{ endpoint }]);
   expect(readExternalServers([address])[0]?.endpoint).toEqual(endpoint);
@@ -30,5 +36,7 @@ it.each([
 it('accepts at most five servers', () => {
   const five = Array.from({ length: 5 }, (_, index) => `redis://10.0.0.${index}`);
   expect(readExternalServers(five)).toHaveLength(5);
-  expect(() => readExternalServers([...five, 'redis://10.0.0.5'])).toThrow(/names 6 servers, and a run has 5 at most/);
+  expect(() => readExternalServers([...five, 'redis://10.0.0.5'])).toThrow(
+    /names 6 servers, and a run has 5 at most/,
+  );
 });

@@ -11,31 +11,48 @@ export interface ExternalServer {
   readonly other?: { readonly name: string };
 }
 
-const FORM = 'Write redis://user:password@host:port/db, or rediss:// for TLS; in a password, %40 for an @ and %2C for a comma.';
+const FORM =
+  'Write redis://user:password@host:port/db, or rediss:// for TLS; in a password, %40 for an @ and %2C for a comma.';
 
 const PROTOCOLS: readonly string[] = ['redis:', 'rediss:'];
 const DEFAULT_PORT = 6379;
 /** The number of independent servers for which docker-compose.yml has links. */
 const MOST = 5;
 
-/** @throws UsageError with the number of the address, but not the address: it may contain a password */
+/**
+ * @throws UsageError with the number of the address, but not the address: it may contain a password
+ */
 const readOne = (text: string, index: number): ExternalServer => {
   const refuse = (what: string, hint = FORM): never => {
     throw new UsageError(`--own-redis, address ${index + 1}: ${what}`, { hint });
   };
   const url = URL.canParse(text) ? new URL(text) : refuse('not a valid URL');
-  if (/sentinel/.test(url.protocol))
-    refuse('Sentinel is not supported on servers of your own', 'Give the address of the primary, to test a lock on one Redis.');
-  if (!PROTOCOLS.includes(url.protocol) || url.hostname === '') refuse('not the address of a Redis');
-  const db = /^\/?(\d*)$/.exec(url.pathname)?.[1] ?? refuse('the path is not the number of a database');
+  if (/sentinel/.test(url.protocol)) {
+    refuse(
+      'Sentinel is not supported on servers of your own',
+      'Give the address of the primary, to test a lock on one Redis.',
+    );
+  }
+  if (!PROTOCOLS.includes(url.protocol) || url.hostname === '') {
+    refuse('not the address of a Redis');
+  }
+  const db =
+    /^\/?(\d*)$/.exec(url.pathname)?.[1] ?? refuse('the path is not the number of a database');
   if (url.search !== '' || url.hash !== '') refuse('a query or fragment is not supported');
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const tls = url.protocol === 'rediss:';
-  if (tls && isIP(host) !== 0)
-    refuse('TLS needs a name in place of an IP address', 'Certificates are checked by name, since the connection leads through a proxy.');
+  if (tls && isIP(host) !== 0) {
+    refuse(
+      'TLS needs a name in place of an IP address',
+      'Certificates are checked by name, since the connection leads through a proxy.',
+    );
+  }
   const port = Number(url.port || DEFAULT_PORT);
   try {
-    const [username, password] = [decodeURIComponent(url.username), decodeURIComponent(url.password)];
+    const [username, password] = [
+      decodeURIComponent(url.username),
+      decodeURIComponent(url.password),
+    ];
     return {
       label: `${url.hostname}:${port}`,
       endpoint: {
@@ -54,6 +71,10 @@ const readOne = (text: string, index: number): ExternalServer => {
 
 /** @throws UsageError */
 export const readExternalServers = (addresses: readonly string[]): ExternalServer[] => {
-  if (addresses.length > MOST) throw new UsageError(`--own-redis names ${addresses.length} servers, and a run has ${MOST} at most`);
+  if (addresses.length > MOST) {
+    throw new UsageError(
+      `--own-redis names ${addresses.length} servers, and a run has ${MOST} at most`,
+    );
+  }
   return addresses.map(readOne);
 };

@@ -1,4 +1,7 @@
-/** Inspects external servers before anything is written to them. Refuses those on which a run would be meaningless. */
+/**
+ * Inspects external servers before anything is written to them. Refuses those on which a run would
+ * be meaningless.
+ */
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
 import { type Clock, type Millis, millis } from '../../../../model/time.ts';
 import { versionIn } from '../version.ts';
@@ -31,10 +34,15 @@ const factIn =
 export const refusalOf = (info: string): Inspection['refusal'] => {
   const fact = factIn(info);
   // Valkey's name and Redis' name.
-  if ([fact('server_mode'), fact('redis_mode')].includes('sentinel'))
+  if ([fact('server_mode'), fact('redis_mode')].includes('sentinel')) {
     return ['a Sentinel', 'Give the address of the primary that it watches over.'];
-  if (fact('cluster_enabled') === '1') return ['a node of a Redis Cluster', 'These locks are for servers that stand alone.'];
-  if (fact('role') === 'slave') return [`a replica of ${fact('master_host')}`, 'Give the address of its primary.'];
+  }
+  if (fact('cluster_enabled') === '1') {
+    return ['a node of a Redis Cluster', 'These locks are for servers that stand alone.'];
+  }
+  if (fact('role') === 'slave') {
+    return [`a replica of ${fact('master_host')}`, 'Give the address of its primary.'];
+  }
   return undefined;
 };
 
@@ -46,13 +54,24 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
       await redis.ping();
       times.push(millis(clock.now() - sent));
     }
-    return { address: redis.stream.remoteAddress, info: await redis.info(), took: Math.min(...times) };
+    return {
+      address: redis.stream.remoteAddress,
+      info: await redis.info(),
+      took: Math.min(...times),
+    };
   });
-  if (took > SLOWEST_ANSWER)
-    throw new InfrastructureError(`${externalServer.label}: its answers take ${took.toFixed(0)} ms`, {
-      hint: `Faults can be proved only below ${SLOWEST_ANSWER} ms: run this on a machine closer to the server.`,
-    });
-  const keys = [...info.matchAll(/^db\d+:keys=(\d+)/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
+  if (took > SLOWEST_ANSWER) {
+    throw new InfrastructureError(
+      `${externalServer.label}: its answers take ${took.toFixed(0)} ms`,
+      {
+        hint: `Faults can be proved only below ${SLOWEST_ANSWER} ms: run this on a machine closer to the server.`,
+      },
+    );
+  }
+  const keys = [...info.matchAll(/^db\d+:keys=(\d+)/gm)].reduce(
+    (sum, [, count]) => sum + Number(count),
+    0,
+  );
   const refusal = refusalOf(info);
   // Later connections use this IP address, in case the host name changes its meaning.
   const endpoint = { ...externalServer.endpoint, host: address ?? externalServer.endpoint.host };
@@ -63,16 +82,24 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
   };
 };
 
-/** Writes nothing. @throws UsageError for a server that cannot be used, InfrastructureError for one that does not answer, or too slowly */
-export const inspectServers = async (externalServer: readonly ExternalServer[], clock: Clock): Promise<InspectedServer[]> => {
+/**
+ * Writes nothing.
+ * @throws UsageError for a server that cannot be used, InfrastructureError for one that does not
+ *   answer, or too slowly
+ */
+export const inspectServers = async (
+  externalServer: readonly ExternalServer[],
+  clock: Clock,
+): Promise<InspectedServer[]> => {
   const looks = await Promise.all(externalServer.map((server) => inspect(server, clock)));
   for (const [index, { server, runId, refusal }] of looks.entries()) {
     if (refusal) throw new UsageError(`${server.label} is ${refusal[0]}`, { hint: refusal[1] });
     const twin = looks.slice(0, index).find((other) => runId !== '' && other.runId === runId);
-    if (twin)
+    if (twin) {
       throw new UsageError(`${twin.server.label} and ${server.label} are the same server`, {
         hint: 'Redlock needs independent servers.',
       });
+    }
   }
   return looks.map(({ server }) => server);
 };

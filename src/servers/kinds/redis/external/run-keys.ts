@@ -1,11 +1,17 @@
-/** The run's own keys on external servers: permissions are checked before the run, and the keys are removed by name after it. */
+/**
+ * The run's own keys on external servers: permissions are checked before the run, and the keys are
+ * removed by name after it.
+ */
 import { InfrastructureError, messageOf } from '../../../../model/errors.ts';
 import type { ExternalServer } from './external-server.ts';
 import { withClient } from './with-client.ts';
 
 type Words = readonly [command: string, ...rest: (string | number)[]];
 
-/** All commands of a run that need a permission. DEL comes first, so that nothing is written that could not be removed. */
+/**
+ * All commands of a run that need a permission. DEL comes first, so that nothing is written that
+ * could not be removed.
+ */
 const commandsOn = (key: string): readonly Words[] => [
   ['DEL', key],
   ['SET', key, 1, 'PX', 10_000, 'NX'],
@@ -22,8 +28,14 @@ const commandsOn = (key: string): readonly Words[] => [
   ['CLIENT', 'LIST', 'TYPE', 'pubsub'],
 ];
 
-/** Checks that each server permits the commands of a run. @throws InfrastructureError with the server's message */
-export const tryCommands = async (servers: readonly ExternalServer[], key: string): Promise<void> => {
+/**
+ * Checks that each server permits the commands of a run.
+ * @throws InfrastructureError with the server's message
+ */
+export const tryCommands = async (
+  servers: readonly ExternalServer[],
+  key: string,
+): Promise<void> => {
   const tryAll = (server: ExternalServer): Promise<void> =>
     withClient(server, async (redis) => {
       for (const [command, ...rest] of commandsOn(key)) await redis.call(command, ...rest);
@@ -32,9 +44,16 @@ export const tryCommands = async (servers: readonly ExternalServer[], key: strin
 };
 
 /** @throws InfrastructureError that names the servers where keys may be left */
-export const removeKeys = async (servers: readonly ExternalServer[], keys: readonly string[]): Promise<void> => {
-  const removals = await Promise.allSettled(servers.map((server) => withClient(server, (redis) => redis.del(...keys))));
-  const failures = removals.flatMap((removal) => (removal.status === 'rejected' ? [messageOf(removal.reason)] : []));
+export const removeKeys = async (
+  servers: readonly ExternalServer[],
+  keys: readonly string[],
+): Promise<void> => {
+  const removals = await Promise.allSettled(
+    servers.map((server) => withClient(server, (redis) => redis.del(...keys))),
+  );
+  const failures = removals.flatMap((removal) =>
+    removal.status === 'rejected' ? [messageOf(removal.reason)] : [],
+  );
   if (failures.length === 0) return;
   throw new InfrastructureError(`keys of this run may be left: ${failures.join('; ')}`, {
     hint: `Remove them with: redis-cli DEL ${keys.join(' ')}`,

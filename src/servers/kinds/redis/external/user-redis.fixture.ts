@@ -24,26 +24,69 @@ export class UserRedis implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #folder: string;
 
-  private constructor(port: number, folder: string, settings: readonly string[], certificate: Certificate | undefined) {
+  private constructor(
+    port: number,
+    folder: string,
+    settings: readonly string[],
+    certificate: Certificate | undefined,
+  ) {
     this.port = port;
     this.#folder = folder;
     const listening = certificate
-      ? ['--port', '0', '--tls-port', String(port), '--tls-cert-file', certificate.cert, '--tls-key-file', certificate.key]
+      ? [
+          '--port',
+          '0',
+          '--tls-port',
+          String(port),
+          '--tls-cert-file',
+          certificate.cert,
+          '--tls-key-file',
+          certificate.key,
+        ]
       : ['--port', String(port)];
     // It listens on all addresses, so that containers can reach it, and needs a password.
-    const command = [...listening, '--bind', '0.0.0.0', '--requirepass', SECRET, '--save', '', ...settings];
+    const command = [
+      ...listening,
+      '--bind',
+      '0.0.0.0',
+      '--requirepass',
+      SECRET,
+      '--save',
+      '',
+      ...settings,
+    ];
     this.#child = spawn('redis-server', command, { cwd: folder, stdio: 'ignore' });
     const tls = certificate && { ca: readFileSync(certificate.cert), servername: 'localhost' };
-    this.redis = new Redis({ port, password: SECRET, retryStrategy: () => 20, ...(tls && { tls }) });
+    this.redis = new Redis({
+      port,
+      password: SECRET,
+      retryStrategy: () => 20,
+      ...(tls && { tls }),
+    });
     this.redis.on('error', () => {});
   }
 
-  /** `settings`: options for the command line of redis-server. With a certificate it accepts TLS only. */
-  static async start(settings: readonly string[] = [], certificate?: Certificate): Promise<UserRedis> {
+  /**
+   * `settings`: options for the command line of redis-server. With a certificate it accepts TLS
+   * only.
+   */
+  static async start(
+    settings: readonly string[] = [],
+    certificate?: Certificate,
+  ): Promise<UserRedis> {
     const [port = 0] = await freePorts(1);
-    const server = new UserRedis(port, mkdtempSync(join(tmpdir(), 'rlc-test-')), settings, certificate);
+    const server = new UserRedis(
+      port,
+      mkdtempSync(join(tmpdir(), 'rlc-test-')),
+      settings,
+      certificate,
+    );
     // events.once would reject at the first error, and the server does not listen yet.
-    await within(10_000, 'redis-server', new Promise<void>((resolve) => server.redis.once('ready', () => resolve())));
+    await within(
+      10_000,
+      'redis-server',
+      new Promise<void>((resolve) => server.redis.once('ready', () => resolve())),
+    );
     return server;
   }
 
@@ -52,7 +95,10 @@ export class UserRedis implements AsyncDisposable {
   }
 
   get externalServer(): ExternalServer {
-    return { label: `localhost:${this.port}`, endpoint: { host: 'localhost', port: this.port, password: SECRET } };
+    return {
+      label: `localhost:${this.port}`,
+      endpoint: { host: 'localhost', port: this.port, password: SECRET },
+    };
   }
 
   /** All keys with their values, to compare before and after a run. */
@@ -63,7 +109,9 @@ export class UserRedis implements AsyncDisposable {
 
   /** The names of all commands that it has received. */
   async commands(): Promise<string[]> {
-    return [...(await this.redis.info('commandstats')).matchAll(/^cmdstat_([^:]+):/gm)].map(([, name = '']) => name);
+    return [...(await this.redis.info('commandstats')).matchAll(/^cmdstat_([^:]+):/gm)].map(
+      ([, name = '']) => name,
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,4 +1,6 @@
-/** Opens a short connection to an external server. An error has the server's message, and advice. */
+/**
+ * Opens a short connection to an external server. An error has the server's message, and advice.
+ */
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { within } from '../../../../model/deadline.ts';
@@ -9,24 +11,41 @@ import type { ExternalServer } from './external-server.ts';
 const LIMIT: Millis = 5_000;
 
 const ADVICE: readonly (readonly [when: RegExp, advice: string])[] = [
-  [/^NOPERM/, 'Grant what is missing with ACL SETUSER: +COMMAND for a command, or ~redlock-chaos-* for the keys.'],
+  [
+    /^NOPERM/,
+    'Grant what is missing with ACL SETUSER: +COMMAND for a command, or ~redlock-chaos-* for the keys.',
+  ],
   [/^(NOAUTH|WRONGPASS)/, 'Add user and password: redis://user:password@host:port.'],
   [/certificate/, 'Set NODE_EXTRA_CA_CERTS to the certificate file of your authority.'],
   [/^[A-Z]+ /, 'This is the answer of the server.'],
-  [/./, 'Check that it runs, that this machine can reach it, and whether it needs rediss:// (TLS).'],
+  [
+    /./,
+    'Check that it runs, that this machine can reach it, and whether it needs rediss:// (TLS).',
+  ],
 ];
 
-/** Sends AUTH and SELECT ourselves, so that each error is reported: if SELECT fails, ioredis would continue with database 0. */
-const authenticate = async (redis: Redis, { username, password, db }: ExternalServer['endpoint']): Promise<void> => {
+/**
+ * Sends AUTH and SELECT ourselves, so that each error is reported: if SELECT fails, ioredis would
+ * continue with database 0.
+ */
+const authenticate = async (
+  redis: Redis,
+  { username, password, db }: ExternalServer['endpoint'],
+): Promise<void> => {
   const ready = once(redis, 'ready');
   redis.on('error', () => {}); // `ready` rejects with the first one, and every command with its own
   await ready;
-  if (password !== undefined) await (username === undefined ? redis.auth(password) : redis.auth(username, password));
+  if (password !== undefined) {
+    await (username === undefined ? redis.auth(password) : redis.auth(username, password));
+  }
   if (db !== undefined) await redis.select(db);
 };
 
 /** @throws InfrastructureError without a `cause`, since errors of ioredis contain the password */
-export const withClient = async <T>({ label, endpoint }: ExternalServer, use: (redis: Redis) => Promise<T>): Promise<T> => {
+export const withClient = async <T>(
+  { label, endpoint }: ExternalServer,
+  use: (redis: Redis) => Promise<T>,
+): Promise<T> => {
   const { username: _, password: __, db: ___, ...where } = endpoint;
   const redis = new Redis({
     ...where,
@@ -42,7 +61,9 @@ export const withClient = async <T>({ label, endpoint }: ExternalServer, use: (r
     return await within(LIMIT, 'its answers', use(redis));
   } catch (error) {
     const message = messageOf(error).replace(/\.$/, '');
-    throw new InfrastructureError(`${label}: ${message}`, { hint: ADVICE.find(([when]) => when.test(message))?.[1] ?? '' });
+    throw new InfrastructureError(`${label}: ${message}`, {
+      hint: ADVICE.find(([when]) => when.test(message))?.[1] ?? '',
+    });
   } finally {
     redis.disconnect();
   }

@@ -1,4 +1,7 @@
-/** A connection of the watch to one Redis. Unlike a client library, it hands over replies, MONITOR's lines and messages in the order of their arrival. */
+/**
+ * A connection of the watch to one Redis. Unlike a client library, it hands over replies, MONITOR's
+ * lines and messages in the order of their arrival.
+ */
 import { connect, type Socket } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
 import { WATCH_CLIENT } from '../watch-client.ts';
@@ -6,7 +9,10 @@ import { MonitorReader } from './monitor-line.ts';
 import { encodeCommand, RespReader, type RespValue } from './resp-reader.ts';
 
 export interface AdminConnectionOptions {
-  /** Sees everything that arrives. @returns true if it is no reply */
+  /**
+   * Sees everything that arrives.
+   * @returns true if it is no reply
+   */
   readonly takes?: (value: RespValue) => boolean;
   /** Not called after `close`. */
   readonly onEnd: () => void;
@@ -29,14 +35,19 @@ export class AdminConnection {
     };
     this.#socket = connect({ host, port, noDelay: true })
       .on('data', (chunk: Buffer) => {
-        for (const value of read(chunk)) if (!this.#isClosed && !takes?.(value)) this.#awaited.shift()?.(value);
+        for (const value of read(chunk)) {
+          if (!this.#isClosed && !takes?.(value)) this.#awaited.shift()?.(value);
+        }
       })
       .on('error', () => {}) // `close` follows
       .on('close', () => this.#isClosed || onEnd());
     this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
   }
 
-  /** Sends the commands in one write. Redis runs what it has read at once, so no other client's command comes between them. */
+  /**
+   * Sends the commands in one write. Redis runs what it has read at once, so no other client's
+   * command comes between them.
+   */
   send(commands: readonly Buffer[], onReplies: (replies: readonly RespValue[]) => void): void {
     const replies: RespValue[] = [];
     const collect = (reply: RespValue): void => {

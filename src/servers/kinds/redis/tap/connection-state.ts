@@ -28,7 +28,11 @@ export class ConnectionState {
   }
 
   /** `following`: the commands that have come with it, which show what a MULTI is about. */
-  place(command: Command, words: readonly string[], following: () => readonly Command[]): PlacedCommand {
+  place(
+    command: Command,
+    words: readonly string[],
+    following: () => readonly Command[],
+  ): PlacedCommand {
     const { name } = command;
     const queued = this.#transaction;
     const isAboutLock = this.#concernsLock(command, following);
@@ -47,7 +51,10 @@ export class ConnectionState {
       listens: command.listens,
       topic: joinsLock ? 'lock' : command.topic,
       disclosure: joinsLock ? 'numbers' : command.disclosure,
-      text: isAboutLock && name.startsWith('WAIT') ? [name, ...words.slice(1).map(Number)].join(' ') : command.text,
+      text:
+        isAboutLock && name.startsWith('WAIT')
+          ? [name, ...words.slice(1).map(Number)].join(' ')
+          : command.text,
       results: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
       getsReply: this.#getsReply(name, words),
       isInTransaction: queued !== undefined || name === 'MULTI',
@@ -56,18 +63,23 @@ export class ConnectionState {
 
   #concernsLock({ name, topic }: Command, following: () => readonly Command[]): boolean {
     if (name === 'EXEC' || name === 'DISCARD') return this.#anyLock(this.#transaction ?? []);
-    if (name !== 'MULTI') return topic === 'lock' || (FOLLOWERS.includes(name) && this.#isAboutLock);
+    if (name !== 'MULTI') {
+      return topic === 'lock' || (FOLLOWERS.includes(name) && this.#isAboutLock);
+    }
     const next = following();
     const end = next.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
     return this.#anyLock(end < 0 ? next : next.slice(0, end));
   }
 
   #anyLock(commands: readonly Command[]): boolean {
-    return commands.length === 0 ? this.#isAboutLock : commands.some((command) => command.topic === 'lock');
+    return commands.length === 0
+      ? this.#isAboutLock
+      : commands.some((command) => command.topic === 'lock');
   }
 
   #getsReply(name: string, words: readonly string[]): boolean {
-    const mode = name === 'RESET' ? 'ON' : name === 'CLIENT REPLY' ? words[2]?.toUpperCase() : undefined;
+    const mode =
+      name === 'RESET' ? 'ON' : name === 'CLIENT REPLY' ? words[2]?.toUpperCase() : undefined;
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
       if (mode !== 'SKIP' || this.#replies !== 'OFF') this.#replies = mode;
       return mode === 'ON';

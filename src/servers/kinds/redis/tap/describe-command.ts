@@ -1,4 +1,7 @@
-/** Describes a Redis command for the history. No password, and no value of a key that is not the lock's, gets into the description. */
+/**
+ * Describes a Redis command for the history. No password, and no value of a key that is not the
+ * lock's, gets into the description.
+ */
 import { createHash } from 'node:crypto';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { Request } from '../../../links/tap/protocol.ts';
@@ -6,7 +9,8 @@ import type { Request } from '../../../links/tap/protocol.ts';
 /**
  * What may be recorded of a reply.
  * - `values`: everything. Each key of the command is a key of the lock.
- * - `numbers`: numbers, nil and a usual status. The command is a script, or names a key that is only named after the lock.
+ * - `numbers`: numbers, nil and a usual status. The command is a script, or names a key that is
+ *   only named after the lock.
  * - `nothing`: only its type, or a usual status.
  */
 export type Disclosure = 'values' | 'numbers' | 'nothing';
@@ -23,17 +27,25 @@ export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
 
 const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/));
 
-export const SUBSCRIPTIONS = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE');
+export const SUBSCRIPTIONS = setOf(
+  'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
+);
 export const SCRIPTS = setOf('EVAL EVAL_RO EVALSHA EVALSHA_RO FCALL FCALL_RO');
 export const READS = setOf(`
   GET MGET EXISTS TYPE STRLEN TTL PTTL HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN SCARD SISMEMBER SMEMBERS LLEN LINDEX LRANGE
   ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE`);
-const WITH_SUBCOMMAND = setOf('ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL');
+const WITH_SUBCOMMAND = setOf(
+  'ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL',
+);
 const WITHOUT_KEYS = setOf('AUTH HELLO PING ECHO INFO SELECT MIGRATE');
-const ONLY_KEYS = setOf('DEL UNLINK EXISTS TOUCH MGET WATCH SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE');
+const ONLY_KEYS = setOf(
+  'DEL UNLINK EXISTS TOUCH MGET WATCH SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE',
+);
 const TWO_KEYS = setOf('RENAME RENAMENX COPY SMOVE LMOVE BLMOVE RPOPLPUSH BRPOPLPUSH');
 const KEYS_AND_TIMEOUT = setOf('BLPOP BRPOP BZPOPMIN BZPOPMAX');
-const BLOCKING = setOf('SUBSCRIBE PSUBSCRIBE SSUBSCRIBE BLPOP BRPOP BZPOPMIN BZPOPMAX BLMOVE BRPOPLPUSH BLMPOP BZMPOP');
+const BLOCKING = setOf(
+  'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE BLPOP BRPOP BZPOPMIN BZPOPMAX BLMOVE BRPOPLPUSH BLMPOP BZMPOP',
+);
 const ONE_KEY = setOf(`
   GET SET SETNX SETEX PSETEX GETSET GETDEL GETEX DELEX DELIFEQ APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY TYPE PUBLISH SPUBLISH
   EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL EXPIRETIME PEXPIRETIME
@@ -44,7 +56,15 @@ const ONE_KEY = setOf(`
 /** Options that change what a command does, and so belong to its shape. */
 const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
 /** The options of these commands begin at this word. */
-const OPTIONS_FROM: Readonly<Record<string, number>> = { SET: 3, EXPIRE: 3, PEXPIRE: 3, EXPIREAT: 3, PEXPIREAT: 3, DELEX: 2, GETEX: 2 };
+const OPTIONS_FROM: Readonly<Record<string, number>> = {
+  SET: 3,
+  EXPIRE: 3,
+  PEXPIRE: 3,
+  EXPIREAT: 3,
+  PEXPIREAT: 3,
+  DELEX: 2,
+  GETEX: 2,
+};
 const NAME = /^[A-Z][\w.-]{0,31}$/;
 const LONGEST_WORD = 64;
 const MOST_WORDS = 12;
@@ -52,7 +72,9 @@ const MOST_WORDS = 12;
 const nameOf = ([first = '', second = '']: readonly string[]): string => {
   const name = first.toUpperCase();
   if (!NAME.test(name)) return 'UNKNOWN';
-  return WITH_SUBCOMMAND.has(name) && NAME.test(second.toUpperCase()) ? `${name} ${second.toUpperCase()}` : name;
+  return WITH_SUBCOMMAND.has(name) && NAME.test(second.toUpperCase())
+    ? `${name} ${second.toUpperCase()}`
+    : name;
 };
 
 /** Its keys and channels. Undefined if their places are not known. */
@@ -63,20 +85,30 @@ const keysOf = (name: string, words: readonly string[]): readonly string[] | und
   if (TWO_KEYS.has(name)) return words.slice(1, 3);
   if (KEYS_AND_TIMEOUT.has(name)) return words.slice(1, -1);
   if (name === 'MSET' || name === 'MSETNX') return words.filter((_, index) => index % 2 === 1);
-  if (name === 'MSETEX') return words.slice(2, 2 + 2 * Number(words[1])).filter((_, index) => index % 2 === 0);
+  if (name === 'MSETEX') {
+    return words.slice(2, 2 + 2 * Number(words[1])).filter((_, index) => index % 2 === 0);
+  }
   return WITHOUT_KEYS.has(name) || name.includes(' ') ? [] : undefined;
 };
 
 /** In upper case. The options of a command for the fields of a hash end where its fields begin. */
 export const optionsOf = (name: string, words: readonly string[]): string[] => {
   const isForFields = name === 'HSETEX' || name === 'HGETEX';
-  const from = name === 'MSETEX' ? 2 + 2 * Number(words[1]) : isForFields ? 2 : (OPTIONS_FROM[name] ?? words.length);
+  const from =
+    name === 'MSETEX'
+      ? 2 + 2 * Number(words[1])
+      : isForFields
+        ? 2
+        : (OPTIONS_FROM[name] ?? words.length);
   if (from >= words.length) return [];
   const options = words.slice(from).map((word) => word.toUpperCase());
   return isForFields ? options.slice(0, options.indexOf('FIELDS')) : options;
 };
 
-export const scriptHashOf = (name: string, [, script = '']: readonly string[]): string | undefined => {
+export const scriptHashOf = (
+  name: string,
+  [, script = '']: readonly string[],
+): string | undefined => {
   if (name.startsWith('EVALSHA')) return script.toLowerCase();
   return name.startsWith('EVAL') ? createHash('sha1').update(script).digest('hex') : undefined;
 };
@@ -96,13 +128,23 @@ export type Purpose = 'sets-expiry' | 'unlocks';
 
 const purposeOfScript = (source: string): Purpose | undefined => {
   if (/["']h?p?expire(at)?["']/i.test(source)) return 'sets-expiry';
-  const commands = [...source.matchAll(/\.p?call\s*\(\s*["']?(\w+)/g)].map(([, name = '']) => name.toUpperCase());
+  const commands = [...source.matchAll(/\.p?call\s*\(\s*["']?(\w+)/g)].map(([, name = '']) =>
+    name.toUpperCase(),
+  );
   const writes = commands.filter((name) => !READS.has(name) && name !== 'PUBLISH');
-  return writes.length > 0 && writes.every((name) => name === 'DEL' || name === 'UNLINK') ? 'unlocks' : undefined;
+  return writes.length > 0 && writes.every((name) => name === 'DEL' || name === 'UNLINK')
+    ? 'unlocks'
+    : undefined;
 };
 
-/** What requests of a shape are for, if this one shows it: by its name, or by the source of the script that it runs or loads. */
-export const purposeIn = ({ name, shape }: Command, words: readonly string[]): readonly [shape: string, Purpose] | undefined => {
+/**
+ * What requests of a shape are for, if this one shows it: by its name, or by the source of the
+ * script that it runs or loads.
+ */
+export const purposeIn = (
+  { name, shape }: Command,
+  words: readonly string[],
+): readonly [shape: string, Purpose] | undefined => {
   if (/^H?P?EXPIRE(AT)?$/.test(name)) return [shape, 'sets-expiry'];
   if (name === 'DELEX' || name === 'DELIFEQ') return [shape, 'unlocks'];
   const source = (name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined) ?? '';
@@ -110,12 +152,16 @@ export const purposeIn = ({ name, shape }: Command, words: readonly string[]): r
   return purpose && [name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]), purpose];
 };
 
-export const shortened = (word: string): string => (word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word);
+export const shortened = (word: string): string =>
+  word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word;
 
 const sentence = (head: string, words: readonly string[]): string =>
-  [head, ...words.slice(0, MOST_WORDS).map((word) => (/^[^\s"]+$/.test(word) ? shortened(word) : JSON.stringify(shortened(word))))].join(
-    ' ',
-  );
+  [
+    head,
+    ...words
+      .slice(0, MOST_WORDS)
+      .map((word) => (/^[^\s"]+$/.test(word) ? shortened(word) : JSON.stringify(shortened(word)))),
+  ].join(' ');
 
 export interface ParsedCommand extends Pick<Command, 'name' | 'shape'> {
   readonly keys: readonly string[] | undefined;
@@ -135,11 +181,13 @@ export const describeCommand = (
   const isScript = SCRIPTS.has(name);
   const named = keys?.filter((key) => lockKeys?.concerns(key)) ?? [];
   // A script may get its key as an argument, and so may a command that is not listed here.
-  if (lockKeys && named.length === 0 && (isScript || !keys)) named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
+  if (lockKeys && named.length === 0 && (isScript || !keys)) {
+    named.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
+  }
   const hasKeys = isScript || (keys ?? named).length > 0;
   const listens = isListening(name, words);
   const head = isScript ? shape : name;
-  if (!lockKeys || named.length === 0)
+  if (!lockKeys || named.length === 0) {
     return {
       name,
       shape,
@@ -150,8 +198,13 @@ export const describeCommand = (
       text: head,
       disclosure: 'nothing',
     };
+  }
   const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
-  const disclosure = showsValues ? 'values' : named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+  const disclosure = showsValues
+    ? 'values'
+    : named.some((key) => lockKeys.isNamedAfterLock(key))
+      ? 'numbers'
+      : 'nothing';
   return {
     name,
     shape,

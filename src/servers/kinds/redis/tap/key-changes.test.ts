@@ -3,11 +3,17 @@ import { type LockKeySpec, LockKeys } from '../../../links/tap/lock-keys.ts';
 import { parseCommand } from './describe-command.ts';
 import { KeyChanges } from './key-changes.ts';
 
-/** A client, its command, and the events of the key `orders`. Without a client, the server has caused the events. */
+/**
+ * A client, its command, and the events of the key `orders`. Without a client, the server has
+ * caused the events.
+ */
 type Step = readonly [client: string, command: string, events?: string];
 
 describe.each([true, false])('where events come before their command: %s', (eventsComeFirst) => {
-  const changesOf = (steps: readonly Step[], keys: LockKeySpec = { exact: ['orders'] }): string[] => {
+  const changesOf = (
+    steps: readonly Step[],
+    keys: LockKeySpec = { exact: ['orders'] },
+  ): string[] => {
     const seen: string[] = [];
     const lockKeys = new LockKeys(keys);
     const changes = new KeyChanges(
@@ -16,7 +22,12 @@ describe.each([true, false])('where events come before their command: %s', (even
         keys: lockKeys,
         eventsComeFirst,
         identify: ({ client: by, words }) => {
-          const request = { id: 1, topic: 'lock', text: '', shape: parseCommand(words).shape } as const;
+          const request = {
+            id: 1,
+            topic: 'lock',
+            text: '',
+            shape: parseCommand(words).shape,
+          } as const;
           return { by, words, isRecorded: true, isAnswered: false, request };
         },
         onChange: ({ by, what, entry, value, ttl }) =>
@@ -28,9 +39,12 @@ describe.each([true, false])('where events come before their command: %s', (even
     for (const [at, [client, command, events]] of steps.entries()) {
       const { shape, keys: named = [] } = parseCommand(command.split(' '));
       lockKeys.requested(shape, named);
-      const show = (): void => void (client && changes.onCommand({ at, db: '0', client, words: command.split(' ') }));
+      const show = (): void =>
+        void (client && changes.onCommand({ at, db: '0', client, words: command.split(' ') }));
       if (!eventsComeFirst) show();
-      for (const event of events?.split(' ') ?? []) changes.onEvent({ db: '0', key: 'orders', event });
+      for (const event of events?.split(' ') ?? []) {
+        changes.onEvent({ db: '0', key: 'orders', event });
+      }
       if (eventsComeFirst) show();
     }
     return seen;
@@ -47,7 +61,14 @@ describe.each([true, false])('where events come before their command: %s', (even
         ['c3', 'SET orders c NX PX 5', 'expired set expire'],
         ['', '', 'expired'],
       ]),
-    ).toEqual(['c1 created a 3000', 'c2 renewed a 1000', 'c1 renewed a 999', 'expired', 'c3 created c 5', 'expired']);
+    ).toEqual([
+      'c1 created a 3000',
+      'c2 renewed a 1000',
+      'c1 renewed a 999',
+      'expired',
+      'c3 created c 5',
+      'expired',
+    ]);
   });
 
   it('does not blame a push for the pop of a client that it has woken', () => {
@@ -77,7 +98,12 @@ describe.each([true, false])('where events come before their command: %s', (even
         ['', '', 'hexpired del'],
         ['c2', 'MSETEX 2 other px orders b NX EX 3', 'set expire'],
       ]),
-    ).toEqual(['c1 created owner a 3000', 'c1 renewed owner a 5000', 'expired owner', 'c2 created b 3000']);
+    ).toEqual([
+      'c1 created owner a 3000',
+      'c1 renewed owner a 5000',
+      'expired owner',
+      'c2 created b 3000',
+    ]);
   });
 
   const SERVICE = { exact: [], patterns: ['order*'], acquires: ['SET NX'] };
@@ -103,7 +129,10 @@ describe.each([true, false])('where events come before their command: %s', (even
   });
 
   it('shows neither fields nor values of a key that only * matches', () => {
-    const [change] = changesOf([['c1', 'HSET orders Smith 4711', 'hset']], { exact: [], patterns: ['*'] });
+    const [change] = changesOf([['c1', 'HSET orders Smith 4711', 'hset']], {
+      exact: [],
+      patterns: ['*'],
+    });
     expect(change).toMatch(/^c1 created [\da-f]{8}$/);
   });
 });

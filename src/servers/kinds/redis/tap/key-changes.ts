@@ -1,4 +1,7 @@
-/** Turns what one attachment of the watch sees (a snapshot, then commands and keyspace events in the server's order) into `change` lines. */
+/**
+ * Turns what one attachment of the watch sees (a snapshot, then commands and keyspace events in the
+ * server's order) into `change` lines.
+ */
 import { createHash } from 'node:crypto';
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -22,30 +25,46 @@ interface Cause {
 
 export interface KeyChangesOptions {
   readonly keys: LockKeys;
-  /** Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its commands. */
+  /**
+   * Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its
+   * commands.
+   */
   readonly eventsComeFirst: boolean;
   readonly identify: (line: MonitorLine) => SentCommand | undefined;
-  readonly onChange: (change: Omit<ChangeLine, 'node' | 'replicated'>, sent: SentCommand | undefined) => void;
+  readonly onChange: (
+    change: Omit<ChangeLine, 'node' | 'replicated'>,
+    sent: SentCommand | undefined,
+  ) => void;
   /** The copy of a key could not follow an event, so a new snapshot is needed. */
   readonly onLost: () => void;
 }
 
 const BY_SERVER = ['expired', 'hexpired', 'evicted'];
-const WRITE_WITHOUT_MEMORY = /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
+const WRITE_WITHOUT_MEMORY =
+  /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
 const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
 
 const writeOf = (name = ''): SentCommand['firstWrite'] =>
-  WRITE_WITHOUT_MEMORY.test(name) ? 'needs none' : WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
+  WRITE_WITHOUT_MEMORY.test(name)
+    ? 'needs none'
+    : WRITE_WITH_MEMORY.test(name)
+      ? 'needs memory'
+      : undefined;
 
 /** A push may wake a blocked client, whose pop has events and no line. */
 const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
-  !BY_SERVER.includes(event) && words.includes(key, 1) && !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
+  !BY_SERVER.includes(event) &&
+  words.includes(key, 1) &&
+  !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
 
 export class KeyChanges {
   readonly #options: KeyChangesOptions;
   /** By database and key. */
   readonly #stored = new Map<string, Map<string, TrackedKey>>();
-  /** The keys that the history has, and whether it has their values. An entry keeps its name there until its key is gone. */
+  /**
+   * The keys that the history has, and whether it has their values. An entry keeps its name there
+   * until its key is gone.
+   */
   readonly #reported = new WeakMap<TrackedKey, boolean>();
   #waiting: KeyspaceEvent[] = [];
   #latest: Cause | undefined;
@@ -59,7 +78,10 @@ export class KeyChanges {
       stored.deadline = ttl === undefined ? undefined : at + ttl;
       for (const [entry, content, left] of entries) {
         const deadline = left === undefined ? undefined : at + left;
-        stored.entries.set(entry, type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content, deadline });
+        stored.entries.set(
+          entry,
+          type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content, deadline },
+        );
       }
       this.#report(db, key, stored.asCreated(), undefined);
     }
@@ -69,7 +91,9 @@ export class KeyChanges {
   reveal(key: string): void {
     for (const [db, keys] of this.#stored) {
       const stored = keys.get(key);
-      if (stored && !this.#reported.has(stored)) this.#report(db, key, stored.asCreated(), undefined);
+      if (stored && !this.#reported.has(stored)) {
+        this.#report(db, key, stored.asCreated(), undefined);
+      }
     }
   }
 
@@ -81,20 +105,28 @@ export class KeyChanges {
   }
 
   onCommand(line: MonitorLine): void {
-    const cause = { line, sent: line.client === 'lua' ? this.#latest?.sent : this.#options.identify(line) };
+    const cause = {
+      line,
+      sent: line.client === 'lua' ? this.#latest?.sent : this.#options.identify(line),
+    };
     [this.#latest, this.#now] = [cause, line.at];
     if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= writeOf(line.words[0]);
     for (const event of this.#waiting.splice(0)) this.#apply(event, cause);
     const name = line.words[0]?.toUpperCase();
     if (name === 'SWAPDB') this.#options.onLost();
     if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
-    for (const [db, keys] of this.#stored)
-      if (name === 'FLUSHALL' || db === line.db) for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
+    for (const [db, keys] of this.#stored) {
+      if (name === 'FLUSHALL' || db === line.db) {
+        for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
+      }
+    }
   }
 
   onEvent(event: KeyspaceEvent): void {
     if (!this.#options.keys.has(event.key)) return;
-    const waits = this.#options.eventsComeFirst && (this.#waiting.length > 0 || !BY_SERVER.includes(event.event));
+    const waits =
+      this.#options.eventsComeFirst &&
+      (this.#waiting.length > 0 || !BY_SERVER.includes(event.event));
     if (waits) this.#waiting.push(event);
     else this.#apply(event, this.#latest);
   }
@@ -110,30 +142,47 @@ export class KeyChanges {
     else this.#stored.get(db)?.delete(key);
   }
 
-  #report(db: string, key: string, changes: readonly EntryChange[], cause: Cause | undefined): void {
+  #report(
+    db: string,
+    key: string,
+    changes: readonly EntryChange[],
+    cause: Cause | undefined,
+  ): void {
     const { keys, onChange } = this.#options;
     const stored = this.#storedKey(db, key);
     const { entries } = stored;
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
     const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
-    if (!keys.follows(key) && !isSampled && !(entries.size === 0 && this.#reported.has(stored))) return;
+    if (!keys.follows(key) && !isSampled && !(entries.size === 0 && this.#reported.has(stored))) {
+      return;
+    }
     const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
     this.#reported.set(stored, isShown);
     const origin = {
       ...(cause?.sent && { by: cause.sent.by }),
       ...(cause?.sent?.isRecorded && { request: cause.sent.request.id }),
-      ...(cause?.line.client === 'lua' && { command: describeCommand(cause.line.words, keys).text }),
+      ...(cause?.line.client === 'lua' && {
+        command: describeCommand(cause.line.words, keys).text,
+      }),
     };
     for (const { entry, what, value, score, adds } of changes) {
       const deadline = stored.deadlineOf(entry);
       const content = {
-        ...(entry !== undefined && { entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8) }),
+        ...(entry !== undefined && {
+          entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
+        }),
         ...(value !== undefined && isShown && { value }),
         ...(adds && { adds }),
-        ...(score !== undefined && { scored: true as const, ...(isShown && Number.isFinite(score) && { score }) }),
+        ...(score !== undefined && {
+          scored: true as const,
+          ...(isShown && Number.isFinite(score) && { score }),
+        }),
         ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
       };
-      onChange({ type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content }, cause?.sent);
+      onChange(
+        { type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content },
+        cause?.sent,
+      );
     }
   }
 }

@@ -3,7 +3,10 @@ import { MonitorReader, monitorLineOf } from './monitor-line.ts';
 import { encodeCommand, RespReader, textsOf } from './resp-reader.ts';
 
 const linesIn = (text: string, size: number) => {
-  const [reader, stream] = [new RespReader('server', { status: new MonitorReader() }), Buffer.from(text)];
+  const [reader, stream] = [
+    new RespReader('server', { status: new MonitorReader() }),
+    Buffer.from(text),
+  ];
   const pieces = Array.from({ length: Math.ceil(stream.length / size) }, (_, at) =>
     reader.push(stream.subarray(at * size, (at + 1) * size)),
   );
@@ -19,7 +22,9 @@ it.each([1, 3, 1_000])('reads the escapes of MONITOR in chunks of %i bytes', (si
 });
 
 it('gives a long command the words of its request', () => {
-  const [request] = new RespReader('client').push(encodeCommand('MSET', 'report', `a${'ö'.repeat(1_200_000)}`, 'orders', 'c1'));
+  const [request] = new RespReader('client').push(
+    encodeCommand('MSET', 'report', `a${'ö'.repeat(1_200_000)}`, 'orders', 'c1'),
+  );
   const line = `1.5 [0 lua] "MSET" "report" "a${String.raw`\xc3\xb6`.repeat(1_200_000)}" "orders" "c1"`;
   expect(linesIn(`+${line}\r\n`, 65_536)).toMatchObject([{ words: textsOf(request?.value) }]);
 });

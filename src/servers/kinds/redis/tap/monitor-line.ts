@@ -1,6 +1,15 @@
-/** Reads the lines of MONITOR, such as `1700000000.123456 [0 127.0.0.1:50412] "SET" "orders" "c1"`. */
+/**
+ * Reads the lines of MONITOR, such as `1700000000.123456 [0 127.0.0.1:50412] "SET" "orders" "c1"`.
+ */
 import type { Millis } from '../../../../model/time.ts';
-import { LONGEST_SCRIPT, type RespValue, roomAfter, type StatusReader, textBetween, textsOf } from './resp-reader.ts';
+import {
+  LONGEST_SCRIPT,
+  type RespValue,
+  roomAfter,
+  type StatusReader,
+  textBetween,
+  textsOf,
+} from './resp-reader.ts';
 
 export interface MonitorLine {
   /** The server's wall clock. */
@@ -13,11 +22,16 @@ export interface MonitorLine {
 
 const HEAD = /^(\d+\.\d+) \[(\d+) (\S+)\] /;
 const [QUOTE, BACKSLASH, X] = Buffer.from('"\\x');
-const ESCAPES = new Map([...Buffer.from('nrtab')].map((letter, index) => [letter, '\n\r\t\x07\b'.charCodeAt(index)]));
+const ESCAPES = new Map(
+  [...Buffer.from('nrtab')].map((letter, index) => [letter, '\n\r\t\x07\b'.charCodeAt(index)]),
+);
 
 const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 
-/** Gives a line's head as `text`, and its words as `items`. It cuts a long word where `RespReader` does, so that the line equals its request. */
+/**
+ * Gives a line's head as `text`, and its words as `items`. It cuts a long word where `RespReader`
+ * does, so that the line equals its request.
+ */
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
   #length = 0;
@@ -37,16 +51,23 @@ export class MonitorReader implements StatusReader {
   /** @returns the next byte of the head or the word, if this one completes it */
   #decode(byte: number): number | undefined {
     const place = this.#place;
-    if (place === 'escape' && byte === X) this.#place = 'first digit';
-    else if (place === 'first digit') {
+    if (place === 'escape' && byte === X) {
+      this.#place = 'first digit';
+    } else if (place === 'first digit') {
       this.#place = 'second digit';
       this.#firstDigit = digitOf(byte);
     } else if (place === 'escape' || place === 'second digit') {
       this.#place = 'word';
-      return place === 'escape' ? (ESCAPES.get(byte) ?? byte) : 16 * this.#firstDigit + digitOf(byte);
-    } else if (byte === QUOTE) this.#quote();
-    else if (place === 'word' && byte === BACKSLASH) this.#place = 'escape';
-    else if (place !== 'between words') return byte;
+      return place === 'escape'
+        ? (ESCAPES.get(byte) ?? byte)
+        : 16 * this.#firstDigit + digitOf(byte);
+    } else if (byte === QUOTE) {
+      this.#quote();
+    } else if (place === 'word' && byte === BACKSLASH) {
+      this.#place = 'escape';
+    } else if (place !== 'between words') {
+      return byte;
+    }
     return undefined;
   }
 
@@ -64,7 +85,11 @@ export class MonitorReader implements StatusReader {
   }
 
   take(): RespValue {
-    const value = { kind: '+', text: this.#place === 'head' ? this.#takeText().trimEnd() : this.#head, items: this.#words };
+    const value = {
+      kind: '+',
+      text: this.#place === 'head' ? this.#takeText().trimEnd() : this.#head,
+      items: this.#words,
+    };
     this.#place = 'head';
     this.#words = [];
     return value;
@@ -74,5 +99,7 @@ export class MonitorReader implements StatusReader {
 /** `value`: a status that a `MonitorReader` has read. */
 export const monitorLineOf = (value: RespValue): MonitorLine | undefined => {
   const [, seconds, db, client] = HEAD.exec(value.text ?? '') ?? [];
-  return db === undefined || client === undefined ? undefined : { at: Number(seconds) * 1_000, db, client, words: textsOf(value) };
+  return db === undefined || client === undefined
+    ? undefined
+    : { at: Number(seconds) * 1_000, db, client, words: textsOf(value) };
 };

@@ -1,6 +1,7 @@
 /**
- * Watches the lock's keys on one Redis of our own. One connection gets both MONITOR and the keyspace events, so each command arrives next to its
- * real effects. The watch attaches again whenever it loses that connection.
+ * Watches the lock's keys on one Redis of our own. One connection gets both MONITOR and the
+ * keyspace events, so each command arrives next to its real effects. The watch attaches again
+ * whenever it loses that connection.
  */
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -16,7 +17,10 @@ import { parseSnapshot, snapshotCommand } from './snapshot.ts';
 const RETRY: Millis = 25;
 const ROLE_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
-/** Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value of 512 MB in up to 2 GB. */
+/**
+ * Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value
+ * of 512 MB in up to 2 GB.
+ */
 const OUTPUT_LIMIT = `pubsub ${2 ** 31 + 2 ** 28} 0 0`;
 const EVENT_CHANNEL = /^__keyevent@(\d+)__:(.+)$/;
 
@@ -27,9 +31,14 @@ export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
   readonly onEffect: (sent: SentCommand, change: Pick<ChangeLine, 'what'>) => void;
 }
 
-/** The primary's stream that a replica follows. Undefined for a primary, and while the replica's link is down. */
+/**
+ * The primary's stream that a replica follows. Undefined for a primary, and while the replica's
+ * link is down.
+ */
 const streamIn = (replication: string): string | undefined =>
-  replication.includes('master_link_status:up') ? /master_replid:(\w+)/.exec(replication)?.[1] : undefined;
+  replication.includes('master_link_status:up')
+    ? /master_replid:(\w+)/.exec(replication)?.[1]
+    : undefined;
 
 export class NodeWatch implements KeyWatch {
   readonly senders = new Senders();
@@ -58,12 +67,16 @@ export class NodeWatch implements KeyWatch {
 
   #attach(): void {
     const { address, keys } = this.#options;
-    const connection = new AdminConnection(address, { takes: (value) => this.#take(value), onEnd: () => this.attachAgain() });
+    const connection = new AdminConnection(address, {
+      takes: (value) => this.#take(value),
+      onEnd: () => this.attachAgain(),
+    });
     this.#connection = connection;
     connection.send([encodeCommand('CONFIG', 'GET', NOTIFICATIONS)], ([setting]) => {
       this.senders.forgetAnswered();
       const commands = [
-        // A replica in a cluster lets the script read only after this. Other servers answer with an error.
+        // A replica in a cluster lets the script read only after this. Other servers answer with an
+        // error.
         encodeCommand('READONLY'),
         snapshotCommand(keys),
         encodeCommand('CONFIG', 'SET', NOTIFICATIONS, `${textsOf(setting)[1] ?? ''}EA`),
@@ -112,23 +125,34 @@ export class NodeWatch implements KeyWatch {
     }
     const [type, , channel = '', key = ''] = textsOf(value);
     const [, db, event] = EVENT_CHANNEL.exec(channel) ?? [];
-    if (type === 'pmessage' && db !== undefined && event !== undefined) this.#changes?.onEvent({ db, key, event });
+    if (type === 'pmessage' && db !== undefined && event !== undefined) {
+      this.#changes?.onEvent({ db, key, event });
+    }
     return type === 'pmessage';
   }
 
-  /** MONITOR shows no change of role. A replica that begins to follow a stream may have replaced all its keys, without any event. */
+  /**
+   * MONITOR shows no change of role. A replica that begins to follow a stream may have replaced all
+   * its keys, without any event.
+   */
   #followRole(stream: string | undefined): void {
-    this.#roleConnection ??= new AdminConnection(this.#options.address, { onEnd: () => this.attachAgain() });
+    this.#roleConnection ??= new AdminConnection(this.#options.address, {
+      onEnd: () => this.attachAgain(),
+    });
     const onInfo = ([info]: readonly RespValue[]): void => {
       const replication = info?.text ?? '';
       const now = streamIn(replication);
-      if (now !== undefined && now !== stream) this.attachAgain();
-      else {
+      if (now !== undefined && now !== stream) {
+        this.attachAgain();
+      } else {
         this.#isReplica = replication.includes('role:slave');
         this.#followRole(now);
       }
     };
-    this.#timer = setTimeout(() => this.#roleConnection?.send([encodeCommand('INFO', 'replication')], onInfo), ROLE_INTERVAL);
+    this.#timer = setTimeout(
+      () => this.#roleConnection?.send([encodeCommand('INFO', 'replication')], onInfo),
+      ROLE_INTERVAL,
+    );
   }
 
   /** Ends the watch, and begins a new one with a snapshot. */
@@ -145,11 +169,18 @@ export class NodeWatch implements KeyWatch {
     clearTimeout(this.#timer);
     this.#connection?.close();
     this.#roleConnection?.close();
-    [this.#connection, this.#roleConnection, this.#changes, this.#earlyLines] = [undefined, undefined, undefined, []];
+    [this.#connection, this.#roleConnection, this.#changes, this.#earlyLines] = [
+      undefined,
+      undefined,
+      undefined,
+      [],
+    ];
   }
 
   caughtUp(): Promise<void> {
-    return new Promise((resolve) => (this.#changes ? this.#connection?.send([encodeCommand('PING')], () => resolve()) : resolve()));
+    return new Promise((resolve) =>
+      this.#changes ? this.#connection?.send([encodeCommand('PING')], () => resolve()) : resolve(),
+    );
   }
 
   close(): void {

@@ -9,10 +9,20 @@ import { Sampler } from './sampler.ts';
 import { Senders } from './senders.ts';
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
-const list = (kind: string, ...words: string[]): string => `${kind}${words.length}\r\n${words.map(bulk).join('')}`;
+const list = (kind: string, ...words: string[]): string =>
+  `${kind}${words.length}\r\n${words.map(bulk).join('')}`;
 
-const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = { exact: ['orders'] }) => {
-  const seen = { requests: [] as Request[], replies: [] as Reply[], toServer: '', toClient: '', now: 0 };
+const open = (
+  options: Partial<RedisProtocolOptions> = {},
+  keys: LockKeySpec = { exact: ['orders'] },
+) => {
+  const seen = {
+    requests: [] as Request[],
+    replies: [] as Reply[],
+    toServer: '',
+    toClient: '',
+    now: 0,
+  };
   let lastId = 0;
   const protocol = new RedisProtocol(
     {
@@ -38,9 +48,16 @@ const open = (options: Partial<RedisProtocolOptions> = {}, keys: LockKeySpec = {
       ...options,
     },
   );
-  const send = (...commands: string[]): void => protocol.fromClient(Buffer.concat(commands.map((one) => encodeCommand(...one.split(' ')))));
+  const send = (...commands: string[]): void =>
+    protocol.fromClient(Buffer.concat(commands.map((one) => encodeCommand(...one.split(' ')))));
   const answer = (...replies: string[]): void => protocol.fromServer(Buffer.from(replies.join('')));
-  return { protocol, seen, send, answer, pairs: () => seen.replies.map(({ request, text }) => `${request ?? '-'} ${text}`) };
+  return {
+    protocol,
+    seen,
+    send,
+    answer,
+    pairs: () => seen.replies.map(({ request, text }) => `${request ?? '-'} ${text}`),
+  };
 };
 
 it.each([
@@ -60,14 +77,21 @@ it.each([
   send(command);
   answer(reply);
   const [request] = seen.requests;
-  expect([request?.topic, request?.text, request?.shape, seen.replies[0]?.text].join(' | ')).toBe(expected);
+  expect([request?.topic, request?.text, request?.shape, seen.replies[0]?.text].join(' | ')).toBe(
+    expected,
+  );
 });
 
 it.each([
   ['SET orders c1 NX', '$-1\r\n', { keys: ['orders'] }, { refused: true }],
   ['EVAL return(0) 2 balance orders', ':0\r\n', { keys: ['orders'] }, { refused: true }],
   ['INCR balance', ':0\r\n', { keys: [] }, {}],
-  ['EVALSHA 930269 1 orders', '-NOSCRIPT No\r\n', { keys: ['orders'] }, { error: true, errorKind: 'unknown-script' }],
+  [
+    'EVALSHA 930269 1 orders',
+    '-NOSCRIPT No\r\n',
+    { keys: ['orders'] },
+    { error: true, errorKind: 'unknown-script' },
+  ],
   ['GET orders', '-LOADING Wait\r\n', { keys: ['orders'] }, { error: true, errorKind: 'unready' }],
   ['GET orders', '-BUSYKEY No\r\n', { keys: ['orders'] }, { error: true }],
   ['DEL orders', '+QUEUED\r\n', { keys: ['orders'] }, { deferred: true }],
@@ -101,19 +125,45 @@ describe.each([
     'JSON.SET orders SECRET-orders',
   ])('records no secret of %s', (command) => {
     const { seen, send, answer } = open({}, keys);
-    const replies = [bulk('SECRET'), '+SECRET\r\n', '-ERR near SECRET\r\n', list('*', 'c1', 'SECRET'), `%1\r\n${bulk('SECRET').repeat(2)}`];
+    const replies = [
+      bulk('SECRET'),
+      '+SECRET\r\n',
+      '-ERR near SECRET\r\n',
+      list('*', 'c1', 'SECRET'),
+      `%1\r\n${bulk('SECRET').repeat(2)}`,
+    ];
     send(...replies.map(() => command), 'MULTI', command, 'EXEC');
-    answer(...replies, '+OK\r\n+QUEUED\r\n', list('*', 'SECRET'), list('>', 'message', 'orders', 'SECRET'));
+    answer(
+      ...replies,
+      '+OK\r\n+QUEUED\r\n',
+      list('*', 'SECRET'),
+      list('>', 'message', 'orders', 'SECRET'),
+    );
     expect(seen.replies).toHaveLength(9);
     expect(JSON.stringify([seen.requests, seen.replies])).not.toContain('SECRET');
   });
 });
 
 it("records neither keys nor values of a cache that shares the prefix of a service's lock", () => {
-  const { seen, send, answer, pairs } = open({}, { exact: [], patterns: ['order:*'], acquires: ['SET NX'] });
-  send('SET order:7:customer Smith', 'SET order:7 a NX', 'GET order:7:customer', 'GET order:7', 'DEL order:7:customer');
+  const { seen, send, answer, pairs } = open(
+    {},
+    { exact: [], patterns: ['order:*'], acquires: ['SET NX'] },
+  );
+  send(
+    'SET order:7:customer Smith',
+    'SET order:7 a NX',
+    'GET order:7:customer',
+    'GET order:7',
+    'DEL order:7:customer',
+  );
   answer('+OK\r\n+OK\r\n', bulk('Smith'), bulk('a'), ':1\r\n');
-  expect(seen.requests.map(({ text }) => text)).toEqual(['SET', 'SET order:7 a NX', 'GET', 'GET order:7', 'DEL']);
+  expect(seen.requests.map(({ text }) => text)).toEqual([
+    'SET',
+    'SET order:7 a NX',
+    'GET',
+    'GET order:7',
+    'DEL',
+  ]);
   expect(pairs().slice(2)).toEqual(['3 a string', '4 "a"', '5 a number']);
 });
 
@@ -123,23 +173,59 @@ it('records a sample of the requests for other keys, and counts the rest', () =>
   seen.now = nanos(1_000);
   send('GET page');
   answer('$-1\r\n'.repeat(1_000), bulk('a'), ':1\r\n$-1\r\n');
-  expect(seen.requests.slice(50)).toMatchObject([{ text: 'GET orders' }, { text: 'INCR' }, { text: 'GET', omitted: 950 }]);
+  expect(seen.requests.slice(50)).toMatchObject([
+    { text: 'GET orders' },
+    { text: 'INCR' },
+    { text: 'GET', omitted: 950 },
+  ]);
   expect(pairs().slice(50)).toEqual(['1001 "a"', '1002 a number', '1003 nil']);
-  expect([seen.toServer.split('page').length - 1, seen.toClient.split('$-1').length - 1]).toEqual([1_001, 1_001]);
+  expect([seen.toServer.split('page').length - 1, seen.toClient.split('$-1').length - 1]).toEqual([
+    1_001, 1_001,
+  ]);
 });
 
 it('records every request of a preflight that may belong to a lock, beside a busy cache', () => {
   const { seen, send } = open({}, { exact: [], patterns: ['*'], isPreflight: true });
-  send(...Array.from({ length: 1_000 }, (_, page) => [`SET page:${page} x`, `GET page:${page}`]).flat());
+  send(
+    ...Array.from({ length: 1_000 }, (_, page) => [
+      `SET page:${page} x`,
+      `GET page:${page}`,
+    ]).flat(),
+  );
   expect(seen.requests.splice(0).length).toBeLessThanOrEqual(200);
-  send('SET job a NX', 'GET job', 'SET job a', 'GET page:1', 'SET plain a', 'DEL plain', 'SET plain b');
-  expect(seen.requests.map(({ text }) => text)).toEqual(['SET job', 'GET job', 'SET job', 'DEL plain', 'SET plain']);
+  send(
+    'SET job a NX',
+    'GET job',
+    'SET job a',
+    'GET page:1',
+    'SET plain a',
+    'DEL plain',
+    'SET plain b',
+  );
+  expect(seen.requests.map(({ text }) => text)).toEqual([
+    'SET job',
+    'GET job',
+    'SET job',
+    'DEL plain',
+    'SET plain',
+  ]);
 });
 
 it('gives a transaction the topic of its commands, and describes each result', () => {
   const { seen, send, answer, pairs } = open();
-  send('MULTI', 'GET orders', 'GET customer', 'EXEC', 'WAIT 1 100', 'MULTI', 'GET customer', 'EXEC');
-  expect(seen.requests.map(({ topic }) => topic).join(' ')).toBe('lock lock other lock lock other other other');
+  send(
+    'MULTI',
+    'GET orders',
+    'GET customer',
+    'EXEC',
+    'WAIT 1 100',
+    'MULTI',
+    'GET customer',
+    'EXEC',
+  );
+  expect(seen.requests.map(({ topic }) => topic).join(' ')).toBe(
+    'lock lock other lock lock other other other',
+  );
   expect(seen.requests[4]?.text).toBe('WAIT 1 100');
   answer('+OK\r\n+QUEUED\r\n+QUEUED\r\n', list('*', 'c1', 'Smith'), ':0\r\n');
   expect(pairs().slice(3)).toEqual(['4 ["c1", a string]', '5 0']);
@@ -155,8 +241,9 @@ it.each(['*', '>'])('tells messages from replies where they begin with %s', (kin
     'subscribe news 2',
     'unsubscribe news 1',
     'unsubscribe orders:free 0',
-  ])
+  ]) {
     answer(list(kind, ...push.split(' ')));
+  }
   answer('$-1\r\n');
   expect(pairs()).toEqual([
     '1 a list',
@@ -167,7 +254,12 @@ it.each(['*', '>'])('tells messages from replies where they begin with %s', (kin
     '3 unsubscribe orders:free',
     '4 nil',
   ]);
-  expect(seen.requests.map(({ listens }) => listens)).toEqual([undefined, true, undefined, undefined]);
+  expect(seen.requests.map(({ listens }) => listens)).toEqual([
+    undefined,
+    true,
+    undefined,
+    undefined,
+  ]);
 });
 
 it('takes no list for a message on RESP3', () => {
@@ -179,12 +271,19 @@ it('takes no list for a message on RESP3', () => {
 
 it('inserts nothing into a long message', () => {
   const senders = new Senders();
-  const { protocol, seen, send, answer } = open({ watched: { senders, onNotificationsSet: () => {} } });
-  const [request, push] = [encodeCommand('SET', 'orders', 'x'.repeat(500_000)), list('>', 'message', 'news', 'x'.repeat(500_000))];
+  const { protocol, seen, send, answer } = open({
+    watched: { senders, onNotificationsSet: () => {} },
+  });
+  const [request, push] = [
+    encodeCommand('SET', 'orders', 'x'.repeat(500_000)),
+    list('>', 'message', 'news', 'x'.repeat(500_000)),
+  ];
   protocol.fromClient(request.subarray(0, 400_000));
   senders.attachments += 1;
   protocol.fromClient(request.subarray(400_000));
-  expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${request}`).toBe(true);
+  expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${request}`).toBe(
+    true,
+  );
   expect(protocol.errorsFor(seen.requests[0] as Request)).toEqual([]);
   send('GET orders');
   answer(bulk('marker'), '+OK\r\n', bulk('marker'), push.slice(0, 400_000));
@@ -195,7 +294,14 @@ it('inserts nothing into a long message', () => {
 
 it('awaits no reply that CLIENT REPLY has turned off', () => {
   const { send, answer, pairs } = open();
-  send('CLIENT REPLY SKIP', 'DEL orders', 'DEL orders', 'CLIENT REPLY OFF', 'DEL orders', 'CLIENT REPLY ON');
+  send(
+    'CLIENT REPLY SKIP',
+    'DEL orders',
+    'DEL orders',
+    'CLIENT REPLY OFF',
+    'DEL orders',
+    'CLIENT REPLY ON',
+  );
   answer(':0\r\n+OK\r\n');
   expect(pairs()).toEqual(['3 0', '6 OK']);
 });
@@ -214,7 +320,9 @@ it('marks a connection again after a new attachment, outside a transaction, and 
 it('gives an injected error in its turn', () => {
   const { protocol, seen, send, answer, pairs } = open();
   send('GET orders', 'DEL orders', 'GET orders');
-  expect(protocol.fail(seen.requests[1] as Request, encodeCommand('DEL', 'orders'), 'LOADING')).toHaveLength(0);
+  expect(
+    protocol.fail(seen.requests[1] as Request, encodeCommand('DEL', 'orders'), 'LOADING'),
+  ).toHaveLength(0);
   answer(bulk('a'), bulk('b'));
   expect(pairs()).toEqual(['1 "a"', '2 LOADING', '3 "b"']);
 });
@@ -223,7 +331,9 @@ it('names the script in an error that Redis gives at a write', () => {
   const { protocol, seen, send } = open();
   send('EVALSHA abc 1 orders');
   protocol.fail(seen.requests[0] as Request, Buffer.alloc(0), 'READONLY');
-  expect(seen.toClient).toBe("-READONLY You can't write against a read only replica. script: abc, on @user_script:1.\r\n");
+  expect(seen.toClient).toBe(
+    "-READONLY You can't write against a read only replica. script: abc, on @user_script:1.\r\n",
+  );
 });
 
 it('offers only errors that the request could get', () => {
@@ -233,7 +343,15 @@ it('offers only errors that the request could get', () => {
   ] as const);
   const { protocol, seen, send } = open({ effects });
   // The tap may not flush the scripts of a user's server.
-  send('SET orders c1 NX', 'DEL orders', 'EVALSHA abc 1 orders', 'WATCH orders', 'SUBSCRIBE orders', 'MULTI', 'DEL orders');
+  send(
+    'SET orders c1 NX',
+    'DEL orders',
+    'EVALSHA abc 1 orders',
+    'WATCH orders',
+    'SUBSCRIBE orders',
+    'MULTI',
+    'DEL orders',
+  );
   expect(seen.requests.map((request) => protocol.errorsFor(request).join())).toEqual([
     'READONLY,LOADING,OOM',
     'READONLY,LOADING',
@@ -250,6 +368,16 @@ it('marks the requests that set an expiry, also of a script that another connect
   const purposes = new Map();
   open({ purposes }).send(`SCRIPT LOAD ${renew}`);
   const { seen, send } = open({ purposes });
-  send(`EVALSHA ${createHash('sha1').update(renew).digest('hex')} 1 orders`, 'EXPIRE orders 3', 'EVAL return(1) 1 orders', 'GET orders');
-  expect(seen.requests.map(({ setsExpiry }) => setsExpiry)).toEqual([true, true, undefined, undefined]);
+  send(
+    `EVALSHA ${createHash('sha1').update(renew).digest('hex')} 1 orders`,
+    'EXPIRE orders 3',
+    'EVAL return(1) 1 orders',
+    'GET orders',
+  );
+  expect(seen.requests.map(({ setsExpiry }) => setsExpiry)).toEqual([
+    true,
+    true,
+    undefined,
+    undefined,
+  ]);
 });

@@ -1,4 +1,7 @@
-/** Reads one connection to Redis for the tap: it pairs requests with replies, marks the connection for the watch, and injects errors. */
+/**
+ * Reads one connection to Redis for the tap: it pairs requests with replies, marks the connection
+ * for the watch, and injects errors.
+ */
 import type { RedisError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import type { ConnectionContext, Protocol, Request } from '../../../links/tap/protocol.ts';
@@ -15,7 +18,14 @@ import {
   SUBSCRIPTIONS,
   scriptHashOf,
 } from './describe-command.ts';
-import { describePush, describeReply, describeResults, errorCodeOf, errorFacts, replyFacts } from './describe-reply.ts';
+import {
+  describePush,
+  describeReply,
+  describeResults,
+  errorCodeOf,
+  errorFacts,
+  replyFacts,
+} from './describe-reply.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sampler } from './sampler.ts';
 import type { Sender, Senders, SentCommand } from './senders.ts';
@@ -27,13 +37,20 @@ const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
   OOM: "command not allowed when used memory > 'maxmemory'.",
 };
 /** Redis gives these errors before it runs a command, so MONITOR does not show that command. */
-const REJECTIONS = /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
+const REJECTIONS =
+  /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
 /** After these, the server sends a stream that answers no request. */
 const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
-/** The parser keeps this many items of a reply. The history shows only the first, and the lock's keys in an invalidation. */
+/**
+ * The parser keeps this many items of a reply. The history shows only the first, and the lock's
+ * keys in an invalidation.
+ */
 const MOST_ITEMS = 1_000;
 
-/** What was seen of all requests of one shape. `creates`: it has created an entry, and its first write needs memory. */
+/**
+ * What was seen of all requests of one shape. `creates`: it has created an entry, and its first
+ * write needs memory.
+ */
 export type ShapeEffect = 'writes' | 'creates';
 
 export interface RedisProtocolOptions {
@@ -72,7 +89,10 @@ const textOfReply = (value: RespValue, { results, disclosure }: PlacedCommand): 
 export class RedisProtocol implements Protocol {
   readonly #connection: ConnectionContext;
   readonly #options: RedisProtocolOptions;
-  readonly #readers = { client: new RespReader('client'), server: new RespReader('server', { mostItems: MOST_ITEMS }) };
+  readonly #readers = {
+    client: new RespReader('client'),
+    server: new RespReader('server', { mostItems: MOST_ITEMS }),
+  };
   /** The beginning of a long message has been passed on, so the tap can insert nothing. */
   readonly #isMidway = { client: false, server: false };
   readonly #state = new ConnectionState();
@@ -90,18 +110,22 @@ export class RedisProtocol implements Protocol {
   }
 
   fromClient(chunk: Buffer): void {
-    const pieces = this.#readers.client.push(chunk).map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
+    const pieces = this.#readers.client
+      .push(chunk)
+      .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
     const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
     for (const [index, { words, bytes }] of pieces.entries()) {
       if (words?.length !== 0 && !this.#isMidway.client) this.#mark();
       // Redis ignores an empty command.
-      if (!words?.length) this.#connection.toServer(bytes);
-      else
+      if (!words?.length) {
+        this.#connection.toServer(bytes);
+      } else {
         this.#request(
           this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
           words,
           bytes,
         );
+      }
       this.#isMidway.client = !words;
     }
     if (this.#isStream) throw new Error('the connection has become a stream');
@@ -112,14 +136,25 @@ export class RedisProtocol implements Protocol {
     const parsed = parseCommand(words);
     const { name, shape, keys: named = [] } = parsed;
     keys.requested(shape, named);
-    const command = describeCommand(words, keys.isPreflight && this.#isSurplus(parsed) ? undefined : keys, parsed);
-    // A job queue's script may make up the keys of its locks itself. Then only its effects show that it concerns them.
+    const command = describeCommand(
+      words,
+      keys.isPreflight && this.#isSurplus(parsed) ? undefined : keys,
+      parsed,
+    );
+    // A job queue's script may make up the keys of its locks itself. Then only its effects show
+    // that it concerns them.
     const makesUpKeys =
-      command.topic === 'other' && keys.patterns.length > 0 && SCRIPTS.has(name) && (effects.has(shape) || keys.isAcquire(shape));
+      command.topic === 'other' &&
+      keys.patterns.length > 0 &&
+      SCRIPTS.has(name) &&
+      (effects.has(shape) || keys.isAcquire(shape));
     return makesUpKeys ? { ...command, topic: 'lock' } : command;
   }
 
-  /** In a preflight any key may be the lock. A sample is enough of reads, and of writes to keys that no request may have locked. */
+  /**
+   * In a preflight any key may be the lock. A sample is enough of reads, and of writes to keys that
+   * no request may have locked.
+   */
   #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
     const isFollowed = named.some((key) => keys.follows(key));
@@ -129,7 +164,14 @@ export class RedisProtocol implements Protocol {
 
   #mark(): void {
     const [sender, attachments] = [this.#sender, this.#options.watched?.senders.attachments];
-    if (!sender || sender.address !== undefined || this.#markedAt === attachments || !this.#state.allowsInsertion) return;
+    if (
+      !sender ||
+      sender.address !== undefined ||
+      this.#markedAt === attachments ||
+      !this.#state.allowsInsertion
+    ) {
+      return;
+    }
     this.#markedAt = attachments;
     this.#awaited.push('marker');
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
@@ -159,7 +201,14 @@ export class RedisProtocol implements Protocol {
     };
     const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
     if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
-    if (command.getsReply) this.#awaited.push({ command, sent, confirmations: words.length - 1, isUnderWay: this.#isMidway.client });
+    if (command.getsReply) {
+      this.#awaited.push({
+        command,
+        sent,
+        confirmations: words.length - 1,
+        isUnderWay: this.#isMidway.client,
+      });
+    }
     this.#isStream ||= STREAMS.includes(name);
     toServer(bytes, sent.isRecorded ? request : undefined);
   }
@@ -181,8 +230,12 @@ export class RedisProtocol implements Protocol {
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
       const request = this.#confirm(value, awaited);
       const text = describePush(value, keys);
-      // Its text names only the channels and keys that concern the lock, which in a preflight are all.
-      const isRecorded = request !== undefined || (text.includes(' ') && !keys.isPreflight) || sampler.admit(`${by} push`) !== undefined;
+      // Its text names only the channels and keys that concern the lock, which in a preflight are
+      // all.
+      const isRecorded =
+        request !== undefined ||
+        (text.includes(' ') && !keys.isPreflight) ||
+        sampler.admit(`${by} push`) !== undefined;
       toClient(bytes, isRecorded ? { ...(request !== undefined && { request }), text } : undefined);
       return;
     }
@@ -193,10 +246,19 @@ export class RedisProtocol implements Protocol {
       const { command, sent } = awaited;
       toClient(
         bytes,
-        sent.isRecorded ? { request: sent.request.id, text: textOfReply(value, command), ...replyFacts(value, command) } : undefined,
+        sent.isRecorded
+          ? {
+              request: sent.request.id,
+              text: textOfReply(value, command),
+              ...replyFacts(value, command),
+            }
+          : undefined,
       );
-    } else if (next === undefined) toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
-    else if (next === 'marker' && error) this.#markedAt = undefined;
+    } else if (next === undefined) {
+      toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
+    } else if (next === 'marker' && error) {
+      this.#markedAt = undefined;
+    }
   }
 
   /** @returns the id of the request that this push confirms, if any */
@@ -205,7 +267,9 @@ export class RedisProtocol implements Protocol {
     if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
     awaited.confirmations -= 1;
     // Without a channel, UNSUBSCRIBE ends all subscriptions of its family.
-    if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) this.#awaited.shift();
+    if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) {
+      this.#awaited.shift();
+    }
     return awaited.sent.isRecorded ? awaited.sent.request.id : undefined;
   }
 
@@ -213,20 +277,35 @@ export class RedisProtocol implements Protocol {
     const { name, isInTransaction } = command;
     // A queued command runs later.
     sent.isAnswered = !isInTransaction;
-    if (isError(value) && REJECTIONS.test(errorCodeOf(value))) this.#sender?.forget((other) => other === sent);
+    if (isError(value) && REJECTIONS.test(errorCodeOf(value))) {
+      this.#sender?.forget((other) => other === sent);
+    }
     if (name === 'RESET') this.#subscriptions.reset();
-    if (name === 'CONFIG SET' && sent.words.some((word) => word.toLowerCase() === 'notify-keyspace-events'))
+    if (
+      name === 'CONFIG SET' &&
+      sent.words.some((word) => word.toLowerCase() === 'notify-keyspace-events')
+    ) {
       this.#options.watched?.onNotificationsSet();
+    }
   }
 
   #awaitedOf(request: Request): AwaitedReply | undefined {
-    return this.#awaited.findLast((one): one is AwaitedReply => typeof one === 'object' && one.sent.request === request);
+    return this.#awaited.findLast(
+      (one): one is AwaitedReply => typeof one === 'object' && one.sent.request === request,
+    );
   }
 
   errorsFor(request: Request): readonly RedisError[] {
     const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
     if (isUnderWay) return [];
-    if (!command?.hasKeys || command.isInTransaction || SUBSCRIPTIONS.has(command.name) || command.name.endsWith('PUBLISH')) return [];
+    if (
+      !command?.hasKeys ||
+      command.isInTransaction ||
+      SUBSCRIPTIONS.has(command.name) ||
+      command.name.endsWith('PUBLISH')
+    ) {
+      return [];
+    }
     const { effects, isInCluster, watched } = this.#options;
     const effect = effects.get(request.shape);
     return [
@@ -253,13 +332,26 @@ export class RedisProtocol implements Protocol {
   /** An injected error waits for the replies to all earlier requests. */
   #emitInjected(): void {
     if (this.#isMidway.server) return;
-    for (let [next] = this.#awaited; typeof next === 'object' && next.injected; [next] = this.#awaited) {
+    for (
+      let [next] = this.#awaited;
+      typeof next === 'object' && next.injected;
+      [next] = this.#awaited
+    ) {
       this.#awaited.shift();
-      const reply = { request: next.sent.request.id, text: next.injected, ...errorFacts(next.injected), injected: true } as const;
+      const reply = {
+        request: next.sent.request.id,
+        text: next.injected,
+        ...errorFacts(next.injected),
+        injected: true,
+      } as const;
       // Since Redis 7, a write that fails within a script names that script.
-      const hash = next.injected === 'LOADING' ? undefined : scriptHashOf(next.command.name, next.sent.words);
+      const hash =
+        next.injected === 'LOADING' ? undefined : scriptHashOf(next.command.name, next.sent.words);
       const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
-      this.#connection.toClient(Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}${place}\r\n`), reply);
+      this.#connection.toClient(
+        Buffer.from(`-${next.injected} ${ERROR_TEXTS[next.injected]}${place}\r\n`),
+        reply,
+      );
     }
   }
 

@@ -1,4 +1,7 @@
-/** The tap between real clients and a real Redis: what it records, its traps, and the faults of the link behind it. */
+/**
+ * The tap between real clients and a real Redis: what it records, its traps, and the faults of the
+ * link behind it.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -23,8 +26,18 @@ import { startCluster } from '../../../start-cluster.ts';
 import { redisOf } from '../server.ts';
 import { encodeCommand, RespReader } from './resp-reader.ts';
 
-const plan = planCluster(readComposeFile(composePath()), { topologies: ['single'], apart: [], outages: true });
-const TRAP: TrapSpec = { contender: 'c1', topics: ['lock'], count: 1, holds: 'request', scope: 'connection' };
+const plan = planCluster(readComposeFile(composePath()), {
+  topologies: ['single'],
+  apart: [],
+  outages: true,
+});
+const TRAP: TrapSpec = {
+  contender: 'c1',
+  topics: ['lock'],
+  count: 1,
+  holds: 'request',
+  scope: 'connection',
+};
 let [runtime, cluster, tap, tail] = [] as unknown as [Runtime, Cluster, Tap, Tail];
 let lines: HistoryEvent[] = [];
 
@@ -38,9 +51,11 @@ afterAll(async () => {
   await runtime[Symbol.asyncDispose]();
 });
 
-const admin = (command: string, ...words: string[]): Promise<unknown> => redisOf(cluster.node('redis-1')).call(command, ...words);
+const admin = (command: string, ...words: string[]): Promise<unknown> =>
+  redisOf(cluster.node('redis-1')).call(command, ...words);
 const link = (): Link => cluster.links.find(({ to }) => to === 'redis-1') as Link;
-const addressOf = (name: string): Address => tap.tapped(name, cluster.serversFor(name)).nodes[0]?.address as Address;
+const addressOf = (name: string): Address =>
+  tap.tapped(name, cluster.serversFor(name)).nodes[0]?.address as Address;
 const eventually = <T>(check: () => T) => vi.waitFor(check, { timeout: 10_000, interval: 10 });
 
 beforeEach(async () => {
@@ -49,8 +64,17 @@ beforeEach(async () => {
   const history = join(folder, 'history.jsonl');
   writeFileSync(history, '');
   [tail, lines] = [new Tail(history), []];
-  const events = { onWrite: () => {}, onFailure: (error: Error) => expect.unreachable(error.message) };
-  tap = await openTap(cluster, plan, { ...events, history, origin: newOrigin(), contenders: ['c1', 'c2'], keys: { exact: ['orders'] } });
+  const events = {
+    onWrite: () => {},
+    onFailure: (error: Error) => expect.unreachable(error.message),
+  };
+  tap = await openTap(cluster, plan, {
+    ...events,
+    history,
+    origin: newOrigin(),
+    contenders: ['c1', 'c2'],
+    keys: { exact: ['orders'] },
+  });
   return async () => {
     expect(await tap.close()).toBe(written().length);
     tail[Symbol.dispose]();
@@ -68,9 +92,14 @@ const changes = (): string[] =>
   written().flatMap((line) => {
     if (line.type !== 'change') return line.type === 'watch' ? [`watch ${line.state}`] : [];
     const request = lines.find((other) => other.type === 'request' && other.id === line.request);
-    const shape = request?.type === 'request' ? request.shape.replace(/^script .*/, 'script') : undefined;
+    const shape =
+      request?.type === 'request' ? request.shape.replace(/^script .*/, 'script') : undefined;
     const ttl = line.ttl === undefined ? undefined : `${Math.round(line.ttl / 10_000) * 10}s`;
-    return [[line.by, shape, line.what, line.entry, line.value, ttl].filter((part) => part !== undefined).join(' ')];
+    return [
+      [line.by, shape, line.what, line.entry, line.value, ttl]
+        .filter((part) => part !== undefined)
+        .join(' '),
+    ];
   });
 
 interface Client {
@@ -83,9 +112,14 @@ const clientOf = async (name: string): Promise<Client> => {
   const { host, port } = addressOf(name);
   const socket = connect(port, host).on('error', () => {});
   await once(socket, 'connect');
-  const [reader, awaited] = [new RespReader('server'), [] as ((text: string | undefined) => void)[]];
+  const [reader, awaited] = [
+    new RespReader('server'),
+    [] as ((text: string | undefined) => void)[],
+  ];
   socket.on('data', (chunk: Buffer) => {
-    for (const { value } of reader.push(chunk)) if (value) awaited.shift()?.(value.text);
+    for (const { value } of reader.push(chunk)) {
+      if (value) awaited.shift()?.(value.text);
+    }
   });
   const ask: Client['ask'] = (command, ...words) => {
     socket.write(encodeCommand(...command.split(' '), ...words));
@@ -98,8 +132,15 @@ it('records what each request did to a string', async () => {
   const [c1, c2] = [await clientOf('c1'), await clientOf('c2')];
   expect(await c1.ask('SET orders a NX PX 60000')).toBe('OK');
   expect(await c2.ask('SET orders b NX PX 60000')).toBeUndefined();
-  await c2.ask('EVAL', "redis.call('pexpire', KEYS[1], 30000) redis.call('set', 'other', 1)", '1', 'orders');
-  await Promise.all(['MULTI', 'GETSET orders b', 'DEL orders', 'EXEC'].map((command) => c2.ask(command)));
+  await c2.ask(
+    'EVAL',
+    "redis.call('pexpire', KEYS[1], 30000) redis.call('set', 'other', 1)",
+    '1',
+    'orders',
+  );
+  await Promise.all(
+    ['MULTI', 'GETSET orders b', 'DEL orders', 'EXEC'].map((command) => c2.ask(command)),
+  );
   await c1.ask('SET orders a PX 1');
   await eventually(() => expect(changes()).toContain('expired'));
   await c1.ask('SET orders a');
@@ -120,7 +161,9 @@ it('records what each request did to a string', async () => {
 
 it('records hashes and sorted sets by entry, also after its watch was cut off', async () => {
   const c1 = await clientOf('c1');
-  for (const command of ['HINCRBY orders a 1', 'HINCRBY orders a 1', 'PEXPIRE orders 60000']) await c1.ask(command);
+  for (const command of ['HINCRBY orders a 1', 'HINCRBY orders a 1', 'PEXPIRE orders 60000']) {
+    await c1.ask(command);
+  }
   await admin('CLIENT', 'KILL', 'TYPE', 'pubsub');
   await eventually(() => expect(changes()).toContain('created a 2 60s'));
   for (const command of [
@@ -129,8 +172,9 @@ it('records hashes and sorted sets by entry, also after its watch was cut off', 
     'ZADD orders XX 4 c 5 d',
     'ZREMRANGEBYSCORE orders -inf (2',
     'DEL orders',
-  ])
+  ]) {
     await c1.ask(command);
+  }
   await tap.close();
   expect(changes().slice(1)).toEqual([
     ...['c1 HINCRBY created a 1', 'c1 HINCRBY overwritten a 2', 'c1 PEXPIRE renewed a 2 60s'],
@@ -150,7 +194,9 @@ it('holds a request back, also beyond the end of its connection', async () => {
   await eventually(() => expect(changes()).toHaveLength(2));
   await c2.ask('SET orders b');
   await trap.lift();
-  await eventually(() => expect(changes().slice(2)).toEqual(['c2 SET overwritten b', 'c1 DEL deleted']));
+  await eventually(() =>
+    expect(changes().slice(2)).toEqual(['c2 SET overwritten b', 'c1 DEL deleted']),
+  );
 });
 
 it('holds a reply back, and then closes all connections of the contender', async () => {
@@ -159,10 +205,14 @@ it('holds a reply back, and then closes all connections of the contender', async
   void c1.ask('SET orders a');
   await trap.sprung;
   void idle.ask('DEL orders');
-  await eventually(() => expect(written().filter(({ type }) => type === 'request')).toHaveLength(2));
+  await eventually(() =>
+    expect(written().filter(({ type }) => type === 'request')).toHaveLength(2),
+  );
   await trap.close();
   const late = await clientOf('c1');
-  await eventually(() => expect([c1, idle, late].map(({ socket }) => socket.closed)).toEqual([true, true, true]));
+  await eventually(() =>
+    expect([c1, idle, late].map(({ socket }) => socket.closed)).toEqual([true, true, true]),
+  );
   await trap.lift();
   await eventually(async () => expect(await (await clientOf('c1')).ask('GET orders')).toBe('a'));
   expect(c1.socket.bytesRead).toBe(0);
@@ -186,7 +236,12 @@ it('answers with errors that the request could get', async () => {
 it('offers no OOM to a script that first removes something', async () => {
   const c1 = await clientOf('c1');
   const acquire = () =>
-    c1.ask('EVAL', "redis.call('zremrangebyscore', KEYS[1], 0, 0) return redis.call('zadd', KEYS[1], 1, 'a')", '1', 'orders');
+    c1.ask(
+      'EVAL',
+      "redis.call('zremrangebyscore', KEYS[1], 0, 0) return redis.call('zadd', KEYS[1], 1, 'a')",
+      '1',
+      'orders',
+    );
   await acquire();
   await eventually(() => expect(changes()).toHaveLength(2));
   const trap = await tap.setTrap(TRAP);
@@ -197,7 +252,9 @@ it('offers no OOM to a script that first removes something', async () => {
 it('names the database of a change', async () => {
   const c1 = await clientOf('c1');
   for (const command of ['SELECT 3', 'SET orders a']) await c1.ask(command);
-  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'change', db: 3, by: 'c1' })));
+  await eventually(() =>
+    expect(written()).toContainEqual(expect.objectContaining({ type: 'change', db: 3, by: 'c1' })),
+  );
 });
 
 it('keeps the meaning of a pulled cable', async () => {
@@ -206,7 +263,11 @@ it('keeps the meaning of a pulled cable', async () => {
   const outage = await link().add({ name: 'outage', type: 'outage', direction: 'upstream' });
   void c1.ask('SET orders a');
   c1.socket.destroy();
-  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'connection', state: 'closed' })));
+  await eventually(() =>
+    expect(written()).toContainEqual(
+      expect.objectContaining({ type: 'connection', state: 'closed' }),
+    ),
+  );
   expect(await admin('CLIENT', 'LIST')).toContain('name=cut-off');
   expect(await admin('GET', 'orders')).toBeNull();
   await link().remove(outage);
@@ -222,7 +283,9 @@ it('sees the end of a client whose link is down, and keeps the count of its byte
   expect(await tap.trafficOf('c2')).toEqual({ openConnections: 0, sent: 0 });
   const outage = await link().add({ name: 'cut', type: 'outage', direction: 'upstream' });
   c1.socket.resetAndDestroy();
-  await eventually(async () => expect(await tap.trafficOf('c1')).toEqual({ openConnections: 0, sent }));
+  await eventually(async () =>
+    expect(await tap.trafficOf('c1')).toEqual({ openConnections: 0, sent }),
+  );
   await link().remove(outage);
 });
 
@@ -242,8 +305,14 @@ it('completes a connection that began during an outage, unless its client has le
   void impatient.ask('SET orders a NX');
   impatient.socket.end();
   const answer = patient.ask('SET orders b NX');
-  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'connection', by: 'c1', state: 'closed' })));
-  await eventually(() => expect(written()).toContainEqual(expect.objectContaining({ type: 'request', by: 'c2' })));
+  await eventually(() =>
+    expect(written()).toContainEqual(
+      expect.objectContaining({ type: 'connection', by: 'c1', state: 'closed' }),
+    ),
+  );
+  await eventually(() =>
+    expect(written()).toContainEqual(expect.objectContaining({ type: 'request', by: 'c2' })),
+  );
   expect(await admin('GET', 'orders')).toBeNull();
   await link().remove(outage);
   expect(await answer).toBe('OK');
@@ -264,7 +333,10 @@ it('follows the lock beside a value of 40 MB', async () => {
   const c1 = await clientOf('c1');
   await c1.ask('MSET large', 'x'.repeat(40_000_000), 'orders', 'a');
   await Promise.all([c1.ask('GET large'), c1.ask('DEL orders')]);
-  await vi.waitFor(() => expect(changes()).toEqual(['watch on', 'c1 MSET created a', 'c1 DEL deleted']), { timeout: 60_000 });
+  await vi.waitFor(
+    () => expect(changes()).toEqual(['watch on', 'c1 MSET created a', 'c1 DEL deleted']),
+    { timeout: 60_000 },
+  );
   expect(c1.socket.bytesRead).toBe('+OK\r\n$40000000\r\n\r\n:1\r\n'.length + 40_000_000);
 });
 

@@ -11,11 +11,27 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
   const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
-    if (effects.get(shape) !== 'creates') effects.set(shape, what === 'created' && firstWrite !== 'needs none' ? 'creates' : 'writes');
+    if (effects.get(shape) !== 'creates') {
+      effects.set(shape, what === 'created' && firstWrite !== 'needs none' ? 'creates' : 'writes');
+    }
   };
   const watches = new Map(
     servers.flatMap(({ name: node, role, admin: address }) =>
-      address ? [[node, new NodeWatch({ node, address, mayReplicate: role !== 'independent', keys, write, onEffect })] as const] : [],
+      address
+        ? [
+            [
+              node,
+              new NodeWatch({
+                node,
+                address,
+                mayReplicate: role !== 'independent',
+                keys,
+                write,
+                onEffect,
+              }),
+            ] as const,
+          ]
+        : [],
     ),
   );
   const all = [...watches.values()];
@@ -23,8 +39,18 @@ export const openRedisTap: OpenKindTap = ({ servers, keys, clock, write }) => {
   return {
     protocol(connection) {
       const watch = watches.get(connection.node);
-      const watched = watch && { senders: watch.senders, onNotificationsSet: () => watch.attachAgain() };
-      return new RedisProtocol(connection, { keys, sampler, effects, purposes, isInCluster, ...(watched && { watched }) });
+      const watched = watch && {
+        senders: watch.senders,
+        onNotificationsSet: () => watch.attachAgain(),
+      };
+      return new RedisProtocol(connection, {
+        keys,
+        sampler,
+        effects,
+        purposes,
+        isInCluster,
+        ...(watched && { watched }),
+      });
     },
     watch: {
       attached: Promise.all(all.map(({ attached }) => attached)).then(() => {}),

@@ -1,6 +1,12 @@
 import { expect, it } from 'vitest';
 import { drawOne, randomFrom } from '../../../../model/random.ts';
-import { encodeCommand, type RespPiece, RespReader, type RespValue, textsOf } from './resp-reader.ts';
+import {
+  encodeCommand,
+  type RespPiece,
+  RespReader,
+  type RespValue,
+  textsOf,
+} from './resp-reader.ts';
 
 type Encoded = readonly [bytes: string, value: RespValue];
 
@@ -16,7 +22,9 @@ const drawValue = (random: () => number, depth: number): Encoded => {
     return [`${kind}${Buffer.byteLength(text)}\r\n${text}\r\n`, { kind, text }];
   }
   const size = Math.floor(random() * 3);
-  const items = Array.from({ length: '%|'.includes(kind) ? 2 * size : size }, () => drawValue(random, depth - 1));
+  const items = Array.from({ length: '%|'.includes(kind) ? 2 * size : size }, () =>
+    drawValue(random, depth - 1),
+  );
   const bytes = `${kind}${size}\r\n${items.map(([item]) => item).join('')}`;
   if (kind !== '|') return [bytes, { kind, items: items.map(([, value]) => value) }];
   const [attributed, value] = drawValue(random, depth - 1);
@@ -32,7 +40,11 @@ it('finds the same messages and bytes wherever the stream is cut', () => {
     const read: Encoded[] = [];
     for (let at = 0; at < stream.length; ) {
       const next = at + 1 + Math.floor(random() * drawOne(random, [1, 8, 400]));
-      read.push(...reader.push(stream.subarray(at, next)).map(({ bytes, value }): Encoded => [String(bytes), value as RespValue]));
+      read.push(
+        ...reader
+          .push(stream.subarray(at, next))
+          .map(({ bytes, value }): Encoded => [String(bytes), value as RespValue]),
+      );
       at = next;
     }
     expect(read, `seed ${seed}`).toEqual(sent);
@@ -41,32 +53,52 @@ it('finds the same messages and bytes wherever the stream is cut', () => {
 });
 
 const inChunks = (reader: RespReader, stream: Buffer): RespPiece[] =>
-  Array.from({ length: Math.ceil(stream.length / 65_536) }, (_, at) => reader.push(stream.subarray(at * 65_536, (at + 1) * 65_536))).flat();
+  Array.from({ length: Math.ceil(stream.length / 65_536) }, (_, at) =>
+    reader.push(stream.subarray(at * 65_536, (at + 1) * 65_536)),
+  ).flat();
 
 it('hands a long string on as it comes, and reads the words and commands after it', () => {
-  const stream = Buffer.concat([encodeCommand('SET', 'report', 'x'.repeat(9_000_000), 'NX'), encodeCommand('GET', 'orders')]);
+  const stream = Buffer.concat([
+    encodeCommand('SET', 'report', 'x'.repeat(9_000_000), 'NX'),
+    encodeCommand('GET', 'orders'),
+  ]);
   const pieces = inChunks(new RespReader('client'), stream);
   expect(Buffer.concat(pieces.map(({ bytes }) => bytes)).equals(stream)).toBe(true);
   expect(Math.max(...pieces.map(({ bytes }) => bytes.length))).toBeLessThan(400_000);
-  expect(pieces.flatMap(({ value }) => (value ? [textsOf(value).map(({ length }) => length)] : []))).toEqual([
+  expect(
+    pieces.flatMap(({ value }) => (value ? [textsOf(value).map(({ length }) => length)] : [])),
+  ).toEqual([
     [3, 6, 4_096, 2],
     [3, 6],
   ]);
 });
 
 it('keeps the whole source of a script', () => {
-  const [piece] = inChunks(new RespReader('client'), encodeCommand('EVAL', 'x'.repeat(100_000), '0', 'x'.repeat(100_000)));
+  const [piece] = inChunks(
+    new RespReader('client'),
+    encodeCommand('EVAL', 'x'.repeat(100_000), '0', 'x'.repeat(100_000)),
+  );
   expect(textsOf(piece?.value).map(({ length }) => length)).toEqual([4, 100_000, 1, 4_096]);
 });
 
 it('keeps the first items of a long list, and finds its end', () => {
-  const pieces = inChunks(new RespReader('server', { mostItems: 2 }), Buffer.from(`*100000\r\n${':7\r\n'.repeat(100_000)}+OK\r\n`));
-  expect(pieces.flatMap(({ value }) => (value ? [value.text ?? textsOf(value)] : []))).toEqual([['7', '7'], 'OK']);
+  const pieces = inChunks(
+    new RespReader('server', { mostItems: 2 }),
+    Buffer.from(`*100000\r\n${':7\r\n'.repeat(100_000)}+OK\r\n`),
+  );
+  expect(pieces.flatMap(({ value }) => (value ? [value.text ?? textsOf(value)] : []))).toEqual([
+    ['7', '7'],
+    'OK',
+  ]);
 });
 
 it('reads inline commands', () => {
   const messages = new RespReader('client').push(Buffer.from('SET orders "a b"\r\n\r\nping\n'));
-  expect(messages.map(({ value }) => textsOf(value))).toEqual([['SET', 'orders', 'a b'], [], ['ping']]);
+  expect(messages.map(({ value }) => textsOf(value))).toEqual([
+    ['SET', 'orders', 'a b'],
+    [],
+    ['ping'],
+  ]);
 });
 
 it.each([

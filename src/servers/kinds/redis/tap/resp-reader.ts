@@ -1,6 +1,6 @@
 /**
- * Splits one direction of a Redis connection into messages (RESP2, RESP3 and inline commands). It reads each byte once, and keeps only the
- * beginning of a long string.
+ * Splits one direction of a Redis connection into messages (RESP2, RESP3 and inline commands). It
+ * reads each byte once, and keeps only the beginning of a long string.
  */
 import { textOf } from '../../../../history/encoding.ts';
 
@@ -28,7 +28,10 @@ export interface RespReaderOptions {
   /** Later items of a list are left out. */
   readonly mostItems?: number;
   readonly status?: StatusReader;
-  /** For messages that are written again: nothing is cut short or handed over early, and each character of a text is one byte. */
+  /**
+   * For messages that are written again: nothing is cut short or handed over early, and each
+   * character of a text is one byte.
+   */
   readonly lossless?: true;
 }
 
@@ -44,30 +47,47 @@ const LONGEST_STRING = 4 * 1_024;
 export const LONGEST_SCRIPT = 1_024 * 1_024;
 /** Redis has the same limit for an inline command. */
 const LONGEST_INLINE = 64 * 1_024;
-const [CR, LF, ZERO, NINE, DOLLAR] = Buffer.from('\r\n09$') as unknown as [number, number, number, number, number];
+const [CR, LF, ZERO, NINE, DOLLAR] = Buffer.from('\r\n09$') as unknown as [
+  number,
+  number,
+  number,
+  number,
+  number,
+];
 const [LINES, BULKS, LISTS, MAPS] = ['+-:_#,(', '$=!', '*~>', '%|'];
 const INLINE = 'inline';
 const INLINE_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|\S+/g;
 
 export const encodeCommand = (...words: readonly string[]): Buffer =>
-  Buffer.from(`*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`);
+  Buffer.from(
+    `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`,
+  );
 
 /** The inverse of a lossless reader, except that attributes are left out. */
 export const encodeValue = ({ kind, text, items }: RespValue): string => {
-  if (items) return `${kind}${MAPS.includes(kind) ? items.length / 2 : items.length}\r\n${items.map(encodeValue).join('')}`;
+  if (items) {
+    return `${kind}${MAPS.includes(kind) ? items.length / 2 : items.length}\r\n${items.map(encodeValue).join('')}`;
+  }
   if (LINES.includes(kind)) return `${kind}${text ?? ''}\r\n`;
   return text === undefined ? `${kind}-1\r\n` : `${kind}${text.length}\r\n${text}\r\n`;
 };
 
 export const isError = ({ kind }: RespValue): boolean => kind === '-' || kind === '!';
 
-export const textsOf = (value: RespValue | undefined): string[] => (value?.items ?? []).map(({ text = '' }) => text);
+export const textsOf = (value: RespValue | undefined): string[] =>
+  (value?.items ?? []).map(({ text = '' }) => text);
 
-/** How many bytes are kept of the word that follows these. A script is known by the hash of its whole source. */
+/**
+ * How many bytes are kept of the word that follows these. A script is known by the hash of its
+ * whole source.
+ */
 export const roomAfter = (words: readonly RespValue[]): number =>
-  words.length <= 2 && /^(?:eval(?:_ro)?|script)$/i.test(words[0]?.text ?? '') ? LONGEST_SCRIPT : LONGEST_STRING;
+  words.length <= 2 && /^(?:eval(?:_ro)?|script)$/i.test(words[0]?.text ?? '')
+    ? LONGEST_SCRIPT
+    : LONGEST_STRING;
 
-const joined = (parts: readonly Buffer[]): Buffer => (parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts));
+const joined = (parts: readonly Buffer[]): Buffer =>
+  parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
 
 /** Makes no view of the bytes, which costs more than decoding a short text. */
 export const textBetween = (bytes: Buffer, from: number, to: number): string => {
@@ -77,7 +97,9 @@ export const textBetween = (bytes: Buffer, from: number, to: number): string => 
 
 const inlineCommand = (line: string): RespValue => {
   if (!/^\s*(?:[a-z][\w.]*(?:\s|$)|$)/i.test(line)) throw new Error('this is no inline command');
-  const words = [...line.matchAll(INLINE_WORD)].map(([word, double, single]) => double ?? single ?? word);
+  const words = [...line.matchAll(INLINE_WORD)].map(
+    ([word, double, single]) => double ?? single ?? word,
+  );
   return { kind: '*', items: words.map((text) => ({ kind: '$', text })) };
 };
 
@@ -89,7 +111,10 @@ export class RespReader {
   #heldLength = 0;
   /** The lists around the current place, outermost first. */
   readonly #lists: OpenList[] = [];
-  /** The kind of the line or string that is being read, what is kept of it, and how much more may be. */
+  /**
+   * The kind of the line or string that is being read, what is kept of it, and how much more may
+   * be.
+   */
   #kind: string | undefined;
   #kept: Buffer[] = [];
   #room = 0;
@@ -109,17 +134,27 @@ export class RespReader {
     this.#held.push(chunk);
     let from = 0;
     for (this.#at = 0; this.#at < chunk.length; ) {
-      const item = this.#missing > 0 ? this.#readString(chunk) : (this.#wholeString(chunk) ?? this.#readLine(chunk));
+      const item =
+        this.#missing > 0
+          ? this.#readString(chunk)
+          : (this.#wholeString(chunk) ?? this.#readLine(chunk));
       const value = item && this.#place(item);
       if (!value) continue;
       const bytes = chunk.subarray(from, this.#at);
-      pieces.push({ value, bytes: from === 0 ? joined([...this.#held.slice(0, earlier), bytes]) : bytes });
+      pieces.push({
+        value,
+        bytes: from === 0 ? joined([...this.#held.slice(0, earlier), bytes]) : bytes,
+      });
       from = this.#at;
     }
-    if (from > 0) [this.#held, this.#heldLength] = [from < chunk.length ? [chunk.subarray(from)] : [], 0];
+    if (from > 0) {
+      [this.#held, this.#heldLength] = [from < chunk.length ? [chunk.subarray(from)] : [], 0];
+    }
     // It goes on counting after a piece, so the rest of a long message is not held.
     this.#heldLength += chunk.length - from;
-    if (this.#heldLength > MOST_HELD && !this.#options.lossless) pieces.push({ bytes: this.unread() });
+    if (this.#heldLength > MOST_HELD && !this.#options.lossless) {
+      pieces.push({ bytes: this.unread() });
+    }
     return pieces;
   }
 
@@ -130,17 +165,36 @@ export class RespReader {
 
   /** The usual case: a short string that this chunk has from its beginning to its end. */
   #wholeString(chunk: Buffer): RespValue | undefined {
-    if (this.#kind !== undefined || chunk[this.#at] !== DOLLAR || this.#lists.length === 0 || this.#options.lossless) return undefined;
+    if (
+      this.#kind !== undefined ||
+      chunk[this.#at] !== DOLLAR ||
+      this.#lists.length === 0 ||
+      this.#options.lossless
+    ) {
+      return undefined;
+    }
     let [at, size] = [this.#at + 1, 0];
-    for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) size = 10 * size + byte - ZERO;
+    for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) {
+      size = 10 * size + byte - ZERO;
+    }
     const end = at + 2 + size;
-    if (size === 0 || size > LONGEST_STRING || chunk[at] !== CR || chunk[at + 1] !== LF || end + 2 > chunk.length) return undefined;
+    if (
+      size === 0 ||
+      size > LONGEST_STRING ||
+      chunk[at] !== CR ||
+      chunk[at + 1] !== LF ||
+      end + 2 > chunk.length
+    ) {
+      return undefined;
+    }
     this.#at = end + 2;
     return { kind: '$', text: textBetween(chunk, at + 2, end) };
   }
 
   #keep(bytes: Buffer): void {
-    if (this.#room > 0) this.#kept.push(bytes.length > this.#room ? bytes.subarray(0, this.#room) : bytes);
+    if (this.#room > 0) {
+      this.#kept.push(bytes.length > this.#room ? bytes.subarray(0, this.#room) : bytes);
+    }
     this.#room -= bytes.length;
   }
 
@@ -156,9 +210,14 @@ export class RespReader {
     const kind = String.fromCharCode(chunk[this.#at] ?? 0);
     const isInList = this.#lists.length > 0;
     this.#room = LONGEST_INLINE;
-    if (this.#side === 'client' && !isInList && kind !== '*' && /[a-z\s]/i.test(kind)) return INLINE;
-    const isKnown = LINES.includes(kind) || BULKS.includes(kind) || LISTS.includes(kind) || MAPS.includes(kind);
-    if (this.#side === 'client' ? kind !== (isInList ? '$' : '*') : !isKnown) throw new Error('this is no RESP');
+    if (this.#side === 'client' && !isInList && kind !== '*' && /[a-z\s]/i.test(kind)) {
+      return INLINE;
+    }
+    const isKnown =
+      LINES.includes(kind) || BULKS.includes(kind) || LISTS.includes(kind) || MAPS.includes(kind);
+    if (this.#side === 'client' ? kind !== (isInList ? '$' : '*') : !isKnown) {
+      throw new Error('this is no RESP');
+    }
     this.#at += 1;
     return kind;
   }
@@ -192,22 +251,33 @@ export class RespReader {
     if (!/^\d+$/.test(line)) throw new Error('a length must be a number');
     const size = Number(line);
     if (BULKS.includes(kind)) {
-      const room = size > LONGEST_STRING && !this.#options.lossless ? roomAfter(this.#lists[0]?.items ?? []) : size;
+      const room =
+        size > LONGEST_STRING && !this.#options.lossless
+          ? roomAfter(this.#lists[0]?.items ?? [])
+          : size;
       [this.#kind, this.#missing, this.#room] = [kind, size + 2, Math.min(size, room)];
-    } else if (size === 0) return { kind, items: [] };
-    else this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
+    } else if (size === 0) {
+      return { kind, items: [] };
+    } else {
+      this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
+    }
     return undefined;
   }
 
   #readString(chunk: Buffer): RespValue | undefined {
     const length = Math.min(this.#missing, chunk.length - this.#at);
-    if (this.#room > 0) this.#keep(chunk.subarray(this.#at, this.#at + Math.min(length, this.#room)));
+    if (this.#room > 0) {
+      this.#keep(chunk.subarray(this.#at, this.#at + Math.min(length, this.#room)));
+    }
     this.#at += length;
     this.#missing -= length;
     return this.#missing > 0 ? undefined : { kind: this.#kind ?? '$', text: this.#takeText() };
   }
 
-  /** Adds a value to its list. @returns the message that is now complete, if any */
+  /**
+   * Adds a value to its list.
+   * @returns the message that is now complete, if any
+   */
   #place(item: RespValue): RespValue | undefined {
     // Attributes precede the value that they belong to.
     for (let value = item; value.kind !== '|'; this.#lists.pop()) {

@@ -1,4 +1,7 @@
-/** Thins out the traffic that does not concern the lock. A sample still shows the judge that a contender was active, and that its server answered. */
+/**
+ * Thins out the traffic that does not concern the lock. A sample still shows the judge that a
+ * contender was active, and that its server answered.
+ */
 
 import { type Clock, type Nanos, nanos } from '../../../../model/time.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
@@ -17,14 +20,19 @@ export class Sampler {
     this.#clock = clock;
   }
 
-  /** @returns undefined if this message is left out; else how many of its kind were left out since the last one that was not */
+  /**
+   * @returns undefined if this message is left out; else how many of its kind were left out since
+   *   the last one that was not
+   */
   admit(kind: string): number | undefined {
     const now = this.#clock.now();
     const { paidUntil, omitted } = this.#kinds.get(kind) ?? { paidUntil: now, omitted: 0 };
     const isAdmitted = paidUntil - now < BURST * INTERVAL;
     this.#kinds.set(
       kind,
-      isAdmitted ? { paidUntil: Math.max(paidUntil, now) + INTERVAL, omitted: 0 } : { paidUntil, omitted: omitted + 1 },
+      isAdmitted
+        ? { paidUntil: Math.max(paidUntil, now) + INTERVAL, omitted: 0 }
+        : { paidUntil, omitted: omitted + 1 },
     );
     return isAdmitted ? omitted : undefined;
   }

@@ -1,12 +1,14 @@
 /**
- * Finds the contender and the request behind a line of MONITOR. Redis sees only Toxiproxy's address, so each connection first sends a marker with
- * its number.
+ * Finds the contender and the request behind a line of MONITOR. Redis sees only Toxiproxy's
+ * address, so each connection first sends a marker with its number.
  */
 import type { Request } from '../../../links/tap/protocol.ts';
 
 const MARKER = 'redlock-chaos:connection:';
 const MOST_UNSEEN_REQUESTS = 10_000;
-/** The requests of a closed connection may still be under way, for example in a link that is down. */
+/**
+ * The requests of a closed connection may still be under way, for example in a link that is down.
+ */
 const MOST_CLOSED_CONNECTIONS = 1_000;
 
 export interface SentCommand {
@@ -16,7 +18,10 @@ export interface SentCommand {
   /** It has a line in the history. */
   readonly isRecorded: boolean;
   isAnswered: boolean;
-  /** The first write of a script. Once it has written anything, Redis no longer refuses it for lack of memory. */
+  /**
+   * The first write of a script. Once it has written anything, Redis no longer refuses it for lack
+   * of memory.
+   */
   firstWrite?: 'needs memory' | 'needs none' | undefined;
 }
 
@@ -36,7 +41,9 @@ export class Sender {
     if (this.#unseen.push(sent) > MOST_UNSEEN_REQUESTS) this.#unseen.shift();
   }
 
-  /** Forgets requests that MONITOR will not show, so that a later repetition is not taken for them. */
+  /**
+   * Forgets requests that MONITOR will not show, so that a later repetition is not taken for them.
+   */
   forget(isGone: (sent: SentCommand) => boolean): void {
     this.#unseen = this.#unseen.filter((sent) => !isGone(sent));
   }
@@ -44,7 +51,9 @@ export class Sender {
   /** Redis runs a connection's commands in order, so MONITOR has skipped all before this one. */
   take(words: readonly string[]): SentCommand | undefined {
     const at = this.#unseen.findIndex(
-      (sent) => sent.words.length === words.length && sent.words.every((word, index) => word === words[index]),
+      (sent) =>
+        sent.words.length === words.length &&
+        sent.words.every((word, index) => word === words[index]),
     );
     return this.#unseen.splice(0, at + 1).at(-1);
   }
@@ -52,7 +61,10 @@ export class Sender {
 
 /** The connections to one server. */
 export class Senders {
-  /** Counts the attachments of the watch. A marker that was sent before the latest one may have been missed. */
+  /**
+   * Counts the attachments of the watch. A marker that was sent before the latest one may have been
+   * missed.
+   */
   attachments = 0;
   readonly #byMarker = new Map<string, Sender>();
   readonly #byAddress = new Map<string, Sender>();
@@ -65,10 +77,13 @@ export class Senders {
   }
 
   close(sender: Sender): void {
-    const oldest = this.#closed.push(sender) > MOST_CLOSED_CONNECTIONS ? this.#closed.shift() : undefined;
+    const oldest =
+      this.#closed.push(sender) > MOST_CLOSED_CONNECTIONS ? this.#closed.shift() : undefined;
     if (!oldest) return;
     this.#byMarker.delete(oldest.marker);
-    if (oldest.address !== undefined && this.#byAddress.get(oldest.address) === oldest) this.#byAddress.delete(oldest.address);
+    if (oldest.address !== undefined && this.#byAddress.get(oldest.address) === oldest) {
+      this.#byAddress.delete(oldest.address);
+    }
   }
 
   /** Must be called just before the watch attaches. */
@@ -76,7 +91,10 @@ export class Senders {
     for (const sender of this.#byMarker.values()) sender.forget(({ isAnswered }) => isAnswered);
   }
 
-  /** Must see every line of MONITOR that is not a script's. Undefined if no contender is known to have sent it. */
+  /**
+   * Must see every line of MONITOR that is not a script's. Undefined if no contender is known to
+   * have sent it.
+   */
   identify(address: string, words: readonly string[]): SentCommand | undefined {
     const marked = words[0] === 'ECHO' ? this.#byMarker.get(words[1] ?? '') : undefined;
     if (!marked) return this.#byAddress.get(address)?.take(words);

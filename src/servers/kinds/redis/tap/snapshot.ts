@@ -10,7 +10,11 @@ interface SnapshotKey {
   readonly type: string;
   readonly ttl: Millis | undefined;
   /** Each with its value or score. A field of a hash may have its own time to live. */
-  readonly entries: readonly (readonly [name: EntryName, content: string | undefined, ttl?: Millis | undefined])[];
+  readonly entries: readonly (readonly [
+    name: EntryName,
+    content: string | undefined,
+    ttl?: Millis | undefined,
+  ])[];
 }
 
 export interface KeySample {
@@ -52,19 +56,36 @@ export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
     ...patterns.map((pattern) => pattern.replace(/[\\[\]?]/g, '\\$&')),
   );
 
-const ttlOf = (text: string | undefined): Millis | undefined => (Number(text) >= 0 ? Number(text) : undefined);
+const ttlOf = (text: string | undefined): Millis | undefined =>
+  Number(text) >= 0 ? Number(text) : undefined;
 
-const entriesOf = (type: string, content: readonly string[], ttls: readonly string[]): SnapshotKey['entries'] => {
+const entriesOf = (
+  type: string,
+  content: readonly string[],
+  ttls: readonly string[],
+): SnapshotKey['entries'] => {
   if (type === 'set') return content.map((member) => [member, undefined]);
   if (type !== 'hash' && type !== 'zset') return [[undefined, content[0]]];
-  return content.flatMap((name, index) => (index % 2 === 0 ? [[name, content[index + 1], ttlOf(ttls[index / 2])] as const] : []));
+  return content.flatMap((name, index) =>
+    index % 2 === 0 ? [[name, content[index + 1], ttlOf(ttls[index / 2])] as const] : [],
+  );
 };
 
 export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): KeySample => {
   const [seconds, micros] = textsOf(time);
   const keys = (found?.items ?? []).map((item): SnapshotKey => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);
-    return { db, key, type, ttl: ttlOf(ttl), entries: entriesOf(type, textsOf(item.items?.at(-1)), textsOf(item.items?.at(-2))) };
+    return {
+      db,
+      key,
+      type,
+      ttl: ttlOf(ttl),
+      entries: entriesOf(type, textsOf(item.items?.at(-1)), textsOf(item.items?.at(-2))),
+    };
   });
-  return { at: Number(seconds) * 1_000 + Number(micros) / 1_000, replication: replication?.text ?? '', keys };
+  return {
+    at: Number(seconds) * 1_000 + Number(micros) / 1_000,
+    replication: replication?.text ?? '',
+    keys,
+  };
 };

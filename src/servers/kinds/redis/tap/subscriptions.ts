@@ -1,4 +1,7 @@
-/** Follows the subscriptions of one Redis connection by the server's confirmations, to tell replies from messages. */
+/**
+ * Follows the subscriptions of one Redis connection by the server's confirmations, to tell replies
+ * from messages.
+ */
 import { type RespValue, textsOf } from './resp-reader.ts';
 
 const CONFIRMATION = /^([ps]?)(un)?subscribe$/;
@@ -14,14 +17,22 @@ export class Subscriptions {
     return [...this.#names.values()].some(({ size }) => size > 0);
   }
 
-  /** Whether it is a message or a confirmation. With RESP2 they look like any list. `awaited`: the command whose reply comes next. */
+  /**
+   * Whether it is a message or a confirmation. With RESP2 they look like any list. `awaited`: the
+   * command whose reply comes next.
+   */
   isPush({ kind, items }: RespValue, awaited: string | undefined): boolean {
     if (kind !== '*' || (this.#isResp3 && this.#any)) return kind === '>';
     const type = items?.[0]?.text ?? '';
-    return CONFIRMATION.test(type) ? type.toUpperCase() === awaited || this.#any : MESSAGE.test(type) && this.#any;
+    return CONFIRMATION.test(type)
+      ? type.toUpperCase() === awaited || this.#any
+      : MESSAGE.test(type) && this.#any;
   }
 
-  /** @returns undefined for a message; for a confirmation, its command and how many subscriptions of its family are left */
+  /**
+   * @returns undefined for a message; for a confirmation, its command and how many subscriptions of
+   *   its family are left
+   */
   confirm(push: RespValue): { readonly command: string; readonly left: number } | undefined {
     const [type = '', name = ''] = textsOf(push);
     const [, family, ends] = CONFIRMATION.exec(type) ?? [];

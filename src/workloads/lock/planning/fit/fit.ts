@@ -1,6 +1,6 @@
 /**
- * Decides whether a story can run with a lock, before it is adapted to that lock. Whether this machine has what the run needs is another
- * question, which `prepareRuns` asks.
+ * Decides whether a story can run with a lock, before it is adapted to that lock. Whether this
+ * machine has what the run needs is another question, which `prepareRuns` asks.
  */
 
 import { UnfitError } from '../../../../model/objection.ts';
@@ -9,7 +9,11 @@ import { suitableForContract } from './contract.ts';
 import { suitableForLock, supportedByAskers } from './lock.ts';
 import { needsMetByCustomLock } from './needs.ts';
 import type { Candidate, Rule } from './rule.ts';
-import { possibleOnUsersServers, possibleWithServerCount, safeOnExternalServers } from './servers.ts';
+import {
+  possibleOnUsersServers,
+  possibleWithServerCount,
+  safeOnExternalServers,
+} from './servers.ts';
 
 const RULES = [
   safeOnExternalServers,
@@ -26,9 +30,13 @@ const RULES = [
 export class UnsupportedFaultError extends UnfitError {}
 
 /** @throws UsageError with the first objection */
-export const checkFit = (scenario: string, candidate: Candidate): void => check(RULES, scenario, candidate);
+export const checkFit = (scenario: string, candidate: Candidate): void =>
+  check(RULES, scenario, candidate);
 
-/** For a story that was written for its lock. @throws UsageError with the first objection */
+/**
+ * For a story that was written for its lock.
+ * @throws UsageError with the first objection
+ */
 export const checkServers = (scenario: string, candidate: Candidate): void =>
   check([possibleOnUsersServers, safeOnExternalServers, supportedByServers], scenario, candidate);
 
@@ -36,7 +44,9 @@ const check = (rules: readonly Rule[], scenario: string, candidate: Candidate): 
   for (const rule of rules) {
     const objection = rule(candidate);
     if (!objection) continue;
-    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology) ? UnsupportedFaultError : UnfitError;
+    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology)
+      ? UnsupportedFaultError
+      : UnfitError;
     throw new Refusal(scenario, objection);
   }
 };

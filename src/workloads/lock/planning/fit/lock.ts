@@ -5,17 +5,25 @@ import { effectsOf } from '../../../../model/fault-kinds.ts';
 import { canChoosePhase, steeringOf } from '../../../../model/lock-profile.ts';
 import { duration } from '../../../../model/phrases.ts';
 import { askerNames, faultsOf } from '../../../../model/scenario.ts';
-import { castOf, SIBLING, THIRD, type Trial, thirdRoleOf, VICTIM } from '../../../../model/trial.ts';
+import {
+  castOf,
+  SIBLING,
+  THIRD,
+  type Trial,
+  thirdRoleOf,
+  VICTIM,
+} from '../../../../model/trial.ts';
 import { hasFault } from '../../../../run/planning/story-steps.ts';
 import type { Rule } from './rule.ts';
 
 export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
   const [limit] = story.thresholds ?? [];
-  if (holdTime !== undefined && limit !== undefined)
+  if (holdTime !== undefined && limit !== undefined) {
     return {
       why: `has the threshold "${limit}", and work of ${duration(holdTime)} would miss it`,
       hint: 'Leave out --work, or this scenario.',
     };
+  }
   if (story.workload.fenced && !lock.fenced) {
     const fenced = SOUND_LOCKS.filter((one) => one.fenced).map(({ name }) => name);
     return {
@@ -25,60 +33,86 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
         : `Locks that do: ${fenced.join(', ')}.`,
     };
   }
-  if (hasFault(story, 'terminates') && lock.customLock?.source.kind !== 'program')
+  if (hasFault(story, 'terminates') && lock.customLock?.source.kind !== 'program') {
     return {
       why: 'sends SIGTERM to a program, and this lock has no process of its own',
       hint: 'Test the program that uses it.',
       inShort: 'needs a program, and this lock is a module',
     };
-  if (hasFault(story, 'failsWork') && !lock.customLock?.traits.service?.callsWork)
+  }
+  if (hasFault(story, 'failsWork') && !lock.customLock?.traits.service?.callsWork) {
     return {
       why: 'needs work that the test can make fail',
       hint: 'Test an application whose work calls $WORK_URL/KEY.',
       inShort: 'needs work that calls $WORK_URL/KEY',
     };
+  }
   const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
-  if (trials.length > 0 && story.workload.contenders < 2) return { why: 'has a trial, which needs two contenders' };
-  if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING))
+  if (trials.length > 0 && story.workload.contenders < 2) {
+    return { why: 'has a trial, which needs two contenders' };
+  }
+  if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING)) {
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
+  }
   const absent = trials.flatMap(castOf).find((name) => !askerNames(story.workload).includes(name));
-  if (absent !== undefined) return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
-  if (trials.map(castOf).some((cast) => new Set(cast).size < cast.length))
-    return { why: 'has a trial in which one contender has two parts', hint: 'Change its `victim` or its `against`.' };
-  const role = trials.flatMap((trial) => thirdRoleOf(trial) ?? []).find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
-  if (role) return { why: `has a trial with ${role.purpose}`, hint: `Give ${THIRD} a role with ${role.field}: true.` };
+  if (absent !== undefined) {
+    return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
+  }
+  if (trials.map(castOf).some((cast) => new Set(cast).size < cast.length)) {
+    return {
+      why: 'has a trial in which one contender has two parts',
+      hint: 'Change its `victim` or its `against`.',
+    };
+  }
+  const role = trials
+    .flatMap((trial) => thirdRoleOf(trial) ?? [])
+    .find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
+  if (role) {
+    return {
+      why: `has a trial with ${role.purpose}`,
+      hint: `Give ${THIRD} a role with ${role.field}: true.`,
+    };
+  }
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
   const canPlay = ({ phase, probe }: Trial): boolean =>
     takesOrders
       ? phase !== 'working'
-      : !probe && (phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits)));
-  if (!trials.every(canPlay))
+      : !probe &&
+        (phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits)));
+  if (!trials.every(canPlay)) {
     return {
       why: takesOrders
         ? 'has a trial in the phase `working`, which is for programs with work of their own'
         : 'must decide when each copy asks for the lock, and this program decides that itself',
     };
-  if (lock.stores === 'compare' && story.steps.length > 0)
+  }
+  if (lock.stores === 'compare' && story.steps.length > 0) {
     return {
       why: `needs a holder to disturb, and ${lock.name} is an optimistic lock without holders`,
       hint: 'Choose a scenario without steps, such as lost-update.',
     };
+  }
   return undefined;
 };
 
 /** Only a custom lock can have several askers, or cancel an operation. */
 export const supportedByAskers: Rule = ({ story, lock }) => {
   const { askers = 1, cancels } = lock.customLock?.traits ?? {};
-  const wanted = Math.max(1, ...Object.values(story.workload.roles ?? {}).map((role) => role.askers ?? 1));
-  if (wanted > askers)
+  const wanted = Math.max(
+    1,
+    ...Object.values(story.workload.roles ?? {}).map((role) => role.askers ?? 1),
+  );
+  if (wanted > askers) {
     return {
       why: `needs ${wanted} askers in one process, and the lock ${lock.name} has ${askers}`,
       hint: 'Use a module, or a program whose threads print `try KEY as=1`, `try KEY as=2`, …',
     };
-  if (!cancels && faultsOf(story).some(({ kind }) => effectsOf(kind).cancels))
+  }
+  if (!cancels && faultsOf(story).some(({ kind }) => effectsOf(kind).cancels)) {
     return {
       why: `cancels an acquire or a release, which the lock ${lock.name} does not support`,
       hint: 'Use a module whose functions take a signal, or a program that prints `try KEY cancellable`.',
     };
+  }
   return undefined;
 };

@@ -1,9 +1,19 @@
-/** What a story needs from a custom lock. The first need that the lock's profile does not meet is the reason to skip the story. */
+/**
+ * What a story needs from a custom lock. The first need that the lock's profile does not meet is
+ * the reason to skip the story.
+ */
 
 import { effectsOf } from '../../../../model/fault-kinds.ts';
 import { type LockProfile, profileOf } from '../../../../model/lock-profile.ts';
 import { needsWorkAddress, type Objection } from '../../../../model/objection.ts';
-import { faultsOf, type LockFeature, longestHold, type Step, type Story, type Trigger } from '../../../../model/scenario.ts';
+import {
+  faultsOf,
+  type LockFeature,
+  longestHold,
+  type Step,
+  type Story,
+  type Trigger,
+} from '../../../../model/scenario.ts';
 import {
   aimsAtVotes,
   countsAnswers,
@@ -38,8 +48,16 @@ const declares =
 
 /** No step shows these, so a story declares them. */
 const FEATURES: readonly Need[] = [
-  { isOf: declares('gives-up'), isMetBy: (lock) => lock.givesUp, reason: 'needs a lock that gives up waiting, and yours goes on waiting' },
-  { isOf: declares('queue'), isMetBy: (lock) => lock.queues, reason: 'needs a queue, and your lock has none' },
+  {
+    isOf: declares('gives-up'),
+    isMetBy: (lock) => lock.givesUp,
+    reason: 'needs a lock that gives up waiting, and yours goes on waiting',
+  },
+  {
+    isOf: declares('queue'),
+    isMetBy: (lock) => lock.queues,
+    reason: 'needs a queue, and your lock has none',
+  },
   {
     isOf: declares('WAIT'),
     isMetBy: (lock) => lock.waitsForReplicas,
@@ -51,29 +69,46 @@ const isService = ({ witness }: LockProfile): boolean => witness !== undefined;
 
 const WORK: readonly Need[] = [
   {
-    isOf: (story) => (longestHold(story) > story.workload.ttl || isExtended(story)) && !hasFault(story, 'stallsHolder'),
-    isMetBy: (lock) => !isService(lock) || lock.usualHold > (lock.fixedLease ?? Number.POSITIVE_INFINITY),
-    reason: withRemedy('needs work that takes longer than the lease, and the holds of this service are shorter'),
+    isOf: (story) =>
+      (longestHold(story) > story.workload.ttl || isExtended(story)) &&
+      !hasFault(story, 'stallsHolder'),
+    isMetBy: (lock) =>
+      !isService(lock) || lock.usualHold > (lock.fixedLease ?? Number.POSITIVE_INFINITY),
+    reason: withRemedy(
+      'needs work that takes longer than the lease, and the holds of this service are shorter',
+    ),
   },
   {
     isOf: (story) => hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'),
     isMetBy: (lock) => lock.witness !== 'requests',
-    reason: 'tests whether a late grant is used, and requests do not show that: let the service log its holds',
+    reason:
+      'tests whether a late grant is used, and requests do not show that: let the service log its holds',
   },
 ];
 
 /** Without a fault, such a story tests whether the lock renews its lease at all. */
-export const extendsInFault = (story: Story): boolean => isExtended(story) && faultsOfSteps(story).length > 0;
+export const extendsInFault = (story: Story): boolean =>
+  isExtended(story) && faultsOfSteps(story).length > 0;
 
 const withoutRenewal = (lock: LockProfile): Objection => {
-  if (isService(lock)) return withRemedy('needs a lock that renews its lease, and its holds are too short to show a renewal')(lock);
-  return { why: 'needs a lock that renews its lease, and yours was not seen to', inShort: 'needs a lock that renews its lease' };
+  if (isService(lock)) {
+    return withRemedy(
+      'needs a lock that renews its lease, and its holds are too short to show a renewal',
+    )(lock);
+  }
+  return {
+    why: 'needs a lock that renews its lease, and yours was not seen to',
+    inShort: 'needs a lock that renews its lease',
+  };
 };
 
 const awaitsRenewal = ({ steps }: Story): boolean =>
-  steps.some(({ when, atLatest }) => when.on === 'event' && when.f === 'extend' && atLatest === undefined);
+  steps.some(
+    ({ when, atLatest }) => when.on === 'event' && when.f === 'extend' && atLatest === undefined,
+  );
 
-const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean => !hasLease || renewal !== 'none';
+const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean =>
+  !hasLease || renewal !== 'none';
 
 const LEASE: readonly Need[] = [
   // A holder that takes orders can leave before its lease ends.
@@ -100,7 +135,10 @@ const LEASE: readonly Need[] = [
   },
   {
     isOf: (story) =>
-      expectsOverrun(story) && !story.steps.some((step) => injects(step, 'stallsHolder') || injects(step, 'closesConnections')),
+      expectsOverrun(story) &&
+      !story.steps.some(
+        (step) => injects(step, 'stallsHolder') || injects(step, 'closesConnections'),
+      ),
     isMetBy: () => false,
     reason: 'tests a holder that works for longer than its lease, not the lock',
   },
@@ -117,13 +155,16 @@ const VIEW_OF_SERVERS: readonly Need[] = [
   {
     isOf: ({ steps }) => steps.some(({ when }) => when.on === 'key'),
     isMetBy: (lock) => lock.hasKnownKey,
-    reason: ({ steering }) => (steering === 'gates' ? LOG_NAMES_KEY : 'waits for a key whose name it must know'),
+    reason: ({ steering }) =>
+      steering === 'gates' ? LOG_NAMES_KEY : 'waits for a key whose name it must know',
   },
   {
     isOf: ({ steps }) => steps.some(({ losesKey }) => losesKey),
     isMetBy: (lock) => lock.hasKnownKey,
     reason: ({ steering }) =>
-      steering === 'gates' ? LOG_NAMES_KEY : 'must see that a key is lost, and this program does not record its keys on the servers',
+      steering === 'gates'
+        ? LOG_NAMES_KEY
+        : 'must see that a key is lost, and this program does not record its keys on the servers',
   },
   {
     isOf: (story) => faultsOfSteps(story).some(aimsAtVotes),
@@ -133,20 +174,27 @@ const VIEW_OF_SERVERS: readonly Need[] = [
 ];
 
 /** The test decides when each contender asks for the lock, and sees the answers. */
-const steersAttempts = ({ steering }: LockProfile): boolean => steering === 'orders' || steering === 'gates';
+const steersAttempts = ({ steering }: LockProfile): boolean =>
+  steering === 'orders' || steering === 'gates';
 
 /** Every lock records these. */
 const EVENTS_OF_HOLDS = ['enter', 'exit', 'death', 'started'];
-const isAboutAttempts = (when: Trigger): boolean => when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
+const isAboutAttempts = (when: Trigger): boolean =>
+  when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
 const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
 
-/** Copies can also be held back before their first request, if the first step lets any of them go. */
+/**
+ * Copies can also be held back before their first request, if the first step lets any of them go.
+ */
 const stopsAttempts = (step: Step, index: number, contenders: number): boolean =>
   step.when.on === 'gate' ? index > 0 || keptBy(step).length === contenders : 'keep' in step;
 
 const STEERING: readonly Need[] = [
   {
-    isOf: ({ steps, expectOf }) => steps.some(({ when }) => isAboutAttempts(when) && !(expectOf?.session && countsAnswers(when))),
+    isOf: ({ steps, expectOf }) =>
+      steps.some(
+        ({ when }) => isAboutAttempts(when) && !(expectOf?.session && countsAnswers(when)),
+      ),
     isMetBy: steersAttempts,
     reason: UNRECORDED_EVENTS,
   },
@@ -157,44 +205,61 @@ const STEERING: readonly Need[] = [
     reason: UNRECORDED_EVENTS,
   },
   {
-    isOf: ({ steps }) => steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')),
+    isOf: ({ steps }) =>
+      steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')),
     isMetBy: steersAttempts,
-    reason: withRemedy('decides which contender asks for the lock when, and this program decides that itself'),
+    reason: withRemedy(
+      'decides which contender asks for the lock when, and this program decides that itself',
+    ),
   },
   // The program may still be starting, and the test could not see that.
   {
     isOf: ({ steps }) =>
-      steps.some(({ when }, index) => when.on === 'previous' && typeof when.plus === 'number' && letsIn(steps[index - 1])),
+      steps.some(
+        ({ when }, index) =>
+          when.on === 'previous' && typeof when.plus === 'number' && letsIn(steps[index - 1]),
+      ),
     isMetBy: steersAttempts,
-    reason: 'gives each contender a moment to ask for the lock, and this program does not record whether it has asked',
+    reason:
+      'gives each contender a moment to ask for the lock, and this program does not record whether it has asked',
   },
   // A story for copies that cannot be steered counts their holds in place of a gate.
   {
-    isOf: ({ steps, workload }) => steps.some((step, index) => stopsAttempts(step, index, workload.contenders)),
+    isOf: ({ steps, workload }) =>
+      steps.some((step, index) => stopsAttempts(step, index, workload.contenders)),
     isMetBy: (lock) => lock.fallsIdle || !steersAttempts(lock),
     reason: 'needs copies that fall idle, and this service has work of its own',
   },
 ];
 
-const faultInProcess = (story: Story) => faultsOfSteps(story).find(({ kind }) => effectsOf(kind).needsOwnProcess);
+const faultInProcess = (story: Story) =>
+  faultsOfSteps(story).find(({ kind }) => effectsOf(kind).needsOwnProcess);
 const MAY_EXIT = 'leaves no server that could grant the lock, and a program may exit then';
 
 const PROCESS: readonly Need[] = [
-  { isOf: ({ expect }) => expect.kind === 'unavailable', isMetBy: (lock) => lock.isInProcess || lock.failsFast, reason: MAY_EXIT },
   {
-    isOf: (story) => story.expect.kind === 'unavailable' && faultsOfSteps(story).some(({ kind }) => !effectsOf(kind).losesKeys),
+    isOf: ({ expect }) => expect.kind === 'unavailable',
+    isMetBy: (lock) => lock.isInProcess || lock.failsFast,
+    reason: MAY_EXIT,
+  },
+  {
+    isOf: (story) =>
+      story.expect.kind === 'unavailable' &&
+      faultsOfSteps(story).some(({ kind }) => !effectsOf(kind).losesKeys),
     isMetBy: (lock) => lock.isInProcess,
     reason: MAY_EXIT,
   },
   {
-    isOf: ({ workload }) => Object.values(workload.roles ?? {}).some(({ connects }) => connects === 'late'),
+    isOf: ({ workload }) =>
+      Object.values(workload.roles ?? {}).some(({ connects }) => connects === 'late'),
     isMetBy: (lock) => lock.isInProcess,
     reason: 'has a contender that connects late, and a program connects by itself',
   },
   {
     isOf: (story) => faultInProcess(story) !== undefined,
     isMetBy: (lock) => lock.isInProcess,
-    reason: (_, story) => `has the fault ${faultInProcess(story)?.kind}, which would hit the contender and not its program`,
+    reason: (_, story) =>
+      `has the fault ${faultInProcess(story)?.kind}, which would hit the contender and not its program`,
   },
 ];
 

@@ -1,4 +1,7 @@
-/** Tells the runs that an earlier release skipped, although it had their scenario. A baseline of that release cannot cover them. */
+/**
+ * Tells the runs that an earlier release skipped, although it had their scenario. A baseline of
+ * that release cannot cover them.
+ */
 
 import { profileOf } from '../../../../model/lock-profile.ts';
 import { clientsOf } from '../../../../servers/kinds.ts';
@@ -6,22 +9,33 @@ import type { RunPlan } from '../../../plan-run.ts';
 import { extendsInFault } from './needs.ts';
 
 const needsMeasuredRenewal = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
-  if (customLock && scenario.name === 'kill-holder') return ['cluster', 'independent', 'other'].includes(topology);
+  if (customLock && scenario.name === 'kill-holder') {
+    return ['cluster', 'independent', 'other'].includes(topology);
+  }
   const story = scenario.stories[topology];
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);
-  const wasKnown = renewal === 'on-demand' || (renewal === 'by-itself' && (!isObserved || clientsOf(topology)?.sessions === true));
+  const wasKnown =
+    renewal === 'on-demand' ||
+    (renewal === 'by-itself' && (!isObserved || clientsOf(topology)?.sessions === true));
   // These scenarios waited for a renewal in the run.
   const wasAwaited =
-    renewal === 'by-itself' && topology !== 'postgresql-single' && ['cut-off-holder', 'late-extend'].includes(scenario.name);
+    renewal === 'by-itself' &&
+    topology !== 'postgresql-single' &&
+    ['cut-off-holder', 'late-extend'].includes(scenario.name);
   return steering === 'orders' && hasLease && !wasKnown && !wasAwaited;
 };
 
-/** Each change that made a scenario fit more locks, with the runs that it added. Baselines record these names among their scenarios. */
+/**
+ * Each change that made a scenario fit more locks, with the runs that it added. Baselines record
+ * these names among their scenarios.
+ */
 export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
   'measured-renewal': needsMeasuredRenewal,
   'delayed-release-anywhere': ({ scenario, topology, lock }) =>
-    lock.customLock !== undefined && scenario.name === 'delayed-release' && ['postgresql-single', 'other'].includes(topology),
+    lock.customLock !== undefined &&
+    scenario.name === 'delayed-release' &&
+    ['postgresql-single', 'other'].includes(topology),
 };
 
 /** `recorded`: the names that the baseline knows. */

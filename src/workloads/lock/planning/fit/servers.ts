@@ -1,4 +1,7 @@
-/** Rules for servers that the user names or starts, and for locks that use fewer servers than a story has. */
+/**
+ * Rules for servers that the user names or starts, and for locks that use fewer servers than a
+ * story has.
+ */
 
 import { checkFault } from '../../../../faults/catalogue.ts';
 import { needsMinority, nodeNamesIn } from '../../../../faults/target.ts';
@@ -11,43 +14,61 @@ import type { Rule } from './rule.ts';
 /** On external servers, faults may hit only links and contenders. */
 export const safeOnExternalServers: Rule = ({ story, topology, externalServers }) => {
   if (externalServers === undefined) return undefined;
-  const forbidden = topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
+  const forbidden =
+    topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
   const { independent: _, ...settings } = story.servers ?? {};
-  if (Object.keys(settings).length > 0) return { why: `changes settings of the servers: ${forbidden}` };
+  if (Object.keys(settings).length > 0) {
+    return { why: `changes settings of the servers: ${forbidden}` };
+  }
   const fault = faultsOf(story).find((one) => {
     const { needs } = checkFault(one);
     return needs.processes || needs.processControls;
   });
-  return fault && { why: `has the fault ${fault.kind}, which acts on a server itself: ${forbidden}` };
+  return (
+    fault && { why: `has the fault ${fault.kind}, which acts on a server itself: ${forbidden}` }
+  );
 };
 
-/** A lock may use fewer than five independent servers, and `--own-redis` may name fewer. The story must not need the missing ones. */
+/**
+ * A lock may use fewer than five independent servers, and `--own-redis` may name fewer. The story
+ * must not need the missing ones.
+ */
 export const possibleWithServerCount: Rule = ({ story, lock, topology, externalServers }) => {
   const servers = externalServers ?? lock.customLock?.traits.servers;
   // Servers of an unknown kind have the user's own names.
   if (topology === 'other' || servers === undefined) return undefined;
   const count = plural(servers, 'server');
-  const available = externalServers === undefined ? `this lock uses ${count}` : `--own-redis names ${count}`;
+  const available =
+    externalServers === undefined ? `this lock uses ${count}` : `--own-redis names ${count}`;
   const { independent = servers } = story.servers ?? {};
-  if (independent !== servers) return { why: `needs ${plural(independent, 'server')}, and ${available}` };
+  if (independent !== servers) {
+    return { why: `needs ${plural(independent, 'server')}, and ${available}` };
+  }
   const nodes = nodesNamedIn(forServerCount(story, servers));
   const names = Array.from({ length: servers }, (_, index) => `redis-${index + 1}`);
   const missing = nodes.flatMap(nodeNamesIn).find((name) => !names.includes(name));
   if (missing !== undefined) return { why: `needs ${missing}, and ${available}` };
-  if (servers < 3 && nodes.some(needsMinority)) return { why: `needs a minority, and ${count} cannot have one` };
+  if (servers < 3 && nodes.some(needsMinority)) {
+    return { why: `needs a minority, and ${count} cannot have one` };
+  }
   return undefined;
 };
 
 /** A story may need several servers that take turns, or links that only one contender uses. */
 export const possibleOnUsersServers: Rule = ({ story, lock }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
-  if (story.inTurn && serverNames.length < 2)
+  if (story.inTurn && serverNames.length < 2) {
     return {
       why: `needs several servers of your own, and there is ${serverNames.length === 0 ? 'none' : 'only one'}`,
       inShort: 'needs several --server commands',
       hint: "Repeat --server 'COMMAND' for each member of a cluster.",
     };
-  if (sharesLinks && faultsOf(story).some((fault) => checkFault(fault).needs.contenders.length > 0))
+  }
+  if (
+    sharesLinks &&
+    faultsOf(story).some((fault) => checkFault(fault).needs.contenders.length > 0)
+  ) {
     return { why: "needs a contender's own links, and with {announce} all contenders share them" };
+  }
   return undefined;
 };
