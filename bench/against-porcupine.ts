@@ -76,7 +76,10 @@ const differences = async (
 };
 
 const agreement = async (porcupine: Porcupine): Promise<void> => {
-  let [violated, different, brokenOnes, seen] = [0, 0, 0, 0];
+  let violated = 0;
+  let different = 0;
+  let brokenOnes = 0;
+  let seen = 0;
   for (let from = 0; from < HISTORIES; from += BATCH) {
     const stories = Array.from({ length: Math.min(BATCH, HISTORIES - from) }, (_, index) =>
       randomHistory(`porcupine ${from + index}`, {
@@ -92,7 +95,8 @@ const agreement = async (porcupine: Porcupine): Promise<void> => {
       const other = planted === 0 ? broken(events) : [];
       return other.length > 0 ? [{ sound: texts[index] ?? '', other: textOf(other) }] : [];
     });
-    const [sound, others] = [pairs.map((pair) => pair.sound), pairs.map((pair) => pair.other)];
+    const sound = pairs.map((pair) => pair.sound);
+    const others = pairs.map((pair) => pair.other);
     brokenOnes += 2 * pairs.length;
     seen +=
       (await differences(porcupine, sound, others)) + (await differences(porcupine, others, sound));

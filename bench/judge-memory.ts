@@ -20,10 +20,12 @@ let isTapFull = false;
 const send: Talk['send'] = (...request) => (isTapFull ? talk : talk.send(...request));
 
 const hold = (number: number): void => {
-  const [holder, rival] = [`c${(number % 3) + 1}`, `c${((number + 1) % 3) + 1}`];
+  const holder = `c${(number % 3) + 1}`;
+  const rival = `c${((number + 1) % 3) + 1}`;
   const key = kind === 'service' ? `order:${number}` : KEY;
   const value = number.toString(16).padStart(32, '0');
-  const [set, del] = [{ text: `SET ${key} ${value} PX 1000 NX` }, { text: `DEL ${key}` }];
+  const set = { text: `SET ${key} ${value} PX 1000 NX` };
+  const del = { text: `DEL ${key}` };
   if (kind === 'service') {
     send(holder, 'SET', 'OK', { ...CREATED, key, value }, set).line(`${holder}/1`, {
       type: 'enter',

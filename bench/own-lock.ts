@@ -137,7 +137,8 @@ stories:
       ['redis-py, a program', 'python3', 'bare.py', ['--', 'python3', 'worker.py']],
       ['redis-semaphore, a module', process.execPath, 'bare.mjs', ['--lock', './lock.mjs']],
     ] as const) {
-      const [alone, under] = [await bare(program, file, url), tested(...words)];
+      const alone = await bare(program, file, url);
+      const under = tested(...words);
       console.log(
         `${name}: ${alone.toFixed(1)} grants a second alone, ${under.toFixed(1)} under test: ${(under / alone).toFixed(2)}`,
       );

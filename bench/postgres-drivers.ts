@@ -76,7 +76,8 @@ for (const [source, name, version] of DRIVERS) {
         JDBC_DATABASE_URL: `jdbc:postgresql://${host}:${port}/postgres?user=postgres`,
       };
       await promisify(execFile)(worker.path, { env: { ...process.env, ...env } });
-      const [tapped, history] = [tappedIn(lines()), JSON.stringify(lines())];
+      const tapped = tappedIn(lines());
+      const history = JSON.stringify(lines());
       assert.deepEqual(tapped, loggedIn(join(folder, 'server.json')));
       assert.match(history, /"notification".*"DELETE 3"/);
       assert.doesNotMatch(history, /secret|unreadable/);

@@ -193,10 +193,8 @@ const growth = async (factor = 5): Promise<void> => {
   });
   await using runtime = await openTestRuntime('local');
   await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
-  const [history, keys] = [
-    join(folder, 'history.jsonl'),
-    { exact: [], patterns: ['order:*'], acquires: ['SET NX'] },
-  ];
+  const history = join(folder, 'history.jsonl');
+  const keys = { exact: [], patterns: ['order:*'], acquires: ['SET NX'] };
   let onWrite = (): void => {};
   const options = {
     history,
@@ -221,7 +219,8 @@ const growth = async (factor = 5): Promise<void> => {
       encodeCommand('SET', key, 'c1', 'NX'),
       encodeCommand('QUIT'),
     ]);
-    const [socket, before] = [connect(port, host).resume(), process.cpuUsage()];
+    const socket = connect(port, host).resume();
+    const before = process.cpuUsage();
     const isWatched = new Promise<void>((resolve) => {
       onWrite = () => void (readFileSync(history, 'utf8').includes(`"key":"${key}"`) && resolve());
     });
@@ -232,10 +231,8 @@ const growth = async (factor = 5): Promise<void> => {
   };
   for (const [what, amount, requests] of TRAFFIC) {
     await cpuFor(requests(amount)); // warms the code up
-    const [small, large] = [
-      await cpuFor(requests(amount)),
-      await cpuFor(requests(factor * amount)),
-    ];
+    const small = await cpuFor(requests(amount));
+    const large = await cpuFor(requests(factor * amount));
     console.log(
       `${factor * amount} ${what}: ${large} ms, ${(large / small).toFixed(1)} times the time for ${amount}`,
     );

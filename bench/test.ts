@@ -80,14 +80,16 @@ const timed = (label: string, build: string, name: string, words: readonly strin
     '--json',
     ...words,
   ];
-  const [began, cpuBefore] = [performance.now(), cpuSeconds()];
+  const began = performance.now();
+  const cpuBefore = cpuSeconds();
   const { stdout, stderr, status } = spawnSync(process.execPath, args, {
     cwd,
     env,
     encoding: 'utf8',
     maxBuffer: 2 ** 28,
   });
-  const [wall, cpu] = [(performance.now() - began) / 1_000, cpuSeconds() - cpuBefore];
+  const wall = (performance.now() - began) / 1_000;
+  const cpu = cpuSeconds() - cpuBefore;
   if (stdout === '') throw new Error(`${name}: ${stderr}`);
   writeFileSync(join(cwd, 'test.json'), stdout);
   const { runs, answer }: JsonDocument = JSON.parse(stdout);

@@ -38,7 +38,8 @@ export const install = ({
   name,
   install: command,
 }: Application): { folder: string; digest: string } => {
-  const [sources, folder] = [join(import.meta.dirname, name), join(CACHE, 'applications', name)];
+  const sources = join(import.meta.dirname, name);
+  const folder = join(CACHE, 'applications', name);
   const files = readdirSync(sources, { recursive: true, withFileTypes: true }).filter((entry) =>
     entry.isFile(),
   );

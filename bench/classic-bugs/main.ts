@@ -21,7 +21,8 @@ const main = async (
   const differences: string[] = [];
   let made = 0;
   await each(cells, parallel, async (cell) => {
-    const [name, start] = [`${cell.lock}.${cell.way}`, performance.now()];
+    const name = `${cell.lock}.${cell.way}`;
+    const start = performance.now();
     const folder = join(ROOT, '.redlock-chaos', 'bench', 'classic-bugs', name);
     const { stdout, exitCode } = await invoke({
       args: ['test', '--json', ...cell.args],

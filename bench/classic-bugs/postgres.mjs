@@ -17,7 +17,8 @@ export const isTrue = async (client, call) =>
  * closed, and its locks go with it.
  */
 export const withConnection = async (use) => {
-  const [client, lost] = [await pool.connect(), new AbortController()];
+  const client = await pool.connect();
+  const lost = new AbortController();
   const abort = () => lost.abort();
   let isBroken = true;
   try {

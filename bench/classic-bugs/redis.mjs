@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import { Redis } from 'ioredis';
 
 export const redis = new Redis(process.env.REDIS_URL).on('error', () => {});
-export const [KEY, LEASE] = ['lock:invoices', 2_000];
+export const KEY = 'lock:invoices';
+export const LEASE = 2_000;
 
 const asOwner = (call) =>
   `return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(${call}) or 0`;
@@ -16,7 +17,8 @@ export const giveBack = (token) => redis.eval(asOwner("'DEL', KEYS[1]"), 1, KEY,
 export const lock =
   ({ acquire = take, release = giveBack, renew } = {}) =>
   async (work) => {
-    const [token, lost] = [randomUUID(), new AbortController()];
+    const token = randomUUID();
+    const lost = new AbortController();
     if (!(await acquire(token))) return false;
     const beat = async () => (await renew(token).catch(() => true)) || lost.abort();
     const heartbeat = renew && setInterval(beat, LEASE / 3);

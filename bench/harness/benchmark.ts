@@ -133,7 +133,9 @@ export class Benchmark {
     ) {
       return stored;
     }
-    const [build, start, folder] = [identifyBuild(), performance.now(), join(this.#runs, subject)];
+    const build = identifyBuild();
+    const start = performance.now();
+    const folder = join(this.#runs, subject);
     const hasSeenEnough = (progress: string) =>
       announcedIn(progress).some(({ cause }) => until.includes(cause));
     const { stdout, stderr, exitCode } = await invoke({

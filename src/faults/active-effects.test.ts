@@ -8,7 +8,9 @@ it('removes the effect of a healed fault, and no other', async () => {
     activeEffects.add(`clock of ${node}`, by, (all) => {
       clocks[node] = sum(all);
     });
-  const [first, second, other] = [step('a', 500), step('a', 500), step('b', -200)];
+  const first = step('a', 500);
+  const second = step('a', 500);
+  const other = step('b', -200);
   for (const one of [first, second, other]) await one.inject();
   expect([clocks, activeEffects.valuesFor('clock of a')]).toEqual([
     { a: 1_000, b: -200 },
@@ -49,7 +51,8 @@ it('applies later effects after one has failed', async () => {
       if (broken) throw new Error('it is dead');
       now = sum(all);
     });
-  const [first, second] = [ask(1), ask(2)];
+  const first = ask(1);
+  const second = ask(2);
   await expect(first.inject()).rejects.toThrow('it is dead');
   broken = false;
   await second.inject();

@@ -52,7 +52,8 @@ export const blockLoop = defineFault({
             if (gap?.type !== 'gap') {
               return { proved: false, detail: `${name} reported no gap of ${duration} ms` };
             }
-            const [length, busy] = [millis(gap.to - gap.from), millis(gap.cpu)];
+            const length = millis(gap.to - gap.from);
+            const busy = millis(gap.cpu);
             return {
               // A stopped process uses no CPU. On a loaded machine a blocked one gets a small
               // share, and ends a little late.

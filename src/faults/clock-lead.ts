@@ -39,7 +39,9 @@ export const proveLead = async ({
 }: ClockComparison): Promise<Proof> => {
   const longest = Math.max(QUICK, Math.min(QUICK_ENOUGH, Math.abs(by) / 4));
   const { least, most } = await until(LIMIT, `a quick reading of ${label}`, async () => {
-    const [before, there, after] = [await reference(), await clock(), await reference()];
+    const before = await reference();
+    const there = await clock();
+    const after = await reference();
     return after.to - before.from > longest
       ? undefined
       : { least: there.from - after.to, most: there.to - before.from };

@@ -35,10 +35,8 @@ export const cutSentinels = defineFault({
           });
         }
         const prove = async (): Promise<Proof> => {
-          const [silent, answers] = [
-            await successionOf(context).isIsolated(node.name, context.signal),
-            await node.server.answers(),
-          ];
+          const silent = await successionOf(context).isIsolated(node.name, context.signal);
+          const answers = await node.server.answers();
           return {
             proved: silent && answers,
             detail: `sentinels ${silent ? 'hear nothing of' : 'still hear'} ${node.name}; it ${answers ? 'answers' : 'does not answer'} its admin link`,

@@ -284,7 +284,8 @@ describe.each(MODES)('faults in %s mode', (mode) => {
       await using idle = through(cluster, 'an idle client');
       await using busy = through(cluster, 'a busy client');
       await Promise.all([idle.answered(60_000), busy.answered(60_000)]);
-      const [idleBefore, busyBefore] = [idle.connection, busy.connection];
+      const idleBefore = idle.connection;
+      const busyBefore = busy.connection;
       const fault = await aim(cluster, { kind: 'reset', nodes: 'redis-1' });
       await fault.inject();
       expect(await busy.answers(200)).toBe(false);

@@ -112,7 +112,8 @@ const endNode = async (
   return {
     inject: () => runtime.kill(node.name, how === 'kill' ? 'SIGKILL' : 'SIGTERM'),
     async prove(): Promise<Proof> {
-      const [state, answers] = [await runtime.state(node.name), await node.server.answers(SILENCE)];
+      const state = await runtime.state(node.name);
+      const answers = await node.server.answers(SILENCE);
       return {
         proved: state === 'exited' && !answers,
         detail: `${node.name}: process ${state}, ${answers ? 'still answers' : 'silent on its admin link'}`,

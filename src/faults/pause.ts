@@ -31,7 +31,8 @@ export const pauseFault = defineFault({
       ({ name, server }) => ({
         inject: () => runtime.pause(name, how),
         async prove(): Promise<Proof> {
-          const [state, answers] = [await runtime.state(name), await server.answers(SILENCE)];
+          const state = await runtime.state(name);
+          const answers = await server.answers(SILENCE);
           return {
             proved: state === 'stopped' && !answers,
             detail: `${name}: process ${state}, ${answers ? 'still answers' : 'silent on its admin link'}`,

@@ -30,7 +30,8 @@ export const refuse = defineFault({
           () => true,
           () => false,
         );
-        const [direct, isClosed] = [await node.server.answers(), await link.isClosed()];
+        const direct = await node.server.answers();
+        const isClosed = await link.isClosed();
         return {
           proved: !through && direct && isClosed,
           detail: `a probe over ${link.name} was ${through ? 'answered' : 'refused'}; ${node.name} ${direct ? 'answers' : 'does not answer'} its admin link`,

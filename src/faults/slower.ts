@@ -55,7 +55,8 @@ export const isSlower = (
   { usual, slow, percent = 97 }: Slowing,
 ): boolean | undefined => {
   const now = percent / 100;
-  let [seen, late] = [usual.length, usual.filter((time) => time >= slow).length];
+  let seen = usual.length;
+  let late = usual.filter((time) => time >= slow).length;
   let evidence = 0;
   for (const time of times) {
     const before = (late + 1) / (seen + 2);

@@ -27,7 +27,8 @@ const slow = (
   if (!server.doWork || !server.cpuTime) {
     throw new UsageError(`throttle: ${node.name} does not tell how much it works`);
   }
-  const [effort, cpuTime] = [server.doWork.bind(server), server.cpuTime.bind(server)];
+  const effort = server.doWork.bind(server);
+  const cpuTime = server.cpuTime.bind(server);
   const cpu = `CPU of ${node.name}`;
   const effect = activeEffects.add(cpu, share, (all) =>
     runtime.throttle(node.name, Math.min(1, ...all)),
@@ -37,7 +38,8 @@ const slow = (
    * which it does not.
    */
   const work = async (): Promise<{ readonly took: Millis; readonly used: Millis }> => {
-    const [began, before] = [clock.now(), await cpuTime()];
+    const began = clock.now();
+    const before = await cpuTime();
     let used = 0;
     // Enough work to use up the share, at whichever point of a period it begins.
     while (used < THROTTLE_PERIOD) {

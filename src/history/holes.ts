@@ -48,7 +48,8 @@ export class Holes {
 
   /** Whether a missing line may refute the finding. */
   mayRefute({ writers, lines }: Basis): boolean {
-    const [first, last] = [Math.min(...lines), Math.max(...lines)];
+    const first = Math.min(...lines);
+    const last = Math.max(...lines);
     const relevant =
       writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...CONCERN_ALL, ...writers];
     return relevant.some((writer) =>

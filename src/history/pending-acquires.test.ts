@@ -46,10 +46,8 @@ describe('a pending acquire', () => {
 
   it('leaves out the time of a stopped process, and starts anew after a long pause', () => {
     const history = new HistoryBuilder().refused('c1');
-    const [from, since] = [
-      history.events[1]?.at ?? 0,
-      (): number => pendingAfter(history.events).all[0]?.since ?? 0,
-    ];
+    const from = history.events[1]?.at ?? 0;
+    const since = (): number => pendingAfter(history.events).all[0]?.since ?? 0;
     expect(since()).toBe(from);
     history.line('c1', { type: 'gap', from: history.now, to: history.now + nanos(700), cpu: 0 });
     expect(since()).toBe(from + nanos(700));

@@ -19,7 +19,9 @@ export const readProgramLine = (line: string): ProgramLine | undefined => {
   const claim = statedClaim(fields);
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
-  const [worker, change, name] = [nameIn(who), String(type).trim().toLowerCase(), nameIn(key)];
+  const worker = nameIn(who);
+  const change = String(type).trim().toLowerCase();
+  const name = nameIn(key);
   if (worker === undefined || name === undefined || (change !== 'enter' && change !== 'exit')) {
     return undefined;
   }

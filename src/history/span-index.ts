@@ -47,7 +47,8 @@ export class SpanIndex<T extends TimeSpan> {
 
 /** `spans`: in the order of their beginnings. */
 export const countBefore = (spans: readonly TimeSpan[], moment: Nanos): number => {
-  let [low, high] = [0, spans.length];
+  let low = 0;
+  let high = spans.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if ((spans[middle] as TimeSpan).from < moment) low = middle + 1;

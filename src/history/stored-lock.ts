@@ -95,11 +95,9 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
     named.filter(({ word }) => pattern.test(word)).map(({ text }) => text);
   const timesOf = (texts: readonly string[]): StoredTime[] =>
     texts.flatMap((text) => timesIn(text, now)).toSorted((one, other) => one.ahead - other.ahead);
-  const [owners, ends, times] = [
-    textsOf(OWNER),
-    textsOf(END),
-    timesOf(named.map(({ text }) => text)),
-  ];
+  const owners = textsOf(OWNER);
+  const ends = textsOf(END);
+  const times = timesOf(named.map(({ text }) => text));
   const [renewed] = timesOf(textsOf(RENEWED));
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
   const stated =

@@ -7,7 +7,8 @@ import { Tail } from './tail.ts';
 it('returns a line that spans many reads and several calls', () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [file, long] = [join(folder, 'c1.out'), `${'aö'.repeat(100_000)}z`];
+  const file = join(folder, 'c1.out');
+  const long = `${'aö'.repeat(100_000)}z`;
   writeFileSync(file, `first\n${long}`);
   using tail = new Tail(file);
   expect(tail.lines()).toEqual(['first']);

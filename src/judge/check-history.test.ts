@@ -124,7 +124,8 @@ describe('damage never leaves holds', () => {
 
   it('two lines of one writer that have changed places', async () => {
     const events = sound().finish();
-    const [second, third] = [events[1], events[2]];
+    const second = events[1];
+    const third = events[2];
     if (!second || !third) throw new Error('too short');
     const judged = await check([...events.slice(0, 1), third, second, ...events.slice(3)]);
     expect(judged).toMatchObject({ verdict: 'unknown' });

@@ -37,17 +37,15 @@ const DAMAGE: Readonly<Record<string, Mutation>> = {
 
 describe('damage invents nothing', () => {
   it('and hides something only where lines that may say otherwise are missing', async () => {
-    const [whole, without] = [
-      new HistoryBuilder()
-        .acquireAndEnter('c1')
-        .refused('c3')
-        .acquireAndEnter('c2')
-        .exitAndRelease('c1')
-        .exitAndRelease('c2')
-        .turn('c3')
-        .finish(),
-      'mutual-exclusion: c1,c2',
-    ];
+    const whole = new HistoryBuilder()
+      .acquireAndEnter('c1')
+      .refused('c3')
+      .acquireAndEnter('c2')
+      .exitAndRelease('c1')
+      .exitAndRelease('c2')
+      .turn('c3')
+      .finish();
+    const without = 'mutual-exclusion: c1,c2';
     const found = async (gone: (event: HistoryEvent) => boolean): Promise<boolean> =>
       (
         await violations(

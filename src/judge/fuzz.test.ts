@@ -56,7 +56,8 @@ describe('whatever the bytes', () => {
             : linesOf(randomHistory(turn % 40, { early: 0.2, deaths: true }).events);
         let bytes = Buffer.from(lines.join(''));
         for (let times = below(4); times >= 0; times -= 1) {
-          const [from, to] = [below(bytes.length), below(bytes.length)];
+          const from = below(bytes.length);
+          const to = below(bytes.length);
           const piece = bytes.subarray(from, from + below(300));
           const changes = [
             () => void bytes.subarray(to, to + 1 + below(3)).fill(below(256)),

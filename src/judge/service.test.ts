@@ -117,7 +117,8 @@ describe('a service', () => {
   };
 
   it('fails if a rival enters after its lease, and the outcome says what each witness proves', async () => {
-    const [log, requests] = [await overrun('log').judged(), await overrun('requests').judged()];
+    const log = await overrun('log').judged();
+    const requests = await overrun('requests').judged();
     expect([log.violations, requests.violations]).toEqual([
       ['mutual-exclusion:overrun'],
       ['mutual-exclusion:overrun'],

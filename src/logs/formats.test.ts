@@ -130,10 +130,9 @@ describe('is not misled', () => {
       const message = JSON.stringify({ event: `lock.${did}`, key }).replaceAll('"', '""');
       return `${new Date(at).toISOString().replace('T', ' ').slice(0, 23)},"${message}",prod/app/${who}`;
     });
-    const [header, error] = [
-      '@timestamp,@message,@logStream',
-      '2026-03-04 10:15:09.800,"Error: gave up, at last\n    at run (job.js:1:1)",prod/app/billing-2',
-    ];
+    const header = '@timestamp,@message,@logStream';
+    const error =
+      '2026-03-04 10:15:09.800,"Error: gave up, at last\n    at run (job.js:1:1)",prod/app/billing-2';
     expect(await found([header, error, ...cells.toReversed()])).toEqual({
       exitCode: 1,
       texts: [MET],

@@ -39,7 +39,8 @@ try {
     }
   };
   const log = new LogEvents({ ...source, name, open }, reading, options);
-  const [who, key] = [new SentNames(), new SentNames()];
+  const who = new SentNames();
+  const key = new SentNames();
   const facts = (): LogFacts => ({
     summary: log.summary,
     offsets: log.offsets,

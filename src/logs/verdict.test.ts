@@ -371,7 +371,8 @@ it.each([
   'lets readers be inside together, and a writer only alone: exit %i for %s',
   async (exitCode, steps) => {
     const lines = steps.split(' ').map((step) => {
-      const [who, isEnter] = [step.slice(0, -1), step.endsWith('+')];
+      const who = step.slice(0, -1);
+      const isEnter = step.endsWith('+');
       return JSON.stringify({
         who,
         type: isEnter ? 'enter' : 'exit',

@@ -46,7 +46,8 @@ export const namingsIn = (keys: readonly string[], job: JobLine): JobLock[] =>
     const name = nameOfJob(naming, job);
     return keys.flatMap((key) => {
       const at = key.lastIndexOf(name);
-      const [prefix, suffix] = [key.slice(0, at), key.slice(at + name.length)];
+      const prefix = key.slice(0, at);
+      const suffix = key.slice(at + name.length);
       const isWholeWord = !/[\p{L}\p{N}]$/u.test(prefix) && !/^[\p{L}\p{N}]/u.test(suffix);
       return name !== '' && at >= 0 && isWholeWord ? [{ ...naming, prefix, suffix }] : [];
     });

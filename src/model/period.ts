@@ -2,7 +2,9 @@
 import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 
-const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const MINUTE = 60_000;
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 
 /** A stretch of the calendar: the day from midnight to midnight, and not the last 24 hours. */
 export interface Period {

@@ -24,7 +24,8 @@ const startTicker = (interval: Millis): Ticker => {
  * passed.
  */
 export const every = (interval: Millis, run: () => void): Disposable => {
-  const [ticker, task] = [tickers.get(interval) ?? startTicker(interval), { run }];
+  const ticker = tickers.get(interval) ?? startTicker(interval);
+  const task = { run };
   tickers.set(interval, ticker);
   ticker.tasks.add(task);
   return {

@@ -5,7 +5,8 @@ import { clockFrom, millis, nanos, newOrigin } from './time.ts';
 
 it('counts from the origin, in nanoseconds that a double holds exactly', () => {
   const clock = clockFrom(newOrigin());
-  const [one, two] = [clock.now(), clock.now()];
+  const one = clock.now();
+  const two = clock.now();
   expect(two).toBeGreaterThanOrEqual(one);
   expect(Number.isSafeInteger(one)).toBe(true);
   expect(millis(nanos(3))).toBe(3);

@@ -183,7 +183,8 @@ export const castOf = (trial: Trial): string[] => [
   ...(thirdRoleOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
 ];
 
-const [SHORTEST_LONG, LONGEST_LONG] = [4_000, 45_000];
+const SHORTEST_LONG = 4_000;
+const LONGEST_LONG = 45_000;
 
 /** Long work, or a long wait: so many leases, within a floor and a ceiling. */
 export const longerThan = (lease: Millis, leases: number): Millis =>

@@ -381,10 +381,8 @@ describe('with an invariant', () => {
       checks: [check('data', 'pass', '', '')],
     });
     const held = { trials: 5, held: 5 };
-    const [ofCalls, afterRuns] = [
-      { requests: 6, faults: { race: held, pause: held } },
-      { requests: 0, faults: {} },
-    ];
+    const ofCalls = { requests: 6, faults: { race: held, pause: held } };
+    const afterRuns = { requests: 0, faults: {} };
     const gap = 'your data when a deploy stops the holder';
 
     it.each([

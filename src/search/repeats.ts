@@ -55,7 +55,9 @@ export class Repeats {
    */
   async fails(story: Story, runs: number, least = runs, enough = runs): Promise<boolean> {
     const { runner, jobs, run, shows } = this.#options;
-    let [left, failed, passed] = [runs, 0, 0];
+    let left = runs;
+    let failed = 0;
+    let passed = 0;
     await onWorkers(Math.min(jobs, runs), this.#options.signal, async (signal, stop) => {
       if (left === 0) return false;
       left -= 1;

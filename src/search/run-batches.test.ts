@@ -36,7 +36,8 @@ it('ends at an error that spoils every run', async () => {
 
 it('goes on with the other trials while a find is being confirmed', async () => {
   const trials = ['finds', 'other'].map((name) => ({ name }) as PlannedTrial);
-  const [runs, ended] = [new EventEmitter(), [] as string[]];
+  const runs = new EventEmitter();
+  const ended = [] as string[];
   await runBatches(new TrialQueue(trials, { timeOf: () => 1, startTime: 1_000 }), {
     admit: async () => ({ [Symbol.dispose]() {} }),
     signal: new AbortController().signal,

@@ -21,7 +21,8 @@ const openAll = (queue: TrialQueue) => {
 
 it('gives the next trial to the run that is free first', () => {
   const queue = queueOf(trialsOf(6));
-  const [slow, quick] = [open(queue), open(queue)];
+  const slow = open(queue);
+  const quick = open(queue);
   for (const step of ['t1', 't2', 't3']) quick.claim(step);
   expect(['warm-up', 't0', 't1', 't2', 't3', 't4'].filter((step) => slow.claim(step))).toEqual([
     'warm-up',
@@ -33,7 +34,8 @@ it('gives the next trial to the run that is free first', () => {
 
 it('deals each trial once, in bounded batches that mix no leases', () => {
   const trials = trialsOf(900, (index) => ({ ttl: index % 3, isAlone: index % 100 === 0 }));
-  const [queue, batches] = [queueOf(trials, 60_000), [] as PlannedTrial[][]];
+  const queue = queueOf(trials, 60_000);
+  const batches = [] as PlannedTrial[][];
   while (queue.needsRun) {
     for (const batch of openAll(queue)) {
       for (const step of names(batch.planned)) batch.claim(step);
@@ -76,7 +78,9 @@ it('repeats a failed trial twice', () => {
 });
 
 it('lets a run go on with plain trials of its lease after a series, and never the other way round', () => {
-  const [plain, probe, otherLease] = [{}, { series: 'probes' }, { ttl: 9 }];
+  const plain = {};
+  const probe = { series: 'probes' };
+  const otherLease = { ttl: 9 };
   const queue = queueOf(
     trialsOf(6, (index) => [plain, plain, probe, probe, plain, otherLease][index] ?? {}),
     60_000,

@@ -18,7 +18,8 @@ interface QueueOptions<Trial> {
 }
 
 /** Limits on the size of a story and of its history. */
-const [MOST_STEPS, LONGEST_BATCH] = [200, 120_000];
+const MOST_STEPS = 200;
+const LONGEST_BATCH = 120_000;
 /** How often a trial is run until it has an answer. */
 const TRIES = 3;
 /**

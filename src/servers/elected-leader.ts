@@ -57,7 +57,8 @@ export const electedLeader = <V extends ElectingMember>(
     whyNoPromotion: async () => '',
     ...(transferLeadership && {
       async handOver() {
-        const [views, name] = [await leaderViews(), await primary()];
+        const views = await leaderViews();
+        const name = await primary();
         const leader = name === undefined ? undefined : members.get(name);
         const [, next] = [...views].find(([other]) => other !== name) ?? [];
         if (!leader || !next) {

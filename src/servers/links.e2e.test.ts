@@ -15,7 +15,8 @@ import { redisOf } from './kinds/redis/server.ts';
  */
 const bypassing = async (cluster: Cluster): Promise<string[]> => {
   const ofNode = async (node: Node): Promise<string[]> => {
-    const [{ name, role }, redis] = [node, redisOf(node)];
+    const { name, role } = node;
+    const redis = redisOf(node);
     const [list, own, info] = await Promise.all([
       redis.call('CLIENT', 'LIST'),
       redis.call('CLIENT', 'ID'),

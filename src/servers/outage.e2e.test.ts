@@ -49,11 +49,9 @@ const get = (cluster: Cluster, key: string): Promise<unknown> =>
 
 it('delays data and the end of connections until the link is up again, and delivers both once', async () => {
   await on(async (link, cluster) => {
-    const [idle, sends, closes] = [
-      await client(link, 'idle'),
-      await client(link, 'sends'),
-      await client(link, 'closes'),
-    ];
+    const idle = await client(link, 'idle');
+    const sends = await client(link, 'sends');
+    const closes = await client(link, 'closes');
     const names = [await link.add(outage('upstream')), await link.add(outage('downstream'))];
     expect(await link.toxics()).toEqual(names);
     const answers = once(sends, 'data');
@@ -84,7 +82,8 @@ it.each(['upstream', 'downstream'] as const)(
   async (way) => {
     await on(async (link, cluster) => {
       const name = await link.add(outage(way));
-      const [gone, waits] = [await client(link), await client(link)];
+      const gone = await client(link);
+      const waits = await client(link);
       gone.end('INCR ghost\r\n');
       waits.write('INCR ghost\r\n');
       const closed = once(waits.resume(), 'close');
@@ -101,10 +100,8 @@ it.each(['upstream', 'downstream'] as const)(
 it('stays down until the last of several faults is healed, and delivers nothing in between', async () => {
   await on(async (link, cluster) => {
     const socket = await client(link, 'sends');
-    const [first, second] = [
-      await link.add(outage('upstream')),
-      await link.add(outage('upstream')),
-    ];
+    const first = await link.add(outage('upstream'));
+    const second = await link.add(outage('upstream'));
     socket.write('INCR sent\r\n');
     await link.remove(first);
     // Adding and removing another toxic must not deliver the data either.

@@ -21,7 +21,8 @@ const isRedisCommand = (chunk: Buffer): boolean =>
 
 export const openRecognisedTap: OpenKindTap = (context) => {
   if (!context.keys.recordsAll) return {};
-  const [redis, postgres] = [openRedisTap(context), openPostgresTap(context)];
+  const redis = openRedisTap(context);
+  const postgres = openPostgresTap(context);
   return {
     protocol(connection) {
       let chosen: Protocol | undefined;

@@ -40,10 +40,8 @@ const ask = async (
   };
 
 const onEtcd = async (address: Address, ttl: Millis): Promise<Session> => {
-  const [key, { ID }] = [
-    toBase64('orders'),
-    await ask(address, 'POST', 'v3/lease/grant', { TTL: ttl / 1_000 }),
-  ];
+  const key = toBase64('orders');
+  const { ID } = await ask(address, 'POST', 'v3/lease/grant', { TTL: ttl / 1_000 });
   return {
     take: () => ask(address, 'POST', 'v3/kv/put', { key, lease: ID }),
     remove: () => ask(address, 'POST', 'v3/kv/deleterange', { key }),
@@ -57,7 +55,8 @@ const onZookeeper = async (address: Address, timeout: Millis): Promise<Session> 
     { timeout, seen: 0n },
     AbortSignal.timeout(10_000),
   );
-  const [everybody, ephemeral] = [[int(1), int(31), text('world'), text('anyone')], int(1)];
+  const everybody = [int(1), int(31), text('world'), text('anyone')];
+  const ephemeral = int(1);
   return {
     take: () => connection.ask('create', text('/orders'), int(0), ...everybody, ephemeral),
     remove: () => connection.ask('delete', text('/orders'), int(-1)),
@@ -78,7 +77,8 @@ const onConsul = async (address: Address, ttl: Millis): Promise<Session> => {
   };
 };
 
-const [SHORT, LONG] = [3_000, 120_000];
+const SHORT = 3_000;
+const LONG = 120_000;
 
 it.each([
   { kind: 'etcd-single', begin: onEtcd, shapes: ['Put', 'DeleteRange', 'LeaseRevoke'] },
@@ -139,11 +139,9 @@ it.each([
     const trap = (holds: 'request' | 'reply') =>
       tap.setTrap({ contender: 'c1', topics: ['lock'], count: 1, holds, scope: 'connection' });
 
-    const [late, second, third] = [
-      await sessionOf('c1', LONG),
-      await sessionOf('c2', LONG),
-      await sessionOf('c2', LONG),
-    ];
+    const late = await sessionOf('c1', LONG);
+    const second = await sessionOf('c2', LONG);
+    const third = await sessionOf('c2', LONG);
     const first = await sessionOf('c1', SHORT);
     const lostReply = await trap('reply');
     const refused = expect(first.take()).rejects.toThrow();

@@ -30,7 +30,8 @@ const LOADING: Millis = 1_000;
 
 /** Go's linker puts this note into the first pages of a program. */
 const isGo = (pid: number): boolean => {
-  const [file, head] = [openSync(`/proc/${pid}/exe`, 'r'), Buffer.alloc(8_192)];
+  const file = openSync(`/proc/${pid}/exe`, 'r');
+  const head = Buffer.alloc(8_192);
   using _ = { [Symbol.dispose]: () => closeSync(file) };
   readSync(file, head);
   return head.includes('\x04\0\0\0Go\0\0');

@@ -27,7 +27,8 @@ import { checkFreePorts } from './placeholder-checks.ts';
  * Below the ports that the system hands out, so that no connection takes the port before the copy
  * has started.
  */
-const [FIRST_PORT, PORTS] = [20_000, 6_000];
+const FIRST_PORT = 20_000;
+const PORTS = 6_000;
 
 /** Undefined if the port is taken. */
 const listenOn = (port: number, host?: string): Promise<Server | undefined> => {

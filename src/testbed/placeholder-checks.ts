@@ -55,7 +55,8 @@ export const checkFreePorts = (source: Source, templates: Templates): void => {
 
 /** Another case, one wrong letter, or two letters swapped. */
 const isNear = (typed: string, known: string): boolean => {
-  const [one, other] = [typed.toLowerCase(), known.toLowerCase()];
+  const one = typed.toLowerCase();
+  const other = known.toLowerCase();
   const letters = (word: string): string => [...word].sort().join('');
   return distance(one, other) <= (letters(one) === letters(other) ? 2 : 1);
 };

@@ -38,15 +38,14 @@ export class SetupDump {
     if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
     if (!sql || !this.#isFirst) return await setup();
     this.#isFirst = false;
-    const [wasEmpty, others] = [
-      await sql.isEmpty().catch(() => false),
-      await stores.fingerprint(sql),
-    ];
+    const wasEmpty = await sql.isEmpty().catch(() => false);
+    const others = await stores.fingerprint(sql);
     const began = this.#clock.now();
     await setup();
     if (millis(this.#clock.now() - began) < SLOW_SETUP) return;
     if (!wasEmpty || others === undefined || others !== (await stores.fingerprint(sql))) return;
-    const [now, statements] = [this.#clock.wall(), await sql.dump().catch(() => undefined)];
+    const now = this.#clock.wall();
+    const statements = await sql.dump().catch(() => undefined);
     if (statements && !fallsDueSoon(statements, now)) this.#statements = statements;
   }
 }

@@ -95,7 +95,8 @@ export const openShell = (
   serversOf: (open: Open) => LockServers | Promise<LockServers>,
 ): Promise<Shell> =>
   openTogether(async (open, close) => {
-    const [servers, clients] = [await serversOf(open), clientsOf(on)];
+    const servers = await serversOf(open);
+    const clients = clientsOf(on);
     if (!clients) throw new Error(`${on} has no clients`);
     const addresses = await clients.addresses(servers, open);
     const { fill, ...filled } = fillPlaceholders(

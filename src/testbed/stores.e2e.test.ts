@@ -32,10 +32,8 @@ const startStores = (signal: AbortSignal) =>
       'postgresql',
     );
     const cluster = open(await startCluster({ runtime, plan, signal }));
-    const [servers, redis] = [
-      cluster.serversFor('c1'),
-      cluster.node('redis-1').server as RedisServer,
-    ];
+    const servers = cluster.serversFor('c1');
+    const redis = cluster.node('redis-1').server as RedisServer;
     const data = servers.data as Address;
     const stores = new Stores(
       { servers, variables: databaseVariables('postgresql', data.host, String(data.port)) },
@@ -85,7 +83,8 @@ it('restores rows, sequences and keys past foreign keys and triggers, and lets n
   await client.connect();
   onTestFinished(() => client.end());
   await Promise.all([client.query(SCHEMA), redis.call('SET', 'stock', '5', 'EX', '900')]);
-  const [before, saved] = [await stores.fingerprint(), await stores.save()];
+  const before = await stores.fingerprint();
+  const saved = await stores.save();
 
   await client.query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
   await redis.call('MSET', 'stock', '4', 'sold', '1');

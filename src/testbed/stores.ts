@@ -30,10 +30,8 @@ const storeAt = (address: Address, variables: readonly string[]): Store | SqlSto
     ) {
       continue;
     }
-    const [username, password] = [
-      unescapeText(url.username) || url.searchParams.get('user'),
-      unescapeText(url.password) || url.searchParams.get('password'),
-    ];
+    const username = unescapeText(url.username) || url.searchParams.get('user');
+    const password = unescapeText(url.password) || url.searchParams.get('password');
     const endpoint = {
       host: address.host,
       port: address.port,

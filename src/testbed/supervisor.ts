@@ -65,7 +65,8 @@ export class Supervisor implements AsyncDisposable {
 
   open({ project, log, controls }: HostOptions, listener: HostListener): ContenderHost {
     this.#opened += 1;
-    const [contender, mark] = [this.#opened, newMark()];
+    const contender = this.#opened;
+    const mark = newMark();
     const send: SupervisedOptions['send'] = (said) => this.#send({ type: 'to', contender, said });
     const supervised = new Supervised({
       pid: this.#child.pid,

@@ -89,7 +89,8 @@ export class Testbed implements AsyncDisposable {
   }
 
   async #trafficOf(name: string): Promise<ClientTraffic> {
-    const [toServers, toWork] = [await this.tap.trafficOf(name), this.work.trafficOf(name)];
+    const toServers = await this.tap.trafficOf(name);
+    const toWork = this.work.trafficOf(name);
     return {
       openConnections: toServers.openConnections + toWork.openConnections,
       sent: toServers.sent + toWork.sent,
@@ -124,7 +125,8 @@ export class Testbed implements AsyncDisposable {
       });
       if (resources && program?.source.setup !== undefined) {
         doing?.('waiting for the end of --setup');
-        const [copy, log] = [await resources.create('setup'), join(options.logs, 'setup.log')];
+        const copy = await resources.create('setup');
+        const log = join(options.logs, 'setup.log');
         // Only a test of the data promises the data of `--setup`, and not a run of it.
         const dump = hasInvariant(serviceOptionsOf(program.source))
           ? options.pool?.setupDump
@@ -210,11 +212,9 @@ export class Testbed implements AsyncDisposable {
    * past the tap and all faults.
    */
   shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
-    const [{ program }, copy, servers] = [
-      this.#options,
-      this.#copies.get(name),
-      this.cluster.serversFor(name),
-    ];
+    const { program } = this.#options;
+    const copy = this.#copies.get(name);
+    const servers = this.cluster.serversFor(name);
     if (!program || !copy) throw new Error(`${name} is no copy of a program`);
     const environment = { CONTENDER: name, ...this.work.variablesOf(name), ...program.environment };
     return openShell({ ...program, environment }, copy, (open) =>

@@ -111,10 +111,8 @@ it('may be outstayed where the resource turns stale writers away, and need not',
 });
 
 it('scales the story to the lease of the lock', () => {
-  const [defaultLease, fixedLease] = [
-    plan('pause-holder', program()),
-    plan('pause-holder', program({ ownTtl: 6_000 })),
-  ];
+  const defaultLease = plan('pause-holder', program());
+  const fixedLease = plan('pause-holder', program({ ownTtl: 6_000 }));
   expect([defaultLease.story.workload.ttl, fixedLease.story.workload.ttl]).toEqual([1_000, 6_000]);
   const atMost = [defaultLease, fixedLease].map(({ story }) => story.steps[0]?.detain?.atMost);
   expect(atMost).toEqual([900, 5_400]);

@@ -201,10 +201,8 @@ const planForData = (
       `${scenario.name} has a trial of the data, which only \`test\` and --replay can run`,
     );
   }
-  const [lock, expectation] = [
-    { ...definition, customLock: { ...customLock, on: topology } },
-    story.expect,
-  ];
+  const lock = { ...definition, customLock: { ...customLock, on: topology } };
+  const expectation = story.expect;
   return {
     scenario,
     lock,

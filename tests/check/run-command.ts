@@ -56,7 +56,8 @@ export const runCommand = async (
     detached: true,
   });
   running.add(child);
-  let [output, times] = ['', ''];
+  let output = '';
+  let times = '';
   for (const stream of [child.stdout, child.stderr]) {
     stream?.on('data', (chunk) => {
       output += String(chunk);

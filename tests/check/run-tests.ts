@@ -59,7 +59,8 @@ export const runTests = async (
   const { project, file = '', tests, quick = false } = job;
   count += 1;
   const name = `runs-${count}`;
-  const [report, runs] = [join(boxes.folder, `${name}.json`), join(boxes.folder, name)];
+  const report = join(boxes.folder, `${name}.json`);
+  const runs = join(boxes.folder, name);
   const words = [...VITEST, 'run', '--config', config, '--project', project];
   if (file !== '') words.push(file);
   if (tests) words.push('--testNamePattern', `^(${tests.map(escaped).join('|')})$`);

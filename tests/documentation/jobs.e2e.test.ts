@@ -56,7 +56,8 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 it('four parts are one night, whichever system has made them', async () => {
-  const [parts, page] = [join(folder, 'parts'), join(folder, 'page.md')];
+  const parts = join(folder, 'parts');
+  const page = join(folder, 'page.md');
   const shortened = {
     files: FILES,
     instead: {

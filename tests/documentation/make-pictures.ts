@@ -102,7 +102,8 @@ const writeScorecard = (cwd: string, file: string): void => {
 };
 
 const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-pictures-'));
-const [page, scorecard] = [join(folder, 'page.html'), join(folder, 'scorecard.html')];
+const page = join(folder, 'page.html');
+const scorecard = join(folder, 'scorecard.html');
 let run = '';
 try {
   mkdirSync(PICTURES, { recursive: true });

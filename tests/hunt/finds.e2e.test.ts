@@ -14,7 +14,8 @@ const FOLDER = new URL('.', import.meta.url).pathname;
  * A find promises its cause in nine runs of ten. So one miss is allowed before the third hit, and a
  * second is not.
  */
-const [HITS, ALLOWED_MISSES] = [3, 1];
+const HITS = 3;
+const ALLOWED_MISSES = 1;
 
 for (const [index, { name: cause }] of CAUSES.filter(({ breach }) => !breach).entries()) {
   it.concurrent(cause, { tags: index === 0 ? [] : ['nightly'] }, async () => {

@@ -21,10 +21,8 @@ const stuckRun = (name: string) => {
   const file = join(import.meta.dirname, `${name}.jsonl.br`);
   const whole = brotliDecompressSync(readFileSync(file)).toString().trimEnd().split('\n');
   const untilStuck = whole.slice(0, whole.findIndex((line) => line.includes('"what":"stuck"')) + 1);
-  const [trial, stuck] = [
-    untilStuck.findLast((line) => line.includes('"what":"triggered"')),
-    untilStuck.at(-1),
-  ];
+  const trial = untilStuck.findLast((line) => line.includes('"what":"triggered"'));
+  const stuck = untilStuck.at(-1);
   return {
     whole,
     untilStuck,

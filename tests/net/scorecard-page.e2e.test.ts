@@ -20,7 +20,8 @@ const SKIPPED = Array.from({ length: 18 }, (_, index) => ({
 }));
 
 const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-const [scorecard, logPage] = [join(folder, 'scorecard.html'), join(folder, 'log.html')];
+const scorecard = join(folder, 'scorecard.html');
+const logPage = join(folder, 'log.html');
 const redlockChaos = (...words: readonly string[]): void =>
   void execFileSync(process.execPath, [BIN, ...words], { cwd: folder });
 

@@ -26,7 +26,8 @@ it(`works when it is installed from git, on Node.js ${ANOTHER}`, {
 }, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   context.onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [repository, app] = [join(folder, 'repository'), join(folder, 'app')];
+  const repository = join(folder, 'repository');
+  const app = join(folder, 'app');
   cloneTo(repository);
   npmInstall(app, [`git+file://${repository}`, `${NODE_BINARIES}@${ANOTHER}`], context);
   expect(run(app, 'npx', 'redlock-chaos', '--version').trim()).toMatch(/^\d+\.\d+\.\d+$/);

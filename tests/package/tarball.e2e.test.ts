@@ -22,7 +22,8 @@ it('runs a failover, and exports the API with its types', {
 }, async (context) => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
   context.onTestFinished(() => rmSync(folder, { recursive: true }));
-  const [clone, app] = [join(folder, 'clone'), join(folder, 'app')];
+  const clone = join(folder, 'clone');
+  const app = join(folder, 'app');
   cloneTo(clone);
   cpSync(join(ROOT, 'dist'), join(clone, 'dist'), { recursive: true });
   // npm 10 runs `prepare` in spite of `--ignore-scripts`.

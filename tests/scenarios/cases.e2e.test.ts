@@ -414,11 +414,9 @@ it('the current holder is not detained by a step that waits for the next `enter`
   };
   const ran = await runCase(caseOf('independent', story), 'redlock');
   expectRun(ran.run, { verdict: 'holds', doubts: [] });
-  const [entered, left, fault] = [
-    ofType(ran.history, 'enter')[0],
-    ofType(ran.history, 'exit')[0],
-    ofType(ran.history, 'fault')[0],
-  ];
+  const entered = ofType(ran.history, 'enter')[0];
+  const left = ofType(ran.history, 'exit')[0];
+  const fault = ofType(ran.history, 'fault')[0];
   expect(left?.writer).toBe(entered?.writer);
   // A detained holder would leave after the fault.
   expect(left?.at).toBeLessThan(fault?.at ?? 0);

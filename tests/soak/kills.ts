@@ -77,9 +77,11 @@ const goneAfter = async (): Promise<Millis> => {
 export const kills: Part = async (soak) => {
   let longest: Millis = 0;
   const done = await rounds(soak, FULL, async (round) => {
-    const [run, mode] = [oneOf(soak, ...RUNS), oneOf(soak, ...MODES)];
+    const run = oneOf(soak, ...RUNS);
+    const mode = oneOf(soak, ...MODES);
     const way = WAYS[round % WAYS.length] ?? 'SIGKILL';
-    const [line, after] = [Math.floor(soak.random() * (LINES + 1)), soak.random() * AFTER_LINE];
+    const line = Math.floor(soak.random() * (LINES + 1));
+    const after = soak.random() * AFTER_LINE;
     soak.doing(
       `kill ${round}: ${run}, ${mode} mode, ${way} ${duration(after)} after its line ${line}`,
     );

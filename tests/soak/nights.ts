@@ -47,10 +47,8 @@ const repeatJob = async (colour: string, wanted: number): Promise<boolean> => {
     const { runs } = JSON.parse(readFileSync(join(reports, 'runs.json'), 'utf8')) as {
       readonly runs: readonly RunResult[];
     };
-    const [seconds, repeated] = [
-      Math.round(millis(clock.now()) / 1_000),
-      runs.filter(({ tries }) => tries).length,
-    ];
+    const seconds = Math.round(millis(clock.now()) / 1_000);
+    const repeated = runs.filter(({ tries }) => tries).length;
     process.stdout.write(
       `night ${night}: exit code ${code} after ${seconds} s, ${runs.length} runs, ${repeated} repeated\n`,
     );

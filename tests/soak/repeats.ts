@@ -69,7 +69,8 @@ export const repeats: Part = async (soak) => {
       String(runs),
     ]);
     const files = await openFilesByRun(command, runs);
-    const [atFirst, atLast] = [files.slice(0, 3), files.slice(-3)];
+    const atFirst = files.slice(0, 3);
+    const atLast = files.slice(-3);
     if (Math.min(...atLast) > Math.max(...atFirst)) {
       throw new Error(`open files grow: ${files.join(' ')}`);
     }

@@ -4,7 +4,8 @@ import { randomUUID } from 'node:crypto';
 import { createServer } from 'node:http';
 import { FORMS } from './forms.mjs';
 
-const [form, url] = [process.argv[2], process.env.DATABASE_URL];
+const form = process.argv[2];
+const url = process.env.DATABASE_URL;
 const isMysql = url.startsWith('mysql');
 const pool = isMysql
   ? (await import('mysql2/promise')).createPool(url)

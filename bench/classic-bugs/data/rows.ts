@@ -4,7 +4,8 @@
  */
 import { join } from 'node:path';
 
-const [RACE, STALE] = ['data:race', 'data:stale-holder'];
+const RACE = 'data:race';
+const STALE = 'data:stale-holder';
 
 const CAUSES: Readonly<Record<string, readonly string[]>> = {
   'release-before-commit': [RACE, STALE],

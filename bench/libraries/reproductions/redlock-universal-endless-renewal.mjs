@@ -6,8 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { createLock, IoredisAdapter } from 'redlock-universal';
 
-const [url, ttl] = [process.argv[2], Number(process.argv[3] ?? 5000)];
-const [client, admin] = [new Redis(url), new Redis(url)];
+const url = process.argv[2];
+const ttl = Number(process.argv[3] ?? 5000);
+const client = new Redis(url);
+const admin = new Redis(url);
 const key = `orders-${process.pid}`;
 
 await createLock({ adapter: new IoredisAdapter(client), key, ttl }).using(async () => {

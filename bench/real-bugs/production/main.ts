@@ -50,7 +50,8 @@ const main = async (
   await each(chosen, 1, async ({ report, subject, side: [version, ...variants] }) => {
     const { path } = buildWorker(report.worker, version);
     if (flags.buildOnly) return;
-    const [build, start] = [identifyBuild(), performance.now()];
+    const build = identifyBuild();
+    const start = performance.now();
     const options = report.options.map((option) => option.replace('{worker}', shellWords([path])));
     const { stdout, exitCode } = await invoke({
       args: [

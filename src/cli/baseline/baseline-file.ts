@@ -123,7 +123,8 @@ const changedEntries = (
       for (const name of (['accepts', 'reason', 'date'] as const).filter(
         (one) => after[one] !== before?.[one],
       )) {
-        const [field, value] = [fieldOf(item, name), document.createNode(after[name])];
+        const field = fieldOf(item, name);
+        const value = document.createNode(after[name]);
         if (field) field.value = value;
         else item.set(name, value);
       }

@@ -22,7 +22,9 @@ export const writtenDate = (text: string): string | undefined => {
   if (yearFirst) return dayOf(Number(yearFirst[1]), Number(yearFirst[2]), Number(yearFirst[3]));
   const yearLast = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})$/.exec(text.trim());
   if (yearLast) {
-    const [first, second, year] = [Number(yearLast[1]), Number(yearLast[3]), Number(yearLast[4])];
+    const first = Number(yearLast[1]);
+    const second = Number(yearLast[3]);
+    const year = Number(yearLast[4]);
     // With dots the day always comes first. Otherwise both orders are common.
     if (yearLast[2] === '.' || first > 12 || first === second) return dayOf(year, second, first);
     return second > 12 ? dayOf(year, first, second) : undefined;

@@ -26,7 +26,8 @@ export const addDiffCommand = (program: Command): void => {
     .argument('<before>', 'what --report json=FILE has written, or a folder of runs')
     .argument('<after>', 'a later report or folder')
     .action(async (before: string, after: string) => {
-      const [earlierRuns, laterRuns] = [await runsAt(before), await runsAt(after)];
+      const earlierRuns = await runsAt(before);
+      const laterRuns = await runsAt(after);
       const changes = compareRuns(earlierRuns, laterRuns);
       const style = styleOf(terminalOptions());
       const same =

@@ -182,10 +182,8 @@ export const addHuntCommand = (
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): void => {
-  const [lockNames, causeNames] = [
-    LOCKS.map(({ name }) => name),
-    [...new Set(CAUSES.map(({ name }) => name))],
-  ];
+  const lockNames = LOCKS.map(({ name }) => name);
+  const causeNames = [...new Set(CAUSES.map(({ name }) => name))];
   const huntCommand = program
     .command('hunt')
     .usage('[options] [-- program...]')

@@ -34,7 +34,8 @@ it.runIf(there)('an order is paid twice without a key, and once with it', async 
   expect(code).toBe(1);
   const paymentsIn = (book: string): string[] =>
     readFileSync(join(command.folder, book), 'utf8').trimEnd().split('\n');
-  const [without, withKey] = [paymentsIn('without-key.txt'), paymentsIn('with-key.txt')];
+  const without = paymentsIn('without-key.txt');
+  const withKey = paymentsIn('with-key.txt');
   expect(without.length).toBeGreaterThan(new Set(without).size);
   expect(withKey).toEqual([...new Set(without)]);
 });

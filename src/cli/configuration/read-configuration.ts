@@ -49,7 +49,8 @@ interface Entry {
 }
 
 const entriesOfFile = (file: string): Entry[] => {
-  const [source, lines] = [readSaved(file), new LineCounter()];
+  const source = readSaved(file);
+  const lines = new LineCounter();
   // Every value is the text that a command line would have.
   const document = parseDocument(source, {
     schema: 'failsafe',

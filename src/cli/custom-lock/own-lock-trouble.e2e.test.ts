@@ -163,7 +163,8 @@ it('a program that does not renew its lease: a scenario about renewal is skipped
     );
     return await command.finished;
   };
-  const [alone, beside] = [await run('late-extend'), await run('late-extend,baseline')];
+  const alone = await run('late-extend');
+  const beside = await run('late-extend,baseline');
   const reason = /needs a lock that renews its lease, and yours was not seen to/;
   expect(alone).toMatchObject({ code: 64, stdout: '', stderr: expect.stringMatching(reason) });
   expect(beside.code, beside.stderr).toBe(0);

@@ -242,7 +242,8 @@ it('a user with the rights that the docs name may do all that faults of links ne
 
 it('TLS passes the proxy, and certificates are checked by name', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-  const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
+  const cert = join(folder, 'cert.pem');
+  const key = join(folder, 'key.pem');
   const name = ['-subj', '/CN=localhost', '-addext', 'subjectAltName=DNS:localhost'];
   execFileSync(
     'openssl',

@@ -23,7 +23,8 @@ export const handBack = async (
   { runner, flags, progress, clock }: HuntBed,
 ): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
-  const [{ lock }, { topology }] = [runner.subject, result];
+  const { lock } = runner.subject;
+  const { topology } = result;
   runner.keep(result);
   const file = unusedFile(name);
   const command = shellWords([

@@ -90,10 +90,8 @@ it('blames no lock for a failure of unknown cause', () => {
 });
 
 const sweptOf = (tried: number): HuntSummary => {
-  const [single, further] = [
-    { trials: 111, tried, took: 1 },
-    { trials: 0, tried: 0, took: 0 },
-  ];
+  const single = { trials: 111, tried, took: 1 };
+  const further = { trials: 0, tried: 0, took: 0 };
   return summaryOf({
     runs: 0,
     judged: 0,

@@ -63,7 +63,8 @@ export const preflightOfData = async (
   };
   const lease = ttl === undefined ? {} : { askedTtl: ttl };
   const lock = dataLockOf(source, on, lease);
-  const [story, seed] = [storyOfCases([LEARNING], lock.customLock as CustomLock), seedIn(flags)];
+  const story = storyOfCases([LEARNING], lock.customLock as CustomLock);
+  const seed = seedIn(flags);
   const result = await execute(
     planStory(story, { lock, topology: topologyOfCases([], lock) }, seed, CALLS_IN_TURN),
     {

@@ -34,7 +34,9 @@ export const runAll = async (
   command: readonly string[],
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<void> => {
-  const [trials, retries, jobsIn] = [trialsOf(flags), retriesOf(flags), concurrencyOf(flags)];
+  const trials = trialsOf(flags);
+  const retries = retriesOf(flags);
+  const jobsIn = concurrencyOf(flags);
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);

@@ -37,7 +37,8 @@ const availableMemory = (): number => process.availableMemory?.() ?? freemem();
 /** @throws the signal's reason */
 export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => {
   const { now } = clockFrom('0');
-  const [before, began] = [processorTimes(), now()];
+  const before = processorTimes();
+  const began = now();
   for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
   if (millis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
   const { idle, all } = processorTimes();

@@ -62,7 +62,8 @@ it('lets an admitted run go first, and leaves a place to the waiting tasks', asy
   const { scheduler, after, ending } = schedule(2, 2, FIVE);
   const admitted = scheduler.admit();
   expect(await ending('a')).toBe('b');
-  const [place, second] = [await admitted, scheduler.admit()];
+  const place = await admitted;
+  const second = scheduler.admit();
   expect([await ending('b'), await after(() => place[Symbol.dispose]())]).toEqual(['c', 'c']);
   (await second)[Symbol.dispose]();
   expect(await after()).toBe('cd');

@@ -48,7 +48,8 @@ it('injects nothing without the secret of its own address', async () => {
   const requests: unknown[] = [];
   const start = async () =>
     new URL(await startControlServer(async (request) => String(requests.push(request))));
-  const [{ origin, pathname }, other] = [await start(), await start()];
+  const { origin, pathname } = await start();
+  const other = await start();
   for (const prefix of ['', other.pathname, pathname.slice(0, -1), `${pathname}0`]) {
     expect((await fetch(`${origin}${prefix}/kill/primary`, { method: 'POST' })).status).toBe(403);
   }

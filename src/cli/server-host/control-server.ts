@@ -49,7 +49,8 @@ export const faultRequestIn = (path: string): FaultRequest => {
 };
 
 const beginsWith = (path: string, secret: string): boolean => {
-  const [actual, wanted] = [Buffer.from(path).subarray(0, secret.length), Buffer.from(secret)];
+  const actual = Buffer.from(path).subarray(0, secret.length);
+  const wanted = Buffer.from(secret);
   return actual.length === wanted.length && timingSafeEqual(actual, wanted);
 };
 

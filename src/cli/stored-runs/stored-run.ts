@@ -13,7 +13,8 @@ import { judgedRun } from './judged-run.ts';
  * @throws UsageError naming the file and the error in it
  */
 export const storedRun = async (folder: string): Promise<RunResult> => {
-  const [file, history] = [join(folder, 'result.json'), join(folder, 'history.jsonl')];
+  const file = join(folder, 'result.json');
+  const history = join(folder, 'history.jsonl');
   if (!existsSync(file)) {
     if (existsSync(history)) return judgedRun(await checkHistory(history), folder);
     throw new UsageError(`${folder}: not the folder of a run`, {

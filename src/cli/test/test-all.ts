@@ -35,7 +35,9 @@ export const testAll = async (
   command: readonly string[],
   options: RunAllOptions = { outputOf, isRemembered: true },
 ): Promise<number> => {
-  const [retries, jobsIn, timeLimit] = [retriesOf(flags), concurrencyOf(flags), timeLimitOf(flags)];
+  const retries = retriesOf(flags);
+  const jobsIn = concurrencyOf(flags);
+  const timeLimit = timeLimitOf(flags);
   const [source, ...others] = sourcesOf(flags, command);
   if (!source || others.length > 0) {
     throw new UsageError('test: name one lock of your own', {

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { nextScope } from './next-scope.ts';
 
-const [PASSED, FAILED] = [{ passed: true }, { passed: false }];
+const PASSED = { passed: true };
+const FAILED = { passed: false };
 
 it.each([
   [

@@ -57,7 +57,8 @@ class TurnInference {
       !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
     const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
     const held: HeldTurn[] = [];
-    let [earlier, seen] = [[] as Attempt[], 0];
+    let earlier = [] as Attempt[];
+    let seen = 0;
     for (const hold of activity.holds) {
       const count = Math.max(seen, countBefore(attempts, hold.from));
       // A grant may wait for its hold while another thread enters. A refusal explains only the next

@@ -106,11 +106,9 @@ describe('an accepted failure', () => {
     });
     const exitOf = (expectation: Expectation, ...checks: CheckResult[]): number =>
       judge({ checks, damage: [], unproved: [] }, expectation).exitCode;
-    const [still, limit, release] = [
-      failing('liveness'),
-      failing('thresholds'),
-      failing('release'),
-    ];
+    const still = failing('liveness');
+    const limit = failing('thresholds');
+    const release = failing('release');
     expect(exitOf(with_(HOLDS, 'unavailable'), still)).toBe(0);
     expect(exitOf(with_(HOLDS, 'violated:release'), still)).toBe(2);
     const both = acceptable({ verdict: 'violated', checks: [limit, release] });
@@ -224,10 +222,8 @@ it('is about a command as it is written, and about a built-in lock in any case',
 
 describe('after the runs', () => {
   it('a new failure is added, with an empty reason', async () => {
-    const [run, other] = [
-      await judged(splitBrain(), HOLDS),
-      { ...(await judged(quiet(), HOLDS)), lock: 'single' },
-    ];
+    const run = await judged(splitBrain(), HOLDS);
+    const other = { ...(await judged(quiet(), HOLDS)), lock: 'single' };
     const after = {
       ...WHICH,
       accepts: ['violated:mutual-exclusion:split-brain'],

@@ -117,7 +117,8 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
       facts,
     );
   };
-  const [earlier, later] = [holderIn(overlap.earlier), holderIn(overlap.later)];
+  const earlier = holderIn(overlap.earlier);
+  const later = holderIn(overlap.later);
   if (!earlier || !later) return causeWithoutGrants(finding, facts);
   const reconnection = reconnectionOf(earlier.hold, facts.run);
   const closedAt = reconnection?.closedAt ?? Number.POSITIVE_INFINITY;
@@ -273,7 +274,8 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
 /** For an overlap in which no single server lost the key. */
 const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
   if (facts.run.lock.evidence === 'unseen') {
-    const [from, to] = [earlier.grant.okAt, later.grant.okAt];
+    const from = earlier.grant.okAt;
+    const to = later.grant.okAt;
     const kill = facts.faults.findLast(
       ({ kind, injectAt }) => effectsOf(kind).losesKeys && injectAt > from && injectAt < to,
     );

@@ -27,7 +27,8 @@ export const failoverBetween = (
   later: Holder,
   facts: Facts,
 ): Failover | undefined => {
-  const [first, second] = [onlyNode(earlier), onlyNode(later)];
+  const first = onlyNode(earlier);
+  const second = onlyNode(later);
   if (first === undefined || second === undefined || first === second) return undefined;
   const servers = { kind: 'failover', first, second } as const;
   const { okAt } = later.grant;

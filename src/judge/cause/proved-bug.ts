@@ -34,10 +34,8 @@ const isOwnMistake = (cause: Cause): boolean =>
 const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
   if (cause.kind !== 'server-killed') return false;
   const { nodes } = facts.run.servers;
-  const [before, after] = [
-    facts.downAt(cause.earlier.grant.okAt),
-    facts.downAt(cause.later.grant.okAt),
-  ];
+  const before = facts.downAt(cause.earlier.grant.okAt);
+  const after = facts.downAt(cause.later.grant.okAt);
   return (
     nodes.every((node) => before.includes(node) !== after.includes(node)) &&
     before.length > 0 &&

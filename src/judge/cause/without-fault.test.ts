@@ -57,7 +57,8 @@ describe('a split brain', () => {
 
   it('is not caused by a fault of a contender if a program entered without a key', async () => {
     const story = stopped(first(), 'c1');
-    const [since, op] = [story.now, story.invoke('c2', 'acquire')];
+    const since = story.now;
+    const op = story.invoke('c2', 'acquire');
     story
       .line('c2', { type: 'info', op, f: 'acquire', key: KEY, reason: 'it had no key', since })
       .line('c2', { type: 'enter', op, key: KEY });
@@ -82,7 +83,8 @@ it('a grant that is lost during a handover is caused by the failover', async () 
     .fault('exchange', 'proved', exchange)
     .wait(5_000)
     .acquireAndEnter('c1', { nodes: ['redis-2'] });
-  const [since, op] = [story.now, story.invoke('c2', 'acquire')];
+  const since = story.now;
+  const op = story.invoke('c2', 'acquire');
   story
     .line('c2', { type: 'info', op, f: 'acquire', key: KEY, reason: 'it had no key', since })
     .line('c2', { type: 'enter', op, key: KEY })

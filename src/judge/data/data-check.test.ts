@@ -37,11 +37,9 @@ const sql =
   (talk) =>
     talk.send('c2', `${shape} 3f2a1b`, `${rows}`, effect, { text: '' });
 
-const [SALE, LEASE, WATCHED_LEASE] = [
-  sql('UPDATE stock'),
-  sql('UPDATE leases'),
-  sql('UPDATE leases', 1, RENEWED),
-];
+const SALE = sql('UPDATE stock');
+const LEASE = sql('UPDATE leases');
+const WATCHED_LEASE = sql('UPDATE leases', 1, RENEWED);
 
 it.each<[string, Send[], Send[], Send]>([
   ['in Redis', [], [redis('SET NX', 'lock'), redis('GET')], redis('INCR')],

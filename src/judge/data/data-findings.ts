@@ -204,7 +204,8 @@ export const raceFinding = (
     (expiry !== undefined && (fault === 'race' || barrier !== undefined));
   const late = lateWrite(calls);
   const refused = late && isSurelyData(late, calls) ? ignoredRefusal(calls, late) : undefined;
-  const [mistake, request] = [mistakeOfRace(calls), requestInWords(held)];
+  const mistake = mistakeOfRace(calls);
+  const request = requestInWords(held);
 
   const conclude = (
     breach: DataBreach,

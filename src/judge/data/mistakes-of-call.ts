@@ -50,8 +50,10 @@ const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
 
 const differentKeys: Rule = (own, other) => {
-  const [locks, others] = [locksIn(own), locksIn(other)];
-  const [[lock], [another]] = [locks, others];
+  const locks = locksIn(own);
+  const others = locksIn(other);
+  const [lock] = locks;
+  const [another] = others;
   if (!lock || !another || locks.some(({ key }) => others.some((one) => one.key === key))) {
     return [];
   }

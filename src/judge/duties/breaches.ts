@@ -37,7 +37,8 @@ type Duty = Iterable<Accusation | undefined>;
 /** These rest on a watch of the servers, and name the request at fault. */
 const recordedDuties = (run: RunState): Duty[] => {
   if (!run.entries.wereWatched) return [];
-  const [losses, stalls] = [lossesIn(run), stallsIn(run)];
+  const losses = lossesIn(run);
+  const stalls = stallsIn(run);
   const kept = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),

@@ -135,7 +135,8 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
     ) {
       continue;
     }
-    const [first, second] = [grantOf(earlier), grantOf(later)];
+    const first = grantOf(earlier);
+    const second = grantOf(later);
     if (!first || !second || run.faults.between(0, later.entered.line).length > 0) continue;
     yield {
       name: 'grant:shared-session',

@@ -26,10 +26,8 @@ export const deadlockIn = (
   { from, to, turns: [{ key, process }] }: Stall,
   run: RunState,
 ): Accusation | undefined => {
-  const [since, until] = [
-    to - run.lock.longestWait - run.pauses.withTap(process, from, to),
-    to - RECORDING_LAG,
-  ];
+  const since = to - run.lock.longestWait - run.pauses.withTap(process, from, to);
+  const until = to - RECORDING_LAG;
   if (since < from) return undefined;
   const lasting = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
   const waiters = run.turns.all

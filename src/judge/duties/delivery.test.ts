@@ -49,7 +49,8 @@ class Queue extends Talk {
   }
 }
 
-const [X, Y] = [{ idempotency: 'x' }, { idempotency: 'y' }];
+const X = { idempotency: 'x' };
+const Y = { idempotency: 'y' };
 
 it.each([
   [undefined, ['job overdue', 'job repeated']],

@@ -190,10 +190,8 @@ export class DeliveryCheck implements Checker {
   conclude() {
     const run = this.#run;
     const jobs = jobsOf(run);
-    const [late, repeats] = [
-      jobs.flatMap((job) => overdue(job, run)),
-      jobs.flatMap((job) => repeated(job, run)),
-    ];
+    const late = jobs.flatMap((job) => overdue(job, run));
+    const repeats = jobs.flatMap((job) => repeated(job, run));
     const kinds = grouped(
       [...late, ...repeats, ...sharedKeys(run)],
       ({ name, excuse }) => `${name} ${excuse !== undefined}`,

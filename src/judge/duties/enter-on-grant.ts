@@ -84,7 +84,8 @@ const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
 
 const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
-  const [{ stores }, quorum] = [run.entries, run.servers.grantsNeeded];
+  const { stores } = run.entries;
+  const quorum = run.servers.grantsNeeded;
   const entries = run.entries
     .ofKey(key, from, entered.at + 2 * RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= entered.at);
@@ -237,7 +238,8 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
   ) {
     return undefined;
   }
-  const [wanted, confirmed] = [wait.replicas ?? 0, wait.reply.replicas];
+  const wanted = wait.replicas ?? 0;
+  const confirmed = wait.reply.replicas;
   if (grant.exchange.at > wait.at || confirmed === undefined || confirmed >= wanted) {
     return undefined;
   }

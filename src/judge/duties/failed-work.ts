@@ -59,10 +59,8 @@ const keptUntilKilled = (
   { turns, work }: RunState,
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
-  const [kill, next] = [
-    turns.deaths.find((death) => death.contender === copy && death.at > at),
-    work.successorOf(failure),
-  ];
+  const kill = turns.deaths.find((death) => death.contender === copy && death.at > at);
+  const next = work.successorOf(failure);
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
     return undefined;
   }

@@ -123,7 +123,8 @@ const ignoredRefusal = (
 ): Accusation | undefined => {
   const { turn, change } = loss;
   const { asker, process, key, exited } = turn;
-  const [{ stores }, quorum] = [run.entries, run.servers.grantsNeeded];
+  const { stores } = run.entries;
+  const quorum = run.servers.grantsNeeded;
   const end = exited?.at ?? run.entries.end;
   // The renewals of another hold, or of a key that was taken again, are no refusals.
   if (run.turns.ofOwner({ owner: process, key }, change.at, end).length > 1 || !turn.asked) {

@@ -204,7 +204,8 @@ export const shrinkingLease = (
   const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) =>
     write.ttl ? [{ write, left: nanos(write.ttl) }] : [],
   );
-  const [first, last] = [writes[0], writes.at(-1)];
+  const first = writes[0];
+  const last = writes.at(-1);
   const hasRunOut =
     change.what === 'expired' ||
     (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);

@@ -179,7 +179,8 @@ export const findingOf = (
   run: RunState,
 ): Finding => {
   const times = lines.map(({ at }) => at);
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   const faults = run.faults
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)

@@ -18,7 +18,8 @@ export interface Stall extends TimeSpan {
 const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
   for (const turn of turns) {
-    const [last, to] = [waits.at(-1), Math.min(turn.entered?.at ?? turn.to, end)];
+    const last = waits.at(-1);
+    const to = Math.min(turn.entered?.at ?? turn.to, end);
     // An application asks at its own pace.
     if (
       !last ||

@@ -44,7 +44,8 @@ export class Talk extends HistoryBuilder {
     > = {},
   ): this {
     this.#requests += 1;
-    const [id, where] = [this.#requests, { by, node: more.node ?? 'redis-1', connection: 1 }];
+    const id = this.#requests;
+    const where = { by, node: more.node ?? 'redis-1', connection: 1 };
     this.line(TAP, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
     if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
     if (reply !== undefined) {

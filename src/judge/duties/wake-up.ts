@@ -151,7 +151,8 @@ const neverGranted = (
   );
   const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
-  const [error, lacksScript] = [errorInWords(last), last.reply?.errorKind === 'unknown-script'];
+  const error = errorInWords(last);
+  const lacksScript = last.reply?.errorKind === 'unknown-script';
   if (to - from < (lacksScript ? 2 * BUSY_DELAY + run.pauses.withTap(process, from, to) : bound)) {
     return undefined;
   }

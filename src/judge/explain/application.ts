@@ -15,7 +15,8 @@ export const describeApplicationOverlap = (
   narrator: Narrator,
 ): string[] => {
   const { begin, lock } = narrator.facts.run;
-  const [first, second] = [processOf(inside.contender), processOf(entering.contender)];
+  const first = processOf(inside.contender);
+  const second = processOf(entering.contender);
   const later = span(inside.enterAt, entering.enterAt);
   const evidence =
     begin.witness === 'work'

@@ -46,7 +46,8 @@ export const describeKeyLosses = (
 ): string[] => {
   const lossesBy = (how: KeyLoss['how']): readonly KeyLoss[] =>
     losses.filter((loss) => loss.how === how);
-  const [missed, gone] = [lossesBy('missed'), lossesBy('gone')];
+  const missed = lossesBy('missed');
+  const gone = lossesBy('gone');
   const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
   const presumed = losses.filter(({ isPresumed }) => isPresumed);
   const unwatched = gone.filter(({ removal }) => !removal);

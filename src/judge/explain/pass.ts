@@ -25,11 +25,9 @@ export const describePass = (
   const { facts, at } = narrator;
   const value = (check: CheckName, name: string): number =>
     Number(checks.find((one) => one.name === check)?.values[name] ?? 0);
-  const [grants, holds, contended] = [
-    value('coverage', 'grants'),
-    value('mutual-exclusion', 'holds'),
-    value('coverage', 'contended'),
-  ];
+  const grants = value('coverage', 'grants');
+  const holds = value('mutual-exclusion', 'holds');
+  const contended = value('coverage', 'contended');
   const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
   if (coverage?.values['stayMillis'] !== undefined) {

@@ -35,7 +35,8 @@ export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
 
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {
   const { facts } = narrator;
-  const [earlier, later] = [overlap.earlier.contender, overlap.later.contender];
+  const earlier = overlap.earlier.contender;
+  const later = overlap.later.contender;
   const { key, enterAt: from } = overlap.entering;
   const before = facts.faults.filter(({ injectAt }) => injectAt <= from);
   const holderFault = before.findLast(

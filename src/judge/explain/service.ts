@@ -62,11 +62,9 @@ export const describeServicePass = (
   value: (name: string) => number,
   { witness, ttl }: Begin,
 ): string[] => {
-  const [keys, contendedKeys, longest] = [
-    value('keys'),
-    value('contendedKeys'),
-    value('longestHoldMillis'),
-  ];
+  const keys = value('keys');
+  const contendedKeys = value('contendedKeys');
+  const longest = value('longestHoldMillis');
   const seen =
     witness === 'requests'
       ? 'no key was granted again before its holder released it'

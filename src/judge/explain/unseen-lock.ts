@@ -41,7 +41,8 @@ export const describeKill = (
 ): string[] => {
   const { session } = facts.run.lock;
   const { contender } = earlier;
-  const [downBefore, downAfter] = [facts.downAt(earlier.okAt), facts.downAt(later.okAt)];
+  const downBefore = facts.downAt(earlier.okAt);
+  const downAfter = facts.downAt(later.okAt);
   const running = facts.run.servers.nodes.filter((node) => !downAfter.includes(node));
   const wentDown = `${list(kill.nodes)} went down ${at(kill.injectAt)}`;
   if (running.length === 0) return [`${wentDown}.`];

@@ -548,7 +548,8 @@ it.each([
   ['pause', 'The history does not show whether it was ever granted the lock.'],
 ])('a single server loses a grant only if it loses its keys: %s', async (fault, reason) => {
   const story = new HistoryBuilder({ topology: 'single', ttl: 10_000 }).acquireAndEnter('c1');
-  const [since, op] = [story.now, story.invoke('c2', 'acquire')];
+  const since = story.now;
+  const op = story.invoke('c2', 'acquire');
   for (const phase of ['inject', 'proved', 'heal', 'healed'] as const) {
     story.fault('hit', phase, { fault });
   }

@@ -73,7 +73,8 @@ const refilled = async ({
 
 /** The one with the earliest event, and the next one. */
 const firstTwo = (heads: readonly Head[]): readonly [Head, Head | undefined] => {
-  let [first, second] = [heads[0] as Head, undefined as Head | undefined];
+  let first = heads[0] as Head;
+  let second = undefined as Head | undefined;
   for (let place = 1; place < heads.length; place += 1) {
     const head = heads[place] as Head;
     if (head.at < first.at) [first, second] = [head, first];

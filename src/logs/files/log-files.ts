@@ -137,7 +137,9 @@ async function* unpacked(
   }
 }
 
-const [FEED, RETURN, SPACE] = [0x0a, 0x0d, 0x20];
+const FEED = 0x0a;
+const RETURN = 0x0d;
+const SPACE = 0x20;
 
 /** Old programs end lines with a carriage return alone. Then a line feed stands within a cell. */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

@@ -37,7 +37,9 @@ const textsOf = async (
 ): Promise<Map<number, string>> => {
   const texts = new Map<number, string>();
   const last = Math.max(...numbers);
-  let [number, open, openLines] = [0, undefined as number | undefined, 0];
+  let number = 0;
+  let open = undefined as number | undefined;
+  let openLines = 0;
   const splitter = new LogLines(source.name, (bytes, from, to) => {
     number += 1;
     if (open !== undefined) {

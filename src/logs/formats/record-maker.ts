@@ -56,7 +56,8 @@ const objectIn = (
 ): { readonly object: object; readonly before: string } | undefined => {
   const match = text.includes('{') ? OBJECT.exec(text) : null;
   if (!match) return undefined;
-  const [from, to] = [match.index + match[0].length, text.lastIndexOf('}') + 1];
+  const from = match.index + match[0].length;
+  const to = text.lastIndexOf('}') + 1;
   if (!AFTER[place].test(text.slice(to))) return undefined;
   const object =
     parseObject(text.slice(from, to)) ?? parseObject(text.slice(from, to).replace(/,\s*\}$/, '}'));

@@ -76,7 +76,8 @@ const DELIMITERS = [',', ';', '\t', '|'];
 /** The cells of a whole record. Quotes within quotes are doubled. */
 const cellsOf = (record: string, delimiter: string): string[] => {
   const cells: string[] = [];
-  let [cell, isQuoted] = ['', false];
+  let cell = '';
+  let isQuoted = false;
   for (let at = 0; at < record.length; at += 1) {
     const character = record[at] ?? '';
     if (character === '"') {

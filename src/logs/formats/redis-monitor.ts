@@ -133,10 +133,8 @@ export class MonitorLogReader implements LineReader {
       for (const each of words) this.#delete(database + each, client, moment);
     } else if (/^(?:EVAL|EVALSHA|FCALL)$/.test(name)) {
       const count = Number(value);
-      const [keys, tokens] = [
-        words.slice(2, 2 + count).map((each) => database + each),
-        words.slice(2 + count),
-      ];
+      const keys = words.slice(2, 2 + count).map((each) => database + each);
+      const tokens = words.slice(2 + count);
       this.#script = {
         client,
         moment,

@@ -242,7 +242,8 @@ const judgeBy = async (
   const period = hasResults && (options.key === undefined || !oncePer) ? EVER : oncePer;
   const repeats = period && new RepeatFinder(period, calendar, clockError);
   const deliveries = period === EVER && options.key === undefined ? new Deliveries() : undefined;
-  const [workers, keys] = [new NameList(), new NameList()];
+  const workers = new NameList();
+  const keys = new NameList();
   const runs = options.who === '' ? new AnonymousRuns() : undefined;
   const contenders = readings[0]?.wording.sources.some(isContested)
     ? new LoggedContenders()

@@ -104,7 +104,8 @@ const OVERLAPS_KEPT = 100;
 /** A worker that never leaves would otherwise collect everybody who comes later. */
 const ENCOUNTERS_KEPT = 1_000;
 /** Holds to draw: some before the first overlap, and some after it. */
-const [DRAWN_BEFORE, DRAWN_AFTER] = [300, 50];
+const DRAWN_BEFORE = 300;
+const DRAWN_AFTER = 50;
 /** Locks that nobody has are forgotten from this number on: some logs have one for each order. */
 const KEYS_KEPT = 50_000;
 

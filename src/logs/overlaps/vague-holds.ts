@@ -14,7 +14,8 @@ interface Entry extends Claim {
 type Meeting = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry];
 
 /** Most vague lines, such as `got 4711`, never get a second one. The oldest are forgotten. */
-const [KEYS_KEPT, WORKERS_KEPT] = [10_000, 100];
+const KEYS_KEPT = 10_000;
+const WORKERS_KEPT = 100;
 
 export class VagueHolds {
   readonly #contractOf: (key: string) => Contract;

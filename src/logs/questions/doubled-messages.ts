@@ -12,7 +12,8 @@ import { doublingIn } from './periods.ts';
 import { hintsOf, isWorkerAt, optionOf } from './picked-messages.ts';
 
 /** Each message costs a few readings of the logs. */
-const [MOST_TRIED, MOST_BYTES] = [6, 8 << 20];
+const MOST_TRIED = 6;
+const MOST_BYTES = 8 << 20;
 const MOST_PROPOSED = 2;
 /** Among more messages, one that came twice and shows no rhythm may be about anything. */
 const FEW_MESSAGES = 3;

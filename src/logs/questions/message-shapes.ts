@@ -35,7 +35,9 @@ export interface Survey {
 }
 
 export const SURVEYED_LINES = 100_000;
-const [MOST_SHAPES, MOST_PARTS, MOST_VALUES] = [5_000, 14, 50];
+const MOST_SHAPES = 5_000;
+const MOST_PARTS = 14;
+const MOST_VALUES = 50;
 
 const LEVEL =
   /^\W*(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL|CRITICAL|SEVERE|[DWE]|I(?=[,/:\]])|debug|info|warn|INF|WRN|ERR|DBG)\W*$/;
@@ -121,7 +123,8 @@ const EVENT_FIELD = /(?:^|\.)(?:event|action|op|operation|type|status|state|phas
 
 /** The message of an entry, and the values of fields that name an event. */
 const messagesOf = (record: LogRecord): { readonly text: string; readonly field?: string }[] => {
-  const [text, textField] = [record[ADDED.text], record[ADDED.textField]];
+  const text = record[ADDED.text];
+  const textField = record[ADDED.textField];
   const events = Object.entries(record).flatMap(([field, value]) =>
     !isAdded(field) &&
     field !== textField &&

@@ -41,7 +41,8 @@ export const periodCondition = ({ tightest }: RepeatFinder): string => {
 
 /** A pause is this many times longer than the gap between two copies of one run. */
 const PAUSE = 4;
-const [SECOND, MINUTE] = [nanos(1_000), nanos(60_000)];
+const SECOND = nanos(1_000);
+const MINUTE = nanos(60_000);
 
 export interface Doubling {
   /** The periods to try, the likeliest first. */

@@ -134,7 +134,8 @@ export const byRelevance = (shapes: readonly MessageShape[]): MessageShape[] => 
 
 /** How well two messages fit as the two ends of a hold. */
 const affinity = (enter: MessageShape, other: MessageShape): number => {
-  const [one, two] = [hintsOf(enter), hintsOf(other)];
+  const one = hintsOf(enter);
+  const two = hintsOf(other);
   const values = new Set(enter.parts.flatMap(valuesOf));
   return (
     (one.topic === two.topic ? (one.topic === 'lock' ? 3 : 1) : 0) +

@@ -77,7 +77,8 @@ export const entryReader = (
   const { layout, times, wording, mayBePlain = MAY_BE_PLAIN } = options;
   const asked = new AskedLines(wording.asked);
   const mayBeKnown = mayBeOf(wording.sources);
-  const [writer, readsAll] = [writerOf(name), namesMessages(wording.asked)];
+  const writer = writerOf(name);
+  const readsAll = namesMessages(wording.asked);
   return recordReader(
     layout,
     new RecordMaker(times, statementsOf(wording, asked)),

@@ -46,7 +46,9 @@ const QUALIFIERS = [...OUTCOME_FIELDS, ...CLAIM_FIELDS];
 const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
 
 /** In place of the type of an event. */
-const [QUALIFIED, VAGUE, OTHER] = [253, 254, 255];
+const QUALIFIED = 253;
+const VAGUE = 254;
+const OTHER = 255;
 /** Messages with numbers in them are all different. */
 const MESSAGES_KEPT = 10_000;
 const MILLIS_SINCE_1970 = 13;
@@ -76,7 +78,9 @@ export class FlatReader implements LineReader {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
-    const [key, who, time] = [from[1] ?? -1, from[2] ?? -1, from[3] ?? -1];
+    const key = from[1] ?? -1;
+    const who = from[2] ?? -1;
+    const time = from[3] ?? -1;
     const type = this.#typeOf(data, change, to[0] ?? 0);
     if (this.#needsRecord(type, key !== -1)) {
       this.#options.rest.see(data, begin, end, lineEnd);

@@ -111,7 +111,8 @@ const isPaired = (samples: readonly Sample[], field: string, change: string): bo
     new Set(
       samples.flatMap(({ record }) => (changeIn(record, change) === type ? [record[field]] : [])),
     );
-  const [entered, left] = [valuesOf('enter'), valuesOf('exit')];
+  const entered = valuesOf('enter');
+  const left = valuesOf('exit');
   const pairs = [...entered].filter((value) => value !== undefined && left.has(value)).length;
   return pairs > 0 && pairs >= USUAL * entered.size;
 };

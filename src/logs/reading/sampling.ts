@@ -93,11 +93,9 @@ export const sample = async (
 ): Promise<SampledLog> => {
   const head = await headOf(file);
   const recognised = recognise(head);
-  const [times, records, sources] = [
-    new LogTimes(zone),
-    [] as LogRecord[],
-    new Map<string, SourceSeen>(),
-  ];
+  const times = new LogTimes(zone);
+  const records = [] as LogRecord[];
+  const sources = new Map<string, SourceSeen>();
   if (recognised.format === 'monitor') {
     const [, time = ''] =
       MONITOR_LINE.exec(head.find((line) => MONITOR_LINE.test(line)) ?? '') ?? [];

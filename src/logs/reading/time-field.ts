@@ -43,12 +43,11 @@ export const timeField = (samples: readonly Sample[]): string | undefined => {
  * of a run does not.
  */
 const isTimeOfWriting = (samples: readonly Sample[], field: string, received: string): boolean => {
-  const [own, shipper] = [new LogTimes(), new LogTimes()];
+  const own = new LogTimes();
+  const shipper = new LogTimes();
   const pairs = samples.flatMap(({ record }): (readonly [LogTime, LogTime])[] => {
-    const [written, arrived] = [
-      own.read(record[field] ?? ''),
-      shipper.read(record[received] ?? ''),
-    ];
+    const written = own.read(record[field] ?? '');
+    const arrived = shipper.read(record[received] ?? '');
     return written && arrived && isAsComplete(written, arrived) ? [[written, arrived]] : [];
   });
   if (pairs.length < USUAL * samples.length) return false;
@@ -58,7 +57,8 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
   const lags = pairs
     .map(([written, arrived]) => arrived.millis - written.millis)
     .toSorted((one, other) => one - other);
-  const [spread, median] = [(lags.at(-1) ?? 0) - (lags[0] ?? 0), lags[lags.length >> 1] ?? 0];
+  const spread = (lags.at(-1) ?? 0) - (lags[0] ?? 0);
+  const median = lags[lags.length >> 1] ?? 0;
   // The place of an inner time shows that it came first, even if the shipper's clock is slow.
   const isEarlier =
     field === ADDED.innerTime || median > Math.round(median / ZONE_STEP) * ZONE_STEP;

@@ -127,7 +127,8 @@ describe('a leader', () => {
   });
 
   it('that restarts did not lead meanwhile', async () => {
-    const [master, backup] = ['(VI_1) Entering MASTER STATE', '(VI_1) Entering BACKUP STATE'];
+    const master = '(VI_1) Entering MASTER STATE';
+    const backup = '(VI_1) Entering BACKUP STATE';
     const crashed = [at(0, master), at(50, 'Starting VRRP child process, pid=9'), at(51, backup)];
     expect(await answerOn([crashed, [at(20, master)]])).toMatch(/^3/);
   });
@@ -210,7 +211,8 @@ it('does not pass the threads of one process for several workers', async () => {
     (MESSAGES['ShedLock'] ?? []).map((message, index) =>
       at(second + index, `DEBUG [${thread}] ${message}`),
     );
-  const [first, second] = [run(0, 'scheduling-1'), run(600, 'scheduling-2')];
+  const first = run(0, 'scheduling-1');
+  const second = run(600, 'scheduling-2');
   expect(await answerOn([[...first, ...second]])).toMatch(/^3: .*may be threads of one process/);
   expect(await answerOn([first, second])).toMatch(/^0/);
   expect(await answerOn([[...first, ...second]], { who: 'the 1st word' })).toMatch(/^0/);

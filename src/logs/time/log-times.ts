@@ -65,10 +65,8 @@ const OFFSET =
 const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
 /** In capitals only. Times without a year take no offset even from a certain name. */
 const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
-const [ZONE_AFTER_TIME, ZONE_IN_TIME] = [
-  new RegExp(`^ ?${ANY_ZONE}`),
-  new RegExp(`[\\d ]${ANY_ZONE}`),
-];
+const ZONE_AFTER_TIME = new RegExp(`^ ?${ANY_ZONE}`);
+const ZONE_IN_TIME = new RegExp(`[\\d ]${ANY_ZONE}`);
 
 /** Between a date and its time. */
 const JOINER = '[T_+@|,/:-]';
@@ -117,7 +115,8 @@ const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
   { digits: 6, nanos: 1e3 },
   { digits: 9, nanos: 1 },
 ];
-const [EARLIEST, LATEST] = [1.2e9, 4.1e9];
+const EARLIEST = 1.2e9;
+const LATEST = 4.1e9;
 
 /** Where in a line its time stands. */
 export interface TimeInText {
@@ -190,10 +189,8 @@ export class LogTimes {
     const { second, fraction = '', year } = parts;
     const wall = this.#wallClock(parts);
     if (Number.isNaN(wall)) return undefined;
-    const [millis, rest] = [
-      Number(fraction.slice(0, 3).padEnd(3, '0')),
-      Number(fraction.slice(3).padEnd(6, '0')),
-    ];
+    const millis = Number(fraction.slice(0, 3).padEnd(3, '0'));
+    const rest = Number(fraction.slice(3).padEnd(6, '0'));
     const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
     const zoneOffset = offsetOf(parts);
     const offset =

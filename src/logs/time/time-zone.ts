@@ -25,7 +25,8 @@ export const timeZone = (name: string): string => {
   }
 };
 
-const [HOUR, DAY] = [3_600_000, 86_400_000];
+const HOUR = 3_600_000;
+const DAY = 86_400_000;
 /** By zone and quarter of an hour, since to ask takes longer than to read a line. */
 const offsets = new Map<string, number>();
 const MOST_OFFSETS = 10_000;
@@ -73,7 +74,8 @@ export const mayComeTwice = (wall: number, zone: string | undefined): boolean =>
     const summer = wall - offsetAt(zone, wall - DAY) * 60_000;
     return offsetAt(zone, summer) > offsetAt(zone, summer + HOUR);
   }
-  const [month, date] = [isoDate(wall).slice(5, 7), Number(isoDate(wall).slice(8, 10))];
+  const month = isoDate(wall).slice(5, 7);
+  const date = Number(isoDate(wall).slice(8, 10));
   const hours = (wall % DAY) / HOUR;
   return (
     isSunday(wall) &&

@@ -171,7 +171,8 @@ export class LogWords {
 
   #firstDoubt(kind: Doubt['kind'], first: LoggedHold, second: LoggedHold | undefined): string {
     const { clockError } = this.#judged.chronology;
-    const [who, key] = [first.who, ofKey(first.key, '')];
+    const who = first.who;
+    const key = ofKey(first.key, '');
     const [enter, next, exit] = [first.enter, second?.enter, first.exit].map((line) =>
       line ? this.where(line) : '',
     );

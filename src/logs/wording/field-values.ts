@@ -28,7 +28,8 @@ const UNDONE = new Set([
 ]);
 
 /** Longer values are sentences. */
-const [MOST_WORDS, LONGEST] = [4, 60];
+const MOST_WORDS = 4;
+const LONGEST = 60;
 /** A message that is longer is read only this far. */
 export const LONGEST_MESSAGE = 8_192;
 

@@ -53,10 +53,8 @@ export const templatePattern = (template: string): RegExp => {
           parts.slice(0, at).some((one, place) => place % 2 === 1 && one === part),
         ),
   );
-  const [start, end] = [
-    /^\w/.test(parts[0] ?? '') ? '(?<![a-z])' : '',
-    /\w$/.test(parts.at(-1) ?? '') ? '(?![a-z])' : '',
-  ];
+  const start = /^\w/.test(parts[0] ?? '') ? '(?<![a-z])' : '';
+  const end = /\w$/.test(parts.at(-1) ?? '') ? '(?![a-z])' : '';
   return new RegExp(`${start}${body.join('')}${end}`, 'i');
 };
 

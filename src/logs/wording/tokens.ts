@@ -13,7 +13,8 @@ export interface Token extends Span {
 
 const TOKEN =
   /"[^"]{1,300}"|'[^']{1,300}'|`[^`]{1,300}`|\[[^[\]]{1,300}\]|<[^<>]{1,300}>|[^\s"'`[\]<>(),;=][^\s"`[\]<>(),;=]*|[(),;=]/g;
-const [QUOTES, STOPS] = ['"\'`[<', ':.!?'];
+const QUOTES = '"\'`[<';
+const STOPS = ':.!?';
 
 /** `lock.acquired` and `[LOCK] acquired` are `lock acquired`. Every word keeps its place. */
 const JOINED =

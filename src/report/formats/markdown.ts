@@ -148,7 +148,8 @@ export const renderMarkdown = (reported: Reported): string => {
   const { headline, lock, servers, scope, groups, skipped, failure } = card;
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
-  const [inTable, withStory] = [new Set(runs.slice(0, ROWS)), new Set(failed.slice(0, STORIES))];
+  const inTable = new Set(runs.slice(0, ROWS));
+  const withStory = new Set(failed.slice(0, STORIES));
   const entryBlocks = ({ mistake, runs: members }: ScorecardEntry): string[] => [
     ...(mistake ? mistakeBlocks(mistake) : []),
     ...tableOf(

@@ -37,7 +37,8 @@ const linesOf = (
   { checks }: RunResult,
   { contenders, lines }: Finding,
 ): readonly [first: number, last: number] => {
-  const [first, last] = [Math.min(...lines), Math.max(...lines)];
+  const first = Math.min(...lines);
+  const last = Math.max(...lines);
   const isConsequence = (finding: Finding): boolean =>
     finding.ofOverlap === true &&
     finding.contenders.every((name) => contenders.includes(name)) &&
@@ -174,10 +175,8 @@ class Diagram {
 
   /** Participants in order: contenders, nodes, and the ledger last. */
   toString(): string {
-    const [contenders, nodes] = [
-      [...this.#participants].slice(0, this.#contenders),
-      [...this.#participants].slice(this.#contenders),
-    ];
+    const contenders = [...this.#participants].slice(0, this.#contenders);
+    const nodes = [...this.#participants].slice(this.#contenders);
     const isLast = ([name]: readonly [string, string]): number => Number(name === LEDGER);
     const sorted = nodes.toSorted(
       (one, other) =>

@@ -75,10 +75,8 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
 ${headerOf(card, runs, only)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
-  const [urgent, others] = [
-    card.groups.filter(({ needsAction }) => needsAction),
-    card.groups.filter(({ needsAction }) => !needsAction),
-  ];
+  const urgent = card.groups.filter(({ needsAction }) => needsAction);
+  const others = card.groups.filter(({ needsAction }) => !needsAction);
   for (const part of [...urgent, questionsOf(card), ...others]) {
     if (typeof part === 'string') yield part;
     else if (only) yield await onlyRunOf(part, reported);

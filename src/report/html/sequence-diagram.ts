@@ -95,9 +95,11 @@ const requestRow = (
   top: number,
   { xOf, linesOf }: Layout,
 ): Row => {
-  const [from, to] = [xOf(actor), xOf(node)];
+  const from = xOf(actor);
+  const to = xOf(node);
   const middle = (from + to) / 2;
-  const [asked, answered] = [linesOf(text), linesOf(outcome ?? '')];
+  const asked = linesOf(text);
+  const answered = linesOf(outcome ?? '');
   const sentAt = top + asked.length * LINE + 4;
   const request = arrowLabel(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
   if (answered.length === 0) return { svg: request, height: sentAt + 4 - top };
@@ -127,7 +129,8 @@ export const sequenceDiagram = (breach: Breach): string => {
     return `<g>${time}${svg}</g>`;
   });
   const lifelines = parties.map((party) => {
-    const [x, name] = [layout.xOf(party), layout.linesOf(party).slice(0, 1)];
+    const x = layout.xOf(party);
+    const name = layout.linesOf(party).slice(0, 1);
     return `<path class="lifeline" d="M${x} ${HEAD}V${top}"/>${box(name, x, 1, HEAD - 1, 'party')}${label(name, x, 6, 'title')}`;
   });
   const width = TIME_COLUMN + lane * parties.length;

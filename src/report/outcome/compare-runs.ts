@@ -87,9 +87,11 @@ const ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
 
 /** The worst first. */
 export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'>): RunChange[] => {
-  const [oldTrials, newTrials] = [combinedTrials(before), combinedTrials(after)];
+  const oldTrials = combinedTrials(before);
+  const newTrials = combinedTrials(after);
   const changes = [...new Set([...newTrials.keys(), ...oldTrials.keys()])].flatMap((key) => {
-    const [old, now] = [oldTrials.get(key), newTrials.get(key)];
+    const old = oldTrials.get(key);
+    const now = newTrials.get(key);
     const kind = old && now ? kindOf(old, now) : now ? 'new' : 'gone';
     const { scenario = '', lock = '', rank = 0 } = now ?? old ?? {};
     if (!kind) return [];

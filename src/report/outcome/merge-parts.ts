@@ -52,7 +52,8 @@ const difference = (part: ShardReport, other: ShardReport): string => {
   if (rulesOf(part) !== rulesOf(other)) {
     return 'its --require or --ignore differs from that of the others';
   }
-  const [shard, otherShard] = [part.shard, other.shard];
+  const shard = part.shard;
+  const otherShard = other.shard;
   if (shard.total !== otherShard.total) {
     return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
   }

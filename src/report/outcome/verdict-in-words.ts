@@ -77,7 +77,8 @@ export const hitsLimit = (run: RunResult): boolean => !run.asExpected && classOf
 
 /** A limit or a missing precaution is never red. */
 export const colourOf = (run: RunResult): Colour => {
-  const [colour, failureClass] = [VERDICT_COLOURS[verdictWord(run)], classOf(run)];
+  const colour = VERDICT_COLOURS[verdictWord(run)];
+  const failureClass = classOf(run);
   return colour === 'red' && (failureClass === 'limit' || failureClass === 'precaution')
     ? 'yellow'
     : colour;
@@ -159,11 +160,9 @@ const isDataSafe = (result: RunResult): boolean => {
   if (result.verdict !== 'violated' || !result.asExpected) return false;
   const valuesOf = (check: CheckName) =>
     result.checks.find(({ name, verdict }) => name === check && verdict !== 'fail')?.values;
-  const [ledger, fencing, lost] = [
-    valuesOf('ledger'),
-    valuesOf('fencing'),
-    valuesOf('lost-signal'),
-  ];
+  const ledger = valuesOf('ledger');
+  const fencing = valuesOf('fencing');
+  const lost = valuesOf('lost-signal');
   if (!ledger || result.checks.some(isTheft)) return false;
   const overlaps = overlapsOf(result);
   const allNotified =

@@ -17,6 +17,7 @@ export const ttlOrTime = (time: Millis | 'ttl'): string =>
 /** `80 to 160 ms`, `0 ms to 1.5 s`, `40 ms`. */
 export const rangeInWords = ([least, most]: Range): string => {
   if (least === most) return timeInWords(least);
-  const [[number, unit], [, unitOfMost]] = [split(least), split(most)];
+  const [number, unit] = split(least);
+  const [, unitOfMost] = split(most);
   return `${unit === unitOfMost ? number : timeInWords(least)} to ${timeInWords(most)}`;
 };

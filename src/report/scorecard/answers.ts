@@ -456,10 +456,8 @@ export const isSuspect = (run: ScoredRun): boolean =>
 
 /** It needs no fault, so it is none of the questions that `--require` takes. */
 const raceAnswer = (runs: readonly ScoredRun[], data: DataFacts | undefined): Answer => {
-  const [row, trials] = [
-    { question: 'two calls run at once', runs, skipped: [], notRun: [] },
-    dataTrialsOf(data, undefined),
-  ];
+  const row = { question: 'two calls run at once', runs, skipped: [], notRun: [] };
+  const trials = dataTrialsOf(data, undefined);
   if (trials?.isBroken) return { ...row, ...(failureIn(runs) ?? dataBugIn(runs)) };
   if (!dataSurvives(data, undefined)) {
     return { ...row, ...NOT_TESTED, ...saying(whyDataIsOpen(trials)) };

@@ -69,11 +69,9 @@ const ofFailures = (
   facts: HeadlineFacts,
   share: (some: readonly ScoredRun[]) => string,
 ): Headline | undefined => {
-  const [bugs, unexplained, slow] = [
-    facts.inGroup('bugs'),
-    facts.inGroup('cause-unknown'),
-    facts.inGroup('slow'),
-  ];
+  const bugs = facts.inGroup('bugs');
+  const unexplained = facts.inGroup('cause-unknown');
+  const slow = facts.inGroup('slow');
   const withGaps = (colour: Colour, ...all: string[]): Headline => ({
     colour,
     parts: [clauses([...all, ...gapsIn(facts)])],
@@ -114,7 +112,8 @@ const ofCustomLock = (facts: HeadlineFacts): Headline => {
   if (failures) return failures;
   const excuseOf = (some: readonly ScoredRun[]): string =>
     some.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
-  const [bugs, unexplained] = [ofClass('bug'), ofClass('cause-unknown')];
+  const bugs = ofClass('bug');
+  const unexplained = ofClass('cause-unknown');
   if (bugs.length > 0) {
     return {
       colour: 'yellow',

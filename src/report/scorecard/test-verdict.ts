@@ -211,12 +211,10 @@ const headlineOf = (results: TestResults, exitCode: number): Headline => {
   const { runs, answers, facts, isIncomplete, isPart } = results;
   const failing = (wanted: FailureClass | undefined): ScoredRun[] =>
     runs.filter(({ status, failureClass }) => status !== 'passed' && failureClass === wanted);
-  const [bugs, unexplained, slow, unproved] = [
-    failing('bug'),
-    failing('cause-unknown'),
-    failing('too-slow'),
-    failing(undefined),
-  ];
+  const bugs = failing('bug');
+  const unexplained = failing('cause-unknown');
+  const slow = failing('too-slow');
+  const unproved = failing(undefined);
   const unmet = answers.filter(
     ({ id, outcome, hasOnlyCaveats }) =>
       facts.required.includes(id) &&

@@ -33,11 +33,9 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
   }));
   const widest = (of: (row: (typeof rows)[number]) => string): number =>
     Math.max(...rows.map((row) => widthOf(of(row))));
-  const [nameWidth, whatWidth, valueWidth] = [
-    widest(({ name }) => name),
-    widest(({ what }) => what),
-    widest(({ value }) => value),
-  ];
+  const nameWidth = widest(({ name }) => name);
+  const whatWidth = widest(({ what }) => what);
+  const valueWidth = widest(({ value }) => value);
   const margin = 3 + nameWidth + 2;
   const fits = margin + whatWidth + 2 + valueWidth <= style.width;
   return rows.flatMap(({ check, name, what, value }) => {

@@ -32,7 +32,8 @@ export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): stri
     for (const segment of segments) {
       const { kind, from, to, opens, closes } = segment;
       if (kind !== layer) continue;
-      const [start, end] = [scale.at(from), scale.at(to)];
+      const start = scale.at(from);
+      const end = scale.at(to);
       row.fill(start, end, SEGMENT_MARKS[kind]);
       if (closes) row.write(end, ']');
       if (opens) row.write(start, isBrief(segment, scale) ? '|' : '[');

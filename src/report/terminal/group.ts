@@ -43,10 +43,8 @@ export const drawGroup = (
   const { title, entries, runs } = group;
   const widest = (text: (run: ScoredRun) => string): number =>
     runs.reduce((width, run) => Math.max(width, widthOf(text(run))), 0);
-  const [scenarioWidth, wordWidth] = [
-    widest(({ result }) => style.text(result.scenario)),
-    widest(({ label }) => label),
-  ];
+  const scenarioWidth = widest(({ result }) => style.text(result.scenario));
+  const wordWidth = widest(({ label }) => label);
   const row = (run: ScoredRun, sign: string): string[] => {
     const { result, label, colour } = run;
     const why = isByChance(run, occasional)

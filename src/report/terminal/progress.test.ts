@@ -174,10 +174,8 @@ describe('on a terminal', () => {
 
   it('has a line for each run under way', () => {
     const { progress, frames } = stage({ live: true });
-    const [one, other] = [
-      progress.ofRun('failover × sentinel'),
-      progress.ofRun('baseline × single'),
-    ];
+    const one = progress.ofRun('failover × sentinel');
+    const other = progress.ofRun('baseline × single');
     one.doing('servers starting');
     other.doing('contenders connecting');
     expect(frames().at(-1)).toMatch(

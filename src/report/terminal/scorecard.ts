@@ -90,10 +90,8 @@ const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[
 ];
 
 const subjectLines = ({ lock, servers }: Scorecard, style: Style): string[] => {
-  const [name, where] = [
-    `Your lock: ${style.text(lock?.shortName ?? '')}`,
-    `on ${servers}, with workers c1, c2, ...`,
-  ];
+  const name = `Your lock: ${style.text(lock?.shortName ?? '')}`;
+  const where = `on ${servers}, with workers c1, c2, ...`;
   const fits = widthOf(` ${name}   ${where}`) <= style.width;
   return fits
     ? [` ${style.bold(name)}   ${style.dim(where)}`]

@@ -47,12 +47,15 @@ export const timelineOf = async (
 ): Promise<Timeline | undefined> => {
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
-  const [whole, before, excerpt] = [new KeptLines(most), new KeptLines(most), new KeptLines(most)];
+  const whole = new KeptLines(most);
+  const before = new KeptLines(most);
+  const excerpt = new KeptLines(most);
   // Only the tap's lines show renewals that change the key's value.
   const withTap = new KeptLines(most);
   let needsTap = false;
   const leadIn: Buffer[] = [];
-  let [line, after] = [0, 0];
+  let line = 0;
+  let after = 0;
   let begun = false;
   // Before the excerpt, only the beginning and the faults matter: a fault may still last.
   const skip = (text: Buffer): void => {

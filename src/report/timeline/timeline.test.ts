@@ -39,10 +39,8 @@ describe('overlaps', () => {
       .exitAndRelease('c1')
       .exitAndRelease('c2')
       .finish();
-    const [enters, exit] = [
-      events.filter(({ type }) => type === 'enter'),
-      events.find(({ type }) => type === 'exit'),
-    ];
+    const enters = events.filter(({ type }) => type === 'enter');
+    const exit = events.find(({ type }) => type === 'exit');
     expect(overlapsOf(events)).toEqual([
       { key: KEY, contenders: ['c1', 'c2'], from: enters[1]?.at, to: exit?.at, certain: true },
     ]);
@@ -238,7 +236,8 @@ describe('a lane', () => {
       .wait(10);
     story.line('c1', { type: 'gate', gate: 'acquire', state: 'passed' }).acquireAndEnter('c1');
     story.line('c1', { type: 'gate', gate: 'exit', state: 'waiting' }).wait(60);
-    const [from, to] = [story.now - nanos(60), story.now];
+    const from = story.now - nanos(60);
+    const to = story.now;
     story
       .line('c1', { type: 'gap', from, to, cpu: nanos(1) })
       .line('c1', { type: 'gap', from, to, cpu: nanos(59) });
@@ -346,7 +345,8 @@ it("counts from the workload's start, to the last line that tells something", ()
     .line('c1', { type: 'started', pid: 1 })
     .wait(10)
     .turn('c1');
-  const [start, last] = [story.events.find(({ type }) => type === 'invoke')?.at ?? 0, story.now];
+  const start = story.events.find(({ type }) => type === 'invoke')?.at ?? 0;
+  const last = story.now;
   const events = story.wait(500).line('c1', { type: 'stopped', pid: 1 }).finish();
   expect(workloadStart(events)).toBe(start);
   // an iterable that can be read once

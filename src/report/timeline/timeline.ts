@@ -79,7 +79,8 @@ export const buildTimeline = (
     from,
   );
   const run = new RunState(begin);
-  const [waiting, nemesis] = [new WaitSpans(), new NemesisMarks()];
+  const waiting = new WaitSpans();
+  const nemesis = new NemesisMarks();
   const overlapping: (readonly [first: Hold, second: Hold])[] = [];
   for (const [index, event] of all.entries()) nemesis.observe(event, index + 1);
   lines.forEach((event, index) => {

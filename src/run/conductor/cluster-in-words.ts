@@ -19,7 +19,8 @@ export const clusterInWords = async (
   { topology, story }: Pick<RunPlan, 'topology' | 'story'>,
 ): Promise<string> => {
   const count = (role: NodeRole): string[] => {
-    const [{ words }, { length }] = [roleDefinition(role), cluster.withRole(role)];
+    const { words } = roleDefinition(role);
+    const { length } = cluster.withRole(role);
     return words && length > 0 ? [plural(length, ...words)] : [];
   };
   const disk = restartsFromDisk(topology, story) ? await diskInWords(cluster) : [];

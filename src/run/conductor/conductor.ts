@@ -173,7 +173,8 @@ export class Conductor implements Disposable {
       this.#history.begin.witness === 'work'
         ? watchOwnPauses(clock, (gap) => writer.append(gap, gap.to))
         : undefined;
-    const [harness, patience] = [harnessOf(this.#servers), harnessPatience(story.workload.ttl)];
+    const harness = harnessOf(this.#servers);
+    const patience = harnessPatience(story.workload.ttl);
     using __ = watchHarness(
       () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
       (cause) => this.#failure.abort(cause),

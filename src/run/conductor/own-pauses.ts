@@ -15,7 +15,8 @@ const SHORTEST: Nanos = nanos(1_000);
 export const watchOwnPauses = (clock: Clock, record: (gap: Gap) => void): Disposable => {
   let last = { at: clock.now(), cpu: ownCpuTime() };
   return every(LOOK_EVERY, () => {
-    const [at, cpu] = [clock.now(), ownCpuTime()];
+    const at = clock.now();
+    const cpu = ownCpuTime();
     if (at - last.at > SHORTEST) {
       record({ type: 'gap', from: last.at, to: at, cpu: cpu - last.cpu });
     }

@@ -59,7 +59,8 @@ it.each([
     play.begin();
     await play.stage.wait(200);
     play.watch.mark();
-    const [before, began] = [play.stage.history.length, Date.now()];
+    const before = play.stage.history.length;
+    const began = Date.now();
     const came = await moment({ on: 'event', ...event });
     const {
       type,

@@ -11,10 +11,8 @@ export const withDrawnFaults = (story: Story, seed: string): Story => {
   const random = randomFrom(seed, 'random faults');
   const drawn = Array.from({ length: randomFaults.times }, (_, index): Step[] => {
     const inject = drawOne(random, randomFaults.faults);
-    const [wait, healAfter] = [
-      Math.round(draw(random, randomFaults.every)),
-      Math.round(draw(random, randomFaults.for)),
-    ];
+    const wait = Math.round(draw(random, randomFaults.every));
+    const healAfter = Math.round(draw(random, randomFaults.for));
     const name = `random-${index + 1}`;
     return [
       { name: `${name}-wait`, when: { on: 'previous', plus: wait }, let: [] },

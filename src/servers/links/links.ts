@@ -279,7 +279,8 @@ export class Link {
   async #enable(request: string, enabled: boolean): Promise<void> {
     this.#isEnabled = enabled;
     if (!enabled) await this.#announce();
-    const [{ listen }, upstream] = [this.#proxy, this.#upstream];
+    const { listen } = this.#proxy;
+    const upstream = this.#upstream;
     await answerTo(`${request} ${this.name}`, this.#proxy.update({ enabled, listen, upstream }));
     if (enabled) await this.#announce();
   }

@@ -44,7 +44,8 @@ export const withHostsFile = (
   content: string,
   command: readonly string[],
 ): readonly [string, ...string[]] => {
-  const [user, group] = [process.getuid?.(), process.getgid?.()];
+  const user = process.getuid?.();
+  const group = process.getgid?.();
   // dash would drop variables with names such as `spring.profiles`.
   const mount = [lookForProgram('bash') ?? '/bin/sh', '-c', MOUNT, content];
   return user === 0

@@ -41,7 +41,8 @@ describe.runIf(lookForProgram('setsid') && lookForProgram('prlimit'))(
       ['the variable', `(setsid ${SLEEPER} &)`],
       ['the limit', `${markingCommand('$$')}; (env -i setsid ${SLEEPER} &)`],
     ])('is known by %s, and one of another family is left alone', async (_, script) => {
-      const [ours, other] = [await startFamily(script), await startFamily(script)];
+      const ours = await startFamily(script);
+      const other = await startFamily(script);
       expect(stopFamily(ours.family)).toEqual([-(ours.family.group as number), ours.stray]);
       await vi.waitFor(() => expect(processTable.stateOf(ours.stray)).toBe('T'), 10_000);
       endFamily(ours.family);

@@ -115,7 +115,8 @@ const shareSince = (
   before: ReadonlyMap<number, ThreadTime>,
   now: ReadonlyMap<number, ThreadTime>,
 ): Share => {
-  let [ran, waited] = [0, 0];
+  let ran = 0;
+  let waited = 0;
   for (const [thread, time] of now) {
     const last = before.get(thread) ?? { ran: 0, waited: 0 };
     ran += time.ran - last.ran;

@@ -39,12 +39,14 @@ const RERUN_PAUSE: Millis = 200;
  * A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other
  * runs.
  */
-const [QUICK_RERUNS, SLOW_RERUN_PAUSE] = [8, 2_000];
+const QUICK_RERUNS = 8;
+const SLOW_RERUN_PAUSE = 2_000;
 /**
  * A copy that ends at every start while its server is down must not use up its starts before the
  * server is back.
  */
-const [QUICK_STARTS, SLOW_START_PAUSE] = [20, 1_000];
+const QUICK_STARTS = 20;
+const SLOW_START_PAUSE = 1_000;
 
 interface ServiceContext {
   readonly host: ProgramHost;

@@ -77,7 +77,8 @@ it.each([
   async (longestAttempt, times) => {
     vi.useFakeTimers({ now: 0 });
     onTestFinished(() => void vi.useRealTimers());
-    const [refusals, clock] = [vi.fn(async () => []), { now: () => nanos(Date.now()) }];
+    const refusals = vi.fn(async () => []);
+    const clock = { now: () => nanos(Date.now()) };
     const driver = { acquire: () => new Promise(() => {}) };
     const lock = new ObservedCustomLock({
       driver,

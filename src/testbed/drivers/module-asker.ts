@@ -91,7 +91,8 @@ export class ModuleAsker implements AskerDriver {
   }
 
   async release(cancel?: AbortSignal): Promise<'released'> {
-    const [lock, grant] = [this.#lock, this.#grant];
+    const lock = this.#lock;
+    const grant = this.#grant;
     try {
       await call(lock, lock.release, grant, cancel);
     } catch (error) {

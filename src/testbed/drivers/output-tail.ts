@@ -27,10 +27,8 @@ export class OutputTail {
    * version.
    */
   get summary(): string | undefined {
-    const [error, last] = [
-      this.#withoutFrames.findLast((line) => ERROR.test(line)),
-      this.#withoutFrames.at(-1),
-    ];
+    const error = this.#withoutFrames.findLast((line) => ERROR.test(line));
+    const last = this.#withoutFrames.at(-1);
     return error !== undefined && error !== last
       ? `its last error: ${error}`
       : last && `its last line: ${last.trim()}`;

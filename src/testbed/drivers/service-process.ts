@@ -75,7 +75,8 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   #throwEnded(how: string, code?: number): never {
-    const [bytes, tail] = [Buffer.alloc(TAIL_BYTES), new OutputTail()];
+    const bytes = Buffer.alloc(TAIL_BYTES);
+    const tail = new OutputTail();
     const length = readSync(
       this.#output,
       bytes,

@@ -49,13 +49,12 @@ export class Calls implements Disposable {
 
   /** `ignored`: a copy whose requests belong to another call. */
   async begin(step: string, copy: string, ignored?: string): Promise<AppCall> {
-    const [bed, { caller }] = [this.#bed, this];
+    const bed = this.#bed;
+    const { caller } = this;
     await caller.ready(copy);
-    const [from, first, abandoned] = [
-      bed.now,
-      bed.run.traffic.exchange(caller.restsAt(copy)),
-      new AbortController(),
-    ];
+    const from = bed.now;
+    const first = bed.run.traffic.exchange(caller.restsAt(copy));
+    const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
     this.#open.add(abandoned);
     bed.write({ type: 'call', step, copy, state: 'begins' });

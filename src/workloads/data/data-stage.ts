@@ -40,11 +40,9 @@ const learner = (bed: DataBed, caller: Caller | undefined): TrialRunner => ({
 export const openDataStage = (options: DataBedOptions): Promise<Stage & AsyncDisposable> =>
   openTogether(async (open, close) => {
     const bed = open(await DataBed.open(options));
-    const [{ load, callAnswer = '{}' }, { contenders, work }, profile] = [
-      bed.options,
-      options.bed,
-      options.customLock.traits.calls,
-    ];
+    const { load, callAnswer = '{}' } = bed.options;
+    const { contenders, work } = options.bed;
+    const profile = options.customLock.traits.calls;
     const caller =
       load !== undefined
         ? open(await loadCaller(bed, load))

@@ -388,10 +388,8 @@ export class DataSweep {
   ): Promise<Made | undefined> {
     const { runner, seed, signal } = this.#options;
     this.#runs += 1;
-    const [story, topology] = [
-      storyOfCases(cases, this.#lock),
-      topologyOfCases(cases, runner.subject.lock),
-    ];
+    const story = storyOfCases(cases, this.#lock);
+    const topology = topologyOfCases(cases, runner.subject.lock);
     const result = await runner.run({
       name: 'data',
       story,

@@ -195,7 +195,8 @@ export class DataTrials implements TrialRunner {
   /** The rival's first try shows whether anything keeps it out. The fault comes after that. */
   async #keepHeld(step: string, trial: Planned, held: HeldCall, rival: Rival): Promise<EndFault> {
     await rival.tryOnce();
-    const [endFault, { barrier }] = [await this.#strike(step, trial, held.copy), rival.facts];
+    const endFault = await this.#strike(step, trial, held.copy);
+    const { barrier } = rival.facts;
     // A lock without a lease ends when its server gives up the connection, which may not be the one
     // with the work.
     if (trial.fault === 'cut' && this.#profile.lease === undefined && barrier !== undefined) {
@@ -216,7 +217,9 @@ export class DataTrials implements TrialRunner {
 
   /** @returns whether the request came */
   async #race(step: string, trial: Planned, at: CallRequest): Promise<boolean> {
-    const [bed, calls, { fault }] = [this.#bed, this.#calls, trial];
+    const bed = this.#bed;
+    const calls = this.#calls;
+    const { fault } = trial;
     await this.#beforeCall(step, trial);
     const held = await this.#hold(step, at, fault === 'cut' ? 'machine' : 'connection');
     if (!held) return false;

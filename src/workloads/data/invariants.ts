@@ -10,7 +10,8 @@ import type { Shell, ShellResult } from '../../testbed/shell.ts';
 
 const VERIFIER_LIMIT: Millis = 60_000;
 const ASK_AGAIN: Millis = 200;
-const [LINES_KEPT, LONGEST_OUTPUT] = [3, 400];
+const LINES_KEPT = 3;
+const LONGEST_OUTPUT = 400;
 /**
  * From here on, the shell reports that it could not start the program, or that a signal ended it.
  */

@@ -133,7 +133,8 @@ const callAfterRestore = async (
     ) {
       return undefined;
     }
-    const [before, call] = [await bed.stores.fingerprint(), await calls.make(step, copy)];
+    const before = await bed.stores.fingerprint();
+    const call = await calls.make(step, copy);
     if (
       failureAmong(await bed.invariants.settled()) ||
       before === (await bed.stores.fingerprint())
@@ -194,16 +195,15 @@ export const learnCalls = async (
   const [saved] = await Promise.all([stores.save(), pause(END_OF_START, signal)]);
   using calls = new Calls(bed, caller, { background: [], gap: 0, isAsync: false });
 
-  const [initial, first] = [await stores.fingerprint(), await calls.make(step, VICTIM)];
+  const initial = await stores.fingerprint();
+  const first = await calls.make(step, VICTIM);
   await learnRhythm(bed, calls, first);
   checkEffect(first, initial !== undefined && initial === (await stores.fingerprint()));
   const cold = { from: first.from, requests: first.requests() };
   if (await invariants.verify(step, 'turns')) return undefined;
 
-  const [afterFirst, second] = [
-    await stores.fingerprint(),
-    (await calls.make(step, RIVAL)).signatures(),
-  ];
+  const afterFirst = await stores.fingerprint();
+  const second = (await calls.make(step, RIVAL)).signatures();
   const repeats = afterFirst !== (await stores.fingerprint());
   await calls.make(step, VICTIM);
   const lags = failureAmong(await invariants.ask()) && { lags: true as const };

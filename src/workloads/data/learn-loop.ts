@@ -65,11 +65,9 @@ const tryLoop = async (
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
   using calls = new Calls(bed, caller, NO_LOOP);
   const round = async () => {
-    const [before, began, call] = [
-      await bed.stores.fingerprint(),
-      bed.now,
-      await calls.begin(step, VICTIM),
-    ];
+    const before = await bed.stores.fingerprint();
+    const began = bed.now;
+    const call = await calls.begin(step, VICTIM);
     const isSound =
       (await bed.until(call.isOver, ROUND_LIMIT)) && !failureAmong(await bed.invariants.ask());
     const made = {
@@ -110,7 +108,8 @@ const tryLoop = async (
 export const learnLoop = async (bed: DataBed, step: string): Promise<CallProfile | undefined> => {
   const { stores, invariants, signal, testbed } = bed;
   await checkSetup(bed, step);
-  const [saved, initial] = [await stores.save(), await stores.fingerprint()];
+  const saved = await stores.save();
+  const initial = await stores.fingerprint();
   await testbed.contenders.gate(VICTIM, 'acquire', 'open');
   const hasWorked = async (): Promise<boolean> => {
     await pause(SAMPLE_INTERVAL, signal);

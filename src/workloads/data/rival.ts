@@ -23,7 +23,8 @@ const SILENCE: Millis = 3_000;
 /** The lease is over at least this long before the patience is. */
 const LAST_CHANCE: Millis = 1_000;
 const BACK_OFF_LIMIT: Millis = 30_000;
-const [LEAST_RETRY, MOST_RETRIES] = [250, 12];
+const LEAST_RETRY = 250;
+const MOST_RETRIES = 12;
 
 type RivalFacts = Pick<RaceLine, 'barrier' | 'foundDone' | 'enteredAfter'>;
 
@@ -44,7 +45,8 @@ export class Rival {
 
   /** The requests of a call that a usual call has too, and the others. */
   #sort(call: AppCall): { usual: Exchange[]; unusual: Exchange[] } {
-    const [left, requests] = [[...this.#profile.first], call.requests()];
+    const left = [...this.#profile.first];
+    const requests = call.requests();
     const usual = requests.filter(
       (request) =>
         left.includes(signatureOf(request)) && left.splice(left.indexOf(signatureOf(request)), 1),
@@ -86,7 +88,8 @@ export class Rival {
    * @throws TooLateError if it has not even begun
    */
   async tryOnce(): Promise<void> {
-    const [call, began] = [await this.#call(), this.#bed.now];
+    const call = await this.#call();
+    const began = this.#bed.now;
     await this.#bed.until(
       () => call.isOver() || (call.requests().length > 0 && this.#isStalled(call, began)),
       CALL_LIMIT,
@@ -120,7 +123,8 @@ export class Rival {
 
   /** Resolves when it has done the work, or after `patience`. */
   async keepTrying(patience: Millis): Promise<void> {
-    const [bed, began] = [this.#bed, this.#bed.now];
+    const bed = this.#bed;
+    const began = this.#bed.now;
     const left = (): Millis => patience - bed.since(began);
     for (
       let call = this.calls.at(-1);

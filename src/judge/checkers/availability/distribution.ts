@@ -45,7 +45,8 @@ export class Distribution {
     if (this.#count === 0) return undefined;
     const buckets = [...this.#buckets].sort(([one], [other]) => one - other);
     const exact = buckets.reduce((sum, [, bucket]) => sum + bucket.exact, 0);
-    let [shorter, longer] = [0, this.#count - exact];
+    let shorter = 0;
+    let longer = this.#count - exact;
     for (const [at, bucket] of buckets) {
       shorter += bucket.exact;
       longer -= bucket.atLeast;

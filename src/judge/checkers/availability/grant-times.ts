@@ -137,7 +137,8 @@ export class GrantTimes {
   }
 
   #measured(): CheckResult['measured'] {
-    const [afterPromotion, afterHealing] = [this.#promotion?.took, this.#lastHealing?.took];
+    const afterPromotion = this.#promotion?.took;
+    const afterHealing = this.#lastHealing?.took;
     if (!this.#lastGrant) {
       return { what: 'grants', value: this.#run.holds.all.length > 0 ? 'not recorded' : 'none' };
     }

@@ -272,7 +272,8 @@ export class KeyOwners {
    * value.
    */
   isOwnerless({ key, from }: EventOf<'observed'>, value: string, age: Nanos): boolean {
-    const [id, setAt] = [idOf(key, value), from - age];
+    const id = idOf(key, value);
+    const setAt = from - age;
     if (this.#owners.has(id) || this.#anyDiedAcquiring) return false;
     const isBeingAcquired = [...this.#attempts.values()].some(
       (attempt) => attempt.key === key && attempt.since <= setAt,

@@ -173,7 +173,8 @@ describe('liveness', () => {
       cause: 'fault' | 'death' | 'nothing' = 'fault',
       pttl?: number,
     ) => verdictOf(blocked(cause, pttl).wait(wait).line('nemesis', missed), begin);
-    const [zookeeper, consul] = [{ topology: 'zookeeper-single' }, { topology: 'consul-single' }];
+    const zookeeper = { topology: 'zookeeper-single' };
+    const consul = { topology: 'consul-single' };
 
     it.each(['fault', 'death'] as const)(
       'is excused for two sessions after a %s, and no longer',

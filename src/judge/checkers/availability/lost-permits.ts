@@ -58,7 +58,8 @@ export class LostPermits {
   }
 
   #neverFull({ at }: EventOf<'milestone'>, line: number): void {
-    const [start, refusal] = [this.#start, this.#refusal];
+    const start = this.#start;
+    const refusal = this.#refusal;
     const { permits = 1 } = this.#run.contract;
     if (!start || !refusal || this.#mostInside >= permits) return;
     const blockedUntil = Math.max(

@@ -64,10 +64,8 @@ it.each([
 ])(
   'classifies the next entry of a holder that was cut off with %s waiting in the server',
   (_, isWaiting, expected) => {
-    const [story, fault] = [
-      application().line('c1/1', { type: 'enter', op: 1, key: 'job' }),
-      ofC1('cut'),
-    ];
+    const story = application().line('c1/1', { type: 'enter', op: 1, key: 'job' });
+    const fault = ofC1('cut');
     if (isWaiting) {
       story.line('tap', {
         type: 'request',
@@ -91,10 +89,13 @@ it.each([
 );
 
 it('allows that a lock without a lease ends with its connection before the call', () => {
-  const [story, fault] = [
-    new HistoryBuilder({ work: true, ttl: null, witness: 'work', application: { interval: 500 } }),
-    ofC1('close-after'),
-  ];
+  const story = new HistoryBuilder({
+    work: true,
+    ttl: null,
+    witness: 'work',
+    application: { interval: 500 },
+  });
+  const fault = ofC1('close-after');
   expect(
     classOfEntries(story.fault('lost', 'inject', fault).fault('lost', 'proved', fault).wait(50), [
       'c2',

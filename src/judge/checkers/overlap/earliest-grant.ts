@@ -57,7 +57,8 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const faults = faultsHoldingUp(copy, run).filter((fault) =>
     mayHaveDelayedGrant(fault, hold, run),
   );
-  const [askedAt, answeredAt] = [grant?.askedAt ?? -NEVER, run.answeredBefore.get(hold) ?? enterAt];
+  const askedAt = grant?.askedAt ?? -NEVER;
+  const answeredAt = run.answeredBefore.get(hold) ?? enterAt;
   const earliest = Math.min(
     // An attempt that got no reply has no grant, however long it took.
     answeredAt < askedAt ? enterAt : answeredAt,

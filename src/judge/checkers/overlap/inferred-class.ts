@@ -21,7 +21,8 @@ import { earliestGrantOf } from './earliest-grant.ts';
  */
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
-  const [earlierCopy, laterCopy] = [processOf(earlier.contender), processOf(later.contender)];
+  const earlierCopy = processOf(earlier.contender);
+  const laterCopy = processOf(later.contender);
   const before = [later.enterAt - lease, later.enterAt] as const;
   const delayed = Math.max(
     longestOf(faultsHoldingUp(laterCopy, run), ...before),

@@ -253,7 +253,8 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     if (!earlier || !later) return ttl === undefined ? 'split-brain' : 'undetermined';
     const secondIn = Math.max(one.enter.at, other.enter.at);
     const classes = [0, 1, 2, 3].map((bits): OverlapClass => {
-      const [first, second] = [decided(earlier, bits < 2), decided(later, bits < 2)];
+      const first = decided(earlier, bits < 2);
+      const second = decided(later, bits < 2);
       if (first.end <= first.at || second.end <= second.at) return 'expired-grant';
       const late = bits % 2 === 1;
       if (

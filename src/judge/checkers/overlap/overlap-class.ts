@@ -48,7 +48,8 @@ export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [H
 type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 
 const classByGrants: Classifier = (earlierHold, laterHold, run) => {
-  const [earlier, later] = [earlierHold.grant, laterHold.grant];
+  const earlier = earlierHold.grant;
+  const later = laterHold.grant;
   if (!earlier || !later) {
     if (leaseBefore(earlierHold, run) !== undefined) return 'overrun';
     if (run.lock.lease === undefined) return 'split-brain';

@@ -26,7 +26,8 @@ interface Interruption {
 }
 
 const areApart = (one: Grant, other: Grant): boolean => {
-  const [ofOne, ofOther] = [grantingNodes(one), grantingNodes(other)];
+  const ofOne = grantingNodes(one);
+  const ofOther = grantingNodes(other);
   return ofOne.length > 0 && ofOther.length > 0 && !ofOne.some((node) => ofOther.includes(node));
 };
 

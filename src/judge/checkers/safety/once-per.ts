@@ -158,7 +158,8 @@ export class OncePer implements Checker {
       period < last && findings.length < FINDINGS_KEPT;
       period += 1
     ) {
-      const [from, to] = [this.#periods.startOf(period), this.#periods.startOf(period + 1)];
+      const from = this.#periods.startOf(period);
+      const to = this.#periods.startOf(period + 1);
       const refusal = this.#refusals.get(period);
       const couldHave = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
       const mayHaveBegun = jobs.some(
@@ -253,7 +254,8 @@ export class OncePer implements Checker {
     const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
     const done = this.#finished(jobs);
     const lost = this.#lost(jobs, done);
-    const [repeats, skipped] = [this.#repeats(done), this.#skipped(jobs)];
+    const repeats = this.#repeats(done);
+    const skipped = this.#skipped(jobs);
     const periods = new Set(done.map(({ latest }) => latest)).size;
     const failures = [
       ...(repeats.length > 0 ? [`${repeats.length} done again`] : []),

@@ -50,7 +50,8 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   const attempts = run.turns.all.filter(
     (turn) => turn.from > from && turn.from < to && turn.key === holder?.key,
   );
-  const [asking, last] = [attempts[0], attempts.find(wasHeld) ?? attempts.at(-1)];
+  const asking = attempts[0];
+  const last = attempts.find(wasHeld) ?? attempts.at(-1);
   if (!holder?.died || !asking || !last) return [];
   const end = Math.min(last.entered?.at ?? NEVER, to);
   const paused = run.pauses.withTap(asking.process, end - BUSY_DELAY, end);

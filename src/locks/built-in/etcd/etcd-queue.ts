@@ -110,7 +110,8 @@ class Queue {
     signal: AbortSignal,
   ): Promise<Granted | Refused | Unanswered> {
     const { clock, ttl, options } = this.#context;
-    const [began, patience] = [clock.now(), QUEUE_OPTIONS.wait.read(options)];
+    const began = clock.now();
+    const patience = QUEUE_OPTIONS.wait.read(options);
     let renewed = entry.start;
     for (;;) {
       const predecessor = await this.#predecessor(entry);

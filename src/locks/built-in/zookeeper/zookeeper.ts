@@ -128,7 +128,8 @@ class WaitQueue {
 
   /** Enters the queue, and waits for the lock. */
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
-    const [folder, name] = [queuePathOf(key), `${this.#draw()}-`];
+    const folder = queuePathOf(key);
+    const name = `${this.#draw()}-`;
     let isQueued = false;
     try {
       const { own, fencing } = await this.#enter(folder, name);
@@ -159,7 +160,8 @@ class WaitQueue {
     signal: AbortSignal,
   ): Promise<string | undefined> {
     const { clock, options } = this.#context;
-    const [began, patience] = [clock.now(), ZOOKEEPER_OPTIONS.wait.read(options)];
+    const began = clock.now();
+    const patience = ZOOKEEPER_OPTIONS.wait.read(options);
     for (;;) {
       const nodes = await this.#nodes(folder);
       const place = nodes.indexOf(own);

@@ -91,7 +91,8 @@ export class RunFigure {
     if (this.#moving) return;
     this.#moving = true;
     const [first, last] = this.#all;
-    const [min, max] = [Math.max(first, from), Math.min(last, to)];
+    const min = Math.max(first, from);
+    const max = Math.min(last, to);
     if (max > min) {
       for (const chart of this.#charts) chart.setScale('x', { min, max });
       this.#caption.textContent = `${seconds(min)} to ${seconds(max)}`;

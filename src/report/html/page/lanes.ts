@@ -154,13 +154,13 @@ export class Lanes {
     ctx.fillStyle = colorOf('overlap');
     for (const { key, from, to, certain } of this.#picture.overlaps) {
       const lanesOfKey = this.#lanes.flatMap((lane, index) => (lane.key === key ? [index] : []));
-      const [first, last] = [lanesOfKey[0], lanesOfKey.at(-1)];
+      const first = lanesOfKey[0];
+      const last = lanesOfKey.at(-1);
       if (first === undefined || last === undefined) continue;
-      const [left, right] = [chart.valToPos(from, 'x', true), chart.valToPos(to, 'x', true)];
-      const [top, bottom] = [
-        chart.valToPos(first, 'lane', true),
-        chart.valToPos(last + 1, 'lane', true),
-      ];
+      const left = chart.valToPos(from, 'x', true);
+      const right = chart.valToPos(to, 'x', true);
+      const top = chart.valToPos(first, 'lane', true);
+      const bottom = chart.valToPos(last + 1, 'lane', true);
       ctx.globalAlpha = certain ? 0.22 : 0.08;
       ctx.fillRect(left, top, Math.max(THIN, right - left), bottom - top);
       ctx.globalAlpha = 1;

@@ -81,7 +81,8 @@ const readYaml = (path: string): Content => {
     value,
     describe: (mistake) => at(positionOf(mistake.path), withLastKey(mistake)),
     order: (one, other) => {
-      const [a, b] = [positionOf(one.path), positionOf(other.path)];
+      const a = positionOf(one.path);
+      const b = positionOf(other.path);
       return a.line - b.line || a.col - b.col;
     },
   };
@@ -134,10 +135,8 @@ export const loadScenarios = async (
     Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
   const listed = (mistakes: readonly FileMistake[]): UsageError =>
     refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
-  const [mistakes, wrongNames] = [
-    inEach(mistakesIn),
-    inEach((scenario) => wrongNamesIn(scenario, known)),
-  ];
+  const mistakes = inEach(mistakesIn);
+  const wrongNames = inEach((scenario) => wrongNamesIn(scenario, known));
   if (mistakes.length > 0) throw listed([...mistakes, ...wrongNames]);
   return {
     scenarios: [value].flat().map(completeScenario).map(withInferredNeeds),

@@ -65,7 +65,8 @@ const onKey = (method: string, key: string, query: URLSearchParams): ConsulCall 
 
 const transaction = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
-    const [pair, session] = [fieldOf(operation, 'kv'), fieldOf(operation, 'session')];
+    const pair = fieldOf(operation, 'kv');
+    const session = fieldOf(operation, 'session');
     return {
       verb: textOf(pair ?? session, 'verb'),
       key: pair ? textOf(pair, 'key') : undefined,

@@ -68,7 +68,8 @@ export class ConsulWatch implements KeyWatch {
 
   async #ask(url: string, signal: AbortSignal): Promise<Snapshot> {
     const response = await sendRequest(url, { method: 'GET', signal });
-    const [body, index] = [await text(response), Number(response.headers['x-consul-index'])];
+    const body = await text(response);
+    const index = Number(response.headers['x-consul-index']);
     if (![200, 404].includes(response.statusCode ?? 0) || !(index > 0)) {
       throw new Error(`status ${response.statusCode}`);
     }

@@ -38,8 +38,10 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), (message): Request | undefined => {
         if (message.continues) return undefined;
-        const [call, sent] = [consulCallOf(message), newRequest()];
-        const [topic, settle] = [topicOf(call, keys), writes.follow(call, sent)];
+        const call = consulCallOf(message);
+        const sent = newRequest();
+        const topic = topicOf(call, keys);
+        const settle = writes.follow(call, sent);
         unanswered.push(({ start: [, status], body }) => {
           settle(Number(status), body);
           if (status !== '200') return { request: sent.id, text: status, error: true };

@@ -64,7 +64,8 @@ const range = (request: Fields): EtcdCall => ({
 });
 
 const put = (request: Fields): EtcdCall => {
-  const [key, lease] = [single(request.text('key', 1)), request.integer('lease', 3)];
+  const key = single(request.text('key', 1));
+  const lease = request.integer('lease', 3);
   const write = {
     kind: 'put',
     ...key,
@@ -115,10 +116,8 @@ const txn = (request: Fields): EtcdCall => {
   const compared = request
     .messages('compare', 1)
     .map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
-  const [success, failure] = [
-    branchOf(request.messages('success', 2), true),
-    branchOf(request.messages('failure', 3), false),
-  ];
+  const success = branchOf(request.messages('success', 2), true);
+  const failure = branchOf(request.messages('failure', 3), false);
   const all = [...success, ...failure];
   const ranges = [...compared, ...all.flatMap((call) => call.ranges ?? [])];
   const variant = success.map(({ name }) => name).join('+');
@@ -182,7 +181,8 @@ const watch = (request: Fields): EtcdCall => {
 const enqueue =
   (name: string) =>
   (request: Fields): EtcdCall => {
-    const [queue, lease] = [request.text('name', 1), request.integer('lease', 2)];
+    const queue = request.text('name', 1);
+    const lease = request.integer('lease', 2);
     // Without a lease, the server grants one.
     const place =
       lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : single(`${queue}/${inHex(lease)}`);

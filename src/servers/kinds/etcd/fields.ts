@@ -17,7 +17,10 @@ export interface Fields {
   messages(name: string, number: number): readonly Fields[];
 }
 
-const [VARINT, FIXED_64, SIZED, FIXED_32] = [0, 1, 2, 5];
+const VARINT = 0;
+const FIXED_64 = 1;
+const SIZED = 2;
+const FIXED_32 = 5;
 
 /** @throws RangeError if the message is malformed */
 export const protobufFields = (bytes: Buffer): Fields => {
@@ -35,7 +38,8 @@ export const protobufFields = (bytes: Buffer): Fields => {
   const sized: (readonly [number, Buffer])[] = [];
   while (at < bytes.length) {
     const tag = Number(varint());
-    const [number, type] = [tag >>> 3, tag & 7];
+    const number = tag >>> 3;
+    const type = tag & 7;
     if (type === VARINT) {
       integers.set(number, BigInt.asIntN(64, varint()));
     } else if (type === SIZED) {

@@ -15,9 +15,16 @@ export type GrpcEvent = { readonly stream: number } & (
 /** What a client sends before its first frame. */
 export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
-const [DATA, HEADERS, RST_STREAM, CONTINUATION] = [0, 1, 3, 9];
-const [END_HEADERS, PADDED, PRIORITY] = [0x4, 0x8, 0x20];
-const [FRAME_HEAD, PRIORITY_SIZE, MESSAGE_HEAD] = [9, 5, 5];
+const DATA = 0;
+const HEADERS = 1;
+const RST_STREAM = 3;
+const CONTINUATION = 9;
+const END_HEADERS = 0x4;
+const PADDED = 0x8;
+const PRIORITY = 0x20;
+const FRAME_HEAD = 9;
+const PRIORITY_SIZE = 5;
+const MESSAGE_HEAD = 5;
 const MOST_KEPT = 16 << 20;
 const NOTHING: Buffer = Buffer.alloc(0);
 
@@ -52,11 +59,9 @@ export class GrpcFrames {
   }
 
   #frame(frame: Buffer): GrpcEvent[] {
-    const [type, flags, stream] = [
-      frame.readUInt8(3),
-      frame.readUInt8(4),
-      frame.readUInt32BE(5) & 0x7fffffff,
-    ];
+    const type = frame.readUInt8(3);
+    const flags = frame.readUInt8(4);
+    const stream = frame.readUInt32BE(5) & 0x7fffffff;
     if (type === RST_STREAM) {
       this.#begun.delete(stream);
       return [{ type: 'reset', stream }];

@@ -26,7 +26,8 @@ const LONGEST = 19;
 const fromHuffman = (bytes: Buffer): string => {
   let text = '';
   // `rank` is the position of the bits so far among the codes of their length.
-  let [rank, length] = [0, 0];
+  let rank = 0;
+  let length = 0;
   for (let bit = 0; bit < bytes.length * 8 && length < LONGEST; bit++) {
     rank = rank * 2 + ((bytes.readUInt8(bit >> 3) >> (7 - (bit & 7))) & 1);
     length += 1;

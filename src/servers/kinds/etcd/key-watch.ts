@@ -167,7 +167,8 @@ export class EtcdWatch implements KeyWatch {
     if (isRemoval) this.#entries.delete(event.key);
     else this.#entries.set(event.key, event);
     if (!entry || !this.#placeOf(entry)) return;
-    const [key, lease] = [fromBase64(event.key), leaseOf(entry)];
+    const key = fromBase64(event.key);
+    const lease = leaseOf(entry);
     const mayBeExpiry = (at: Millis): boolean =>
       isRemoval && this.#writes.mayHaveExpired(lease, at);
     const change = {

@@ -102,7 +102,8 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
 
 export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader => {
   const open: OpenExchange = (path) => new EtcdExchange(path, keys, writes);
-  const [grpc, gateway] = [grpcReader(open), gatewayReader(open)];
+  const grpc = grpcReader(open);
+  const gateway = gatewayReader(open);
   /** The client's first two bytes tell `PRI` from `POST` and `PUT`. */
   let first = '';
   const chosen = (): MessageReader => (PREFACE.startsWith(first) ? grpc : gateway);

@@ -15,9 +15,16 @@ import {
 } from '../postgresql/tap/statement.ts';
 
 const HEADER = 4;
-const [QUERY, PING, PREPARE, EXECUTE, SEND_DATA, CLOSE] = [0x03, 0x0e, 0x16, 0x17, 0x18, 0x19];
-const [OK, ERROR] = [0x00, 0xff];
-const [COMPRESS, SSL] = [0x20, 0x800];
+const QUERY = 0x03;
+const PING = 0x0e;
+const PREPARE = 0x16;
+const EXECUTE = 0x17;
+const SEND_DATA = 0x18;
+const CLOSE = 0x19;
+const OK = 0x00;
+const ERROR = 0xff;
+const COMPRESS = 0x20;
+const SSL = 0x800;
 const STATEMENTS_REMEMBERED = 5_000;
 /**
  * Unlike in PostgreSQL, double quotes make a string, a backslash always escapes, and `#` begins a

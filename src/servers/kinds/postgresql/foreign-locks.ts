@@ -48,7 +48,8 @@ as its_transaction on ${ROW}.xmax = its_number`;
 const leaseRows = (table: Table, column: string): string[] => {
   const time = timeColumnOf(table, column, ROW);
   if (!time) return [];
-  const [left, isEndless] = [`${time.sql} - ${NOW_SQL}`, `${time.sql} = 'infinity'`];
+  const left = `${time.sql} - ${NOW_SQL}`;
+  const isEndless = `${time.sql} = 'infinity'`;
   return [
     `select ${nameSql('lease-row', table, column)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)},
 case when ${isEndless} then ${FOR_EVER} else greatest(0, floor(${left})) end

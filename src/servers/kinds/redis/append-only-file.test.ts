@@ -6,11 +6,9 @@ const command = (...words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
 it('finds the offset of each command, whatever its arguments contain', () => {
-  const [select, set, del] = [
-    command('SELECT', '0'),
-    command('SET', 'lock:ö', 'a\r\n*1\r\n', 'PXAT', '1'),
-    command('del', 'lock:ö'),
-  ];
+  const select = command('SELECT', '0');
+  const set = command('SET', 'lock:ö', 'a\r\n*1\r\n', 'PXAT', '1');
+  const del = command('del', 'lock:ö');
   const file = Buffer.from(`#TS:1700000000\r\n${select}${set}${del}`);
   expect(commandsIn(file)).toEqual([
     { offset: 16, name: 'SELECT' },
@@ -37,7 +35,8 @@ const disk = (files: Record<string, string>): Runtime => {
 };
 
 it('truncates the current file: the last one in the manifest, or the only one before Redis 7.0', async () => {
-  const [older, last] = [command('SET', 'a', '1'), command('SET', 'b', '2')];
+  const older = command('SET', 'a', '1');
+  const last = command('SET', 'b', '2');
   const before = { 'appendonly.aof': older + last };
   expect(await loseLastWrites(disk(before), 'redis-1', 'last set')).toBe(
     'the last 27 of 54 bytes of its append-only file lost',

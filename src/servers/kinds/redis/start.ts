@@ -106,10 +106,8 @@ const lockServers = (
       .find((link) => link.name === inside?.name)?.port;
     return `${name}:${port ?? 0}`;
   };
-  const [toSentinels, toServers] = [
-    own.filter(({ to }) => sentinels.has(to)),
-    own.filter(({ to }) => !sentinels.has(to)),
-  ];
+  const toSentinels = own.filter(({ to }) => sentinels.has(to));
+  const toServers = own.filter(({ to }) => !sentinels.has(to));
   return {
     sentinels: toSentinels.map(({ address }) => address),
     sentinelPorts: toSentinels.map(

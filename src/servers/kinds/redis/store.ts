@@ -20,7 +20,8 @@ const BYTES = 'latin1';
 
 /** Undefined if it has too many keys. A replica has none of its own. */
 const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> => {
-  const [dumps, info] = [new Map<string, Dump>(), await client.info()];
+  const dumps = new Map<string, Dump>();
+  const info = await client.info();
   if (!info.includes('role:master')) return dumps;
   for (const [, db = '', count] of info.matchAll(/^db(\d+):keys=(\d+)/gm)) {
     if (dumps.size + Number(count) > MOST_SAVED_ROWS) return undefined;
@@ -61,10 +62,8 @@ export const redisStore = (endpoint: Endpoint): Store => {
     async save() {
       const saved = await connected(dumpAll);
       const restore = (client: Redis, part: string): Promise<unknown>[] => {
-        const [key, dump] = [
-          Buffer.from(part.slice(part.indexOf(':') + 1), BYTES),
-          saved?.get(part),
-        ];
+        const key = Buffer.from(part.slice(part.indexOf(':') + 1), BYTES);
+        const dump = saved?.get(part);
         return [
           client.select(Number.parseInt(part, 10)),
           dump ? client.restore(key, dump.ttl, dump.value, 'REPLACE') : client.del(key),

@@ -114,7 +114,8 @@ export class ZookeeperReader implements MessageReader {
       this.#handshake = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
     }
-    const [number, parsed] = [fields.int(), requestIn(fields)];
+    const number = fields.int();
+    const parsed = requestIn(fields);
     const { name } = parsed;
     const own = parsed.operations.filter(({ path }) => this.#concerns(path));
     const topic = this.#topicOf(parsed);
@@ -144,7 +145,8 @@ export class ZookeeperReader implements MessageReader {
 
   #reply(fields: ZookeeperReply): Reply {
     if (!this.#session) return this.#greeting(fields);
-    const [number, zxid] = [fields.int(), fields.long()];
+    const number = fields.int();
+    const zxid = fields.long();
     if (number === EVENT) {
       const [, type, , path] = [fields.int(), fields.int(), fields.int(), fields.text()];
       return {

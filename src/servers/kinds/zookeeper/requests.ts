@@ -36,11 +36,12 @@ const NAMES: Readonly<Record<number, string>> = {
   [-11]: 'closeSession',
 };
 const WITHOUT_PATH = ['ping', 'reconfig', 'multiRead', 'auth', 'sasl', 'whoAmI', 'closeSession'];
-const [CREATE, CREATE_WITH_TTL, SET_WATCHES, FAILURE] = [1, 21, 101, -1];
-const [EPHEMERAL_MODES, SEQUENTIAL_MODES] = [
-  [1, 3],
-  [2, 3, 6],
-];
+const CREATE = 1;
+const CREATE_WITH_TTL = 21;
+const SET_WATCHES = 101;
+const FAILURE = -1;
+const EPHEMERAL_MODES = [1, 3];
+const SEQUENTIAL_MODES = [2, 3, 6];
 
 const ERRORS: Readonly<Record<number, string>> = {
   [-4]: 'ConnectionLoss',

@@ -182,7 +182,9 @@ export class ZookeeperConnection {
   }
 
   #handle(answer: ZookeeperReply): void {
-    const [number, seen, code] = [answer.int(), answer.long(), answer.int()];
+    const number = answer.int();
+    const seen = answer.long();
+    const code = answer.int();
     if (number === EVENT) {
       const [type, , path] = [answer.int(), answer.int(), answer.text()];
       this.#onEvent?.(type, path);

@@ -16,7 +16,8 @@ export const bursts = (
   let last: { readonly side: 'client' | 'server'; readonly at: Nanos } | undefined;
   let unanswered: number | undefined;
   const begins = (side: 'client' | 'server'): boolean => {
-    const [before, at] = [last, clock.now()];
+    const before = last;
+    const at = clock.now();
     last = { side, at };
     return before?.side !== side || at - before.at > QUIET;
   };

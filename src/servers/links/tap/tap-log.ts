@@ -106,7 +106,8 @@ export class TapLog {
    * @returns the time
    */
   #noticeStall(): Nanos {
-    const [from, to] = [this.#lastActive, this.#options.clock.now()];
+    const from = this.#lastActive;
+    const to = this.#options.clock.now();
     this.#lastActive = to;
     if (to - from > STALL) this.#append({ type: 'gap', from, to, cpu: 0 }, to);
     return to;

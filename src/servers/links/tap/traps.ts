@@ -45,7 +45,8 @@ const covers = (
  * @returns whether the trap springs at it
  */
 const isAwaited = (trap: SetTrap, connection: TappedConnection, request: Request): boolean => {
-  const [{ spec, followed }, shape] = [trap, bounded(request.shape)];
+  const { spec, followed } = trap;
+  const shape = bounded(request.shape);
   if (followed) return followed === connection && shape === spec.followedBy;
   if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
   if ((spec.shape !== undefined && spec.shape !== shape) || ++trap.seen < spec.count) return false;

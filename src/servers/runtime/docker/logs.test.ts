@@ -10,7 +10,8 @@ const frame = (stream: number, text: string): Buffer => {
 };
 
 it('puts stdout and stderr together as they came, with a character cut in two frames whole', () => {
-  const [first, second] = [Buffer.from('é').subarray(0, 1), Buffer.from('é').subarray(1)];
+  const first = Buffer.from('é').subarray(0, 1);
+  const second = Buffer.from('é').subarray(1);
   const cut = [first, second].map((part) =>
     Buffer.concat([Buffer.from([1, 0, 0, 0, 0, 0, 0, 1]), part]),
   );

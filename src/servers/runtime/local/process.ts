@@ -146,7 +146,8 @@ export class LocalProcess {
    * ran.
    */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<boolean> {
-    const [child, daemon] = [this.#child, this.#daemon];
+    const child = this.#child;
+    const daemon = this.#daemon;
     if (daemon !== undefined) {
       kill(daemon, signal);
       return until(

@@ -26,7 +26,8 @@ import { type ServiceContext, type Sighting, watchService } from './watch-servic
 const MOST_LINES = 5_000;
 const NEXT_HOLD_LIMIT: Millis = 65_000;
 /** If any copy may release a key, one of so many holds shows that. */
-const [HANDOVER_HOLDS, HANDOVER_LIMIT] = [12, 15_000];
+const HANDOVER_HOLDS = 12;
+const HANDOVER_LIMIT = 15_000;
 
 /**
  * Whether a program has called the work address, has a leader, or has taken a lock twice without

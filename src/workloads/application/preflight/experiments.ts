@@ -30,7 +30,8 @@ import type { ServiceContext } from './watch-service.ts';
 type Enter = EventOf<'enter'>;
 
 /** The pace is measured over this many holds, or until the time limit. */
-const [CALM_HOLDS, CALM_TIME] = [5, 4_000];
+const CALM_HOLDS = 5;
+const CALM_TIME = 4_000;
 
 /**
  * Runs begin on a forecast, and load the machine. A shorter lease might not be renewed in time

@@ -9,8 +9,11 @@ export type Pace = ReturnType<typeof paceOf>;
 
 /** The holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
-  const [open, lengths] = [new Map<number, EventOf<'enter'>>(), [] as Nanos[]];
-  let [restingSince, interval, overlaps] = [undefined as Nanos | undefined, 0, false];
+  const open = new Map<number, EventOf<'enter'>>();
+  const lengths = [] as Nanos[];
+  let restingSince = undefined as Nanos | undefined;
+  let interval = 0;
+  let overlaps = false;
   for (const event of events) {
     if (event.type === 'enter' && event.at >= since) {
       if (open.size === 0 && restingSince !== undefined) {

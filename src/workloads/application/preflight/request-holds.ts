@@ -113,7 +113,8 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
       }
     }
     if (event.type !== 'change' || event.replicated) continue;
-    const [use, request] = [open.get(event.key), requests.get(event.request ?? -1)];
+    const use = open.get(event.key);
+    const request = requests.get(event.request ?? -1);
     if (use && event.node !== use.created.node) continue;
     if (event.what === 'created' && request && (!use || use.hasExpired)) {
       if (

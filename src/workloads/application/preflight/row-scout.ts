@@ -9,7 +9,8 @@ import type { PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
 /** Each name costs the watch a query at every look, and a row also costs a trigger. */
-const [MOST_LOOKS, MOST_KEYS] = [12, 16];
+const MOST_LOOKS = 12;
+const MOST_KEYS = 16;
 
 export class RowScout implements Disposable {
   readonly #bed: PreflightBed;

@@ -28,7 +28,8 @@ const REPEATS = 3;
  * How long keys get to repeat, and how long a lock that was seen only once or twice gets to come
  * again.
  */
-const [REPEAT_LIMIT, RARE_LIMIT] = [nanos(3_000), nanos(10_000)];
+const REPEAT_LIMIT = nanos(3_000);
+const RARE_LIMIT = nanos(10_000);
 /** A server reports the time that is left, a moment after the grant. */
 const LEASE_STEP: Millis = 50;
 

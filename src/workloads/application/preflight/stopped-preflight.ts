@@ -98,7 +98,8 @@ export const judgeStoppedWork = async (
   const { all: nodes } = await bed.servers.serversInUse(undefined);
   const { events, now, origin } = bed;
   const { clock, watch } = bed.history;
-  const [application, infra] = [applicationOf(customLock.traits), infraOf(deployment)];
+  const application = applicationOf(customLock.traits);
+  const infra = infraOf(deployment);
   const { foundLock } = customLock.traits;
   const progress = new WorkProgress(watch.run, {
     copies: COPIES,

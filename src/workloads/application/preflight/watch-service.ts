@@ -199,7 +199,8 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   const { bed, name, on, options, contract } = context;
   using output = new Output(bed);
   if (options.load !== undefined) await bed.rest(BEFORE_LOAD);
-  const [began, linesBeforeLoad] = [bed.now, output.count];
+  const began = bed.now;
+  const linesBeforeLoad = output.count;
   const loadedAt = options.load === undefined ? undefined : began;
   const awaitsReport = namesWork(context) || context.writesEvents;
   const patience = new Patience(context);
@@ -221,10 +222,8 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
       throw whichCall(name, [...bed.work.seen.values()]);
     }
     const lookedAt = bed.now;
-    const [uses, log] = [
-      can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [],
-      await seenLogOf(output.lines, options),
-    ];
+    const uses = can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
+    const log = await seenLogOf(output.lines, options);
     wait = Math.max(LOOK_INTERVAL, 3 * millis(bed.now - lookedAt));
     const kind = chooseKind(uses, log, options);
     const termLength = log?.insideSince === undefined ? 0 : bed.wall - log.insideSince;

@@ -97,7 +97,8 @@ export const workTraitsOf = (
   { worksOnce, pace, period, seen }: Results,
   { bed, options, contract }: ServiceContext,
 ): Partial<ApplicationTraits> => {
-  const [{ events }, { run }] = [bed, bed.history.watch];
+  const { events } = bed;
+  const { run } = bed.history.watch;
   const { pieces, submissions } = run.work;
   if (
     options.load?.includes(JOB) &&
@@ -112,11 +113,9 @@ export const workTraitsOf = (
       },
     );
   }
-  const [deadline, grace, promise] = [
-    timeIn('--job-deadline', options.jobDeadline),
-    timeIn('--grace', options.grace),
-    options.delivery,
-  ];
+  const deadline = timeIn('--job-deadline', options.jobDeadline);
+  const grace = timeIn('--grace', options.grace);
+  const promise = options.delivery;
   const hasJobs =
     promise ||
     submissions.length > 0 ||

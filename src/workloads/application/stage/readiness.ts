@@ -20,7 +20,8 @@ const RESTING_SHARE = 0.04;
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
 /** Copies that take turns get so many turns to work, and at least this time. */
-const [TURNS, LEAST_TIME_FOR_TURNS] = [4, 4_000];
+const TURNS = 4;
+const LEAST_TIME_FOR_TURNS = 4_000;
 /** Jobs that have piled up during the start are done within this time. */
 export const BACKLOG: Millis = 1_000;
 

@@ -36,7 +36,8 @@ export const applicationMoves = (stage: ApplicationTrialStage): Moves => {
     phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
 
   const victimWorks = async (times: number): Promise<void> => {
-    const [limit, wanted] = [cast.count('enters') + TURNS, cast.count('enters', victim) + times];
+    const limit = cast.count('enters') + TURNS;
+    const wanted = cast.count('enters', victim) + times;
     await cast.until(
       () => cast.count('enters', victim) >= wanted || cast.count('enters') >= limit,
       TURNS * attempt,

@@ -76,7 +76,8 @@ export class LogWitness implements Disposable {
     this.#polledAt = clock.now();
     const messages = this.#outputs.flatMap(({ copy, tail, read }) => {
       const lines = tail.lines();
-      const [readAt, wall] = [clock.now(), clock.wall()];
+      const readAt = clock.now();
+      const wall = clock.wall();
       return lines.flatMap((line) => {
         const message = read(line, wall);
         if (!message) return [];

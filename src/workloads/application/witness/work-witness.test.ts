@@ -7,7 +7,9 @@ import { ServiceHolds } from './service-holds.ts';
 import { WorkWitness } from './work-witness.ts';
 
 const witnessed = async (options: ServiceOptions = {}) => {
-  const [lines, changes, addresses] = [[] as string[], new EventEmitter(), new WorkAddresses()];
+  const lines = [] as string[];
+  const changes = new EventEmitter();
+  const addresses = new WorkAddresses();
   await addresses.open(['c1', 'c2']);
   const holds = new ServiceHolds({
     record: ({ who, type, key }, { left } = {}) =>

@@ -26,8 +26,10 @@ const huntWith = async (
   more: Partial<HuntOptions> = {},
 ) => {
   const time = new AbortController();
-  const [finds, seeds] = [[] as Find[], [] as string[]];
-  let [running, mostAtOnce] = [0, 0];
+  const finds = [] as Find[];
+  const seeds = [] as string[];
+  let running = 0;
+  let mostAtOnce = 0;
   let tally = NOTHING_TRIED;
   const run = async (one: StoryRun): Promise<RunResult | undefined> => {
     if (seeds.length === runs) time.abort();

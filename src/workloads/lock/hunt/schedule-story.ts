@@ -244,7 +244,8 @@ const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile):
     (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
   const namesOf = (isClock: boolean): string[] =>
     lasting.flatMap(({ hazard }) => ((hazard.target === 'clock') === isClock ? [hazard.name] : []));
-  const [clock, others] = [namesOf(true), namesOf(false)];
+  const clock = namesOf(true);
+  const others = namesOf(false);
   // The clock stays wrong until the victim has read its late answers.
   const steps: Step[] = [
     ...(others.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: others }] : []),

@@ -424,7 +424,8 @@ export class PreflightBed implements AsyncDisposable {
     // A scheduled job sleeps until its next period.
     const { length = 0 } = this.#options.contract?.oncePer ?? {};
     const idleLimit = IDLE_LIMIT + (length > LONGEST_AWAITED_PERIOD ? 0 : length);
-    let [activity, idle] = [this.#activityOf(copy), 0];
+    let activity = this.#activityOf(copy);
+    let idle = 0;
     for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
       const event = await this.next(what, matches, interval);
       if (event) return event;

@@ -14,7 +14,8 @@ const learn = async (phase: LockPhase, conversation: string) => {
   const from = { by: 'c1', node: 'redis-1', connection: 1 };
   mark('entered-phase');
   for (const [index, word] of conversation.split(' ').entries()) {
-    const [id, shape] = [index + 1, word.replace(/^[+?]/, '')];
+    const id = index + 1;
+    const shape = word.replace(/^[+?]/, '');
     history.line('tap', {
       type: 'request',
       ...from,

@@ -129,7 +129,8 @@ const requestsIn = (
 ): Request[] => {
   const { phase } = trial;
   const topics = [...sweptTopics(begin, phase), 'heartbeat'];
-  const [from, to] = [lineOf(events, name, 'entered-phase'), lineOf(events, name, 'left-phase')];
+  const from = lineOf(events, name, 'entered-phase');
+  const to = lineOf(events, name, 'left-phase');
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(

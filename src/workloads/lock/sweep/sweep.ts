@@ -66,7 +66,8 @@ const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
 /** Repeats of a trial in which its bug must show again. */
 const CONFIRMATIONS = 2;
 /** A self-driven program may need several tries to meet the same moment. */
-const [SELF_DRIVEN_TRIES, PHASED_TRIES] = [6, 2];
+const SELF_DRIVEN_TRIES = 6;
+const PHASED_TRIES = 2;
 
 const whyUnlearned = (
   { failure, doubts }: RunResult,
@@ -293,7 +294,8 @@ export class Sweep {
           name: index === 0 ? trial.name : `${trial.name}-again-${index}`,
         })),
       );
-    const [aloneStory, batchStory] = [this.#storyOf(alone), this.#storyOf(trials)];
+    const aloneStory = this.#storyOf(alone);
+    const batchStory = this.#storyOf(trials);
     const trialsOf = (story: Story): readonly PlannedTrial[] =>
       story === aloneStory ? alone : trials;
     const repeats = new Repeats(first, [aloneStory, batchStory], {

@@ -145,7 +145,8 @@ export class Aftermath {
 
   /** @throws StuckError */
   async run(trial: Trial): Promise<void> {
-    const [victim, rival] = [victimOf(trial), trial.sibling ? RIVAL : rivalOf(trial)];
+    const victim = victimOf(trial);
+    const rival = trial.sibling ? RIVAL : rivalOf(trial);
     await this.drain();
     await this.#fill();
     // The victim stays alive and idle.

@@ -26,7 +26,8 @@ export const enterAfter = async (
   trial: Trial,
   { cast, aftermath, signal }: ProbeStage,
 ): Promise<void> => {
-  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const rival = rivalOf(trial);
   if (trial.phase === 'waiting') {
     await aftermath.take(rival);
     await cast.ask(victim);

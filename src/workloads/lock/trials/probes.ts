@@ -23,7 +23,8 @@ type Probe = (trial: Trial, stage: ProbeStage) => Promise<string | undefined>;
 const NEXT_POLL: Millis = 1_100;
 
 const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
-  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const rival = rivalOf(trial);
   await aftermath.reset();
   begin('release');
   await aftermath.take(victim);
@@ -37,7 +38,8 @@ const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
 
 const probeHealth: Probe = async (trial, stage) => {
   const { cast, aftermath, turns, ttl, begin, signal } = stage;
-  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const rival = rivalOf(trial);
   const hasWaited = trial.phase === 'waiting';
   const fails = async (): Promise<boolean> => {
     begin('health');
@@ -67,7 +69,8 @@ const probeHealth: Probe = async (trial, stage) => {
 
 const probeNames: Probe = async (trial, stage) => {
   const { cast, aftermath, contenders, begin } = stage;
-  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const rival = rivalOf(trial);
   const [own, other] = await Promise.all([victim, THIRD].map((name) => contenders.traits?.(name)));
   if (own?.word && own.word === other?.word) {
     return `the program calls its lock ${own.word}, whatever LOCK_KEY says`;
@@ -104,7 +107,8 @@ const probeNames: Probe = async (trial, stage) => {
 
 /** The first reader may be the one that keeps writers out, so each of the two leaves first once. */
 const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal }) => {
-  const [victim, writer] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const writer = rivalOf(trial);
   const work = aftermath.stay(2 * longerThan(ttl, 1.2)) / 2;
   for (const leaver of [victim, THIRD]) {
     await aftermath.reset();

@@ -95,7 +95,8 @@ export const probeTakeover = async (
   stage: ProbeStage,
 ): Promise<string | undefined> => {
   const { cast, aftermath, ttl, signal } = stage;
-  const [victim, rival] = [victimOf(trial), rivalOf(trial)];
+  const victim = victimOf(trial);
+  const rival = rivalOf(trial);
   if (trial.fault) {
     await aftermath.reset();
     await aftermath.take(rival);

@@ -42,7 +42,9 @@ interface Pending extends SentStatement {
 /** Stands in the queue for each ReadyForQuery that is due. */
 const READY = 'ready';
 
-const [CANCEL_CODE, SSL_CODE, GSS_CODE] = [80_877_102, 80_877_103, 80_877_104];
+const CANCEL_CODE = 80_877_102;
+const SSL_CODE = 80_877_103;
+const GSS_CODE = 80_877_104;
 const PREPARE = 'prepare';
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
@@ -159,7 +161,8 @@ export class PostgresProtocol implements Protocol {
 
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
     const { sql, shape, commits, unlocks, mayRelease } = statement;
-    const [id, offset] = [this.#context.newId(), sizeOf(this.#output.client)];
+    const id = this.#context.newId();
+    const offset = sizeOf(this.#output.client);
     const pending: Pending = {
       by: this.#context.by,
       request: id,
@@ -224,7 +227,8 @@ export class PostgresProtocol implements Protocol {
   }
 
   #readReply(message: Buffer): void {
-    const [type, pending] = [typeOf(message), this.#current];
+    const type = typeOf(message);
+    const pending = this.#current;
     if (type === 'Z') {
       this.#readReady(message);
     } else if (type === 'E') {

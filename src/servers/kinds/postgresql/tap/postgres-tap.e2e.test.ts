@@ -39,7 +39,8 @@ const expectChanges = ({ lines }: TappedPostgres, ...expected: string[]): Promis
 
 it.each(SERVERS)('%s: follows the commits of a lease row, and records no other data', (on) =>
   withTappedPostgres({ on, key: LEASE, tables }, async (postgres) => {
-    const [one, other] = [await connect(postgres, 'c1'), await connect(postgres, 'c2')];
+    const one = await connect(postgres, 'c1');
+    const other = await connect(postgres, 'c2');
     const notices: unknown[] = [];
     one.on('notice', (notice) => notices.push(notice));
     await one.query(
@@ -86,7 +87,8 @@ it.each([
   },
 ])('sees each hold of $key, however short, and the end of its session', ({ key, take, release }) =>
   withTappedPostgres({ key, tables }, async (postgres) => {
-    const [one, other] = [await connect(postgres, 'c1'), await connect(postgres, 'c2')];
+    const one = await connect(postgres, 'c1');
+    const other = await connect(postgres, 'c2');
     for (const text of Array(20).fill([take, release]).flat()) await one.query(text);
     await one.query(take);
     const waiting = other.query(take);

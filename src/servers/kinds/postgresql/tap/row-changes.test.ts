@@ -3,7 +3,8 @@ import { readLockRow } from '../lock-row.ts';
 import { RowChanges } from './row-changes.ts';
 
 const TABLE = { name: 'locks', known_by: ['name'], types: { version: 'bigint' } };
-const [A, NO_END] = [{ owner: 'a' }, Number.POSITIVE_INFINITY];
+const A = { owner: 'a' };
+const NO_END = Number.POSITIVE_INFINITY;
 
 type Write = readonly [
   at: number,

@@ -54,7 +54,8 @@ export class RowChanges {
    */
   committed(row: RowVersion | undefined, author: Author, writtenAt: number, now: number): void {
     this.passTo(writtenAt);
-    const [before, { shape, ...origin }] = [this.#row, author];
+    const before = this.#row;
+    const { shape, ...origin } = author;
     // A renewal from a clock that is behind may end in the past too.
     const endsNow =
       row &&

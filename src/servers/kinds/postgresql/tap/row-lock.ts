@@ -67,7 +67,8 @@ const authorOf = (
   sessions: Sessions,
   mayWait: boolean,
 ): Author | undefined => {
-  const [marked, session] = [sessions.byMark.get(mark), sessions.byBackend.get(pid)];
+  const marked = sessions.byMark.get(mark);
+  const session = sessions.byBackend.get(pid);
   const running = (session ? [session] : [...sessions.active]).flatMap(
     ({ unsettled }) => unsettled,
   );
@@ -119,7 +120,8 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
     last = await readStatus();
   } while (notifications.length > 0);
 
-  const [{ file }, changes] = [last, new RowChanges(write)];
+  const { file } = last;
+  const changes = new RowChanges(write);
   /** @returns whether all commits so far are written */
   const writeCommits = (): boolean => {
     for (let [next] = notifications; next; [next] = notifications) {

@@ -109,7 +109,8 @@ export class ServerWatch implements KeyWatch {
         const news = new Promise<void>((resolve) => {
           sessions.onNews = resolve;
         });
-        const [answered, waiting] = [sessions.answered(), this.#onLooked.splice(0)];
+        const answered = sessions.answered();
+        const waiting = this.#onLooked.splice(0);
         for (const look of looks) await look();
         sessions.settle(answered);
         for (const resolve of waiting) resolve();

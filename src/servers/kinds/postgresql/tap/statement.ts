@@ -62,7 +62,8 @@ const UNCERTAIN_END = /^[nN]?'.*\\'/s;
 
 /** `hidesUncertain`: the text ends at a string whose end is uncertain. */
 export const withoutValues = (sql: string, hidesUncertain = true): string => {
-  let [text, at] = ['', 0];
+  let text = '';
+  let at = 0;
   for (let token = TOKEN.exec(sql); token; token = TOKEN.exec(sql)) {
     text +=
       sql.slice(at, token.index) +
@@ -115,7 +116,8 @@ export const describeStatement = (source: string): SqlStatement => {
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
   const table = TABLE.exec(work)?.[1];
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
-  const [writes, unlocks] = [WRITE.test(work), work.includes('pg_advisory_unlock')];
+  const writes = WRITE.test(work);
+  const unlocks = work.includes('pg_advisory_unlock');
   return {
     sql,
     shape: work ? [...[verb, subject].filter(isShown), digestOf(work)].join(' ') : verb,
@@ -140,7 +142,8 @@ export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
   sql,
 });
 
-const [HEAD, TAIL] = [56, 100];
+const HEAD = 56;
+const TAIL = 100;
 
 /** The condition of a statement is at its end, so a long one loses its middle. */
 export const shortenedSql = (sql: string): string =>

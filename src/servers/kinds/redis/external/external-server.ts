@@ -49,10 +49,8 @@ const readOne = (text: string, index: number): ExternalServer => {
   }
   const port = Number(url.port || DEFAULT_PORT);
   try {
-    const [username, password] = [
-      decodeURIComponent(url.username),
-      decodeURIComponent(url.password),
-    ];
+    const username = decodeURIComponent(url.username);
+    const password = decodeURIComponent(url.password);
     return {
       label: `${url.hostname}:${port}`,
       endpoint: {

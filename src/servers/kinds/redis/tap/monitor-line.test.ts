@@ -3,10 +3,8 @@ import { MonitorReader, monitorLineOf } from './monitor-line.ts';
 import { encodeCommand, RespReader, textsOf } from './resp-reader.ts';
 
 const linesIn = (text: string, size: number) => {
-  const [reader, stream] = [
-    new RespReader('server', { status: new MonitorReader() }),
-    Buffer.from(text),
-  ];
+  const reader = new RespReader('server', { status: new MonitorReader() });
+  const stream = Buffer.from(text);
   const pieces = Array.from({ length: Math.ceil(stream.length / size) }, (_, at) =>
     reader.push(stream.subarray(at * size, (at + 1) * size)),
   );

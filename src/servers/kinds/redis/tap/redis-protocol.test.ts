@@ -274,10 +274,8 @@ it('inserts nothing into a long message', () => {
   const { protocol, seen, send, answer } = open({
     watched: { senders, onNotificationsSet: () => {} },
   });
-  const [request, push] = [
-    encodeCommand('SET', 'orders', 'x'.repeat(500_000)),
-    list('>', 'message', 'news', 'x'.repeat(500_000)),
-  ];
+  const request = encodeCommand('SET', 'orders', 'x'.repeat(500_000));
+  const push = list('>', 'message', 'news', 'x'.repeat(500_000));
   protocol.fromClient(request.subarray(0, 400_000));
   senders.attachments += 1;
   protocol.fromClient(request.subarray(400_000));

@@ -163,7 +163,8 @@ export class RedisProtocol implements Protocol {
   }
 
   #mark(): void {
-    const [sender, attachments] = [this.#sender, this.#options.watched?.senders.attachments];
+    const sender = this.#sender;
+    const attachments = this.#options.watched?.senders.attachments;
     if (
       !sender ||
       sender.address !== undefined ||

@@ -112,10 +112,8 @@ const clientOf = async (name: string): Promise<Client> => {
   const { host, port } = addressOf(name);
   const socket = connect(port, host).on('error', () => {});
   await once(socket, 'connect');
-  const [reader, awaited] = [
-    new RespReader('server'),
-    [] as ((text: string | undefined) => void)[],
-  ];
+  const reader = new RespReader('server');
+  const awaited = [] as ((text: string | undefined) => void)[];
   socket.on('data', (chunk: Buffer) => {
     for (const { value } of reader.push(chunk)) {
       if (value) awaited.shift()?.(value.text);
@@ -129,7 +127,8 @@ const clientOf = async (name: string): Promise<Client> => {
 };
 
 it('records what each request did to a string', async () => {
-  const [c1, c2] = [await clientOf('c1'), await clientOf('c2')];
+  const c1 = await clientOf('c1');
+  const c2 = await clientOf('c2');
   expect(await c1.ask('SET orders a NX PX 60000')).toBe('OK');
   expect(await c2.ask('SET orders b NX PX 60000')).toBeUndefined();
   await c2.ask(
@@ -185,7 +184,8 @@ it('records hashes and sorted sets by entry, also after its watch was cut off', 
 });
 
 it('holds a request back, also beyond the end of its connection', async () => {
-  const [c1, c2] = [await clientOf('c1'), await clientOf('c2')];
+  const c1 = await clientOf('c1');
+  const c2 = await clientOf('c2');
   const trap = await tap.setTrap({ ...TRAP, count: 2 });
   void c1.ask('SET orders a');
   void c1.ask('DEL orders');
@@ -200,7 +200,8 @@ it('holds a request back, also beyond the end of its connection', async () => {
 });
 
 it('holds a reply back, and then closes all connections of the contender', async () => {
-  const [c1, idle] = [await clientOf('c1'), await clientOf('c1')];
+  const c1 = await clientOf('c1');
+  const idle = await clientOf('c1');
   const trap = await tap.setTrap({ ...TRAP, holds: 'reply', scope: 'contender' });
   void c1.ask('SET orders a');
   await trap.sprung;
@@ -301,7 +302,8 @@ it('reads on for a client that is paused, so that its link can still be switched
 
 it('completes a connection that began during an outage, unless its client has left', async () => {
   const outage = await link().add({ name: 'cut', type: 'outage', direction: 'upstream' });
-  const [impatient, patient] = [await clientOf('c1'), await clientOf('c2')];
+  const impatient = await clientOf('c1');
+  const patient = await clientOf('c2');
   void impatient.ask('SET orders a NX');
   impatient.socket.end();
   const answer = patient.ask('SET orders b NX');

@@ -54,7 +54,10 @@ const [CR, LF, ZERO, NINE, DOLLAR] = Buffer.from('\r\n09$') as unknown as [
   number,
   number,
 ];
-const [LINES, BULKS, LISTS, MAPS] = ['+-:_#,(', '$=!', '*~>', '%|'];
+const LINES = '+-:_#,(';
+const BULKS = '$=!';
+const LISTS = '*~>';
+const MAPS = '%|';
 const INLINE = 'inline';
 const INLINE_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|\S+/g;
 
@@ -173,7 +176,8 @@ export class RespReader {
     ) {
       return undefined;
     }
-    let [at, size] = [this.#at + 1, 0];
+    let at = this.#at + 1;
+    let size = 0;
     for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) {
       size = 10 * size + byte - ZERO;
     }
