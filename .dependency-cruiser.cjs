@@ -1,13 +1,33 @@
-/** The import rules: data flows one way, lower may not import higher, and one library has one home. */
+/**
+ * The import rules. Data flows one way, so a lower folder may not import a higher one. That is why
+ * the test bed, the faults, a run and the search know a workload only through src/run/workload.ts.
+ * Each library is imported in one place.
+ */
 
 /** The folders in a folder, the lowest first. Those of one level do not import each other. */
 const LEVELS = {
-  src: [['model'], ['history'], ['servers'], ['locks', 'judge'], ['logs'], ['report'], ['run'], ['cli']],
+  src: [
+    ['model'],
+    ['history'],
+    ['servers'],
+    ['locks', 'judge'],
+    ['logs'],
+    ['report'],
+    ['testbed'],
+    ['faults'],
+    ['run'],
+    ['search'],
+    ['workloads'],
+    ['cli'],
+  ],
   'src/servers': [['runtime'], ['links'], ['kinds']],
-  'src/locks': [['built-in'], ['custom'], ['contender']],
   'src/judge': [['checkers'], ['duties'], ['data'], ['cause'], ['verdict'], ['baseline'], ['explain']],
-  'src/run': [['faults'], ['nemesis'], ['application/stories', 'application/work-address'], ['planning'], ['testbed'], ['application/witness'], ['application/stage'], ['data'], ['preflight', 'conductor'], ['hunt']],
-  'src/run/application': [['stories', 'work-address'], ['witness'], ['stage'], ['preflight']],
+  'src/testbed': [['drivers'], ['contender']],
+  'src/run': [['nemesis'], ['planning'], ['conductor']],
+  // An application is a lock that takes no orders, so it builds on the lock's workload.
+  'src/workloads': [['lock', 'data'], ['application']],
+  'src/workloads/lock': [['planning', 'trials'], ['preflight', 'hunt'], ['sweep']],
+  'src/workloads/application': [['stories', 'witness', 'trials'], ['stage'], ['preflight']],
   'src/logs': [['time', 'wording'], ['events', 'sources'], ['formats'], ['files'], ['reading'], ['overlaps'], ['verdict'], ['questions']],
   'src/report': [['text'], ['timeline', 'outcome', 'scenarios'], ['scorecard'], ['terminal', 'formats', 'html']],
   'src/cli': [['server-host'], ['api'], ['external-servers', 'stored-runs', 'completion'], ['selection', 'custom-lock', 'output'], ['baseline', 'logs'], ['run', 'watch'], ['hunt'], ['test'], ['commands']],
@@ -38,6 +58,12 @@ const home = (library, path) => ({
 module.exports = {
   forbidden: [
     ...levelRules,
+    {
+      name: 'the-application-does-not-import-the-data',
+      severity: 'error',
+      from: { path: '^src/workloads/application/' },
+      to: { path: '^src/workloads/data/' },
+    },
     { name: 'layouts-are-plain-data', severity: 'error', from: { path: LAYOUTS }, to: { pathNot: [LAYOUTS, '^src/model/layout\\.ts$'] } },
     { name: 'src-imports-no-index-chaos-or-bin', severity: 'error', from: { path: '^src/', pathNot: '\\.test\\.ts$' }, to: { path: '^(src/index\\.ts|chaos/|bin/)' } },
     { name: 'chaos-imports-only-the-public-api', severity: 'error', from: { path: '^chaos/' }, to: { pathNot: '^(src/index\\.ts$|chaos/)' } },
@@ -59,7 +85,7 @@ module.exports = {
       to: {},
     },
     { name: 'no-unresolved', severity: 'error', from: {}, to: { couldNotResolve: true } },
-    { name: 'tests-are-not-imported', severity: 'error', from: { pathNot: ['\\.(test|fixture)\\.ts$', '^tests/(check|soak)/'] }, to: { path: '\\.(test|fixture)\\.ts$' } },
+    { name: 'tests-are-not-imported', severity: 'error', from: { pathNot: ['\\.(test|fixture)\\.ts$', '^tests/'] }, to: { path: '\\.(test|fixture)\\.ts$' } },
   ],
   options: {
     doNotFollow: { path: 'node_modules' },

@@ -9,6 +9,7 @@ export type { Expectation, Violation } from './model/expectation.ts';
 export { holds, mayViolate, unavailable, violates } from './model/expectation.ts';
 export type { FaultKind } from './model/fault-kinds.ts';
 export type {
+  ContenderSettings as Workload,
   FaultSpec,
   Recovery,
   Role,
@@ -17,7 +18,6 @@ export type {
   Step,
   Story,
   Trigger,
-  Workload,
 } from './model/scenario.ts';
 export { wherever } from './model/scenario.ts';
 

@@ -1,5 +1,6 @@
 /** A custom lock: its source, and the traits that a preflight finds out. */
 
+import { relative } from 'node:path';
 import { type Application, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { CallProfile } from './data.ts';
@@ -27,6 +28,10 @@ export type Source = (
   /** The value of `--data`. */
   readonly data?: string;
 };
+
+/** The command, or the path of the module relative to the working directory. */
+export const sourceInWords = (source: Source): string =>
+  source.kind === 'module' ? relative(process.cwd(), source.file) : source.command.join(' ');
 
 export const serviceOptionsOf = (source: Source): ServiceOptions =>
   (source.kind === 'program' && source.service) || {};
@@ -239,6 +244,8 @@ export interface CustomLockAssignment {
    * look less often.
    */
   readonly mayBackOff?: boolean;
+  /** The test calls the program itself, so the contender only has to keep it running. */
+  readonly onlyKeepsRunning?: true;
   /** How many servers must have its key. */
   readonly quorum: number;
   readonly servers: readonly OpenServer[];

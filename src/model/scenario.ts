@@ -52,7 +52,7 @@ export interface Role {
 }
 
 /** What the contenders do. They are called c1, c2, … */
-export interface Workload {
+export interface ContenderSettings {
   readonly contenders: number;
   /** The resource they all want. Default `orders`. */
   readonly resource?: string;
@@ -96,13 +96,16 @@ export const contenderNames = (count: number): string[] =>
 export const ASKER_NAME = /^c[1-9]\d*(?:\/[2-9])?$/;
 export const MOST_ASKERS = 9;
 
-export const askersOf = ({ roles }: Pick<Workload, 'roles'>, contender: string): string[] =>
+export const askersOf = (
+  { roles }: Pick<ContenderSettings, 'roles'>,
+  contender: string,
+): string[] =>
   Array.from({ length: roles?.[contender]?.askers ?? 1 }, (_, index) =>
     index === 0 ? contender : `${contender}/${index + 1}`,
   );
 
 /** The askers of all contenders. */
-export const askerNames = (workload: Pick<Workload, 'contenders' | 'roles'>): string[] =>
+export const askerNames = (workload: Pick<ContenderSettings, 'contenders' | 'roles'>): string[] =>
   contenderNames(workload.contenders).flatMap((contender) => askersOf(workload, contender));
 
 /**
@@ -306,7 +309,7 @@ export interface Story {
    * precedence.
    */
   readonly options?: Readonly<Record<string, string>>;
-  readonly workload: Workload;
+  readonly workload: ContenderSettings;
   readonly steps: readonly Step[];
   /**
    * The steps are repeated for each of the user's servers. In them, `this server` names it, and

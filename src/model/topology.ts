@@ -96,3 +96,12 @@ export interface AnnouncedAddress {
   readonly port: number;
   readonly link: Address;
 }
+
+/**
+ * These servers, followed by the single server of the same kind if there is one. For example, code
+ * that runs on `zookeeper` also runs on `zookeeper-single`.
+ */
+export const topologiesLike = (topology: TopologyKind): TopologyKind[] => [
+  topology,
+  ...TOPOLOGY_KINDS.filter((kind) => kind === `${topology}-single`),
+];

@@ -1,22 +1,34 @@
 /**
  * Runs the stories of a hunt, and removes the folders of all runs that are not kept as evidence.
  */
+
 import { rmSync } from 'node:fs';
 import { InternalError, UsageError } from '../model/errors.ts';
-import type { LockDefinition } from '../model/lock.ts';
 import { SILENT } from '../model/run-progress.ts';
-import type { Story } from '../model/scenario.ts';
+import type { Scenario, Story } from '../model/scenario.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { type ExecuteOptions, execute } from '../run/conductor/execute.ts';
+import type { RunPlan } from '../run/planning/plan-run.ts';
+import { planRun } from '../run/planning/plan-run.ts';
 import { mistakesIn } from '../run/planning/scenario-file/check-scenario.ts';
-import { planRun, type RunPlan } from '../workloads/plan-run.ts';
+import type { Workload } from '../run/workload.ts';
 
-/** The lock under test, and its servers. */
-export interface Subject {
-  readonly lock: LockDefinition;
+/** What is under test, and the servers on which its stories usually run. */
+export interface Subject<Tested extends Workload = Workload> {
+  readonly workload: Tested;
   readonly topology: TopologyKind;
 }
+
+/** A scenario that consists of this one story. */
+const scenarioOf = (story: Story, topology: TopologyKind, name = 'hunt'): Scenario => ({
+  name,
+  sentence: '',
+  story: '',
+  sources: [],
+  locks: [],
+  stories: { [topology]: story },
+});
 
 /**
  * The plan that `run` would make from a file with this story.
@@ -24,21 +36,17 @@ export interface Subject {
  */
 export const planStory = (
   story: Story,
-  { lock, topology }: Subject,
+  { workload, topology }: Subject,
   seed: string,
-  name = 'hunt',
-): RunPlan =>
-  planRun(
-    { name, sentence: '', story: '', sources: [], locks: [], stories: { [topology]: story } },
-    lock,
-    { lockOptions: {} },
-    seed,
-  );
+  name?: string,
+): RunPlan => planRun(scenarioOf(story, topology, name), workload, { lockOptions: {} }, seed);
 
 /** The user's options have been checked by now, so a story that does not fit is our own mistake. */
-const planOwnStory: typeof planStory = (...args) => {
+const planOwnStory = (run: StoryRun, subject: Subject): RunPlan => {
+  const { story, seed, name, workload = subject.workload, topology = subject.topology } = run;
+  const overrides = { lockOptions: {}, extraTopology: run.topology };
   try {
-    return planStory(...args);
+    return planRun(scenarioOf(story, topology, name), workload, overrides, seed);
   } catch (cause) {
     throw new InternalError(cause);
   }
@@ -49,8 +57,8 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly seed: string;
   /** The name of the scenario. */
   readonly name?: string;
-  /** Default: the lock under test. */
-  readonly lock?: LockDefinition;
+  /** Default: the workload of the subject. */
+  readonly workload?: Workload;
   /** Default: the servers of the subject. */
   readonly topology?: TopologyKind;
   readonly signal: AbortSignal;
@@ -62,20 +70,20 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly isUrgent?: true;
 }
 
-export class StoryRunner implements Disposable {
-  readonly subject: Subject;
+export class StoryRunner<Tested extends Workload = Workload> implements Disposable {
+  readonly subject: Subject<Tested>;
   readonly #options: Omit<ExecuteOptions, 'signal'>;
   readonly #folders = new Set<string>();
 
-  constructor(subject: Subject, options: Omit<ExecuteOptions, 'signal'>) {
+  constructor(subject: Subject<Tested>, options: Omit<ExecuteOptions, 'signal'>) {
     this.subject = subject;
     this.#options = options;
   }
 
   /** Whether a file with this story would be accepted. */
-  canRun(story: Story, lock = this.subject.lock): boolean {
+  canRun(story: Story, workload: Workload = this.subject.workload): boolean {
     try {
-      planStory(story, { ...this.subject, lock }, '');
+      planStory(story, { ...this.subject, workload }, '');
     } catch (error) {
       if (error instanceof UsageError) return false;
       throw error;
@@ -84,21 +92,11 @@ export class StoryRunner implements Disposable {
   }
 
   /** @returns undefined if the signal has cut the run short */
-  async run({
-    story,
-    seed,
-    name,
-    lock = this.subject.lock,
-    topology = this.subject.topology,
-    signal,
-    onStep,
-    mayBePartial,
-    isUrgent,
-    isWanted,
-  }: StoryRun): Promise<RunResult | undefined> {
+  async run(run: StoryRun): Promise<RunResult | undefined> {
+    const { seed, signal, onStep, mayBePartial, isUrgent, isWanted } = run;
     using slot = await this.#options.pool?.testbedStarts.take(isUrgent);
     if (signal.aborted) return undefined;
-    const result = await execute(planOwnStory(story, { lock, topology }, seed, name), {
+    const result = await execute(planOwnStory(run, this.subject), {
       ...this.#options,
       isWanted,
       ...(slot && { slot }),

@@ -47,7 +47,7 @@ const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): 
     ? { ...traits, key: lockName, word: traits.word === traits.key ? lockName : traits.word }
     : traits;
 
-interface ProgramContext {
+export interface ProgramContext {
   readonly environment: Readonly<Record<string, string>>;
   readonly workLog: string;
   /** The name of the lock, as the run calls it. */

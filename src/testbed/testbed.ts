@@ -26,7 +26,7 @@ import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
-import { WorkAddresses } from './work-addresses.ts';
+import { WorkAddresses } from './work-address/work-addresses.ts';
 
 export interface TestbedOptions
   extends Pick<ContendersOptions, 'environment' | 'logs' | 'clockSteps' | 'mayEnd' | 'pool'> {

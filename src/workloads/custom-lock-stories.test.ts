@@ -12,7 +12,7 @@ import {
   longLeaseInWords,
   waitsForLongLease,
 } from './lock/planning/lease-time.ts';
-import { planRun } from './plan-run.ts';
+import { planRun } from './plan-run.fixture.ts';
 
 const TRAITS = { key: 'orders', word: 'orders', extends: false, sameValue: false, fenced: false };
 const program = (
@@ -141,13 +141,13 @@ it('is said to take long where its own lease is a long one', () => {
 });
 
 it('has no lease where its key has no end', () => {
-  expect(plan('baseline', program({ ownTtl: null })).lock.lease).toBe(false);
+  expect(plan('baseline', program({ ownTtl: null })).workload.lock?.lease).toBe(false);
 });
 
 it('allows for a session that renews itself, and for a lock delay after it', () => {
   const sessions = program({ ownTtl: 15_000, delay: 30_000, renews: true }, 'consul-single');
-  const { story, lock } = plan('cut-off-holder', sessions);
-  expect(lock.lease).toBe(false);
+  const { story, workload } = plan('cut-off-holder', sessions);
+  expect(workload.lock?.lease).toBe(false);
   expect(story.workload.roles?.['c1']).toEqual({ attempts: 1, hold: [100, 100] });
   // Five times as long as in the story, and the delay.
   expect(story.steps[0]?.detain).toMatchObject({ atMost: 80_000 });

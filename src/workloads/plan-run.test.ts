@@ -3,7 +3,7 @@ import { checkFault } from '../faults/catalogue.ts';
 import { holds, violates } from '../model/expectation.ts';
 import type { FaultSpec, Scenario, Step, Story } from '../model/scenario.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
-import { planRun } from './plan-run.ts';
+import { planRun } from './plan-run.fixture.ts';
 
 const NOTHING = { lockOptions: {} };
 
@@ -140,10 +140,10 @@ describe('planRun', () => {
     expect(() => planRun(scenarioWith({ steps }), 'postgres-version', NOTHING, 's')).toThrow(
       /is an optimistic lock without holders/,
     );
-    expect(planRun(scenarioWith({ steps }), 'postgres-row', NOTHING, 's').lock.name).toBe(
+    expect(planRun(scenarioWith({ steps }), 'postgres-row', NOTHING, 's').workload.name).toBe(
       'postgres-row',
     );
-    expect(planRun(scenarioWith({}), 'postgres-version', NOTHING, 's').lock.name).toBe(
+    expect(planRun(scenarioWith({}), 'postgres-version', NOTHING, 's').workload.name).toBe(
       'postgres-version',
     );
   });

@@ -3,6 +3,7 @@
  * intended change of a scenario or of the planner, run
  * `npx vitest run --project unit plans.test --update` and review the diff of `plans/`.
  */
+
 import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { expectationInWords } from '../judge/verdict/expectation-in-words.ts';
@@ -12,8 +13,9 @@ import { UsageError } from '../model/errors.ts';
 import type { LockDefinition } from '../model/lock.ts';
 import type { Scenario } from '../model/scenario.ts';
 import type { TopologyKind } from '../model/topology.ts';
+import type { RunPlan } from '../run/planning/plan-run.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
-import { planRun, type RunPlan } from './plan-run.ts';
+import { planRun } from './plan-run.fixture.ts';
 
 const PROGRAM: Source = { kind: 'program', command: ['worker'] };
 const MODULE: Source = { kind: 'module', file: 'lock.mjs' };
@@ -138,7 +140,8 @@ const scenarioLines = (scenario: Scenario, locks: readonly LockDefinition[]): st
     ([story, ofStory]) => [
       story,
       ...groupedBy(ofStory, outcomeOf).map(
-        ([outcome, alike]) => `    = ${alike.map(({ lock }) => lock.name).join(', ')} ${outcome}`,
+        ([outcome, alike]) =>
+          `    = ${alike.map(({ workload }) => workload.name).join(', ')} ${outcome}`,
       ),
     ],
   );

@@ -3,23 +3,25 @@
  * `<!-- outcomes: npm run docs -->`. Its head names a lock in each column, and each row names a
  * scenario in its first cell. The other cells are generated.
  */
+
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import { UsageError } from '../../src/model/errors.ts';
 import { findByName } from '../../src/run/planning/find-by-name.ts';
-import { planRun, type RunPlan } from '../../src/workloads/plan-run.ts';
+import type { RunPlan } from '../../src/run/planning/plan-run.ts';
+import { planRun } from '../../src/workloads/plan-run.fixture.ts';
 
 const TABLE = /(?<=^<!-- outcomes: npm run docs -->\n)(?:\|.*\n)+/gm;
 const NOT_APPLICABLE = '–';
 
-const outcomeOf = ({ expectation, story, lock }: RunPlan): string => {
+const outcomeOf = ({ expectation, story, workload: { lock } }: RunPlan): string => {
   if (expectation.kind !== 'violations') {
     return expectation.kind === 'any' ? 'varies' : 'unavailable';
   }
   const { required, allowed } = expectation;
   if (required.length === 0) return allowed.length === 0 ? 'safe' : 'mostly safe';
   const resourceRefusesLateWrites =
-    (story.workload.fenced && lock.fenced) || lock.stores === 'commit';
+    (story.workload.fenced && lock?.fenced) || lock?.stores === 'commit';
   const onlyOverlaps = [...required, ...allowed].every(({ check }) => check === 'mutual-exclusion');
   return resourceRefusesLateWrites && onlyOverlaps ? 'data safe' : '**not safe**';
 };

@@ -1,9 +1,10 @@
 /** The pairs of scenario and built-in lock that have a recorded history. */
+
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { SOUND_LOCKS } from '../../src/locks/built-in/catalogue.ts';
 import { UsageError } from '../../src/model/errors.ts';
 import type { Scenario } from '../../src/model/scenario.ts';
-import { planRun } from '../../src/workloads/plan-run.ts';
+import { planRun } from '../../src/workloads/plan-run.fixture.ts';
 
 export interface Pair {
   readonly scenario: string;

@@ -2,6 +2,7 @@
  * Feeds damaged scenarios, compose files, run folders and histories: each is accepted, or refused
  * in one clear line.
  */
+
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +18,7 @@ import { loadScenarios } from '../../src/run/planning/scenario-file/load-scenari
 import { readComposeFile } from '../../src/servers/runtime/compose/file.ts';
 import { planCluster } from '../../src/servers/runtime/compose/plan-cluster.ts';
 import { composePath } from '../../src/servers/runtime/package-root.ts';
-import { planRun } from '../../src/workloads/plan-run.ts';
+import { planRun } from '../../src/workloads/plan-run.fixture.ts';
 import { mutate } from './mutate.ts';
 import { oneOf, type Part, rounds, type Soak } from './soak.ts';
 

@@ -1,4 +1,5 @@
 /** What a baseline file excuses in scenarios that it has no entry for. */
+
 import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { bytesOf, HistoryBuilder } from '../../history/history-builder.fixture.ts';
@@ -8,7 +9,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
-import { planRun } from '../../workloads/plan-run.ts';
+import { planRun } from '../../workloads/plan-run.fixture.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { openBaseline } from './known-outcomes.ts';
 

@@ -24,8 +24,8 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf, titlesOf } from '../../report/outcome/run-in-words.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { isNewlyFit, WIDENINGS } from '../../workloads/lock/planning/fit/newly-fit.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { type Cell, withExpectation } from '../selection/selection.ts';
@@ -108,7 +108,7 @@ export const openBaseline = (
   };
 
   const expectationOf = (plan: RunPlan): Expectation => {
-    const run = { scenario: plan.scenario.name, lock: plan.lock.name, topology: plan.topology };
+    const run = { scenario: plan.scenario.name, lock: plan.workload.name, topology: plan.topology };
     if (isNewlyFit(plan, knownScenarios)) newlyFit.push(run);
     const age = updateBaseline ? 'covered' : ageOf(run);
     if (age === 'newer') return { kind: 'any', why: `it is newer than ${file}` };

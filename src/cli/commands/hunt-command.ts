@@ -2,11 +2,14 @@
 
 import type { Command } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { sourceInWords } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
+import { planRun } from '../../run/planning/plan-run.ts';
 import { planStory } from '../../search/story-runner.ts';
+import { workloadOf } from '../../workloads/catalogue.ts';
 import { CAUSES } from '../../workloads/lock/hunt/cause.ts';
 import { hunt } from '../../workloads/lock/hunt/hunter.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
@@ -14,10 +17,9 @@ import { huntProfileOf } from '../../workloads/lock/hunt/profile.ts';
 import { combinationsOn, drawSchedule } from '../../workloads/lock/hunt/schedule.ts';
 import { storyOf } from '../../workloads/lock/hunt/schedule-story.ts';
 import { type HuntTally, NOTHING_TRIED } from '../../workloads/lock/hunt/tally.ts';
-import { sourceInWords } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { contractOf } from '../../workloads/lock/planning/for-contract.ts';
+import { lockOn } from '../../workloads/lock/planning/plan-lock-run.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
-import { planRun } from '../../workloads/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { addContractOptions, contractIn } from '../contract-options.ts';
@@ -98,14 +100,15 @@ const selectSample = async (
   }
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
+  const workload = workloadOf(lock);
   const profile = huntProfileOf(lock, ttl);
   const { scenario } = planStory(
     storyOf(drawSchedule(profile, seed, 0), profile),
-    { lock, topology: profile.topology },
+    { workload, topology: profile.topology },
     seed,
   );
   const overrides = { lockOptions: lockOption };
-  const cells = [{ plan: planRun(scenario, lock, overrides, seed), overrides, seed }];
+  const cells = [{ plan: planRun(scenario, workload, overrides, seed), overrides, seed }];
   return {
     cells,
     skipped: [],
@@ -117,7 +120,9 @@ const selectSample = async (
 };
 
 const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
-  const { lock, topology } = sample.plan;
+  const { workload, topology } = sample.plan;
+  if (!workload.lock) throw new Error('a hunt needs a workload with a lock');
+  const lock = lockOn(topology, workload.lock);
   const profile = huntProfileOf(lock, flags.ttl);
   const known = combinationsOn(profile).size;
   const stored = flags.resume && readHunt(lock.name, topology, flags.seed);

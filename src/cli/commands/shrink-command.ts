@@ -1,14 +1,15 @@
 /**
  * `redlock-chaos shrink`: writes the smallest scenario in which a lock fails as it did in a run.
  */
+
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Scenario, Story } from '../../model/scenario.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { huntCauseOf, type Scope } from '../../workloads/lock/hunt/cause.ts';
 import { withLockOptions } from '../../workloads/lock/hunt/hunter.ts';
 import { type Failure, investigate } from '../../workloads/lock/hunt/investigate.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { handBack } from '../hunt/hand-back.ts';

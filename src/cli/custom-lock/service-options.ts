@@ -16,7 +16,7 @@ import {
   templateTextsOf,
 } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
-import { routeOf } from '../../workloads/application/witness/call-route.ts';
+import { routeOf } from '../../testbed/work-address/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 

@@ -3,11 +3,11 @@
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
-import type { LockDefinition } from '../../model/lock.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { millis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
+import type { Subject } from '../../search/story-runner.ts';
 import { placeholderNamesIn } from '../../testbed/drivers/placeholders.ts';
 import { idOf } from '../../workloads/lock/hunt/cause.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
@@ -23,7 +23,6 @@ export const handBack = async (
   { runner, flags, progress, clock }: HuntBed,
 ): Promise<WrittenFind> => {
   const { name, cause, story, result } = find;
-  const { lock } = runner.subject;
   const { topology } = result;
   runner.keep(result);
   const file = unusedFile(name);
@@ -32,7 +31,7 @@ export const handBack = async (
     'redlock-chaos',
     'run',
     `./${file}`,
-    ...optionsFor(lock, flags),
+    ...optionsFor(runner.subject, flags),
   ]);
   const blanks = Object.entries(flags.env ?? {}).flatMap((variable) =>
     isBlank(variable, topology) ? [variable[0]] : [],
@@ -109,17 +108,17 @@ const promiseOptions = ({
  * left out.
  */
 const optionsFor = (
-  { name, customLock, contract }: LockDefinition,
-  { env = {}, server = [], servers = [], setup = customLock?.source.setup, composeFile }: RunFlags,
+  { workload: { name, program, lock }, topology: on }: Subject,
+  { env = {}, server = [], servers = [], setup = program?.source.setup, composeFile }: RunFlags,
 ): string[] => {
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
-  if (!customLock) return [...compose, '--lock', name];
-  const { source, on } = customLock;
+  if (!program) return [...compose, '--lock', name];
+  const { source } = program;
   return [
     ...compose,
     ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
     ...(source.data === undefined ? [] : ['--data', source.data]),
-    ...promiseOptions(contract),
+    ...promiseOptions(lock?.contract),
     ...(setup === undefined ? [] : ['--setup', setup]),
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [

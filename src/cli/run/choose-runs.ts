@@ -2,12 +2,10 @@
 
 import { rmSync } from 'node:fs';
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
+import { sourceInWords } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { newProject } from '../../testbed/choose-mode.ts';
-import {
-  customLockDefinition,
-  sourceInWords,
-} from '../../workloads/lock/planning/custom-lock-definition.ts';
+import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { observeCustomLock } from '../custom-lock/load-lock.ts';
 import { concurrencyOf, type RunFlags, trialsOf } from '../run-flags.ts';
 import { cellsOf } from '../selection/cells.ts';

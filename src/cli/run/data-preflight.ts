@@ -4,7 +4,7 @@
  */
 
 import { join, relative } from 'node:path';
-import { type CustomLock, type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile } from '../../model/data.ts';
 import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -17,8 +17,10 @@ import { composePath } from '../../servers/runtime/package-root.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { outcomesIn } from '../../workloads/data/case-outcomes.ts';
+import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
 import { topologyOfCases } from '../../workloads/data/data-sweep.ts';
-import { dataLockOf, LEARNING, storyOfCases } from '../../workloads/data/plan-data.ts';
+import { dataWorkload } from '../../workloads/data/data-workload.ts';
+import { LEARNING, storyOfCases } from '../../workloads/data/plan-data.ts';
 import { CUSTOM_LOCK_SERVERS, checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { seedIn } from '../selection/cells.ts';
@@ -26,8 +28,8 @@ import { deploymentOf } from './prepare-runs.ts';
 import type { CommandContext } from './run-context.ts';
 
 export interface LearnedData {
-  /** The application, with its calls. */
-  readonly lock: LockDefinition;
+  /** The user's service, with its calls. */
+  readonly service: DataService;
   readonly calls: CallProfile;
   readonly result: RunResult;
   readonly execution: Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment };
@@ -61,12 +63,16 @@ export const preflightOfData = async (
     pool,
     onInternalError,
   };
-  const lease = ttl === undefined ? {} : { askedTtl: ttl };
-  const lock = dataLockOf(source, on, lease);
-  const story = storyOfCases([LEARNING], lock.customLock as CustomLock);
+  const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
+  const story = storyOfCases([LEARNING], service);
   const seed = seedIn(flags);
   const result = await execute(
-    planStory(story, { lock, topology: topologyOfCases([], lock) }, seed, CALLS_IN_TURN),
+    planStory(
+      story,
+      { workload: dataWorkload(service), topology: topologyOfCases([], service) },
+      seed,
+      CALLS_IN_TURN,
+    ),
     {
       ...execution,
       seed,
@@ -75,7 +81,7 @@ export const preflightOfData = async (
   );
   signal.throwIfAborted();
   const { profile: calls } = await outcomesIn(result);
-  if (calls) return { lock: dataLockOf(source, on, { ...lease, calls }), calls, result, execution };
+  if (calls) return { service: { ...service, calls }, calls, result, execution };
   if (result.failure === undefined) throw new StoppedWorkError(result);
   context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);
   throw result.exitCode === EXIT.usage

@@ -76,7 +76,7 @@ export const makeRuns = async (
     onInternalError,
   } as const;
   const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
-  const namesLock = new Set(cells.map(({ plan }) => plan.lock.name)).size > 1;
+  const namesLock = new Set(cells.map(({ plan }) => plan.workload.name)).size > 1;
   const options = {
     execution,
     trials,

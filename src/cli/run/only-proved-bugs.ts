@@ -10,8 +10,8 @@ import type { RunResult } from '../../model/verdict.ts';
 import { hasFault } from '../../run/planning/story-steps.ts';
 import type { Cell } from '../selection/selection.ts';
 
-const isOutageOfQueue = ({ lock, story }: Cell['plan']): boolean =>
-  applicationOf(lock.customLock?.traits) !== undefined &&
+const isOutageOfQueue = ({ workload, story }: Cell['plan']): boolean =>
+  applicationOf(workload.lock?.customLock?.traits) !== undefined &&
   story.coverage.faultsMeetLiveLock === false;
 
 export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean =>

@@ -5,6 +5,7 @@
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
 import { checkNodes } from '../../run/planning/cluster-requirements.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { checkMode } from '../../servers/check-mode.ts';
 import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { cleanUp } from '../../servers/runtime/leftovers.ts';
@@ -15,7 +16,6 @@ import {
   fixedLeaseInWords,
   longLeaseInWords,
 } from '../../workloads/lock/planning/lease-time.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
 import { withImages } from '../external-servers/compose-servers.ts';
 import { agreeOnServers } from '../external-servers/external-servers.ts';
 import type { Cell, Selection } from '../selection/selection.ts';

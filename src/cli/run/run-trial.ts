@@ -10,9 +10,9 @@ import {
   keptInWords,
   writeResult,
 } from '../../run/conductor/execute.ts';
+import { planRun } from '../../run/planning/plan-run.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { fixedLeaseTime } from '../../workloads/lock/planning/lease-time.ts';
-import { planRun } from '../../workloads/plan-run.ts';
 import type { Task } from '../scheduling/scheduler.ts';
 import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
@@ -55,11 +55,11 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     counts = true,
     onResult,
   } = options;
-  const { scenario, lock } = cell.plan;
-  const title = `${scenario.name}${namesLock ? ` × ${lock.name}` : ''}${trials > 1 ? ` (${trial} of ${trials})` : ''}`;
+  const { scenario, workload } = cell.plan;
+  const title = `${scenario.name}${namesLock ? ` × ${workload.name}` : ''}${trials > 1 ? ` (${trial} of ${trials})` : ''}`;
   const trialSeed = seedOf(cell.seed, trial, trials);
   // Random faults are drawn from the seed, so each run has a plan of its own.
-  const planOf = (seed: string) => planRun(scenario, lock, cell.overrides, seed);
+  const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
   const load = {
     alone: runsAlone(firstPlan.story),

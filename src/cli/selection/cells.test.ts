@@ -14,7 +14,7 @@ const select = async (scenario: string, lock: string, more: Partial<RunFlags> = 
   const flags = { ...DEFAULTS, scenario: scenario.split(','), lock: lock.split(','), ...more };
   const { cells, skipped } = await cellsOf(flags, SCENARIOS);
   return {
-    cells: cells.map(({ plan }) => `${plan.scenario.name} on ${plan.lock.name}`),
+    cells: cells.map(({ plan }) => `${plan.scenario.name} on ${plan.workload.name}`),
     skipped: skipped.map((run) => `${run.scenario.name} on ${run.lock}`),
   };
 };
@@ -88,7 +88,7 @@ describe('with a custom lock', () => {
       async () => other,
     ]);
     const locksIn = (name: string) =>
-      cells.filter(({ plan }) => plan.scenario.name === name).map(({ plan }) => plan.lock.name);
+      cells.filter(({ plan }) => plan.scenario.name === name).map(({ plan }) => plan.workload.name);
     expect(locksIn('baseline')).toEqual(['worker', 'other.mjs']);
     expect(locksIn('failover')).toEqual(['other.mjs']);
     expect(skipped.map(({ scenario }) => scenario.name)).not.toContain('failover');

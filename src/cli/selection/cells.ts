@@ -8,10 +8,11 @@ import { steeringOf } from '../../model/lock-profile.ts';
 import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
+import { planRun } from '../../run/planning/plan-run.ts';
 import { asksApplication } from '../../workloads/application/stories/for-application.ts';
+import { workloadOf } from '../../workloads/catalogue.ts';
 import { OWN_SERVERS_HINT } from '../../workloads/lock/planning/choose-story.ts';
 import { UnsupportedFaultError } from '../../workloads/lock/planning/fit/fit.ts';
-import { planRun } from '../../workloads/plan-run.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { ALL, type RunFlags, trialsOf } from '../run-flags.ts';
 import { chooseScenarios } from './choose-scenarios.ts';
@@ -141,7 +142,7 @@ const cellOf = (
   flags: RunFlags,
 ): Cell => {
   const cell = {
-    plan: planRun(scenario, lock, overrides, seedOf(seed, 1, trialsOf(flags))),
+    plan: planRun(scenario, workloadOf(lock), overrides, seedOf(seed, 1, trialsOf(flags))),
     overrides,
     seed,
   };

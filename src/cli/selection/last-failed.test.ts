@@ -39,7 +39,7 @@ it('makes only the runs again that failed, with the same options and seed', asyn
   expect(
     cells.map(({ plan, seed }) => [
       plan.scenario.name,
-      plan.lock.name,
+      plan.workload.name,
       plan.story.workload.ttl,
       seed,
     ]),

@@ -88,7 +88,7 @@ export const partOf = (
   const runs = all.map(
     ({ cell: { plan }, trial }, place): SharedRun => ({
       scenario: plan.scenario.name,
-      lock: plan.lock.name,
+      lock: plan.workload.name,
       ...(trials > 1 && { trial }),
       shard: parts[place] ?? 0,
     }),

@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
-import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
-import { planRun } from '../../workloads/plan-run.ts';
+import { planRun } from '../../run/planning/plan-run.ts';
+import { workloadOfRecipe } from '../../workloads/catalogue.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';
@@ -91,20 +91,15 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   const recipe = readRecipe(folder);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
-  const {
-    scenario,
-    lock: name,
-    customLock,
-    lockOptions,
-    seed,
-    reference = null,
-    ...recorded
-  } = recipe;
+  const { scenario, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
   const setup = flags.setup !== undefined &&
     (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
-  const lock = customLock
-    ? customLockDefinition({ ...customLock, source: { ...customLock.source, ...setup } })
-    : name;
+  const workload = workloadOfRecipe({
+    ...recipe,
+    ...(customLock && {
+      customLock: { ...customLock, source: { ...customLock.source, ...setup } },
+    }),
+  });
   const infra = flags.infra === 'auto' ? recorded.infra : flags.infra;
   const modules = customLock?.source.kind === 'module' ? [customLock.source.file] : [];
   const usersServers = usersServersIn({ ...flags, infra, lock: modules }, customLock?.source);
@@ -114,7 +109,7 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
     reference,
     lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
   };
-  const plan = planRun(scenario, lock, overrides, seedOf(seed, 1, trialsOf(flags)));
+  const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));
   const composeFile = flags.composeFile ?? recorded.composeFile;
   const cells = [{ plan, overrides, seed }];
   return { cells, skipped: [], maySkip: () => true, infra, usersServers, composeFile };

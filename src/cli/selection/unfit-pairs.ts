@@ -10,16 +10,16 @@ import type { Scenario } from '../../model/scenario.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../../report/report.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 
 export interface Pair {
   readonly scenario: Scenario;
   readonly lock: string;
 }
 
-export const pairOf = ({ plan: { scenario, lock } }: { readonly plan: RunPlan }): Pair => ({
+export const pairOf = ({ plan: { scenario, workload } }: { readonly plan: RunPlan }): Pair => ({
   scenario,
-  lock: lock.name,
+  lock: workload.name,
 });
 
 export interface UnfitPair extends Pair {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { SCENARIOS } from '../../../chaos/catalogue.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { result } from '../../report/result.fixture.ts';
-import { planRun } from '../../workloads/plan-run.ts';
+import { planRun } from '../../workloads/plan-run.fixture.ts';
 import type { Cell } from './selection.ts';
 import { withinBudget } from './within-budget.ts';
 

@@ -42,7 +42,9 @@ export const earlierRuns = async ({
  */
 const rankOf = ({ plan }: Cell, earlier: readonly (readonly RunResult[])[]): number => {
   const before = earlier.map((runs) =>
-    runs.filter(({ scenario, lock }) => scenario === plan.scenario.name && lock === plan.lock.name),
+    runs.filter(
+      ({ scenario, lock }) => scenario === plan.scenario.name && lock === plan.workload.name,
+    ),
   );
   const latest = before.at(-1) ?? [];
   if (latest.length === 0) return 0;

@@ -12,13 +12,14 @@ import { can } from '../../model/topology.ts';
 import { figureIn } from '../../model/verdict.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
+import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { slowCopyScenarios } from '../../workloads/application/stories/slow-copy.ts';
+import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
 import { recordSelection } from '../run/choose-runs.ts';
 import { verifiedAfterRuns } from '../run/data-preflight.ts';
 import type { CommandContext } from '../run/run-context.ts';
@@ -60,7 +61,7 @@ const withOneRedis = async (
   };
   const compose = readComposeFile(composeFile ?? composePath());
   using runner = new StoryRunner(
-    { lock: widened, topology: 'single' },
+    { workload: workloadOf(widened), topology: 'single' },
     { compose, deployment, environment, pool },
   );
   using deadline = withDeadline(FIT_LIMIT, signal);

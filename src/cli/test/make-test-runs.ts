@@ -12,6 +12,7 @@ import { faultsOf } from '../../model/scenario.ts';
 import { BatchProgress } from '../../report/terminal/batch-progress.ts';
 import { roughly } from '../../report/terminal/time-left.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
+import { workloadOf } from '../../workloads/catalogue.ts';
 import { huntProfileOf } from '../../workloads/lock/hunt/profile.ts';
 import { NOTHING_TRIED } from '../../workloads/lock/hunt/tally.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
@@ -71,7 +72,10 @@ export const makeTestRuns = async (
       ...huntProfileOf(lock, flags.ttl),
       lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null,
     };
-    using runner = new StoryRunner({ lock, topology: profile.topology }, execution);
+    using runner = new StoryRunner(
+      { workload: workloadOf(lock), topology: profile.topology },
+      execution,
+    );
     using line = progress.ofRun('delays and errors');
     await new Sweep({
       runner,

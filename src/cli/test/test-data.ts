@@ -9,6 +9,7 @@ import { duration } from '../../model/phrases.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
 import { DataSweep, topologyOfCases } from '../../workloads/data/data-sweep.ts';
+import { dataWorkload } from '../../workloads/data/data-workload.ts';
 import { MYSQL } from '../data-options.ts';
 import { isNoSecret } from '../hunt/hand-back.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
@@ -47,7 +48,7 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
 
 /** @throws the first error, once both parts have cleaned up */
 export const testData = async (
-  { lock, calls, result, execution }: LearnedData,
+  { service, calls, result, execution }: LearnedData,
   { record, testLock, ...settings }: DataTestSettings,
   context: CommandContext,
 ): Promise<void> => {
@@ -57,9 +58,13 @@ export const testData = async (
   record.beginData(result, replayOptions(flags));
   if (calls.requests.length === 0) return await testLock(signal, { calls });
 
-  using runner = new StoryRunner({ lock, topology: topologyOfCases([], lock) }, execution);
+  using runner = new StoryRunner(
+    { workload: dataWorkload(service), topology: topologyOfCases([], service) },
+    execution,
+  );
   using line = progress.ofRun('data');
   const sweep = new DataSweep({
+    service,
     runner,
     calls,
     ignored: record.rules.ignored,

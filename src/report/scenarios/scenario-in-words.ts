@@ -4,13 +4,13 @@ import { expectationInWords, violationInWords } from '../../judge/verdict/expect
 import type { Expectation } from '../../model/expectation.ts';
 import { list, plural } from '../../model/phrases.ts';
 import {
+  type ContenderSettings,
   type Extension,
   type Role,
   restartsFromDisk,
   type Scenario,
   type Servers,
   type Story,
-  type Workload,
 } from '../../model/scenario.ts';
 import { type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { randomInWords, stepInWords } from './step-in-words.ts';
@@ -48,7 +48,7 @@ export const workloadInWords = ({
   extend,
   roles = {},
   waiting = [],
-}: Workload): string =>
+}: ContenderSettings): string =>
   [
     `${plural(contenders, 'contender')}${resource === undefined ? '' : ` for ${resource}`}, ttl ${timeInWords(ttl)}, hold ${rangeInWords(hold)}, think ${rangeInWords(think)}, retry after ${rangeInWords(retry)}`,
     ...(extend ? [`a holder ${extension(extend)}`] : []),

@@ -2,11 +2,12 @@
  * `1 primary, 2 replicas, 3 sentinels, 14 links`, and what Redis keeps on its disk where a run
  * depends on that.
  */
+
 import { plural } from '../../model/phrases.ts';
 import { restartsFromDisk } from '../../model/scenario.ts';
 import { NODE_ROLES, type NodeRole, roleDefinition } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
+import type { RunPlan } from '../planning/plan-run.ts';
 
 /** Asks a Redis, since the user's own compose file may have other settings. */
 const diskInWords = async ({ lockNodes: [node] }: Cluster): Promise<string[]> => {

@@ -7,17 +7,10 @@ import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { hidesHolds, isBlindness } from '../../model/conversation.ts';
-import { BlindTapError, BypassError, CrashError, TooLateError } from '../../model/errors.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
+import { BlindTapError, BypassError, CrashError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import {
-  contenderNames,
-  hasTrials,
-  isLongWork,
-  longestHold,
-  testsData,
-} from '../../model/scenario.ts';
+import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
 import { type Clock, type Millis, millis, type Nanos, type Origin } from '../../model/time.ts';
 import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
@@ -31,20 +24,15 @@ import {
   type Deployment,
   withUsersServers,
 } from '../../testbed/deployment.ts';
-import { assignCustomLock } from '../../testbed/environment.ts';
-import { type LockTask, Testbed, type TestbedOptions } from '../../testbed/testbed.ts';
+import { type LockTask, Testbed } from '../../testbed/testbed.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
-import { openServiceRun } from '../../workloads/application/stage/service-run.ts';
-import { asSupervised, openDataStage, verifyRun } from '../../workloads/data/data-stage.ts';
-import { EVERY_REQUEST, tappedKeysOf } from '../../workloads/lock/tapped-keys.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
 import { clusterRequirements } from '../planning/cluster-requirements.ts';
-import type { ServiceRun, Stage } from '../stage.ts';
+import type { RunPlan } from '../planning/plan-run.ts';
+import type { KeyNames, WorkloadKeys, WorkloadRun } from '../workload.ts';
 import { beginLineOf } from './begin-line.ts';
 import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
-import { watchOwnPauses } from './own-pauses.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory, type StoryContext } from './run-story.ts';
@@ -84,6 +72,8 @@ export interface RunDetails {
 export class Conductor implements Disposable {
   readonly #options: ConductorOptions;
   readonly #servers: ClusterPlan;
+  readonly #names: KeyNames;
+  readonly #keys: WorkloadKeys;
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
   /**
@@ -97,14 +87,17 @@ export class Conductor implements Disposable {
     this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#failure.signal]) };
     // Each contender's start listens to it. Node.js would warn of a leak at eleven.
     setMaxListeners(0, this.#options.signal);
-    const { folder, clock, plan, compose, deployment, progress } = options;
+    const { folder, clock, plan, compose, deployment, progress, keyPrefix } = options;
+    const { resource = 'orders' } = plan.story.workload;
+    this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
+    this.#keys = plan.workload.keysIn(plan, this.#names);
     this.#servers = withUsersServers(planCluster(compose, clusterRequirements(plan)), deployment);
     const { nodes, externalNodes } = this.#servers;
     const keyNodes = [
       ...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)),
       ...externalNodes,
     ].map(({ name }) => name);
-    const begin = beginLineOf(options, { keys: this.#keys, nodes: keyNodes });
+    const begin = beginLineOf(options, { keys: this.#keys.contended, nodes: keyNodes });
     this.#history = new RunHistory(
       { file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) },
       progress,
@@ -138,99 +131,86 @@ export class Conductor implements Disposable {
   }
 
   async #conduct(runtime: Runtime): Promise<void> {
-    const { plan, clock, signal, progress, seed } = this.#options;
-    const { story } = plan;
-    const { writer, watch, tally } = this.#history;
-    const wrote = (): void => watch.look();
-    // Whether a custom lock's program may end now, to be started again as by a supervisor. It may
-    // while it waits for the lock, once a fault has begun, and in long work or trials, where its
-    // lease may be over at the release (redis-py raises then).
-    const mayEnd = (wasAcquiring: boolean): boolean =>
-      wasAcquiring || tally.faulted || isLongWork(story) || hasTrials(story);
-    const names = contenderNames(story.workload.contenders);
+    const { plan, clock, signal, progress, folder, environment } = this.#options;
     const began = clock.now();
     progress.doing('servers starting');
-    await using bed = await this.#openTestbed(runtime, names, {
-      clockSteps: plan.needs.contenderClocks,
-      mayEnd,
-    });
+    await using bed = await this.#openTestbed(runtime);
     const { cluster, contenders } = bed;
     this.#versions = cluster.versions;
     this.#images = await runtime.images();
     this.#phase('topology', true, await clusterInWords(cluster, plan), began);
-    using observer = new Observer({
-      cluster,
-      keys: this.#history.begin.unseen ? [] : this.#keys,
-      watchesQueue:
-        this.#options.deployment.usersServers?.kind !== 'external' && killsWaiters(plan),
-      writer,
-      clock,
-      wrote,
-    });
-    watch.onEvent((event) => observer.onEvent(event));
-    using _ = watchWallClock(clock, (by) => writer.append({ type: 'clock', by }, clock.now()));
-    using pauses =
-      this.#history.begin.witness === 'work'
-        ? watchOwnPauses(clock, (gap) => writer.append(gap, gap.to))
-        : undefined;
-    const harness = harnessOf(this.#servers);
-    const patience = harnessPatience(story.workload.ttl);
-    using __ = watchHarness(
-      () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
-      (cause) => this.#failure.abort(cause),
+
+    using observer = this.#observeKeys(cluster);
+    using _wallClock = watchWallClock(clock, (by) =>
+      this.#history.writer.append({ type: 'clock', by }, clock.now()),
     );
+    using _harness = this.#watchHarness(cluster, runtime);
 
     progress.doing('contenders connecting');
-    const serviceOptions = {
-      story,
+    await using workload = await plan.workload.open({
+      plan,
+      bed,
       history: this.#history,
-      contenders,
-      addresses: bed.work,
-      tap: bed.tap,
-      logs: this.#options.folder.logs,
-      signal,
-    };
-    using service = await openServiceRun(plan.lock.customLock, serviceOptions);
-    await bed.assign(this.#taskOn(cluster));
-    const { customLock } = plan.lock;
-    const data = customLock && this.#history.begin.data && { ...serviceOptions, customLock, bed };
-    await using dataStage = data && testsData(story) ? await openDataStage(data) : undefined;
-    const [key = this.#lockName] = this.#keys;
-    const observationsWritten = (): Promise<void> => observer.observationsWritten();
-    const storyContext = {
-      story,
-      key,
-      cluster,
-      contenders,
-      tap: bed.tap,
-      history: this.#history,
-      clock,
-      seed,
-      signal,
+      lockName: this.#names.lockName,
+      environment,
+      workLog: folder.workLog,
+      logs: folder.logs,
       progress: progress.doing,
-      observationsWritten,
-      isWanted: this.#options.isWanted,
-      onBypass: (error: BypassError) => this.#failure.abort(error),
-    };
-    // A bypass ends the command, whatever else went wrong in the story.
-    const start = await this.#play(
-      storyContext,
-      dataStage ? { stage: async () => dataStage } : service,
-    ).finally(() => {
+      signal,
+    });
+    await bed.assign(this.#taskOf(workload));
+    const start = await this.#play(workload, bed, observer).finally(() => {
+      // A bypass ends the command, whatever else went wrong in the story.
       const { reason } = this.#failure.signal;
       if (reason instanceof BypassError) throw reason;
     });
-    if (dataStage) await dataStage[Symbol.asyncDispose]();
-    else if (data) await verifyRun(data);
+
     progress.doing('contenders finishing');
-    const { jobDuration } = plan.lock.customLock?.traits ?? {};
-    if (jobDuration !== undefined) {
-      await this.#history.workDone(3 * jobDuration + STOP_LIMIT, signal);
-    }
-    service?.[Symbol.dispose]();
-    pauses?.[Symbol.dispose]();
-    await contenders.finish(STOP_LIMIT + longestHold(story));
+    await workload.finishWork?.();
+    await workload[Symbol.asyncDispose]();
+    await contenders.finish(STOP_LIMIT + longestHold(plan.story));
     await observer.end();
+    await this.#endHistory(bed, runtime, start);
+  }
+
+  /**
+   * Plays the story on the workload's stage.
+   * @returns the time at which the contenders began
+   */
+  async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
+    const { plan, clock, seed, signal, progress, isWanted, onStarted } = this.#options;
+    let start = clock.now();
+    const stage = await workload.stage(onStarted);
+    if (stage) {
+      onStarted();
+      start = await runStory({
+        story: plan.story,
+        stage,
+        key: this.#mainKey,
+        cluster: bed.cluster,
+        contenders: bed.contenders,
+        tap: bed.tap,
+        history: this.#history,
+        clock,
+        seed,
+        signal,
+        progress: progress.doing,
+        observationsWritten: () => observer.observationsWritten(),
+        isWanted,
+        onBypass: (error) => this.#failure.abort(error),
+      });
+    }
+    await workload.afterStory?.();
+    return start;
+  }
+
+  /**
+   * Writes the `end` line, unless a server or the harness has failed during the run.
+   * @throws CrashError if a contender has failed
+   */
+  async #endHistory(bed: Testbed, runtime: Runtime, start: Nanos): Promise<void> {
+    const { cluster, contenders } = bed;
+    const { tally } = this.#history;
     const tapLines = await bed.tap.close();
     this.#failure.signal.throwIfAborted();
     await checkPatiently(
@@ -240,33 +220,39 @@ export class Conductor implements Disposable {
       serversOf(this.#servers),
     );
     this.#history.end(contenders.counts, tapLines);
-    const failed = contenders.failures[0];
-    const summary = `${names.length} contenders, ${plural(tally.grants, 'grant')}, ttl ${story.workload.ttl / 1_000} s`;
-    this.#phase('workload', failed === undefined, summary, start);
+
+    const [failure] = contenders.failures;
+    const { contenders: count, ttl } = this.#options.plan.story.workload;
+    const summary = `${count} contenders, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
+    this.#phase('workload', failure === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
-    if (failed !== undefined) throw new CrashError(`contender ${failed}`, contenders.lastLines);
+    if (failure !== undefined) throw new CrashError(`contender ${failure}`, contenders.lastLines);
   }
 
-  /**
-   * An application that stops without a fault may never get ready for its story.
-   * @returns when the contenders began
-   */
-  async #play(
-    context: Omit<StoryContext, 'stage'>,
-    service: Omit<ServiceRun, typeof Symbol.dispose> | undefined,
-  ): Promise<Nanos> {
-    const assignedAt = context.clock.now();
-    let stage: Stage | undefined;
-    try {
-      stage = await service?.stage(this.#options.onStarted);
-    } catch (error) {
-      if (error instanceof TooLateError && (await service?.noteStandstill?.())) return assignedAt;
-      throw error;
-    }
-    this.#options.onStarted();
-    const start = await runStory({ ...context, stage });
-    await service?.noteStandstill?.();
-    return start;
+  /** Reads the lock's keys from the servers at important events, and records what it finds. */
+  #observeKeys(cluster: Cluster): Observer {
+    const { deployment, clock } = this.#options;
+    const { begin, writer, watch } = this.#history;
+    const observer = new Observer({
+      cluster,
+      keys: begin.unseen ? [] : this.#keys.contended,
+      watchesQueue: this.#keys.watchesQueue && deployment.usersServers?.kind !== 'external',
+      writer,
+      clock,
+      wrote: () => watch.look(),
+    });
+    watch.onEvent((event) => observer.onEvent(event));
+    return observer;
+  }
+
+  /** Ends the run if Toxiproxy or the ledger stops answering, so that no lock is blamed for it. */
+  #watchHarness(cluster: Cluster, runtime: Runtime): Disposable {
+    const harness = harnessOf(this.#servers);
+    const patience = harnessPatience(this.#options.plan.story.workload.ttl);
+    return watchHarness(
+      () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
+      (cause) => this.#failure.abort(cause),
+    );
   }
 
   /** When each step was triggered, injected, proved and healed. */
@@ -278,85 +264,63 @@ export class Conductor implements Disposable {
     return { phases: this.#phases, versions: this.#versions, images: this.#images };
   }
 
-  get #resource(): string {
-    return this.#options.plan.story.workload.resource ?? 'orders';
-  }
-
-  /** What a custom lock is to be called. */
-  get #lockName(): string {
-    return `${this.#options.keyPrefix}${this.#resource}`;
-  }
-
-  get #keys(): readonly string[] {
-    const { plan, keyPrefix } = this.#options;
-    return plan.lock.keys(this.#resource).map((key) => `${keyPrefix}${key}`);
-  }
-
-  /** Includes keys that the lock never deletes, such as a counter. */
+  /** The keys that this run may have left on the user's own servers. */
   get allKeys(): readonly string[] {
-    const { lock } = this.#options.plan;
-    return this.#keys.flatMap((key) => [key, ...(lock.permanentKeys?.(key) ?? [])]);
+    return this.#keys.toRemove;
   }
 
-  #openTestbed(
-    runtime: Runtime,
-    contenders: readonly string[],
-    processOptions: Pick<TestbedOptions, 'clockSteps' | 'mayEnd'>,
-  ): Promise<Testbed> {
-    const { plan, folder, deployment, environment, origin, signal } = this.#options;
+  get #mainKey(): string {
+    return this.#keys.contended[0] ?? this.#names.lockName;
+  }
+
+  #openTestbed(runtime: Runtime): Promise<Testbed> {
+    const { plan, folder, deployment, environment, origin, signal, progress, pool } = this.#options;
+    const { story, topology, workload } = plan;
+    const contenders = contenderNames(story.workload.contenders);
+    // A program that ends is started again, as a supervisor would do, if it has a reason to end.
+    // It has one while it waits for the lock, and once a fault has begun. In long work and in
+    // trials its lease may be over at the release, and redis-py raises an exception then.
+    const mayEnd = (wasAcquiring: boolean): boolean =>
+      wasAcquiring || this.#history.tally.faulted || isLongWork(story) || hasTrials(story);
     return Testbed.open({
-      ...processOptions,
       runtime,
       servers: this.#servers,
       contenders,
+      clockSteps: plan.needs.contenderClocks,
+      mayEnd,
       tap: {
         contenders,
-        keys: testsData(plan.story)
-          ? EVERY_REQUEST
-          : tappedKeysOf(plan.lock.customLock, this.#keys, this.#lockName),
+        keys: this.#keys.tapped,
         onFailure: (error) => this.#failure.abort(error),
       },
-      program: plan.lock.customLock && {
-        ...plan.lock.customLock,
+      program: workload.program && {
+        source: workload.program.source,
+        on: topology,
         environment,
-        lockName: this.#lockName,
+        lockName: this.#names.lockName,
       },
       history: this.#history,
       origin,
       signal,
       environment: contenderEnvironment(deployment),
-      doing: this.#options.progress.doing,
+      doing: progress.doing,
       logs: folder.logs,
-      pool: this.#options.pool,
+      pool,
     });
   }
 
-  #taskOn(cluster: Cluster): LockTask {
-    const { plan, folder, seed, environment } = this.#options;
-    const { workload } = plan.story;
-    const lockName = this.#lockName;
+  #taskOf({ assignment }: WorkloadRun): LockTask {
+    const { plan, seed } = this.#options;
+    const settings = plan.story.workload;
     return {
       seed,
-      lock: plan.lock.name,
+      lock: plan.workload.name,
       lockOptions: plan.lockOptions,
-      resource: this.#resource,
-      key: this.#keys[0] ?? lockName,
-      workload,
-      waiting: workload.waiting ?? [],
-      ...(plan.lock.customLock && {
-        customLock: {
-          ...assignCustomLock(
-            testsData(plan.story) ? asSupervised(plan.lock.customLock) : plan.lock.customLock,
-            cluster,
-            {
-              environment,
-              workLog: folder.workLog,
-              lockName,
-            },
-          ),
-          mayBackOff: plan.story.steps.every((step) => 'trial' in step) && hasTrials(plan.story),
-        },
-      }),
+      resource: this.#names.resource,
+      key: this.#mainKey,
+      workload: settings,
+      waiting: settings.waiting ?? [],
+      ...(assignment && { customLock: assignment }),
     };
   }
 
@@ -376,11 +340,6 @@ export class Conductor implements Disposable {
     }
   }
 }
-
-/** Whether the lock has a queue and the story kills contenders. */
-const killsWaiters = ({ lock, story }: RunPlan): boolean =>
-  (lock.customLock?.traits.queues === true || story.needs?.includes('queue') === true) &&
-  story.steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
 
 /**
  * Longer than a busy machine takes to answer, and, unless the lease is very short, shorter than the

@@ -18,7 +18,7 @@ import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../testbed/deployment.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
+import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
 import { createRunFolder, writeIn } from './folder.ts';
 import { outcomeOf } from './outcome.ts';
@@ -90,7 +90,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const clock = clockFrom(origin);
   const folder = createRunFolder(base, clock, [
     plan.scenario.name,
-    inFileName(plan.lock.name),
+    inFileName(plan.workload.name),
     seed,
   ]);
   const infra = infraOf(deployment);
@@ -169,7 +169,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   // The scenario's own story: adapting it to a lock may remove what shows its question.
   const result: RunResult = {
     scenario: plan.scenario.name,
-    lock: plan.lock.name,
+    lock: plan.workload.name,
     topology: plan.topology,
     ...(deployment.usersServers?.kind === 'mysql' && { on: 'mysql' }),
     infra,

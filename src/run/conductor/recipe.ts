@@ -13,11 +13,13 @@ import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { foundLockSchema } from '../../model/found-lock-schema.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
+import type { RunPlan } from '../planning/plan-run.ts';
 import { checkStoredScenario } from '../planning/scenario-file/check-scenario.ts';
+import type { WorkloadProgram } from '../workload.ts';
 import type { RunFolder } from './folder.ts';
 
 const VERSION = 1;
@@ -168,13 +170,17 @@ export interface Recipe {
   readonly composeFile?: string;
 }
 
-/** Without the lock delay of its session, which the stored story already includes. */
-const toStored = ({
-  source,
-  on,
-  traits: { delay: _, jobDuration, ...manners },
-}: CustomLock): z.input<typeof customLockSchema> =>
-  ({ source, on, manners: { ...manners, work: jobDuration } }) as z.input<typeof customLockSchema>;
+/** The format requires these traits. A workload that tests no lock has none of them. */
+const NO_LOCK_TRAITS = { word: '', key: '', extends: false, sameValue: false, fenced: false };
+
+/** The lock delay of a session is left out, because the stored story already includes it. */
+const toStored = (
+  { source, traits: { delay: _, jobDuration, ...traits } }: WorkloadProgram,
+  on: TopologyKind,
+): z.input<typeof customLockSchema> =>
+  ({ source, on, manners: { ...NO_LOCK_TRAITS, ...traits, work: jobDuration } }) as z.input<
+    typeof customLockSchema
+  >;
 
 const fromStored = ({
   source,
@@ -188,7 +194,7 @@ const fromStored = ({
   }) as CustomLock;
 
 /** A scenario with the one story that was run, and its expectation. */
-const asRun = ({ scenario, lock, topology, story, expectation }: RunPlan): Scenario => {
+const asRun = ({ scenario, workload, topology, story, expectation }: RunPlan): Scenario => {
   const { name, sentence, story: description, sources } = scenario;
   const { expectOf: _, ...rest } = story;
   return {
@@ -196,7 +202,7 @@ const asRun = ({ scenario, lock, topology, story, expectation }: RunPlan): Scena
     sentence,
     story: description,
     sources,
-    locks: [lock.name],
+    locks: [workload.name],
     stories: { [topology]: { ...rest, expect: expectation } },
   };
 };
@@ -221,9 +227,9 @@ export const writeRecipe = (
     version,
     infra,
     seed,
-    lock: plan.lock.name,
+    lock: plan.workload.name,
     lockOptions: plan.lockOptions,
-    ...(plan.lock.customLock && { brought: toStored(plan.lock.customLock) }),
+    ...(plan.workload.program && { brought: toStored(plan.workload.program, plan.topology) }),
     ...(hasOwnComposeFile && { composeFile: COMPOSE_FILE }),
     ...(plan.reference && { reference: plan.reference }),
     scenario: asRun(plan),

@@ -8,7 +8,7 @@ import type { BypassError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import { randomFrom } from '../../model/random.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { hasTrials, type Step, type Story } from '../../model/scenario.ts';
+import type { Step, Story } from '../../model/scenario.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import type { TapControl } from '../../model/trap.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
@@ -35,8 +35,8 @@ export interface StoryContext {
   readonly contenders: Contenders;
   readonly tap: TapControl;
   readonly history: RunHistory;
-  /** Replaces the key, the contenders and the history for the nemesis of a service. */
-  readonly stage: Stage | undefined;
+  /** The workload's view of the run. Where it has a key or contenders, they replace those above. */
+  readonly stage: Stage;
   readonly clock: Clock;
   readonly seed: string;
   readonly signal: AbortSignal;
@@ -91,14 +91,13 @@ export const runStory = async ({
     const hasRecovered = await awaitRecovery({
       recovery: story.recovery,
       begin: history.begin,
-      contenders: stage?.contenders ?? contenders,
+      contenders: stage.contenders ?? contenders,
       contention,
       watch,
       log,
       signal,
     });
-    if (begin.jobs) progress('waiting for unfinished jobs');
-    await stage?.settle?.(hasTrials(story));
+    await stage.settle?.();
     if (!hasRecovered || !permits) return;
     progress(`waiting for ${permits} holders at once`);
     await fillPermits({
@@ -119,7 +118,7 @@ export const runStory = async ({
   await nemesis.prepare();
   const start = clock.now();
   contenders.go();
-  await stage?.go();
+  await stage.go?.();
   let healed = false;
   try {
     const isComplete = await nemesis.run(start);

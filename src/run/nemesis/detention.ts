@@ -9,7 +9,7 @@
 
 import { within } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import type { Detain, Step, Workload } from '../../model/scenario.ts';
+import type { ContenderSettings, Detain, Step } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
@@ -50,7 +50,7 @@ export class Detention {
   /** Resolves when the detained holder has been released. */
   #released: Promise<void> = Promise.resolve();
 
-  constructor(options: DetentionOptions, workload: Workload) {
+  constructor(options: DetentionOptions, workload: ContenderSettings) {
     this.#options = options;
     this.#companions = workload.companions ?? [];
     this.#holdObserver = new HoldObserver(workload);

@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { Turns } from '../../history/turns.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import type { Workload } from '../../model/scenario.ts';
+import type { ContenderSettings } from '../../model/scenario.ts';
 import { HoldObserver } from './hold-observer.ts';
 
-const WORKLOAD: Workload = {
+const WORKLOAD: ContenderSettings = {
   contenders: 3,
   ttl: 1_000,
   hold: [1, 1],
@@ -134,7 +134,11 @@ it('who leaves by itself or dies had no time that was up', () => {
 });
 
 it('stays no longer than anybody else can come', () => {
-  const workload: Workload = { ...WORKLOAD, contenders: 2, roles: { c2: { attempts: 2 } } };
+  const workload: ContenderSettings = {
+    ...WORKLOAD,
+    contenders: 2,
+    roles: { c2: { attempts: 2 } },
+  };
   const waits = (story: HistoryBuilder): HistoryBuilder =>
     story.line('c2', { type: 'gate', gate: 'acquire', state: 'waiting' });
   // A contender that still waits at its gate has not asked, and may do so later.

@@ -7,7 +7,12 @@
 import type { Turns } from '../../history/turns.ts';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
-import { askerNames, type Detain, isContenderName, type Workload } from '../../model/scenario.ts';
+import {
+  askerNames,
+  type ContenderSettings,
+  type Detain,
+  isContenderName,
+} from '../../model/scenario.ts';
 
 type DetainedUntil = Detain['until'];
 
@@ -23,7 +28,7 @@ interface ObservedHold {
 }
 
 export class HoldObserver {
-  readonly #workload: Workload;
+  readonly #workload: ContenderSettings;
   readonly #holds = new Map<string, ObservedHold>();
   readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
@@ -43,7 +48,7 @@ export class HoldObserver {
    */
   readonly #allowsCompany: boolean;
 
-  constructor(workload: Workload) {
+  constructor(workload: ContenderSettings) {
     this.#workload = workload;
     this.#contract = workload.contract ?? MUTEX;
     this.#allowsCompany = Boolean(workload.contract?.permits ?? workload.contract?.readWrite);

@@ -37,11 +37,6 @@ import type { Cluster } from '../../servers/cluster.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
-import {
-  type TrialRunner,
-  Trials,
-  type TrialsOptions,
-} from '../../workloads/lock/trials/trials.ts';
 import { AcquireGates } from './acquire-gates.ts';
 import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
@@ -49,6 +44,7 @@ import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import { Promotions } from './promotions.ts';
+import type { TrialRunner, TrialsOptions } from './trial-runner.ts';
 import { waitFor } from './triggers.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
@@ -74,8 +70,8 @@ export interface NemesisOptions {
   /** Replaces the exit gates of the contenders. */
   readonly detainer?: Detainer;
   readonly failWork?: FailWork | undefined;
-  /** Replaces the trials of a lock. */
-  readonly trialsOf?: (options: TrialsOptions) => TrialRunner;
+  /** Creates the workload's player of trials. */
+  readonly trialsOf: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
   readonly clock: Clock;
@@ -130,11 +126,10 @@ export class Nemesis {
       options.log.milestone(step, 'missed', why);
     this.#detention =
       options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
-    const { trialsOf = (ofTrials) => new Trials(ofTrials) } = options;
     this.#trials = hasTrials(options.story)
-      ? trialsOf({
+      ? options.trialsOf({
           ...options,
-          workload: options.story.workload,
+          settings: options.story.workload,
           inject: (step, fault) => this.#injectInTrial(step, fault),
           heal: (step) => options.injectedFaults.heal([step]),
         })

@@ -7,7 +7,7 @@ import { ActiveEffects } from '../../faults/active-effects.ts';
 import { Tail } from '../../history/tail.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
 import { randomFrom } from '../../model/random.ts';
-import type { Step, Story, Workload } from '../../model/scenario.ts';
+import type { ContenderSettings, Step, Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { type Actor, Stage, WORKLOAD } from '../../testbed/contender/stage.fixture.ts';
@@ -96,11 +96,11 @@ export class Play implements AsyncDisposable {
   readonly watch: Watch;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
-  readonly #workload: Workload;
+  readonly #workload: ContenderSettings;
   readonly #tail: Tail;
   readonly #actors = new Map<string, Actor>();
 
-  constructor(workload: Partial<Workload> = {}) {
+  constructor(workload: Partial<ContenderSettings> = {}) {
     const { stage } = this;
     this.#workload = { ...WORKLOAD, ...workload };
     const { contenders, waiting } = this.#workload;
@@ -163,6 +163,9 @@ export class Play implements AsyncDisposable {
       injectedFaults,
       progress: () => {},
       onWait: () => {},
+      trialsOf: () => {
+        throw new Error('these stories have no trials');
+      },
       observationsWritten: async () => {},
     });
     await nemesis.prepare();

@@ -7,7 +7,6 @@ import { checkFault } from '../../faults/catalogue.ts';
 import type { Objection } from '../../model/objection.ts';
 import { faultsOf, type Story } from '../../model/scenario.ts';
 import { type Ability, can, type TopologyKind, topologyInWords } from '../../model/topology.ts';
-import type { Rule } from '../../workloads/lock/planning/fit/rule.ts';
 
 interface MissingAbility {
   /** Follows the scenario's name. `servers`: the arrangement in words. */
@@ -75,7 +74,13 @@ export const missingAmong = (
   };
 };
 
-export const supportedByServers: Rule = ({ story, topology }) =>
+export const supportedByServers = ({
+  story,
+  topology,
+}: {
+  readonly story: Story;
+  readonly topology: TopologyKind;
+}): Objection | undefined =>
   missingAmong(
     [
       ...abilitiesOfFaults(story),

@@ -9,7 +9,7 @@ import {
   type ClusterRequirements,
   planCluster,
 } from '../../servers/runtime/compose/plan-cluster.ts';
-import type { RunPlan } from '../../workloads/plan-run.ts';
+import type { RunPlan } from './plan-run.ts';
 import { wrongServers } from './scenario-file/wrong-names.ts';
 
 /** Links to external servers replace the links to independent Redis. */

@@ -1,4 +1,5 @@
 /** What command-line options change in a story, and the checks of their values. */
+
 import type { Contract } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Expectation, Reference } from '../../model/expectation.ts';
@@ -6,6 +7,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import type { Millis } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import { unknownReferences } from './scenario-file/references.ts';
 
 type LockOptions = Readonly<Record<string, string>>;
@@ -29,6 +31,8 @@ export interface Overrides {
   readonly thresholds?: readonly string[];
   /** The number of external servers. */
   readonly externalServers?: number;
+  /** Servers that the lock may use in this run beside its own, such as one Redis for Sentinel. */
+  readonly extraTopology?: TopologyKind | undefined;
 }
 
 /**

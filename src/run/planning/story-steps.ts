@@ -96,3 +96,7 @@ export const nodesNamedIn = ({ steps }: Pick<Story, 'steps'>): string[] =>
       : []),
     ...(step.when.on === 'key' ? [step.when.nodes].flat() : []),
   ]);
+
+/** Whether the step does nothing but wait for a holder to leave. */
+export const onlyAwaitsExit = (step: Step): boolean =>
+  'let' in step && step.let.length === 0 && waitsFor(step, 'exit');

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
-import type { Workload } from '../../model/scenario.ts';
+import type { ContenderSettings } from '../../model/scenario.ts';
 import { behaviourOf } from './behaviour.ts';
 
-const workload: Workload = {
+const workload: ContenderSettings = {
   contenders: 2,
   ttl: 1_000,
   hold: [1, 2],

@@ -1,7 +1,7 @@
 /** The behaviour of one contender: the workload, changed by its role. */
 
 import { type Contract, MUTEX } from '../../model/contract.ts';
-import type { Extension, Range, Workload } from '../../model/scenario.ts';
+import type { ContenderSettings, Extension, Range } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
 export interface Behaviour {
@@ -23,7 +23,7 @@ export interface Behaviour {
 }
 
 export const behaviourOf = (
-  { hold, think, retry, extend, roles, contract = MUTEX }: Workload,
+  { hold, think, retry, extend, roles, contract = MUTEX }: ContenderSettings,
   name: string,
 ): Behaviour => {
   const role = roles?.[name];

@@ -4,7 +4,7 @@
  */
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
-import type { Workload } from '../../model/scenario.ts';
+import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
 
@@ -23,7 +23,7 @@ export interface Assignment {
   readonly resource: string;
   /** The lock's key for it. */
   readonly key: string;
-  readonly workload: Workload;
+  readonly workload: ContenderSettings;
   /** The askers whose acquire gates are closed at the start. */
   readonly waiting: readonly string[];
   readonly servers: LockServers;

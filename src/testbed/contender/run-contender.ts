@@ -16,6 +16,7 @@ import { hasProcessorTime, ownWaitForCpu } from '../../servers/runtime/processor
 import type { EndedError } from '../drivers/driver.ts';
 import { Asker } from './asker.ts';
 import { behaviourOf } from './behaviour.ts';
+import { keepRunning } from './keep-running.ts';
 import { Loop } from './loop.ts';
 import { withOwnName } from './other-name.ts';
 import { LOOK_EVERY, ProgramStops, type Stop } from './program-stops.ts';
@@ -54,7 +55,8 @@ export const runContender = async (given: Assignment, run: Run): Promise<void> =
   };
   const { host } = run;
   if (host && customLock?.source.kind === 'program' && customLock.source.service) {
-    await runService(assignment, customLock, {
+    const serve = customLock.onlyKeepsRunning ? keepRunning : runService;
+    await serve(assignment, customLock, {
       host,
       gates: first.gates,
       running: run.suspension.over,
@@ -120,7 +122,9 @@ const watchPauses = (
   const stops =
     host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
   // Only a scenario that directs a program needs to know exactly when a stop began.
-  const isRare = stops && (customLock?.traits?.service || customLock?.mayBackOff);
+  const isRare =
+    stops &&
+    (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
   // A supervisor's CPU time is that of all its contenders, and none of it is the lock's.
   const ticks: Partial<Ticks> = {
     every,

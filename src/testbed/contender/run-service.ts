@@ -34,7 +34,7 @@ const JOB_PAUSE: Millis = 4 * USUAL_WORK;
  */
 const FIRST_JOBS = 3;
 /** Before a command that has ended is started again. */
-const RERUN_PAUSE: Millis = 200;
+export const RERUN_PAUSE: Millis = 200;
 /**
  * A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other
  * runs.
@@ -48,7 +48,7 @@ const SLOW_RERUN_PAUSE = 2_000;
 const QUICK_STARTS = 20;
 const SLOW_START_PAUSE = 1_000;
 
-interface ServiceContext {
+export interface ServiceContext {
   readonly host: ProgramHost;
   readonly gates: Gates;
   /** Resolves when no fault stops the contender. */
@@ -146,6 +146,14 @@ const runCommand = async (
   }
 };
 
+/** Waits before the start of an instance that has already been started many times. */
+export const slowDownRestarts = async (
+  { incarnation }: Assignment,
+  stop: AbortSignal,
+): Promise<void> => {
+  if (incarnation > QUICK_STARTS) await pause(SLOW_START_PAUSE, stop).catch(() => {});
+};
+
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
@@ -189,9 +197,7 @@ export const runService = async (
   if (hasOwnWork(customLock) && service?.application && startsWithStory(service.application)) {
     await started;
   }
-  if (service?.application && assignment.incarnation > QUICK_STARTS) {
-    await pause(SLOW_START_PAUSE, stop).catch(() => {});
-  }
+  if (service?.application) await slowDownRestarts(assignment, stop);
   for (let ends = 0; !stop.aborted; ends += 1) {
     try {
       await runCommand(assignment, customLock, { ...context, ready });

@@ -10,7 +10,7 @@ import { HistoryWriter } from '../../history/writer.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { randomFrom } from '../../model/random.ts';
-import type { Workload } from '../../model/scenario.ts';
+import type { ContenderSettings } from '../../model/scenario.ts';
 import { type Clock, clockFrom, type Millis, nanos } from '../../model/time.ts';
 import type { Ledger } from '../../servers/ledger.ts';
 import { behaviourOf } from './behaviour.ts';
@@ -20,7 +20,7 @@ import { Recorder } from './recorder.ts';
 import { Suspension } from './suspension.ts';
 
 /** Everything takes a while, so that nothing happens at the same time as something else. */
-export const WORKLOAD: Workload = {
+export const WORKLOAD: ContenderSettings = {
   contenders: 3,
   ttl: 1_000,
   hold: [20, 20],
@@ -117,7 +117,7 @@ export class Stage implements AsyncDisposable {
       workload = WORKLOAD,
       lock = this.lock,
       wrote = () => {},
-    }: { workload?: Workload; lock?: Lock; wrote?: () => void } = {},
+    }: { workload?: ContenderSettings; lock?: Lock; wrote?: () => void } = {},
   ): Actor {
     const recorder = new Recorder(this.writer(name), this.clock, wrote);
     const suspension = new Suspension();

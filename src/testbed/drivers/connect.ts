@@ -12,7 +12,7 @@ import { pause, within } from '../../model/deadline.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
-import { askersOf, type Workload } from '../../model/scenario.ts';
+import { askersOf, type ContenderSettings } from '../../model/scenario.ts';
 import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
@@ -67,7 +67,7 @@ interface ContenderContext {
   readonly name: string;
   readonly incarnation: number;
   readonly history: string;
-  readonly workload: Pick<Workload, 'ttl' | 'contenders' | 'roles' | 'contract' | 'cold'>;
+  readonly workload: Pick<ContenderSettings, 'ttl' | 'contenders' | 'roles' | 'contract' | 'cold'>;
   readonly servers: LockServers;
 }
 

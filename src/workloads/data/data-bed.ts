@@ -9,13 +9,15 @@ import { isWork } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { TOPICS } from '../../model/conversation.ts';
-import { type CustomLock, serviceOptionsOf } from '../../model/custom-lock.ts';
+import type { Source } from '../../model/custom-lock.ts';
+import { serviceOptionsOf } from '../../model/custom-lock.ts';
 import type { CallRequest, DataLine } from '../../model/data.ts';
 import { pause } from '../../model/deadline.ts';
 import { CrashError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import { type ServiceOptions, serviceOutputOf } from '../../model/service.ts';
 import { type Millis, millis, type Nanos } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
 import type { Trap, TrapSpec } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
 import { OutputTail } from '../../testbed/drivers/output-tail.ts';
@@ -32,8 +34,9 @@ const LOOK_INTERVAL: Millis = 20;
 /** Two copies that migrate at their start may collide once. */
 const FAILED_STARTS = 3;
 
-export interface DataBedOptions {
-  readonly customLock: CustomLock;
+interface DataBedOptions {
+  readonly source: Source;
+  readonly on: TopologyKind;
   readonly bed: Testbed;
   readonly history: LiveHistory;
   /** The folder of the copies' output. */
@@ -53,17 +56,17 @@ export class DataBed implements AsyncDisposable {
   readonly #failedStarts = new Map<string, number>();
 
   private constructor(
-    { customLock, bed, history, logs, signal }: DataBedOptions,
+    { source, on, bed, history, logs, signal }: DataBedOptions,
     shell: Shell,
     close: () => Promise<void>,
   ) {
-    this.options = serviceOptionsOf(customLock.source);
+    this.options = serviceOptionsOf(source);
     this.testbed = bed;
     this.signal = signal;
     this.#history = history;
     this.#logs = logs;
     this.#close = close;
-    this.stores = new Stores(shell, customLock.on);
+    this.stores = new Stores(shell, on);
     this.invariants = new Invariants({
       options: this.options,
       shell,

@@ -5,7 +5,6 @@
  */
 
 import { WORK_LIMIT } from '../../model/application.ts';
-import type { CustomLock } from '../../model/custom-lock.ts';
 import {
   type CallProfile,
   type CallRequest,
@@ -17,12 +16,12 @@ import {
 } from '../../model/data.ts';
 import type { Breach } from '../../model/duty.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
-import type { LockDefinition } from '../../model/lock.ts';
 import { plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
 import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
+import { topologiesLike } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Batch } from '../../search/batch.ts';
 import { Repeats } from '../../search/repeats.ts';
@@ -35,6 +34,7 @@ import type { RunFindings } from '../lock/hunt/cause.ts';
 import type { PlannedTrial } from '../lock/sweep/plan-trials.ts';
 import { isInShard, type SweepOptions } from '../lock/sweep/sweep.ts';
 import { type CaseOutcome, outcomesIn } from './case-outcomes.ts';
+import type { DataService } from './data-service.ts';
 import {
   casesAt,
   controlOf,
@@ -60,6 +60,7 @@ interface GuardedRequest {
 
 export interface DataSweepOptions
   extends Pick<SweepOptions, 'admit' | 'signal' | 'seed' | 'shard' | 'doing' | 'onInternalError'> {
+  readonly service: DataService;
   readonly runner: StoryRunner;
   readonly ignored: readonly string[];
   readonly calls: CallProfile;
@@ -71,9 +72,9 @@ export interface DataSweepOptions
 /** A fault of the tap needs only one server, and so does a restart. */
 export const topologyOfCases = (
   cases: readonly PlannedTrial[],
-  { topologies }: LockDefinition,
+  { on }: DataService,
 ): TopologyKind =>
-  topologies.at(
+  topologiesLike(on).at(
     cases.some(({ trial }) => trial.data?.fault === 'failover') ? 0 : -1,
   ) as TopologyKind;
 
@@ -85,7 +86,7 @@ const hasBrokenData = ({ checks }: RunFindings): boolean =>
 
 export class DataSweep {
   readonly #options: DataSweepOptions;
-  readonly #lock: CustomLock;
+  readonly #service: DataService;
   readonly #planned = new Map<DataFault, readonly DataCase[] | string>();
   readonly #outcomes = new Map<string, CaseOutcome>();
   /** The faults that have broken the data. Their remaining trials could add nothing. */
@@ -103,7 +104,7 @@ export class DataSweep {
   constructor(options: DataSweepOptions) {
     this.#options = options;
     this.#startTime = startTimeOf(options.preflight);
-    this.#lock = options.runner.subject.lock.customLock as CustomLock;
+    this.#service = options.service;
   }
 
   get facts(): DataFacts {
@@ -135,9 +136,7 @@ export class DataSweep {
 
   /** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
   get isLeaseTooLong(): boolean {
-    return (
-      (this.#options.calls.lease ?? 0) > Math.max(WORK_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0))
-    );
+    return (this.#options.calls.lease ?? 0) > Math.max(WORK_LIMIT, 2 * this.#service.ttl);
   }
 
   /** Whether something has kept a rival out in a race. */
@@ -174,8 +173,8 @@ export class DataSweep {
     );
     const guarded = sound.filter(({ barrier }) => barrier !== undefined);
     const terrain = {
-      lock: this.#lock,
-      fewestServers: topologyOfCases([], this.#options.runner.subject.lock),
+      service: this.#service,
+      fewestServers: topologyOfCases([], this.#service),
       calls,
       barriers: guarded.flatMap(({ barrier }) => barrier ?? []),
     };
@@ -234,7 +233,7 @@ export class DataSweep {
     const shown = this.#options.calls.lease;
     if (guarded.length === 0) return Math.min(shown ?? 0, WORK_LIMIT);
     if (this.isLeaseTooLong) return undefined;
-    const patience = Math.max(TAKEOVER_LIMIT, 2 * (this.#lock.traits.askedTtl ?? 0));
+    const patience = Math.max(TAKEOVER_LIMIT, 2 * this.#service.ttl);
     const locked = guarded.find(({ foundDone }) => !foundDone);
     // A rival that finds the work done before its last write is facing a claim, which may expire or
     // stay for good.
@@ -356,7 +355,7 @@ export class DataSweep {
     const { runner, signal, onFind } = this.#options;
     const { at } = one.trial.data;
     const alone: DataCase = at?.shape === 'burst' ? one : { ...one, isCold: true };
-    const story = storyOfCases([alone], this.#lock);
+    const story = storyOfCases([alone], this.#service);
     const seen: (CaseOutcome | undefined)[] = [];
     const run = async (): Promise<RunResult | undefined> => {
       // A first call may be too slow for its lease, or send other requests.
@@ -388,8 +387,8 @@ export class DataSweep {
   ): Promise<Made | undefined> {
     const { runner, seed, signal } = this.#options;
     this.#runs += 1;
-    const story = storyOfCases(cases, this.#lock);
-    const topology = topologyOfCases(cases, runner.subject.lock);
+    const story = storyOfCases(cases, this.#service);
+    const topology = topologyOfCases(cases, this.#service);
     const result = await runner.run({
       name: 'data',
       story,

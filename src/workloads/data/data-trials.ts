@@ -14,8 +14,8 @@ import type { FaultSpec } from '../../model/fault-kinds.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import type { TrapSpec } from '../../model/trap.ts';
 import { RIVAL, type Trial, VICTIM } from '../../model/trial.ts';
+import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
 import type { SavedData } from '../../testbed/stores.ts';
-import type { TrialRunner, TrialsOptions } from '../lock/trials/trials.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from './calls.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 import { failureAmong } from './invariants.ts';
@@ -80,7 +80,7 @@ export class DataTrials implements TrialRunner {
     await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
     if (!this.#profile.restores) return;
     this.#saved ??= await this.#bed.stores.save();
-    if (this.#nemesis.workload.cold) return;
+    if (this.#nemesis.settings.cold) return;
     for (const copy of this.#cold) {
       await this.#restore();
       // The first call after a restart of a server may meet a dead connection.
@@ -258,7 +258,7 @@ export class DataTrials implements TrialRunner {
     // Nothing is at work that could mend the data. A find gets the full time when it is confirmed.
     const isFinal =
       fault === 'race' &&
-      !this.#nemesis.workload.cold &&
+      !this.#nemesis.settings.cold &&
       !isAsync &&
       !lags &&
       background.length === 0;

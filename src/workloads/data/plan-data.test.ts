@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
+import type { DataService } from './data-service.ts';
 import { casesAt, faultFor } from './plan-data.ts';
 
 const READ = { node: 'db', shape: 'SELECT stock 0a0a0a', count: 1 };
@@ -22,7 +22,7 @@ it.each([
   (on, data, barrier, fault) => {
     expect(
       faultFor('restart', {
-        lock: { on, source: { data } } as CustomLock,
+        service: { on, source: { data } } as DataService,
         fewestServers: on === 'other' ? on : 'single',
         calls,
         barriers: [barrier],

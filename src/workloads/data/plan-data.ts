@@ -1,6 +1,5 @@
 /** Plans the trials of the data, and turns them into stories. */
 
-import type { CustomLock, LockTraits, Source } from '../../model/custom-lock.ts';
 import {
   type CallProfile,
   type CallRequest,
@@ -11,17 +10,14 @@ import {
 } from '../../model/data.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
-import type { LockDefinition } from '../../model/lock.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { can, type TopologyKind } from '../../model/topology.ts';
 import { type Trial, VICTIM } from '../../model/trial.ts';
-import { customLockDefinition } from '../lock/planning/custom-lock-definition.ts';
 import type { PlannedTrial } from '../lock/sweep/plan-trials.ts';
 import { COPIES } from './data-bed.ts';
+import type { DataService } from './data-service.ts';
 
-/** LOCK_TTL_MS, unless `--ttl` says otherwise. */
-const DATA_TTL: Millis = 2_000;
 const CLOCK_JUMP: Millis = 60_000;
 
 /**
@@ -43,37 +39,16 @@ export interface DataCase extends PlannedTrial {
   readonly trial: Trial & { readonly data: DataTrial };
 }
 
-/** An application of which only its calls are known. */
-export const dataLockOf = (
-  source: Source,
-  on: TopologyKind,
-  traits: Pick<LockTraits, 'askedTtl' | 'calls'>,
-): LockDefinition =>
-  customLockDefinition({
-    source,
-    on,
-    traits: {
-      word: '',
-      key: '',
-      extends: false,
-      sameValue: false,
-      fenced: false,
-      jobDuration: 0,
-      askedTtl: DATA_TTL,
-      ...traits,
-    },
-  });
-
 export const LEARNING: DataCase = {
   name: 'calls-in-turn',
   trial: { phase: 'working', data: { fault: 'learn' } },
   isCold: true,
 };
 
-export const storyOfCases = (cases: readonly PlannedTrial[], { traits }: CustomLock): Story => ({
+export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataService): Story => ({
   workload: {
     contenders: COPIES.length,
-    ttl: traits.askedTtl ?? DATA_TTL,
+    ttl,
     hold: [0, 0],
     think: [0, 0],
     retry: [0, 0],
@@ -88,7 +63,7 @@ export const storyOfCases = (cases: readonly PlannedTrial[], { traits }: CustomL
 
 /** What the races have shown. */
 export interface Terrain {
-  readonly lock: CustomLock;
+  readonly service: DataService;
   /** Where every trial but a failover runs. */
   readonly fewestServers: TopologyKind;
   readonly calls: CallProfile;
@@ -102,7 +77,7 @@ export interface Terrain {
  */
 export const faultFor = (
   fault: DataFault,
-  { lock: { on, source }, fewestServers, calls, barriers }: Terrain,
+  { service: { on, source }, fewestServers, calls, barriers }: Terrain,
 ): FaultSpec | string | undefined => {
   if (fault === 'pause' || fault === 'kill') {
     return { kind: fault === 'pause' ? 'stop-contender' : 'kill-contender', contender: VICTIM };

@@ -10,7 +10,12 @@
  */
 
 import type { ApplicationTraits } from '../../../model/application.ts';
-import { type CustomLock, PREFLIGHT_TTL, type Source } from '../../../model/custom-lock.ts';
+import {
+  type CustomLock,
+  PREFLIGHT_TTL,
+  type Source,
+  sourceInWords,
+} from '../../../model/custom-lock.ts';
 import { JOB } from '../../../model/delivery.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
@@ -18,7 +23,6 @@ import type { ServiceTraits } from '../../../model/service.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { shortLockName } from '../../../report/text/lock-name.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
-import { sourceInWords } from '../../lock/planning/custom-lock-definition.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
 import { PreflightBed, type PreflightOptions } from '../../lock/preflight/preflight-bed.ts';
 import type { ServersInUse } from '../../lock/preflight/server-inspector.ts';

@@ -5,7 +5,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
-import type { SeenCall } from '../witness/call-route.ts';
+import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
 import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 

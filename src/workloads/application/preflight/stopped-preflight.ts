@@ -16,6 +16,7 @@ import { writeResult } from '../../../run/conductor/execute.ts';
 import { createRunFolder } from '../../../run/conductor/folder.ts';
 import { judgedOutcome } from '../../../run/conductor/outcome.ts';
 import { writeRecipe } from '../../../run/conductor/recipe.ts';
+import { planRun } from '../../../run/planning/plan-run.ts';
 import { packageVersion } from '../../../servers/runtime/package-root.ts';
 import { infraOf } from '../../../testbed/deployment.ts';
 import { customLockDefinition } from '../../lock/planning/custom-lock-definition.ts';
@@ -25,7 +26,7 @@ import {
   type PreflightOptions,
   SECOND_COPY,
 } from '../../lock/preflight/preflight-bed.ts';
-import { planRun } from '../../plan-run.ts';
+import { applicationWorkload } from '../application-workload.ts';
 import { commonestLine, linesPrintedBy } from '../stage/commonest-line.ts';
 import { WorkProgress } from '../stage/work-progress.ts';
 
@@ -112,7 +113,12 @@ export const judgeStoppedWork = async (
   if (!standstill) return undefined;
 
   const lock = { ...customLockDefinition(customLock), topologies: [customLock.on] };
-  const plan = planRun(BASELINE, lock, { chosen: 'by-name', lockOptions: {} }, SEED);
+  const plan = planRun(
+    BASELINE,
+    applicationWorkload(lock, customLock),
+    { chosen: 'by-name', lockOptions: {} },
+    SEED,
+  );
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
   const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
   const startedAt = isoDate(clock.wall() - millis(now));
@@ -128,7 +134,7 @@ export const judgeStoppedWork = async (
   const judged = await checkHistory(folder.history);
   const result: RunResult = {
     scenario: BASELINE.name,
-    lock: plan.lock.name,
+    lock: plan.workload.name,
     topology: plan.topology,
     infra,
     seed: SEED,

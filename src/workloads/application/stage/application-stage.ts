@@ -7,7 +7,6 @@ import { startsWithStory } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { SERVICE_START_LIMIT, type ServiceTraits } from '../../../model/service.ts';
 import { type Millis, millis } from '../../../model/time.ts';
-import type { ServiceRun } from '../../../run/stage.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
@@ -15,6 +14,7 @@ import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
 import { BACKLOG, Readiness } from './readiness.ts';
+import type { ServiceRun } from './service-stage.ts';
 import { settleWork } from './settle-work.ts';
 import { WorkProgress } from './work-progress.ts';
 
@@ -27,6 +27,9 @@ interface StageOptions {
   readonly copies: readonly string[];
   /** Its work is due once in a period. */
   readonly isPeriodic: boolean;
+  /** The story consists of trials. */
+  readonly isTrial: boolean;
+  readonly progress: (text: string) => void;
   readonly history: LiveHistory;
   readonly witness: ServiceWitness;
   readonly contenders: Contenders;
@@ -40,6 +43,8 @@ export const applicationStage = ({
   service,
   copies,
   isPeriodic,
+  isTrial,
+  progress: showProgress,
   history: { watch, clock, writer },
   witness,
   contenders,
@@ -76,17 +81,11 @@ export const applicationStage = ({
           clock.now(),
         );
       }
-      const settle = (isTrial: boolean) =>
-        settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
-      return {
-        key: '',
-        contenders,
-        watch,
-        detainer,
-        settle,
-        failWork: witness.failWork,
-        go: async () => {},
+      const settle = (): Promise<void> => {
+        if (watch.run.begin.jobs) showProgress('waiting for unfinished jobs');
+        return settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
       };
+      return { key: '', detainer, settle, failWork: witness.failWork };
     },
     async noteStandstill() {
       const { from = clock.now() } = progress.standstillAt(clock.now()) ?? {};

@@ -2,42 +2,29 @@
  * What a run of a service has beside its test bed: the witness of its holds, and the gates of its
  * copies.
  */
+
 import { grantsNeeded } from '../../../history/quorum.ts';
 import type { CustomLock } from '../../../model/custom-lock.ts';
-import type { Begin } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
-import { faultsOf, hasTrials, type Story } from '../../../model/scenario.ts';
-import type { TapControl } from '../../../model/trap.ts';
-import type { ServiceRun } from '../../../run/stage.ts';
-import type { Contenders } from '../../../testbed/contenders.ts';
-import type { LiveHistory } from '../../../testbed/live-history.ts';
-import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { faultsOf, hasTrials } from '../../../model/scenario.ts';
+import type { WorkloadContext } from '../../../run/workload.ts';
 import { openWitness } from '../witness/witnesses.ts';
 import { applicationStage } from './application-stage.ts';
 import { ServiceGates } from './service-gates.ts';
-
-interface ServiceRunOptions {
-  readonly story: Story;
-  readonly history: LiveHistory & { readonly begin: Begin };
-  readonly contenders: Contenders;
-  readonly addresses: WorkAddresses;
-  readonly tap: TapControl;
-  /** The folder of the copies' output. */
-  readonly logs: string;
-  readonly signal: AbortSignal;
-}
+import type { ServiceRun } from './service-stage.ts';
 
 /**
  * Call it before the copies start.
  * @returns undefined if the lock is no service
  */
 export const openServiceRun = async (
-  customLock: CustomLock | undefined,
-  { story, history, contenders, addresses, tap, logs, signal }: ServiceRunOptions,
+  customLock: CustomLock,
+  { plan: { story }, bed, history, logs, progress, signal }: WorkloadContext,
 ): Promise<ServiceRun | undefined> => {
-  const { service, jobDuration: usualHold = 0 } = customLock?.traits ?? {};
-  if (!service || customLock?.source.kind !== 'program') return undefined;
+  const { contenders, work: addresses, tap } = bed;
+  const { service, jobDuration: usualHold = 0 } = customLock.traits;
+  if (!service || customLock.source.kind !== 'program') return undefined;
   const { begin } = history;
   const { hasOwnWork } = service;
   const options = customLock.source.service ?? {};
@@ -54,6 +41,8 @@ export const openServiceRun = async (
   const isPeriodic = begin.contract?.oncePer !== undefined;
   if (service.application) {
     return applicationStage({
+      isTrial: hasTrials(story),
+      progress,
       service,
       copies,
       isPeriodic,

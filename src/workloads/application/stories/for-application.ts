@@ -3,15 +3,22 @@
  */
 
 import { applicationOf } from '../../../model/custom-lock.ts';
+import { holds } from '../../../model/expectation.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { type Objection, UnfitError } from '../../../model/objection.ts';
 import type { Scenario, Story } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
+import { withTurns } from '../../../run/planning/in-turn.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
+import { withContenders, withThresholds } from '../../../run/planning/overrides.ts';
+import type { StoryPlan } from '../../../run/workload.ts';
+import { referenceOf } from '../../lock/planning/expected-outcome.ts';
+import { checkServers } from '../../lock/planning/fit/fit.ts';
+import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
 import { slowCopyStory } from './slow-copy.ts';
 
-export interface ApplicationStory {
+interface ApplicationStory {
   readonly topology: TopologyKind;
   readonly story: Story;
 }
@@ -50,7 +57,7 @@ export const asksApplication = (scenario: Scenario, lock: LockDefinition): boole
  * the user has named the scenario, since such a run often proves nothing.
  * @throws UsageError if the application cannot be asked this
  */
-export const applicationStoryOf = (
+const applicationStoryOf = (
   scenario: Scenario,
   lock: LockDefinition,
   chosen: Overrides['chosen'],
@@ -61,4 +68,42 @@ export const applicationStoryOf = (
   if (own && 'story' in own) return own;
   if (chosen === 'by-name' && (own === undefined || !application.callsWork)) return undefined;
   throw new UnfitError(scenario.name, own ?? NEEDS_PROGRAM);
+};
+
+/**
+ * Plans a run with the application's own story. That story was written for what the preflight has
+ * measured, so it needs no adapter. An application is always expected to hold.
+ * @returns undefined if the scenario's usual story is to be adapted instead
+ * @throws UsageError if the application cannot be asked this
+ */
+export const planOwnStory = (
+  scenario: Scenario,
+  definition: LockDefinition,
+  overrides: Overrides,
+): StoryPlan | undefined => {
+  const own = applicationStoryOf(scenario, definition, overrides.chosen);
+  if (!own) return undefined;
+  const { topology, story: base } = own;
+  const lock = lockOn(topology, definition);
+  const { externalServers } = overrides;
+  checkServers(scenario.name, { story: base, topology, lock, externalServers });
+  const { contract } = lock;
+  const expected: Story = {
+    // Spreading the base keeps its `inTurn`, which decides the question that the story answers.
+    ...base,
+    ...withTurns(base, lock.customLock?.traits.serverNames ?? []),
+    workload: { ...base.workload, ...(contract && { contract }) },
+    expect: holds('nothing else is known of it'),
+  };
+  const story = withThresholds(
+    withContenders(expected, overrides.contenders),
+    overrides.thresholds,
+  );
+  return {
+    topology,
+    story,
+    expectation: overrides.expect ?? story.expect,
+    reference: referenceOf(base, topology, lock),
+    lockOptions: {},
+  };
 };

@@ -8,7 +8,7 @@ import { every } from '../../../model/ticks.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
-import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import { LogWitness } from './log-witness.ts';
 import { RequestWitness } from './request-witness.ts';
 import { LATE_END, ServiceHolds } from './service-holds.ts';

@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { expect, it } from 'vitest';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { clockFrom, nanos, newOrigin } from '../../../model/time.ts';
-import { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import { ServiceHolds } from './service-holds.ts';
 import { WorkWitness } from './work-witness.ts';
 

@@ -7,9 +7,9 @@ import type { FailWork } from '../../../faults/fault.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Clock } from '../../../model/time.ts';
-import type { Call, WorkAddresses } from '../../../testbed/work-addresses.ts';
-import { safeguardsOf } from './call-headers.ts';
-import { type KeyOfCall, routeOf } from './call-route.ts';
+import { safeguardsOf } from '../../../testbed/work-address/call-headers.ts';
+import { type KeyOfCall, routeOf } from '../../../testbed/work-address/call-route.ts';
+import type { Call, WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
 export interface WorkWitnessOptions {

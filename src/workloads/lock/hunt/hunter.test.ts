@@ -1,6 +1,7 @@
 /**
  * What a hunt makes of results. The results are handmade here; cli/hunt/ has hunts on real servers.
  */
+
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import { BROKEN_REDLOCKS } from '../../../locks/built-in/redis/broken-redlocks.ts';
@@ -9,6 +10,7 @@ import { faultsOf } from '../../../model/scenario.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { result } from '../../../report/result.fixture.ts';
 import type { StoryRun } from '../../../search/story-runner.ts';
+import { lockWorkload } from '../lock-workload.ts';
 import { type HuntOptions, hunt } from './hunter.ts';
 import type { Find } from './investigate.ts';
 import { huntProfileOf } from './profile.ts';
@@ -43,7 +45,7 @@ const huntWith = async (
   };
   const hunting = hunt({
     runner: {
-      subject: { lock, topology: 'independent' },
+      subject: { workload: lockWorkload(lock), topology: 'independent' },
       canRun: () => true,
       discard: () => {},
       run,
@@ -76,7 +78,7 @@ const huntWith = async (
 
 const has = ({ story }: StoryRun, kind: string): boolean =>
   faultsOf(story).some((fault) => fault.kind === kind);
-const stealsWhenStopped = (run: StoryRun) => !run.lock && has(run, 'stop-contender') && THEFT;
+const stealsWhenStopped = (run: StoryRun) => !run.workload && has(run, 'stop-contender') && THEFT;
 
 describe('a hunt', () => {
   it('ends with a violation, shrunk, counted anew and named by its cause', async () => {
@@ -97,14 +99,15 @@ describe('a hunt', () => {
 
   it('finds that a race needs no fault', async () => {
     const { finds } = await huntWith(
-      ({ lock, seed, story }) => !lock && (seed === 'a-2' || story.recovery.grants > 10) && THEFT,
+      ({ workload, seed, story }) =>
+        !workload && (seed === 'a-2' || story.recovery.grants > 10) && THEFT,
     );
     expect(finds).toMatchObject([{ story: { steps: [], workload: { contenders: 2 } }, count: 10 }]);
   });
 
   it('goes on after a standstill, and reports it once', async () => {
     const { causes } = await huntWith(
-      (run) => !run.lock && (run.seed.startsWith('a-50') ? THEFT : STANDSTILL),
+      (run) => !run.workload && (run.seed.startsWith('a-50') ? THEFT : STANDSTILL),
     );
     expect(causes).toEqual(['standstill', 'stolen-key']);
   });
@@ -135,7 +138,7 @@ describe('a hunt', () => {
   });
 
   it.each([1, 3, 6, 12])('hands back what it has when time is over after %i runs', async (runs) => {
-    const { finds } = await huntWith((run) => !run.lock && THEFT, runs);
+    const { finds } = await huntWith((run) => !run.workload && THEFT, runs);
     expect(finds).toMatchObject([{ isShrunk: false, isCutShort: true }]);
     expect(finds[0]?.count).toBeGreaterThan(0);
   });

@@ -2,16 +2,18 @@
  * Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story,
  * and counts how often the smallest one fails.
  */
+
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { breachClassOf } from '../../../model/failures.ts';
-import type { LockDefinition } from '../../../model/lock.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { withDeadline } from '../../../run/conductor/run-deadline.ts';
+import type { Workload } from '../../../run/workload.ts';
 import { Repeats, type Score } from '../../../search/repeats.ts';
 import type { StoryRunner } from '../../../search/story-runner.ts';
+import { lockWorkload } from '../lock-workload.ts';
 import { referenceOf } from '../planning/expected-outcome.ts';
 import { type HuntCause, huntCauseOf, type Scope } from './cause.ts';
 import { contentionAlone } from './reductions.ts';
@@ -141,12 +143,16 @@ export const investigate = async (
 const referenceFor = (
   story: Story,
   runner: InvestigationOptions['runner'],
-): LockDefinition | undefined => {
-  const { lock, topology } = runner.subject;
+): Workload | undefined => {
+  const {
+    workload: { lock },
+    topology,
+  } = runner.subject;
+  if (!lock) return undefined;
   const { lock: name } = referenceOf(story, topology, lock);
-  return SOUND_LOCKS.find(
-    (sound) => sound.name === name && sound !== lock && runner.canRun(story, sound),
-  );
+  return SOUND_LOCKS.filter((sound) => sound.name === name && sound !== lock)
+    .map(lockWorkload)
+    .find((reference) => runner.canRun(story, reference));
 };
 
 /** Runs stories for a failure, each with a seed of its own. */
@@ -157,7 +163,7 @@ const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['r
   return async (
     story: Story,
     signal: AbortSignal,
-    lock?: LockDefinition,
+    workload?: Workload,
   ): Promise<RunResult | undefined> => {
     using deadline =
       story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
@@ -167,7 +173,7 @@ const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['r
       name,
       seed: `${seed}-${started}`,
       signal: deadline?.signal ?? signal,
-      ...(lock && { lock }),
+      ...(workload && { workload }),
     });
   };
 };

@@ -6,13 +6,13 @@
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import {
+  type ContenderSettings,
   contenderNames,
   type Range,
   type Role,
   type Servers,
   type Step,
   type Story,
-  type Workload,
 } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
@@ -101,7 +101,7 @@ const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: Hun
   };
 };
 
-const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): Workload => {
+const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSettings => {
   const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
   const { ttl } = profile;
   const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';

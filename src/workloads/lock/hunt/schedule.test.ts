@@ -10,6 +10,7 @@ import {
   mistakesIn,
 } from '../../../run/planning/scenario-file/check-scenario.ts';
 import { planStory } from '../../../search/story-runner.ts';
+import { workloadOf } from '../../catalogue.ts';
 import { customLockDefinition } from '../planning/custom-lock-definition.ts';
 import { type HuntProfile, huntProfileOf } from './profile.ts';
 import { combinationsIn, combinationsOn, drawSchedule } from './schedule.ts';
@@ -49,7 +50,11 @@ describe('drawn schedules', () => {
     itForSeeds(`fit ${lock.name}`, { quick: 30, full: 100 }, (seeds) => {
       const own = huntProfileOf(lock, undefined);
       for (const schedule of schedulesOn(own, seeds.length)) {
-        const { story } = planStory(storyOf(schedule, own), { lock, topology: own.topology }, 'a');
+        const { story } = planStory(
+          storyOf(schedule, own),
+          { workload: workloadOf(lock), topology: own.topology },
+          'a',
+        );
         expect(faultsOf(story)).toMatchObject(schedule.faults.map(({ fault }) => fault));
       }
     });

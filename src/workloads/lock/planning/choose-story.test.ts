@@ -4,7 +4,7 @@ import failover from '../../../../chaos/failover.ts';
 import { stoppedHolder } from '../../../../chaos/pause-holder.ts';
 import { wherever } from '../../../model/scenario.ts';
 import { findByName } from '../../../run/planning/find-by-name.ts';
-import { planRun } from '../../plan-run.ts';
+import { planRun } from '../../plan-run.fixture.ts';
 import { chooseStory } from './choose-story.ts';
 import { customLockDefinition } from './custom-lock-definition.ts';
 

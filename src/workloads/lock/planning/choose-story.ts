@@ -51,7 +51,7 @@ const hintFor = (
   const topology = lock.customLock?.on;
   if (!topology) return `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`;
   const [objection] = Object.values(stories).flatMap(
-    (story) => supportedByServers({ story, topology, lock }) ?? [],
+    (story) => supportedByServers({ story, topology }) ?? [],
   );
   if (nearest) return `${objection ? `${name} ${objection.why}. ` : ''}Use --on ${nearest}.`;
   return objection

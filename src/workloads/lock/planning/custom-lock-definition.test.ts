@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { customLockDefinition, sourceInWords } from './custom-lock-definition.ts';
+import { sourceInWords } from '../../../model/custom-lock.ts';
+import { customLockDefinition } from './custom-lock-definition.ts';
 
 it('two modules of one name are two locks', () => {
   const names = ['lock.mjs', 'orders/lock.mjs'].map((file) =>

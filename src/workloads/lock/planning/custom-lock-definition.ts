@@ -1,22 +1,17 @@
 /** Describes a custom lock in the same form as the built-in ones. */
 
-import { relative } from 'node:path';
 import {
   applicationOf,
   type CustomLock,
   hasLease,
   isOnRecord,
-  type Source,
+  sourceInWords,
 } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
-import { TOPOLOGY_KINDS } from '../../../model/topology.ts';
+import { topologiesLike } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-
-/** The command, or the path of the module relative to the working directory. */
-export const sourceInWords = (source: Source): string =>
-  source.kind === 'module' ? relative(process.cwd(), source.file) : source.command.join(' ');
 
 /**
  * Some scenarios use several servers and others one of the same kind. A custom lock runs in both.
@@ -26,7 +21,7 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
   return {
     name: sourceInWords(source),
     sentence: 'A lock of your own.',
-    topologies: [on, ...TOPOLOGY_KINDS.filter((kind) => kind === `${on}-single`)],
+    topologies: topologiesLike(on),
     lease: hasLease(traits) && !clientsOf(on)?.sessions,
     ...(traits.contract && { contract: traits.contract }),
     ...(traits.fenced && { fenced: true }),

@@ -32,9 +32,11 @@ import {
 } from '../../../run/planning/story-steps.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { forSteering } from './for-steering.ts';
 import { outlasting } from './hold-time.ts';
 import { withLongerLimits } from './limits.ts';
+
+/** Rewrites a story, which already has the lock's lease, for how the test can direct the lock. */
+export type StepAdapter = (story: Story, lock: LockProfile) => Story;
 
 /**
  * Example: with a program on Sentinel, the holder in `failover` is detained for at most 0.9 of its
@@ -53,6 +55,7 @@ export const forCustomLock = (
   customLock: CustomLock,
   requested: Millis | undefined,
   scenario: string,
+  adaptSteps: StepAdapter,
 ): Story => {
   const lock = profileOf(customLock);
   const worked =
@@ -64,7 +67,7 @@ export const forCustomLock = (
     lock,
   );
   const tolerant = withTolerantSteps(leased, lock, scenario);
-  const steered = forSteering(tolerant, lock);
+  const steered = adaptSteps(tolerant, lock);
   return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
 };
 

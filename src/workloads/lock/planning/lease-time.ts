@@ -2,20 +2,21 @@
  * Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl`
  * and `--work` change it.
  */
+
 import { patienceOf } from '../../../model/application.ts';
 import { applicationOf } from '../../../model/custom-lock.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { isLongWork, longestHold } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import { hasFault, leasesAwaited } from '../../../run/planning/story-steps.ts';
-import type { RunPlan } from '../../plan-run.ts';
 
 /** Shorter waits are not mentioned. */
 const LONG: Millis = 60_000;
 const MOSTLY_IDLE: Millis = 20_000;
 
-const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
-  const application = applicationOf(lock.customLock?.traits);
+const leaseTime = ({ scenario, topology, story, workload }: RunPlan): Millis => {
+  const application = applicationOf(workload.lock?.customLock?.traits);
   if (application) return patienceOf(application);
   const original = scenario.stories[topology];
   // If the lock holds, no other contender enters, and the holder is detained for the whole time.
@@ -31,28 +32,29 @@ const leaseTime = ({ scenario, topology, story, lock }: RunPlan): Millis => {
 
 /** How long a run may wait for a lease that the test cannot shorten. */
 export const fixedLeaseTime = (plan: RunPlan): Millis =>
-  typeof plan.lock.customLock?.traits.ownTtl === 'number' ? leaseTime(plan) : 0;
+  typeof plan.workload.program?.traits.ownTtl === 'number' ? leaseTime(plan) : 0;
 
 /** Such a run leaves the machine idle for most of its time. */
 export const waitsForLongLease = (plan: RunPlan): boolean =>
-  (applicationOf(plan.lock.customLock?.traits) ? leaseTime(plan) : fixedLeaseTime(plan)) >=
-  MOSTLY_IDLE;
+  (applicationOf(plan.workload.lock?.customLock?.traits)
+    ? leaseTime(plan)
+    : fixedLeaseTime(plan)) >= MOSTLY_IDLE;
 
 /** Says that `--ttl` has no effect on a lock with a fixed lease. */
 export const fixedLeaseInWords = (
   [plan]: readonly RunPlan[],
   requested: Millis | undefined,
 ): string | undefined => {
-  const ownTtl = plan?.lock.customLock?.traits.ownTtl;
+  const ownTtl = plan?.workload.program?.traits.ownTtl;
   if (
     !plan ||
     requested === undefined ||
     typeof ownTtl !== 'number' ||
-    plan.lock.customLock?.traits.askedTtl !== undefined
+    plan.workload.program?.traits.askedTtl !== undefined
   ) {
     return undefined;
   }
-  return `--ttl ${requested} changes nothing: ${plan.lock.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
+  return `--ttl ${requested} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
 
 /** Says which lease `--work` is compared with, if the user has not chosen one. */
@@ -62,19 +64,19 @@ export const comparedLeaseInWords = (
   requested: Millis | undefined,
 ): string | undefined => {
   const plan = plans.find(
-    ({ lock: { customLock, lease }, story }) => customLock && lease && isLongWork(story),
+    ({ workload: { lock }, story }) => lock?.customLock && lock.lease && isLongWork(story),
   );
   if (
     !plan ||
     holdTime === undefined ||
     requested !== undefined ||
-    plan.lock.customLock?.traits.ownTtl !== undefined
+    plan.workload.program?.traits.ownTtl !== undefined
   ) {
     return undefined;
   }
-  const { lock, story } = plan;
+  const { workload, story } = plan;
   const lease = duration(story.workload.ttl);
-  return `${lock.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;
+  return `${workload.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;
 };
 
 /**
@@ -87,16 +89,16 @@ export const longLeaseInWords = (plans: readonly RunPlan[]): string | undefined 
     .filter(({ time }) => time >= LONG);
   const [first] = long;
   if (!first) return undefined;
-  const { lock, story } = first.plan;
+  const { workload, story } = first.plan;
   const names = list(
     long.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`),
   );
   const lease = duration(story.workload.ttl);
-  const { askedTtl = 0 } = lock.customLock?.traits ?? {};
+  const { askedTtl = 0 } = workload.program?.traits ?? {};
   // A measured lease is somewhat longer than the requested one.
   const remedy =
     story.workload.ttl < 1.5 * askedTtl
       ? 'ask for a shorter one with --ttl'
       : 'take the lease from LOCK_TTL_MS';
-  return `The lease of ${lock.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, ${remedy}.`;
+  return `The lease of ${workload.name} lasts ${lease}, and these scenarios wait for its end: ${names}. To save time, ${remedy}.`;
 };

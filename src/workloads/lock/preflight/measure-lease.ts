@@ -5,16 +5,16 @@
 
 import { MUTEX } from '../../../model/contract.ts';
 import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.ts';
+import { sourceInWords } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { processOf } from '../../../model/life.ts';
 import { duration } from '../../../model/phrases.ts';
-import { faultsOf, type Workload } from '../../../model/scenario.ts';
+import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
-import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
 import {
   handTo,
@@ -141,7 +141,7 @@ const findTraits = async (
       'A command in --server has no {host}. Each run expects its server on an address of its own, which is not 127.0.0.1.',
     );
   }
-  const workload: Workload = {
+  const workload: ContenderSettings = {
     contenders: 1,
     ttl: askedTtl,
     hold: [0, 0],

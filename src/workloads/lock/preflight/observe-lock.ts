@@ -11,13 +11,14 @@ import {
   PREFLIGHT_TTL,
   type ReportedTraits,
   type Source,
+  sourceInWords,
 } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { list } from '../../../model/phrases.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
-import type { Workload } from '../../../model/scenario.ts';
+import type { ContenderSettings } from '../../../model/scenario.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
@@ -25,7 +26,6 @@ import type { Contenders } from '../../../testbed/contenders.ts';
 import { actsAsService } from '../../application/preflight/choose-witness.ts';
 import { preflightOfApplication } from '../../application/preflight/preflight.ts';
 import { LOAD_HINT, unreadableWorkLog } from '../../application/preflight/service-refusals.ts';
-import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
 import { handTo, isLeaseNeeded, keepsLockInWords } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
@@ -63,7 +63,7 @@ const QUEUE_PATIENCE: Millis = 2_500;
 export const SILENT_WAIT: Millis = 5_000;
 export const FIRST_GRANT = 'its first copy to get the lock, and to print `enter`';
 
-const WORKLOAD: Workload = {
+const WORKLOAD: ContenderSettings = {
   contenders: 1,
   ttl: PREFLIGHT_TTL,
   hold: [0, 0],

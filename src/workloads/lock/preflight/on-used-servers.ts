@@ -5,10 +5,10 @@
  */
 
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
+import { sourceInWords } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { measureUnseenLock } from './measure-lease.ts';
 import { type ObservedLock, observeLock } from './observe-lock.ts';
 import { UnseenLock } from './observed-keys.ts';

@@ -9,7 +9,7 @@ import { CrashError, type InfrastructureError, TooLateError } from '../../../mod
 import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
-import type { Story, Workload } from '../../../model/scenario.ts';
+import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import {
   LISTEN,
   type ServiceOptions,
@@ -36,7 +36,7 @@ import { assignCustomLock } from '../../../testbed/environment.ts';
 import { LiveHistory } from '../../../testbed/live-history.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
-import type { WorkAddresses } from '../../../testbed/work-addresses.ts';
+import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import { openWitness, type ServiceWitness } from '../../application/witness/witnesses.ts';
 import { ServerInspector } from './server-inspector.ts';
 import { withAddressHint } from './wrong-address.ts';
@@ -228,7 +228,7 @@ export class PreflightBed implements AsyncDisposable {
   async prepare(
     source: Source,
     on: TopologyKind,
-    workload: Workload,
+    workload: ContenderSettings,
     beforeCopy?: () => Promise<void>,
   ): Promise<void> {
     const {

@@ -2,12 +2,13 @@
  * Finds a lock that reaches its servers past its links, by the bytes that the links have carried.
  * Unlike a look at its sockets, this misses no short connection.
  */
+
 import type { Source } from '../../../model/custom-lock.ts';
+import { sourceInWords } from '../../../model/custom-lock.ts';
 import { list } from '../../../model/phrases.ts';
-import type { Workload } from '../../../model/scenario.ts';
+import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
-import { sourceInWords } from '../planning/custom-lock-definition.ts';
 import { checkBytesWereSent } from './bypass-checks.ts';
 import { endHold, isEnter } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
@@ -19,7 +20,7 @@ const HOLD_LIMIT: Millis = 60_000;
 /** What the first preflight has seen. */
 export interface LinkUse {
   readonly usedServers: ReadonlySet<string>;
-  readonly workload: Workload;
+  readonly workload: ContenderSettings;
   readonly timeToGrant: Millis;
 }
 

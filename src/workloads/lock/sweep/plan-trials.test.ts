@@ -5,6 +5,7 @@ import { findByName } from '../../../run/planning/find-by-name.ts';
 import { mistakesIn } from '../../../run/planning/scenario-file/check-scenario.ts';
 import { planStory } from '../../../search/story-runner.ts';
 import { TrialQueue } from '../../../search/trial-queue.ts';
+import { workloadOf } from '../../catalogue.ts';
 import { huntProfileOf } from '../hunt/profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { furtherTrials, type PlannedTrial, singleFaults } from './plan-trials.ts';
@@ -71,7 +72,7 @@ describe('the trials of a sweep', () => {
     );
     const { roles } = planStory(
       storyOfTrials(late, profile, true),
-      { lock, topology: 'single' },
+      { workload: workloadOf(lock), topology: 'single' },
       'seed',
     ).story.workload;
     expect(
@@ -180,7 +181,9 @@ describe('the trials of a sweep', () => {
       expect(new Set(trials.map((trial) => trial.name)).size).toBe(trials.length);
       const story = storyOfTrials(trials, profile, false);
       expect(mistakesIn({ name: 'sweep', stories: { [profile.topology]: story } })).toEqual([]);
-      expect(() => planStory(story, { lock, topology: profile.topology }, '1')).not.toThrow();
+      expect(() =>
+        planStory(story, { workload: workloadOf(lock), topology: profile.topology }, '1'),
+      ).not.toThrow();
     },
   );
 });

@@ -346,14 +346,12 @@ export class Sweep {
       trials,
       this.#isOnOneRedis ? { ...profile, tapTopology: 'single' } : profile,
     );
-    const { lock } = runner.subject;
     this.#runs += 1;
     return runner.run({
       name: 'sweep',
       signal,
       ...more,
       topology,
-      lock: { ...lock, topologies: [...lock.topologies, topology] },
       story: this.#storyOf(trials),
       seed: `${seed}-s${this.#runs}`,
       mayBePartial: true,

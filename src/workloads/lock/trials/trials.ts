@@ -10,50 +10,19 @@ import {
   type SprungTrap,
 } from '../../../faults/at-request.ts';
 import { checkFault } from '../../../faults/catalogue.ts';
-import type { AimableFault } from '../../../faults/fault.ts';
-import type { Begin, HistoryEvent } from '../../../model/event.ts';
+import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { askerNames, type FaultSpec, type Workload } from '../../../model/scenario.ts';
-import type { Clock } from '../../../model/time.ts';
-import type { TapControl } from '../../../model/trap.ts';
+import { askerNames, type FaultSpec } from '../../../model/scenario.ts';
 import { type RequestFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
-import type { Detainer } from '../../../run/nemesis/detention.ts';
-import type { NemesisLog } from '../../../run/nemesis/nemesis-log.ts';
-import type { ContenderControl } from '../../../testbed/contender-control.ts';
-import type { Watch } from '../../../testbed/watch.ts';
-import { applicationMoves } from '../../application/trials/application-moves.ts';
+import type { TrialRunner, TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import { Aftermath, SENT, StuckError } from './aftermath.ts';
 import { Cast } from './cast.ts';
-import { directedMoves, MOMENT, type Moves, selfDrivenMoves, type TrialStage } from './moves.ts';
+import { MOMENT, type Moves, type TrialStage } from './moves.ts';
 import { probe } from './probes.ts';
 import { TrialTraps } from './traps.ts';
 
-export interface TrialsOptions {
-  readonly begin: Begin;
-  readonly workload: Workload;
-  readonly contenders: ContenderControl;
-  readonly tap: TapControl;
-  readonly watch: Watch;
-  /** Keeps the holders of an application inside. */
-  readonly detainer?: Detainer;
-  readonly log: NemesisLog;
-  readonly clock: Clock;
-  readonly signal: AbortSignal;
-  /** Resolves to whether the fault was proved. */
-  readonly inject: (step: string, fault: AimableFault) => Promise<boolean>;
-  /** Resolves to whether the healing was proved. */
-  readonly heal: (step: string) => Promise<boolean>;
-}
-
 /** `absent`: the lock did not send that request, or the server could not give that error. */
 type Outcome = 'done' | 'absent' | 'unproved';
-
-export interface TrialRunner {
-  /** Is called with every event of the history. */
-  see?(event: HistoryEvent): void;
-  /** @returns whether the story can go on */
-  run(step: string, trial: Trial): Promise<boolean>;
-}
 
 export class Trials implements TrialRunner {
   readonly #options: TrialsOptions;
@@ -61,11 +30,12 @@ export class Trials implements TrialRunner {
   readonly #moves: Moves;
   readonly #stage: TrialStage;
 
-  constructor(options: TrialsOptions) {
-    const { begin, workload, contenders, watch, signal, detainer } = options;
-    const { companions = [], ttl } = workload;
+  /** @param movesOf says how the contenders are brought into the phases of a trial */
+  constructor(options: TrialsOptions, movesOf: (stage: TrialStage) => Moves) {
+    const { begin, settings, contenders, watch, signal } = options;
+    const { companions = [], ttl } = settings;
     const setting = {
-      names: askerNames(workload).filter((name) => !companions.includes(name)),
+      names: askerNames(settings).filter((name) => !companions.includes(name)),
       companions,
       ttl,
       signal,
@@ -78,11 +48,7 @@ export class Trials implements TrialRunner {
       aftermath: new Aftermath(this.#cast, begin, setting),
     };
     this.#stage = stage;
-    if (detainer && begin.witness === 'work') {
-      this.#moves = applicationMoves({ ...stage, detainer, tap: options.tap, watch });
-    } else {
-      this.#moves = begin.work ? selfDrivenMoves(stage) : directedMoves(stage);
-    }
+    this.#moves = movesOf(stage);
   }
 
   /** Must be called with every event of the history. */
@@ -220,10 +186,10 @@ export class Trials implements TrialRunner {
     fault: RequestFault,
     traps: TrialTraps,
   ): Promise<void> {
-    const { workload, heal } = this.#options;
+    const { settings, heal } = this.#options;
     const sprung = await Promise.race([
       traps.sprung,
-      this.#cast.until(() => false, Math.max(workload.ttl / 2, MOMENT)).then(() => []),
+      this.#cast.until(() => false, Math.max(settings.ttl / 2, MOMENT)).then(() => []),
     ]);
     if (fits(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
       await this.#moves.duringFault(trial);

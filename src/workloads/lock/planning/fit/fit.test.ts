@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { holds } from '../../../../model/expectation.ts';
 import type { FaultSpec, Scenario, Story } from '../../../../model/scenario.ts';
-import { planRun } from '../../../plan-run.ts';
+import { planRun } from '../../../plan-run.fixture.ts';
 import { customLockDefinition } from '../custom-lock-definition.ts';
 
 const story = (fault?: FaultSpec, more: Partial<Story> = {}): Story => ({

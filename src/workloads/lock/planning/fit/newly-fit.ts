@@ -4,11 +4,13 @@
  */
 
 import { profileOf } from '../../../../model/lock-profile.ts';
+import type { RunPlan } from '../../../../run/planning/plan-run.ts';
 import { clientsOf } from '../../../../servers/kinds.ts';
-import type { RunPlan } from '../../../plan-run.ts';
+import { lockOn } from '../plan-lock-run.ts';
 import { extendsInFault } from './needs.ts';
 
-const needsMeasuredRenewal = ({ scenario, topology, lock: { customLock } }: RunPlan): boolean => {
+const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
+  const customLock = lock && lockOn(topology, lock).customLock;
   if (customLock && scenario.name === 'kill-holder') {
     return ['cluster', 'independent', 'other'].includes(topology);
   }
@@ -32,8 +34,8 @@ const needsMeasuredRenewal = ({ scenario, topology, lock: { customLock } }: RunP
  */
 export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
   'measured-renewal': needsMeasuredRenewal,
-  'delayed-release-anywhere': ({ scenario, topology, lock }) =>
-    lock.customLock !== undefined &&
+  'delayed-release-anywhere': ({ scenario, topology, workload }) =>
+    workload.lock?.customLock !== undefined &&
     scenario.name === 'delayed-release' &&
     ['postgresql-single', 'other'].includes(topology),
 };

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { SCENARIOS } from '../../../../chaos/catalogue.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { findByName } from '../../../run/planning/find-by-name.ts';
-import { planRun } from '../../plan-run.ts';
-import { customLockDefinition } from './custom-lock-definition.ts';
+import { customLockDefinition } from '../../lock/planning/custom-lock-definition.ts';
+import { planRun } from '../../plan-run.fixture.ts';
 
 const stepsOf = (name: string, seen: Partial<LockTraits>, renamed = name) => {
   const traits = {

@@ -3,10 +3,10 @@
  * are recorded late.
  */
 
-import type { Gap } from '../../model/event.ts';
-import { every } from '../../model/ticks.ts';
-import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
-import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
+import type { Gap } from '../../../model/event.ts';
+import { every } from '../../../model/ticks.ts';
+import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
+import { ownCpuTime } from '../../../servers/runtime/processor-time.ts';
 
 const LOOK_EVERY: Millis = 200;
 const SHORTEST: Nanos = nanos(1_000);

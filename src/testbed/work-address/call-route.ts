@@ -2,10 +2,10 @@
  * Decides which calls to the work address are holds, and of which key: `--call` and `--call-key`.
  */
 import { createHash } from 'node:crypto';
-import { parseObject } from '../../../history/parse-object.ts';
-import { UsageError } from '../../../model/errors.ts';
-import { isRecord } from '../../../model/is-record.ts';
-import type { ServiceOptions } from '../../../model/service.ts';
+import { parseObject } from '../../history/parse-object.ts';
+import { UsageError } from '../../model/errors.ts';
+import { isRecord } from '../../model/is-record.ts';
+import type { ServiceOptions } from '../../model/service.ts';
 
 /** A request that has arrived whole. */
 export interface ApiRequest {

@@ -7,10 +7,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { checkFault } from '../faults/catalogue.ts';
-import { expectProof } from '../faults/expect-proof.fixture.ts';
-import type { FaultContext } from '../faults/fault.ts';
-import { withoutContenders } from '../faults/without-contenders.ts';
 import { Tail } from '../history/tail.ts';
 import { HistoryWriter } from '../history/writer.ts';
 import { until } from '../model/deadline.ts';
@@ -18,9 +14,13 @@ import type { FaultSpec } from '../model/scenario.ts';
 import { clockFrom, newOrigin } from '../model/time.ts';
 import { withCluster } from '../servers/cluster.fixture.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
-import { Contenders } from './contenders.ts';
-import { assignCustomLock } from './environment.ts';
-import { Watch } from './watch.ts';
+import { Contenders } from '../testbed/contenders.ts';
+import { assignCustomLock } from '../testbed/environment.ts';
+import { Watch } from '../testbed/watch.ts';
+import { checkFault } from './catalogue.ts';
+import { expectProof } from './expect-proof.fixture.ts';
+import type { FaultContext } from './fault.ts';
+import { withoutContenders } from './without-contenders.ts';
 
 /** A killed holder's key blocks its restarted process for one lease. */
 const WORKLOAD = { contenders: 1, ttl: 500, hold: [5, 10], think: [1, 2], retry: [1, 2] } as const;

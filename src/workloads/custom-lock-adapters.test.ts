@@ -1,8 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import type { CustomLock, LockTraits } from '../../../model/custom-lock.ts';
-import { holds } from '../../../model/expectation.ts';
-import type { LockFeature, Story } from '../../../model/scenario.ts';
-import { forCustomLock } from './for-custom-lock.ts';
+import type { CustomLock, LockTraits } from '../model/custom-lock.ts';
+import { holds } from '../model/expectation.ts';
+import type { LockFeature, Story } from '../model/scenario.ts';
+import { forSteering } from './application/stories/for-steering.ts';
+import { forCustomLock as adapt } from './lock/planning/for-custom-lock.ts';
+import { forOrders } from './lock/planning/for-orders.ts';
+
+const forCustomLock = (
+  original: Story,
+  customLock: CustomLock,
+  ttl: undefined,
+  scenario: string,
+): Story =>
+  adapt(original, customLock, ttl, scenario, customLock.traits.service ? forSteering : forOrders);
 
 const story = (feature: LockFeature): Story => ({
   needs: [feature],

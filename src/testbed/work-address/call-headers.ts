@@ -1,7 +1,7 @@
 /** Reads the idempotency key and the fencing token of a call. */
 
 import { createHmac, randomBytes } from 'node:crypto';
-import type { Safeguards } from '../../../model/delivery.ts';
+import type { Safeguards } from '../../model/delivery.ts';
 import type { ApiRequest } from './call-route.ts';
 
 /**

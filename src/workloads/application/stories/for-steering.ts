@@ -1,4 +1,5 @@
-/** Rewrites the steps of a story for the way in which its lock can be steered. */
+/** Rewrites the steps of a story for a program that does not take the test's orders. */
+
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import { contenderNames, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -8,69 +9,16 @@ import {
   keptBy,
   letsIn,
   mapSteps,
+  onlyAwaitsExit,
   waitsFor,
 } from '../../../run/planning/story-steps.ts';
-import { holdsAwaited, withLongerLimits } from './limits.ts';
+import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 
 /** `story`: it has the lease of the lock. */
 export const forSteering = (story: Story, lock: LockProfile): Story => {
-  if (lock.steering === 'orders') return lock.hasLease ? story : withRepeatedLoss(story);
   const { roles: _, ...workload } = story.workload;
   return (lock.steering === 'gates' ? forGates : forUnsteered)({ ...story, workload }, lock);
 };
-
-const FURTHER_TURNS = [2, 3];
-/**
- * Enough to finish a hold, or to start a program again. A lock that stays taken is left to the
- * liveness check.
- */
-const TURN_LIMIT: Millis = 15_000;
-
-/**
- * For a story that closes a holder's connection for a moment, and then only waits for that holder
- * to leave. A lock without a lease is free at once, and a holder that watches its connection leaves
- * some milliseconds later. On a busy machine the waiter may miss that gap, so the connection is
- * closed in three holds.
- */
-const withRepeatedLoss = (story: Story): Story => {
-  const { steps, workload } = story;
-  const [loss, last] = steps.slice(-2);
-  if (
-    !loss ||
-    !last ||
-    !('inject' in loss) ||
-    loss.for === undefined ||
-    !injects(loss, 'closesConnections')
-  ) {
-    return story;
-  }
-  const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
-  if (holder === undefined || loss.inject['from'] !== holder) return story;
-  const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
-  const turns = FURTHER_TURNS.map(
-    (turn): Step => ({
-      ...loss,
-      name: `${loss.name}-${turn}`,
-      when: { on: 'event', type: 'enter', by: holder },
-      atLatest: TURN_LIMIT,
-    }),
-  );
-  const end: Step = {
-    name: last.name,
-    when: { on: 'event', type: 'exit' },
-    atLatest: TURN_LIMIT,
-    let: [],
-  };
-  return {
-    ...story,
-    workload: { ...workload, roles: { ...workload.roles, [holder]: role } },
-    steps: [...steps.slice(0, -1), ...turns, end],
-    coverage: { ...story.coverage, faultsMeetLiveLock: [loss.name] },
-  };
-};
-
-const onlyAwaitsExit = (step: Step): boolean =>
-  'let' in step && step.let.length === 0 && waitsFor(step, 'exit');
 
 /**
  * Work of its own takes time, and a few grants prove as much as many. `holdsOf`: how many holds a

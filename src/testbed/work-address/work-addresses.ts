@@ -6,13 +6,9 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { WORK_URL } from '../model/application.ts';
-import type { ClientTraffic } from '../model/client-traffic.ts';
-import {
-  type ApiRequest,
-  type SeenCall,
-  seenCallOf,
-} from '../workloads/application/witness/call-route.ts';
+import { WORK_URL } from '../../model/application.ts';
+import type { ClientTraffic } from '../../model/client-traffic.ts';
+import { type ApiRequest, type SeenCall, seenCallOf } from './call-route.ts';
 
 /** A longer body is cut off, and so names no key. */
 const LONGEST_BODY = 1 << 20;

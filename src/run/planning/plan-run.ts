@@ -1,0 +1,48 @@
+/** Makes the plan of one run from a scenario and a workload, before any server starts. */
+
+import { checkFault } from '../../faults/catalogue.ts';
+import type { FaultNeeds } from '../../faults/fault.ts';
+import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
+import type { ScenarioPlan, Workload } from '../workload.ts';
+import type { Overrides } from './overrides.ts';
+
+/** One run, ready to be executed. */
+export interface RunPlan extends ScenarioPlan {
+  readonly workload: Workload;
+  readonly needs: RunNeeds;
+}
+
+/** What the faults of a story need from the machine and from the links. */
+interface RunNeeds
+  extends Pick<
+    FaultNeeds,
+    'nodesWithOwnLinks' | 'outages' | 'processControls' | 'contenderClocks' | 'throttleCounts'
+  > {
+  /** The contenders that need links of their own, because a fault hits only them. */
+  readonly contenders: readonly string[];
+}
+
+/** @throws UsageError if the scenario can never run with this workload */
+export const planRun = (
+  scenario: Scenario,
+  workload: Workload,
+  overrides: Overrides,
+  seed: string,
+): RunPlan => {
+  const plan = workload.plan(scenario, overrides, seed);
+  return { ...plan, scenario, workload, needs: needsOf(plan.story) };
+};
+
+const needsOf = (story: Story): RunNeeds => {
+  const needs = faultsOf(story).map((fault) => checkFault(fault).needs);
+  const hitsEveryone = needs.some(({ contenders }) => contenders === 'all');
+  const named = needs.flatMap(({ contenders }) => contenders);
+  return {
+    nodesWithOwnLinks: [...new Set(needs.flatMap(({ nodesWithOwnLinks }) => nodesWithOwnLinks))],
+    contenders: hitsEveryone ? contenderNames(story.workload.contenders) : [...new Set(named)],
+    outages: needs.some(({ outages }) => outages),
+    processControls: needs.some(({ processControls }) => processControls),
+    contenderClocks: needs.some(({ contenderClocks }) => contenderClocks),
+    throttleCounts: needs.some(({ throttleCounts }) => throttleCounts),
+  };
+};

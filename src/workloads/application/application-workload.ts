@@ -1,0 +1,94 @@
+/**
+ * The workload of an application: a worker, a scheduler or a service that decides for itself when
+ * to take its lock. See README.md in this folder.
+ */
+
+import type { CustomLock } from '../../model/custom-lock.ts';
+import { TooLateError } from '../../model/errors.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import type { Millis } from '../../model/time.ts';
+import type { Stage } from '../../run/stage.ts';
+import type { WorkloadContext, WorkloadRun } from '../../run/workload.ts';
+import { keysOfLock } from '../lock/lock-keys.ts';
+import { assignmentOf, type WorkloadWithLock } from '../lock/lock-workload.ts';
+import { isReplay, planLockRun } from '../lock/planning/plan-lock-run.ts';
+import { Trials } from '../lock/trials/trials.ts';
+import { traitsOfApplication } from './application-traits.ts';
+import { watchOwnPauses } from './stage/own-pauses.ts';
+import { openServiceRun } from './stage/service-run.ts';
+import type { ServiceStage } from './stage/service-stage.ts';
+import { planOwnStory } from './stories/for-application.ts';
+import { forSteering } from './stories/for-steering.ts';
+import { applicationMoves } from './trials/application-moves.ts';
+import { selfDrivenMoves } from './trials/self-driven-moves.ts';
+
+/** At the end of a run, work in progress gets three times its usual length, and this on top. */
+const FINISH_MARGIN: Millis = 5_000;
+
+/** @param customLock the user's program, with what the preflight has found out about it */
+export const applicationWorkload = (
+  lock: LockDefinition,
+  customLock: CustomLock,
+): WorkloadWithLock => ({
+  name: lock.name,
+  program: customLock,
+  lock,
+  plan(scenario, overrides, seed) {
+    const ownPlan = isReplay(overrides) ? undefined : planOwnStory(scenario, lock, overrides);
+    return ownPlan ?? planLockRun(lock, { scenario, overrides, seed, adaptSteps: forSteering });
+  },
+  keysIn: (plan, names) => keysOfLock(lock, plan, names),
+  traitsIn: (plan) => traitsOfApplication(lock, customLock.traits, plan),
+  open: (context) => openRun(customLock, context),
+});
+
+const openRun = async (customLock: CustomLock, context: WorkloadContext): Promise<WorkloadRun> => {
+  const { history, signal } = context;
+  const service = await openServiceRun(customLock, context);
+  const callsWork = history.begin.witness === 'work';
+  const ownPauses = callsWork
+    ? watchOwnPauses(history.clock, (gap) => history.writer.append(gap, gap.to))
+    : undefined;
+  let hasStoryBegun = false;
+  return {
+    assignment: assignmentOf(customLock, context),
+    async stage(onStarted) {
+      try {
+        const stage = await service?.stage(onStarted);
+        hasStoryBegun = true;
+        return withTrials(stage ?? {}, callsWork);
+      } catch (error) {
+        // An application that stops working without any fault may never get ready for its story.
+        if (error instanceof TooLateError && (await service?.noteStandstill?.())) return undefined;
+        throw error;
+      }
+    },
+    async afterStory() {
+      if (hasStoryBegun) await service?.noteStandstill?.();
+    },
+    finishWork() {
+      const { jobDuration = 0 } = customLock.traits;
+      return history.workDone(3 * jobDuration + FINISH_MARGIN, signal);
+    },
+    async [Symbol.asyncDispose]() {
+      service?.[Symbol.dispose]();
+      ownPauses?.[Symbol.dispose]();
+    },
+  };
+};
+
+/**
+ * A trial can keep a holder inside only if the application calls its work address. Otherwise it
+ * just waits for the application's own holds.
+ */
+const withTrials = (stage: ServiceStage, callsWork: boolean): Stage => ({
+  ...stage,
+  trialsOf: (options) =>
+    new Trials(options, (trialStage) => {
+      const { detainer } = stage;
+      const { tap, watch } = options;
+      return detainer && callsWork
+        ? applicationMoves({ ...trialStage, detainer, tap, watch })
+        : selfDrivenMoves(trialStage);
+    }),
+});

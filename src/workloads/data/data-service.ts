@@ -1,0 +1,20 @@
+/** The user's service, as the test of the data knows it. Nothing is known of any lock in it. */
+
+import type { Source } from '../../model/custom-lock.ts';
+import type { CallProfile } from '../../model/data.ts';
+import type { Millis } from '../../model/time.ts';
+import type { TopologyKind } from '../../model/topology.ts';
+
+/** The value of LOCK_TTL_MS, unless `--ttl` says otherwise. */
+export const DEFAULT_TTL: Millis = 2_000;
+
+export interface DataService {
+  /** Its command, with `--load`, `--setup` and the invariants. */
+  readonly source: Extract<Source, { readonly kind: 'program' }>;
+  /** The servers that the user has named. */
+  readonly on: TopologyKind;
+  /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
+  readonly ttl: Millis;
+  /** What its calls send to the servers. It is undefined until the first run has learned that. */
+  readonly calls?: CallProfile | undefined;
+}

@@ -1,0 +1,82 @@
+/**
+ * The workload of the data: the test calls a service, and checks the user's invariants on the data
+ * that those calls leave. See README.md in this folder.
+ */
+
+import { askedBy } from '../../model/asked-by.ts';
+import { sourceInWords } from '../../model/custom-lock.ts';
+import { UsageError } from '../../model/errors.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import { can, topologiesLike } from '../../model/topology.ts';
+import type { Stage } from '../../run/stage.ts';
+import type {
+  StoryPlan,
+  Workload,
+  WorkloadContext,
+  WorkloadKeys,
+  WorkloadRun,
+} from '../../run/workload.ts';
+import { clientsOf } from '../../servers/kinds.ts';
+import { assignCustomLock } from '../../testbed/environment.ts';
+import type { DataService } from './data-service.ts';
+import { openDataStage } from './data-stage.ts';
+
+/** Any request may matter to the data, so the tap records all. It stores keys, but no values. */
+const KEYS: WorkloadKeys = {
+  contended: [],
+  toRemove: [],
+  tapped: { exact: [], patterns: ['*'], isPreflight: true, recordsAll: true },
+  watchesQueue: false,
+};
+
+export const dataWorkload = (service: DataService): Workload => {
+  const { source, on, ttl, calls } = service;
+  const name = sourceInWords(source);
+  return {
+    name,
+    program: { source, on, traits: { askedTtl: ttl, ...(calls && { calls }) } },
+    plan: (scenario) => planOf(scenario, service, name),
+    keysIn: () => KEYS,
+    traitsIn({ topology, story }) {
+      const asked = askedBy(story, topology);
+      const isKnown = can(topology, 'protocol');
+      return {
+        ...(asked && { asked }),
+        data: { trials: true, ...(source.data && { isApart: true }) },
+        work: true,
+        ...(isKnown && !clientsOf(topology)?.sessions ? { ttl } : { session: ttl }),
+        ...(!isKnown && { unseen: true }),
+      };
+    },
+    open: async (context) => runOf(service, context),
+  };
+};
+
+/** The stories of the data are written for this service, so they need no adapting. */
+const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPlan => {
+  const topology = topologiesLike(on).find((kind) => scenario.stories[kind]);
+  const story = topology && scenario.stories[topology];
+  if (!story) throw new UsageError(`scenario "${scenario.name}" has no story for --on ${on}`);
+  const expectation = story.expect;
+  return { topology, story, expectation, reference: { lock: name, expectation }, lockOptions: {} };
+};
+
+const runOf = (service: DataService, context: WorkloadContext): WorkloadRun => {
+  const onTopology = { ...service, on: context.plan.topology };
+  let stage: (Stage & AsyncDisposable) | undefined;
+  // The stage runs `--load` itself, so the contenders must not get it.
+  const source = { ...service.source, service: {} };
+  return {
+    assignment: {
+      ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),
+      onlyKeepsRunning: true,
+    },
+    async stage() {
+      stage = await openDataStage(onTopology, context);
+      return stage;
+    },
+    async [Symbol.asyncDispose]() {
+      await stage?.[Symbol.asyncDispose]();
+    },
+  };
+};

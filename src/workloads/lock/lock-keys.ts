@@ -1,0 +1,59 @@
+/** Works out which keys on the servers belong to a lock, so that a run can watch them. */
+
+import type { CustomLock } from '../../model/custom-lock.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
+import { exactKeysOf } from '../../model/found-lock.ts';
+import { patternOf } from '../../model/job-lock.ts';
+import type { LockDefinition } from '../../model/lock.ts';
+import type { Story } from '../../model/scenario.ts';
+import { can } from '../../model/topology.ts';
+import type { KeyNames, ScenarioPlan, WorkloadKeys } from '../../run/workload.ts';
+import type { LockKeySpec } from '../../servers/links/tap/lock-keys.ts';
+import { lockOn } from './planning/plan-lock-run.ts';
+
+export const keysOfLock = (
+  lock: LockDefinition,
+  { topology, story }: ScenarioPlan,
+  { resource, keyPrefix, lockName }: KeyNames,
+): WorkloadKeys => {
+  const contended = lock.keys(resource).map((key) => `${keyPrefix}${key}`);
+  return {
+    contended,
+    toRemove: contended.flatMap((key) => [key, ...(lock.permanentKeys?.(key) ?? [])]),
+    tapped: tappedKeysOf(lockOn(topology, lock).customLock, contended, lockName),
+    watchesQueue: hasQueue(lock, story) && killsContender(story),
+  };
+};
+
+const hasQueue = ({ customLock }: LockDefinition, story: Story): boolean =>
+  customLock?.traits.queues === true || story.needs?.includes('queue') === true;
+
+/** The entry of a dead waiter may block those behind it, so such a story needs to see the queue. */
+const killsContender = ({ steps }: Story): boolean =>
+  steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
+
+const tappedKeysOf = (
+  customLock: CustomLock | undefined,
+  contended: readonly string[],
+  lockName: string,
+): LockKeySpec => {
+  const { foundLock, jobLock, service, contract, otherKeys = [] } = customLock?.traits ?? {};
+  // Runs that older versions have stored describe the lock in `service.locks` or in `jobLock`.
+  const description = foundLock ?? service?.locks;
+  const pattern = description?.pattern ?? (jobLock ? patternOf(jobLock) : undefined);
+  const patterns = pattern === undefined ? [] : [pattern];
+  // Naming the busiest key lets the tap treat it as a lock even before its first acquire.
+  if (pattern !== undefined && service?.busiestKey !== undefined) patterns.push(service.busiestKey);
+  // A lock for periodic work may have the number or the time of the period in its key.
+  if (contract?.oncePer) {
+    const numbered = contended.filter((key) => /\d/.test(key));
+    patterns.push(...numbered.map((key) => key.replaceAll(/\d+/g, '*')));
+  }
+  return {
+    exact: [...contended, ...otherKeys, ...(foundLock ? exactKeysOf(foundLock) : [])],
+    name: lockName,
+    hidesValues: foundLock?.isField,
+    patterns,
+    acquires: customLock && can(customLock.on, 'redis') ? description?.acquires : undefined,
+  };
+};

@@ -1,0 +1,124 @@
+/**
+ * Adapts a scenario to a lock. A scenario's story is written for a built-in mutex. It passes
+ * through a series of adapters here, each of which accounts for one difference, such as a fixed
+ * lease, three servers instead of five, or an option on the command line.
+ */
+
+import { UsageError } from '../../../model/errors.ts';
+import type { LockDefinition } from '../../../model/lock.ts';
+import { type Scenario, type Story, testsData } from '../../../model/scenario.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { withDrawnFaults } from '../../../run/planning/drawn-faults.ts';
+import { withTurns } from '../../../run/planning/in-turn.ts';
+import {
+  checkLease,
+  lockOptionsOf,
+  type Overrides,
+  withContenders,
+  withThresholds,
+} from '../../../run/planning/overrides.ts';
+import type { StoryPlan } from '../../../run/workload.ts';
+import { chooseStory } from './choose-story.ts';
+import { expectationOf, referenceOf } from './expected-outcome.ts';
+import { checkFit } from './fit/fit.ts';
+import { contractOf, forContract, withDeathAtEntry } from './for-contract.ts';
+import {
+  forCustomLock,
+  type StepAdapter,
+  withNewcomer,
+  withRequestedLease,
+} from './for-custom-lock.ts';
+import { forServerCount } from './for-server-count.ts';
+import { withHoldTime, withTtl } from './hold-time.ts';
+import { forKeptLock } from './kept-lock.ts';
+
+export interface LockRunRequest {
+  readonly scenario: Scenario;
+  readonly overrides: Overrides;
+  readonly seed: string;
+  /** Rewrites the steps for the way in which the test can direct the lock's contenders. */
+  readonly adaptSteps: StepAdapter;
+}
+
+/**
+ * The lock as it runs on these servers. They may differ from those that the user has named: with
+ * `--on zookeeper`, a lock runs on a single ZooKeeper where the scenario needs that.
+ */
+export const lockOn = (topology: TopologyKind, lock: LockDefinition): LockDefinition =>
+  lock.customLock ? { ...lock, customLock: { ...lock.customLock, on: topology } } : lock;
+
+/** The story of a replay was already adapted to its lock in the first run. */
+export const isReplay = ({ reference }: Overrides): boolean => reference !== undefined;
+
+/** @throws UsageError if the scenario can never run with this lock */
+export const planLockRun = (usual: LockDefinition, request: LockRunRequest): StoryPlan => {
+  const { scenario, overrides, seed } = request;
+  const { externalServers, holdTime, ttl, extraTopology } = overrides;
+  const definition = extraTopology
+    ? { ...usual, topologies: [...usual.topologies, extraTopology] }
+    : usual;
+  const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
+  if (testsData(chosen)) {
+    throw new UsageError(
+      `${scenario.name} has a trial of the data, which only \`test\` and --replay can run`,
+    );
+  }
+  const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
+
+  // These two adapters come first, because they decide whether the story fits.
+  let original = chosen;
+  if (!isReplay(overrides)) {
+    original = withDeathAtEntry(original, contract, definition);
+    original = forKeptLock(original, scenario.name, definition, overrides.chosen);
+  }
+  checkFit(scenario.name, {
+    story: original,
+    topology,
+    lock: definition,
+    contract,
+    externalServers,
+    holdTime,
+    isReplay: isReplay(overrides),
+  });
+
+  const lock = lockOn(topology, definition);
+  const { customLock } = lock;
+  let story = forServersAndTraits(original, topology, lock, request);
+  const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
+  story = withDrawnFaults(story, seed);
+  story = withContenders(story, overrides.contenders);
+  if (!customLock && ttl !== undefined) story = withTtl(story, ttl);
+  checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
+  if (customLock && !isReplay(overrides)) story = withNewcomer(story);
+  if (holdTime !== undefined) {
+    story = withHoldTime(story, holdTime, customLock?.traits.extends ?? true);
+  }
+  story = forContract(story, contract, lock);
+  story = withThresholds(story, overrides.thresholds);
+
+  const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
+  const reference = isReplay(overrides)
+    ? overrides.reference
+    : referenceOf(original, topology, lock);
+  return { topology, story, expectation, ...(reference && { reference }), lockOptions };
+};
+
+/**
+ * Adapts a story to the number of servers, and to what the preflight has found in a custom lock.
+ */
+const forServersAndTraits = (
+  original: Story,
+  topology: TopologyKind,
+  { customLock }: LockDefinition,
+  { scenario, overrides, adaptSteps }: LockRunRequest,
+): Story => {
+  const servers = overrides.externalServers ?? customLock?.traits.servers;
+  const story =
+    topology === 'independent' && servers !== undefined
+      ? forServerCount(original, servers)
+      : original;
+  if (!customLock) return story;
+  if (isReplay(overrides)) return withRequestedLease(story, customLock, overrides.ttl);
+  const adapted = forCustomLock(story, customLock, overrides.ttl, scenario.name, adaptSteps);
+  return withTurns(adapted, customLock.traits.serverNames ?? []);
+};
