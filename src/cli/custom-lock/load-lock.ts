@@ -34,8 +34,7 @@ import {
 import { externalTopology } from '../../workloads/lock/planning/choose-story.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { describeModule } from '../../workloads/lock/preflight/describe-module.ts';
-import { measureOpaqueLock } from '../../workloads/lock/preflight/measure-lease.ts';
-import { observeOnUsedServers } from '../../workloads/lock/preflight/on-used-servers.ts';
+import { preflightOnKnownServers, preflightOnOpaqueServers } from '../../workloads/preflight.ts';
 import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
@@ -173,7 +172,7 @@ export const observeCustomLock = async (
     composeFile: flags.composeFile,
   });
   const deployment = { mode, publishAddress };
-  return await observeOnUsedServers(source, on, {
+  return await preflightOnKnownServers(source, on, {
     ...(externalServers === 0 && { onForecast }),
     compose,
     deployment,
@@ -229,7 +228,7 @@ const loadOnOpaqueServer = async (
     stories: scenarios?.flatMap(({ stories }) => stories.other ?? []),
     ...(externalServersOf(usersServers).length === 0 && { onForecast }),
   };
-  return measureOpaqueLock(source, options);
+  return preflightOnOpaqueServers(source, options);
 };
 
 export const serversFor = async (

@@ -19,14 +19,19 @@ import {
 import { JOB } from '../../../model/delivery.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import { duration } from '../../../model/phrases.ts';
-import type { ServiceTraits } from '../../../model/service.ts';
+import type { ServiceOptions, ServiceTraits } from '../../../model/service.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { shortLockName } from '../../../report/text/lock-name.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
-import { PreflightBed, type PreflightOptions } from '../../lock/preflight/preflight-bed.ts';
+import {
+  FIRST_COPY,
+  PreflightBed,
+  type PreflightOptions,
+  SECOND_COPY,
+} from '../../lock/preflight/preflight-bed.ts';
 import type { ServersInUse } from '../../lock/preflight/server-inspector.ts';
-import type { ServiceWitness } from '../witness/witnesses.ts';
+import { openWitness, type ServiceWitness } from '../witness/witnesses.ts';
 import { type Choice, chooseWitness } from './choose-witness.ts';
 import { conclude, measuredInWords, type Results } from './conclusions.ts';
 import {
@@ -59,6 +64,22 @@ interface Earlier {
 }
 
 const NO_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
+
+/** Starts writing the holds of both copies into the history of the preflight. */
+const openWitnessOn = (
+  bed: PreflightBed,
+  service: ServiceTraits,
+  options: ServiceOptions,
+): Promise<ServiceWitness> =>
+  openWitness({
+    service,
+    options,
+    history: bed.history,
+    copies: [FIRST_COPY, SECOND_COPY],
+    addresses: bed.work,
+    logs: bed.logs,
+    quorum: 1,
+  });
 
 const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   if (log) {
@@ -115,7 +136,7 @@ const findFacts = async (
   }
   if ('traits' in choice) return choice.traits;
   const { service, isReadable } = choice;
-  using logWitness = service.log && !done ? await bed.openWitness(service, options) : undefined;
+  using logWitness = service.log && !done ? await openWitnessOn(bed, service, options) : undefined;
   const witness = logWitness ?? firstWitness;
   using scout = new RowScout(bed, witness);
   const facts =
@@ -167,7 +188,8 @@ const observe = async (
       on,
       { contenders: done ? 2 : 1, ttl: askedTtl, hold: [0, 0], think: [0, 0], retry: [0, 0] },
       async () => {
-        witness = await bed.openWitness(
+        witness = await openWitnessOn(
+          bed,
           done ?? { hasOwnWork: true, callsWork: true },
           serviceOptions,
         );

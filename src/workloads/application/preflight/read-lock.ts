@@ -12,12 +12,12 @@ import type { FoundLock } from '../../../model/found-lock.ts';
 import { namesOfJob } from '../../../model/job-lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import { can } from '../../../model/topology.ts';
+import { EVENTS_HINT, unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { expires, removedKeys, roundedLease } from '../../lock/preflight/observed-keys.ts';
 import type { Keys } from '../../lock/preflight/server-inspector.ts';
 import type { LockEntries } from '../../lock/preflight/shared-lock.ts';
 import { findLock } from './find-lock.ts';
 import type { RowScout } from './row-scout.ts';
-import { EVENTS_HINT, unreadableWorkLog } from './service-refusals.ts';
 import type { ServiceContext } from './watch-service.ts';
 
 type Enter = EventOf<'enter'>;

@@ -2,14 +2,15 @@
  * Says why a service cannot be tested as the user has named it: what the preflight saw, and what is
  * most likely to work.
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
-import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
+import type { ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
+import { LOAD_HINT } from '../../lock/preflight/application-found.ts';
 import type { KeyFamily } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
-export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
 const WORK_HINT =
   'Let its work call $WORK_URL/KEY while it holds the lock, where KEY names the work.';
 
@@ -162,15 +163,6 @@ export const needsWitness = (name: string, reason: string): UsageError =>
   new UsageError(`${name} ${reason}`, {
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,
   });
-
-export const EVENTS_HINT =
-  'Write one line for each, such as {"who":"c1/job-7","type":"enter","key":"job-7"}, and one with "exit" before the release.';
-
-export const unreadableWorkLog = (name: string, line: string): UsageError =>
-  new UsageError(
-    `${name} wrote a line to REDLOCK_CHAOS_EVENTS that cannot be read: ${line.slice(0, 200)}`,
-    { hint: EVENTS_HINT },
-  );
 
 export const wrongName = (name: string, stated: string, copy: string): UsageError =>
   new UsageError(

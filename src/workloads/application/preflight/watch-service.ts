@@ -13,6 +13,7 @@ import { SERVICE_START_LIMIT, type ServiceOptions } from '../../../model/service
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
+import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { FIRST_COPY, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import {
   type KeyFamily,
@@ -22,7 +23,7 @@ import {
   looksLikeLock,
 } from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
-import { noHoldSeen, type Observation, unreadableWorkLog, whichCall } from './service-refusals.ts';
+import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
 import { chooseKind, hasSeenEnough } from './service-traits.ts';
 
 const LOOK_INTERVAL: Millis = 200;

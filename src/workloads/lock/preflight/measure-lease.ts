@@ -15,6 +15,7 @@ import { type Millis, millis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
+import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
 import {
   handTo,
@@ -24,14 +25,11 @@ import {
   measureEnd,
 } from './lease-experiments.ts';
 import {
-  EventsFound,
   endHold,
   FIRST_GRANT,
   firstEnter,
   isEnter,
-  orAsService,
   reportedTraits,
-  ServiceFound,
   SILENT_WAIT,
 } from './observe-lock.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
@@ -90,21 +88,18 @@ const awaitReadiness = async (
 
 export const measureOpaqueLock = async (
   source: Source,
-  options: PreflightOptions,
+  options: LockPreflightOptions,
 ): Promise<CustomLock> => {
-  const measure = async (): Promise<{ customLock: CustomLock }> => {
-    const { traits, linkUse } = await findTraits(source, 'other', options);
-    await checkUnusedLinks(source, linkUse, options);
-    return { customLock: { source, on: 'other', traits } };
-  };
-  return (await orAsService(source, 'other', options, measure)).customLock;
+  const { traits, linkUse } = await findTraits(source, 'other', options);
+  await checkUnusedLinks(source, linkUse, options);
+  return { source, on: 'other', traits };
 };
 
 /** For a lock on known servers that the preflight could not find there. */
 export const measureUnseenLock = async (
   source: Source,
   on: TopologyKind,
-  options: PreflightOptions,
+  options: LockPreflightOptions,
 ): Promise<CustomLock> => {
   options.say(
     `The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`,
@@ -116,7 +111,7 @@ export const measureUnseenLock = async (
 const findTraits = async (
   source: Source,
   on: TopologyKind,
-  options: PreflightOptions,
+  options: LockPreflightOptions,
 ): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
   const name = sourceInWords(source);
   const { ttl = defaultLease(options), contract, say } = options;
@@ -161,11 +156,11 @@ const findTraits = async (
     if (usersServers?.kind !== 'external') {
       await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
     }
-    return firstEnter(bed, name, say, source.kind === 'program');
+    return firstEnter(bed, name, source, options);
   };
   // A command may end as soon as its call to the work address is answered.
   const enter = await firstHold().catch((error: unknown) => {
-    throw bed.hasCalls && !options.signal.aborted ? new ServiceFound() : error;
+    throw bed.hasCalls && !options.signal.aborted ? new ApplicationFound() : error;
   });
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);

@@ -23,9 +23,13 @@ import { type Millis, millis } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import { actsAsService } from '../../application/preflight/choose-witness.ts';
-import { preflightOfApplication } from '../../application/preflight/preflight.ts';
-import { LOAD_HINT, unreadableWorkLog } from '../../application/preflight/service-refusals.ts';
+import {
+  ApplicationFound,
+  EventsFound,
+  LOAD_HINT,
+  type LockPreflightOptions,
+  unreadableWorkLog,
+} from './application-found.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
 import { handTo, isLeaseNeeded, keepsLockInWords } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
@@ -79,51 +83,14 @@ export interface ObservedLock {
   readonly servers: ServersInUse;
 }
 
-/** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
-export const observeLock = (
-  source: Source,
-  on: TopologyKind,
-  options: PreflightOptions,
-): Promise<ObservedLock> =>
-  orAsService(source, on, options, () => observeSource(source, on, options));
-
-/** The program takes locks without saying so. It is started again, as a service. */
-export class ServiceFound extends Error {}
-
-/** It reports its holds in the events file. */
-export class EventsFound extends ServiceFound {}
-
 /**
- * Observes a service as such, and anything else with `observe`, which may find out that it is a
- * service too.
+ * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run,
+ *   ApplicationFound if the program takes no orders, UnseenLock if its servers do not show its lock
  */
-export const orAsService = async <T>(
+export const observeLock = async (
   source: Source,
   on: TopologyKind,
-  options: PreflightOptions,
-  observe: () => Promise<T>,
-): Promise<T | ObservedLock> => {
-  if (source.kind !== 'program') return observe();
-  const asApplication = (writesEvents: boolean): Promise<ObservedLock> => {
-    if (options.confinedOn !== undefined) throw ownWorkOnExternalServers(sourceInWords(source));
-    return preflightOfApplication(source, on, options, { writesEvents });
-  };
-  if (source.service) return asApplication(false);
-  return observe().catch((error: unknown) => {
-    if (error instanceof ServiceFound) return asApplication(error instanceof EventsFound);
-    throw error;
-  });
-};
-
-const ownWorkOnExternalServers = (name: string): UsageError =>
-  new UsageError(
-    `${name} has work of its own, so its keys are not known, and it cannot run on external servers`,
-  );
-
-const observeSource = async (
-  source: Source,
-  on: TopologyKind,
-  options: PreflightOptions,
+  options: LockPreflightOptions,
 ): Promise<ObservedLock> => {
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
@@ -133,7 +100,7 @@ const observeSource = async (
     const before = await servers.keys();
     await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
-    const enter = await firstEnter(bed, name, options.say, source.kind === 'program');
+    const enter = await firstEnter(bed, name, source, options);
     await checkLinksAreUsed(bed, name, options.say);
     // A job queue names its jobs: `c1/job-7`.
     if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
@@ -154,7 +121,7 @@ const observeSource = async (
     return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
   } catch (error) {
     const cause = bed.explained(error);
-    if (bed.hasCalls && !options.signal.aborted) throw new ServiceFound();
+    if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
     // refused access may have caused the error
     if (!options.signal.aborted) await checkConfined(bed, name);
     if (cause instanceof InfrastructureError && !cause.message.startsWith(name)) {
@@ -454,15 +421,16 @@ const inspectSecondHold = async (
 export const firstEnter = async (
   bed: PreflightBed,
   name: string,
-  say: (line: string) => void,
-  mayBeService = false,
+  source: Source,
+  { say, actsAsApplication }: LockPreflightOptions,
 ): Promise<EventOf<'enter'>> => {
+  const mayBeApplication = source.kind === 'program';
   let isReported = false;
   const check = async (): Promise<void> => {
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    if (mayBeService && (await actsAsService(bed)) && !bed.events.some(isEnter)) {
-      throw new ServiceFound();
+    if (mayBeApplication && (await actsAsApplication(bed)) && !bed.events.some(isEnter)) {
+      throw new ApplicationFound();
     }
     const refusal = bed.events.find(isRefusedAcquire);
     if (isReported || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
@@ -501,7 +469,7 @@ export const firstEnter = async (
   throw new InfrastructureError(
     `${name} did not report that it has the lock. ${lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`}`,
     {
-      hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeService ? ` An application requests $WORK_URL/KEY instead. ${LOAD_HINT}` : ''}${output}`,
+      hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeApplication ? ` An application requests $WORK_URL/KEY instead. ${LOAD_HINT}` : ''}${output}`,
     },
   );
 };

@@ -9,11 +9,14 @@ import { sourceInWords } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
+import type { LockPreflightOptions } from './application-found.ts';
 import { measureUnseenLock } from './measure-lease.ts';
-import { type ObservedLock, observeLock } from './observe-lock.ts';
+import type { ObservedLock } from './observe-lock.ts';
 import { UnseenLock } from './observed-keys.ts';
-import type { PreflightOptions } from './preflight-bed.ts';
 import type { ServersInUse } from './server-inspector.ts';
+
+/** Runs one preflight of the program or module, on fresh servers. */
+type Observe = (options: LockPreflightOptions) => Promise<ObservedLock>;
 
 const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
@@ -35,9 +38,10 @@ const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): Us
 export const observeOnUsedServers = async (
   source: Source,
   on: TopologyKind,
-  options: PreflightOptions,
+  options: LockPreflightOptions,
+  observe: Observe,
 ): Promise<CustomLock> => {
-  const observed = await observeLock(source, on, options).catch((error: unknown) => {
+  const observed = await observe(options).catch((error: unknown) => {
     if (!(error instanceof UnseenLock)) throw error;
   });
   if (!observed) return measureUnseenLock(source, on, options);
@@ -50,12 +54,12 @@ export const observeOnUsedServers = async (
   }
   if (!usesFirstServers(servers)) {
     // A lock that uses the servers that answer first uses others the next time.
-    if (usesSameServers(servers, (await observeLock(source, on, options)).servers)) {
+    if (usesSameServers(servers, (await observe(options)).servers)) {
       throw unusedServers(name, servers);
     }
     return customLock;
   }
-  const withFewer = await observeOnFewerServers(source, options, name, servers);
+  const withFewer = await observeOnFewerServers(observe, options, name, servers);
   // With fewer servers it uses fewer again: it stops asking as soon as it has a majority.
   if (withFewer.servers.used.length < used.length) return customLock;
   if (options.confinedOn !== undefined) {
@@ -75,14 +79,14 @@ export const observeOnUsedServers = async (
 
 /** @throws UsageError if the lock does not run on that many servers */
 const observeOnFewerServers = async (
-  source: Source,
-  options: PreflightOptions,
+  observe: Observe,
+  options: LockPreflightOptions,
   name: string,
   servers: ServersInUse,
 ): Promise<ObservedLock> => {
   const count = servers.used.length;
   try {
-    return await observeLock(source, 'independent', { ...options, servers: count });
+    return await observe({ ...options, servers: count });
   } catch (cause) {
     options.signal.throwIfAborted();
     if (cause instanceof UsageError || cause instanceof InfrastructureError) {

@@ -10,12 +10,7 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
-import {
-  LISTEN,
-  type ServiceOptions,
-  type ServiceTraits,
-  serviceOutputOf,
-} from '../../../model/service.ts';
+import { LISTEN, serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../../model/topology.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
@@ -37,7 +32,6 @@ import { LiveHistory } from '../../../testbed/live-history.ts';
 import { Testbed } from '../../../testbed/testbed.ts';
 import type { TestbedPool } from '../../../testbed/testbed-pool.ts';
 import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
-import { openWitness, type ServiceWitness } from '../../application/witness/witnesses.ts';
 import { ServerInspector } from './server-inspector.ts';
 import { withAddressHint } from './wrong-address.ts';
 
@@ -164,18 +158,9 @@ export class PreflightBed implements AsyncDisposable {
     return (this.#testbed?.work.seen.size ?? 0) > 0;
   }
 
-  /** Writes the holds of both copies into the history. */
-  openWitness(service: ServiceTraits, options: ServiceOptions): Promise<ServiceWitness> {
-    const copies = [FIRST_COPY, SECOND_COPY];
-    return openWitness({
-      service,
-      options,
-      history: this.#history,
-      copies,
-      addresses: this.work,
-      logs: this.#folder,
-      quorum: 1,
-    });
+  /** The temporary folder that has the output of the copies. */
+  get logs(): string {
+    return this.#folder;
   }
 
   /**

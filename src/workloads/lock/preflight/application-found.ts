@@ -1,0 +1,34 @@
+/**
+ * What the lock's preflight needs to know about applications. It expects a program that takes
+ * orders: one that waits for a line on standard input before each acquire and each release. An
+ * application takes locks on its own instead. When the preflight meets one, it throws
+ * `ApplicationFound`, and src/workloads/preflight.ts starts the program again as an application.
+ *
+ * The hints here appear in the errors of both preflights.
+ */
+
+import { UsageError } from '../../../model/errors.ts';
+import { LISTEN } from '../../../model/service.ts';
+import type { PreflightBed, PreflightOptions } from './preflight-bed.ts';
+
+export interface LockPreflightOptions extends PreflightOptions {
+  /** Whether the running program has shown that it takes locks without waiting for orders. */
+  readonly actsAsApplication: (bed: PreflightBed) => Promise<boolean>;
+}
+
+/** The program takes no orders. This ends the lock's preflight, and is not meant for the user. */
+export class ApplicationFound extends Error {}
+
+/** The application reports its holds in the events file that REDLOCK_CHAOS_EVENTS names. */
+export class EventsFound extends ApplicationFound {}
+
+export const LOAD_HINT = `If it is a service that works on request, add --load 'curl http://127.0.0.1:${LISTEN}/…', and let it listen on ${LISTEN}.`;
+
+export const EVENTS_HINT =
+  'Write one line for each, such as {"who":"c1/job-7","type":"enter","key":"job-7"}, and one with "exit" before the release.';
+
+export const unreadableWorkLog = (name: string, line: string): UsageError =>
+  new UsageError(
+    `${name} wrote a line to REDLOCK_CHAOS_EVENTS that cannot be read: ${line.slice(0, 200)}`,
+    { hint: EVENTS_HINT },
+  );

@@ -1,0 +1,84 @@
+/**
+ * The entry point of the preflight: a short run without faults that finds out what the user's
+ * program or module is, before any scenario runs.
+ *
+ * A program is first tried as a lock that takes orders: it waits for a line on standard input
+ * before each acquire and each release. That attempt may find that the program is an application,
+ * which takes locks whenever its own work needs them. This file then hands over to the
+ * application's preflight, so that the lock's preflight need not know about it.
+ */
+
+import { type CustomLock, type Source, sourceInWords } from '../model/custom-lock.ts';
+import { UsageError } from '../model/errors.ts';
+import type { TopologyKind } from '../model/topology.ts';
+import { actsAsService } from './application/preflight/choose-witness.ts';
+import { preflightOfApplication } from './application/preflight/preflight.ts';
+import {
+  ApplicationFound,
+  EventsFound,
+  type LockPreflightOptions,
+} from './lock/preflight/application-found.ts';
+import { measureOpaqueLock } from './lock/preflight/measure-lease.ts';
+import { type ObservedLock, observeLock } from './lock/preflight/observe-lock.ts';
+import { observeOnUsedServers } from './lock/preflight/on-used-servers.ts';
+import type { PreflightOptions } from './lock/preflight/preflight-bed.ts';
+
+/**
+ * The preflight on servers whose protocol the test understands, such as Redis or PostgreSQL.
+ * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run
+ */
+export const preflightOnKnownServers = (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<CustomLock> =>
+  observeOnUsedServers(source, on, detectingApplications(options), (attemptOptions) =>
+    asLockOrApplication(source, on, attemptOptions, () => observeLock(source, on, attemptOptions)),
+  );
+
+/**
+ * The preflight on servers that the user names, and whose protocol the test does not understand.
+ * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run
+ */
+export const preflightOnOpaqueServers = async (
+  source: Source,
+  options: PreflightOptions,
+): Promise<CustomLock> => {
+  const { customLock } = await asLockOrApplication(source, 'other', options, async () => ({
+    customLock: await measureOpaqueLock(source, detectingApplications(options)),
+  }));
+  return customLock;
+};
+
+const detectingApplications = (options: PreflightOptions): LockPreflightOptions => ({
+  ...options,
+  actsAsApplication: actsAsService,
+});
+
+/**
+ * Runs the application's preflight if the command line says that the program is an application.
+ * Otherwise it runs `preflightAsLock`, and starts the program again as an application if that finds
+ * it to be one.
+ */
+const asLockOrApplication = async <T>(
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+  preflightAsLock: () => Promise<T>,
+): Promise<T | ObservedLock> => {
+  if (source.kind !== 'program') return preflightAsLock();
+  const preflightAsApplication = (writesEvents: boolean): Promise<ObservedLock> => {
+    if (options.confinedOn !== undefined) throw ownWorkOnExternalServers(sourceInWords(source));
+    return preflightOfApplication(source, on, options, { writesEvents });
+  };
+  if (source.service) return preflightAsApplication(false);
+  return preflightAsLock().catch((error: unknown) => {
+    if (!(error instanceof ApplicationFound)) throw error;
+    return preflightAsApplication(error instanceof EventsFound);
+  });
+};
+
+const ownWorkOnExternalServers = (name: string): UsageError =>
+  new UsageError(
+    `${name} has work of its own, so its keys are not known, and it cannot run on external servers`,
+  );
