@@ -1,4 +1,8 @@
-/** Checks, before anything starts, that this machine or its engine has what a run needs. */
+/**
+ * Checks, before anything starts, that the chosen mode has what a run needs. Local mode runs the
+ * servers as processes, so their programs must be installed. Docker mode runs them in containers,
+ * so their images must be available.
+ */
 
 import { ARRANGEMENTS, type NodeRole, type TopologyKind } from '../model/topology.ts';
 import { kindsOf } from './kinds.ts';
@@ -10,16 +14,18 @@ import { ownProgram } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
 export interface ModeRequirements {
+  /** The arrangement of servers, such as `single` or `sentinel`. */
   readonly topology: TopologyKind;
-  /** Whether a fault needs to know how often a server was throttled. */
+  /** Whether a fault needs the engine's counters of how often a server's CPU was throttled. */
   readonly counters: boolean;
   readonly compose: ComposeFile;
+  /** Prints a line of progress for the user. */
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** Each image is looked up once. */
-const images = new Map<string, Promise<unknown>>();
+/** The pending or finished look-up of each image, so that an image is looked up only once. */
+const imageLookups = new Map<string, Promise<unknown>>();
 
 /** @throws UsageError or InfrastructureError */
 export const checkMode = async (
@@ -28,15 +34,18 @@ export const checkMode = async (
 ): Promise<void> => {
   const { roles } = ARRANGEMENTS[topology];
   const kinds = kindsOf(roles);
-  if (mode === 'local') await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
-  if (mode === 'local') return;
+  if (mode === 'local') {
+    await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
+    return;
+  }
   if (counters) await checkCounters(await connectEngine());
-  // An image that few runs need may be missing.
+  // Only optional images are checked here. Few runs need them, so they may be missing.
   for (const { image, labels } of Object.values(compose.services)) {
     const role = labels['redlock-chaos.role'] as NodeRole;
     if (!kinds.some((kind) => kind.image.optional && kind.roles.includes(role))) continue;
-    const chosen = images.get(image) ?? chooseImage(await connectEngine(), image, say, signal);
-    images.set(image, chosen);
-    await chosen;
+    const lookup =
+      imageLookups.get(image) ?? chooseImage(await connectEngine(), image, say, signal);
+    imageLookups.set(image, lookup);
+    await lookup;
   }
 };

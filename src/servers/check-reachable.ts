@@ -1,6 +1,7 @@
 /**
- * Checks that Toxiproxy reaches the external servers: in a container it may not, even if this
- * machine does.
+ * Checks at the start of a run that Toxiproxy can reach an external server, which is one that the
+ * user runs. Clients connect through links (proxies of Toxiproxy). If Toxiproxy runs in a
+ * container, it may fail to reach a server that this machine does reach.
  */
 
 import { InfrastructureError } from '../model/errors.ts';
@@ -10,11 +11,12 @@ import type { Node } from './cluster.ts';
 import { kindOf } from './kinds.ts';
 import type { Link } from './links/links.ts';
 
-const LIMIT: Millis = 5_000;
+const ANSWER_LIMIT: Millis = 5_000;
 
 /**
- * `endpoint`: that of the node itself.
- * @throws InfrastructureError
+ * Connects to the node over each of its links. `host` and `port` are the node's own address, for
+ * the error message.
+ * @throws InfrastructureError if the node does not answer over one of them
  */
 export const checkReachable = async (
   { name, role, server }: Node,
@@ -22,10 +24,10 @@ export const checkReachable = async (
   links: readonly Link[],
   signal: AbortSignal,
 ): Promise<void> => {
-  const reach = async ({ address }: Link): Promise<void> => {
+  const checkLink = async ({ address }: Link): Promise<void> => {
     await using probe = kindOf(role).probe(name, address, server);
     try {
-      await probe.answered(LIMIT, signal);
+      await probe.answered(ANSWER_LIMIT, signal);
     } catch (cause) {
       signal.throwIfAborted();
       throw new InfrastructureError(
@@ -37,5 +39,5 @@ export const checkReachable = async (
       );
     }
   };
-  await Promise.all(links.filter(({ to }) => to === name).map(reach));
+  await Promise.all(links.filter(({ to }) => to === name).map(checkLink));
 };

@@ -1,11 +1,14 @@
-/** Some clients read their server's address from a file, not from a variable. */
+/**
+ * Writes configuration files for the program under test. Some clients read their server's address
+ * from a file instead of an environment variable, as Kubernetes clients do with a kubeconfig.
+ */
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { ClientAddresses } from './kind.ts';
 
 /**
- * Writes the files of one client, such as `c1.kubeconfig`.
- * @returns the variables with their paths
+ * Writes the files of one client into `folder`, under names such as `c1.kubeconfig`.
+ * @returns the environment variables that point to them, such as `{ KUBECONFIG: path }`
  */
 export const writeClientFiles = (
   { files = {} }: ClientAddresses,

@@ -1,4 +1,4 @@
-/** A running cluster for end-to-end tests. It is always removed at the end. */
+/** Starts real servers and their proxies for an end-to-end test, and removes them at its end. */
 import { randomBytes } from 'node:crypto';
 import type { Cluster } from './cluster.ts';
 import { readComposeFile } from './runtime/compose/file.ts';
@@ -11,11 +11,12 @@ import { startCluster } from './start-cluster.ts';
 
 const COMPOSE = new URL('../../docker-compose.yml', import.meta.url).pathname;
 
-/** Docker only if an engine answers; bin/check starts one. */
+/** The modes to test. Docker is included only if an engine answers; bin/check starts one. */
 export const MODES: readonly Runtime['mode'][] = (await engineAnswers())
   ? ['local', 'docker']
   : ['local'];
 
+/** Opens a runtime, which runs servers as local processes or in containers, under a random name. */
 export const openTestRuntime = async (mode: Runtime['mode']): Promise<Runtime> => {
   const project = `redlock-chaos-${randomBytes(3).toString('hex')}`;
   if (mode === 'local') return LocalRuntime.open(project, { kept: false });
@@ -30,13 +31,13 @@ export const openTestRuntime = async (mode: Runtime['mode']): Promise<Runtime> =
 
 export const withCluster = async (
   mode: Runtime['mode'],
-  wish: ClusterRequirements,
+  requirements: ClusterRequirements,
   use: (cluster: Cluster) => Promise<void>,
 ): Promise<void> => {
   await using runtime = await openTestRuntime(mode);
   await using cluster = await startCluster({
     runtime,
-    plan: planCluster(readComposeFile(COMPOSE), wish),
+    plan: planCluster(readComposeFile(COMPOSE), requirements),
     signal: AbortSignal.timeout(60_000),
   });
   await use(cluster);

@@ -1,4 +1,9 @@
-/** The running servers of a run, with the links between contenders and servers. */
+/**
+ * The interface of a cluster: the running servers of one run, and the links to them. A link is a
+ * proxy at which the test injects network faults. The contenders (the processes that compete for
+ * the lock) reach the servers only through links, while the test inspects the servers directly.
+ * `start-cluster.ts` implements the interface, and faults act through it.
+ */
 
 import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
@@ -7,29 +12,32 @@ import type { Link } from './links/links.ts';
 import type { Runtime, Setup } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
 
+/** One server of the cluster. */
 export interface Node {
   readonly name: string;
   readonly role: NodeRole;
-  /** Asks the server over its admin link. */
+  /** The test's own connection to the server, which no network fault affects. */
   readonly server: Server;
-  /** Whether its process runs. An external server counts as running, since we never stop it. */
+  /** Whether its process runs. A server that the user runs counts as running: we never stop it. */
   runs(): Promise<boolean>;
 }
 
 export interface Cluster extends AsyncDisposable {
+  /** Starts, kills and pauses the servers' processes or containers. */
   readonly runtime: Runtime;
   readonly nodes: ReadonlyMap<string, Node>;
   readonly links: readonly Link[];
   /** The versions that the servers report. */
   readonly versions: Readonly<Record<string, string>>;
-  /** Only if the servers have a primary or a leader that another can replace. */
+  /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
-  /** Prepares the servers again after all have lost their data. Only if they need that. */
+  /** Prepares the servers again after all have lost their data. Undefined if they need no setup. */
   setup?: Setup | undefined;
+  /** The address of the ledger, the Redis with the test's own data, which lock holders update. */
   readonly ledger: Address;
   /**
-   * The address of each node, without proxies. For external servers it may contain credentials, so
-   * it must not be shown.
+   * The address of each node, without proxies. For a server of the user it may contain credentials,
+   * so it must not be shown.
    */
   readonly addresses: ReadonlyMap<string, Endpoint>;
   /** The servers that keep the lock's keys. */
@@ -37,25 +45,31 @@ export interface Cluster extends AsyncDisposable {
   /** @throws InfrastructureError if there is no node of that name */
   node(name: string): Node;
   withRole(...roles: readonly NodeRole[]): Node[];
-  /** The servers as seen by a contender: through its own links, or the shared ones. */
+  /**
+   * The addresses for a contender: those of its own links if it has any, else of the shared ones.
+   */
   serversFor(contender: string): LockServers;
   /**
-   * The addresses (`host:port`) at which a client would miss the faults on its link to this node.
+   * The addresses (`host:port`) at which a client would reach this node past its link, and so
+   * escape the network faults.
    */
   directAddresses(node: string): readonly string[];
   /**
-   * Checks what no fault touches: every Toxiproxy, and the ledger.
+   * Checks that the parts that no fault touches still work: every Toxiproxy, and the ledger.
    * @throws InfrastructureError that names the one that has failed
    */
   checkHarness(limit: Millis): Promise<void>;
   /**
-   * Checks everything, after all faults were healed.
-   * @throws InfrastructureError that names a server without an answer, BypassError if a client went
-   *   past its link
+   * Checks that everything works, after all faults were healed.
+   * @throws InfrastructureError that names a server that does not answer, or BypassError if a
+   *   client connected to a server past its link
    */
   checkServers(limit: Millis): Promise<void>;
-  /** Opens a connection of our own over a link. It closes with the cluster at the latest. */
+  /**
+   * Opens a test connection over a link, to check the effect of a fault on that link. It closes
+   * with the cluster at the latest.
+   */
   probe(link: Link): Probe;
-  /** Reads a key on every node that may store it. */
+  /** Reads a key on every node that may store it. The result is by node name. */
   observe(key: string): Promise<Readonly<Record<string, ObservedKey>>>;
 }

@@ -1,6 +1,8 @@
 /**
- * The server of `--data`. It has no links and stores no locks, so no fault of a scenario reaches
- * it.
+ * Adds servers for the application's data to a cluster plan (the list of servers and proxies that a
+ * run starts). With `--data postgresql`, for example, a PostgreSQL starts beside the servers of the
+ * lock. That server has no links (the proxies where network faults act) and stores no locks, so no
+ * fault of a scenario reaches it. The file also puts MariaDB into the plan for `--on mysql`.
  */
 
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
@@ -12,13 +14,13 @@ import { servicePlan } from './runtime/compose/plan-cluster.ts';
 import { composePath } from './runtime/package-root.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 
-const PORT = 16_499;
+const DATA_PORT = 16_499;
 
 /**
- * A server of our own compose file, with another name and place. Both databases obey their last
- * `--port`.
+ * Plans a database from our docker-compose.yml under another name, namespace and port. The port is
+ * simply appended to the command, because both databases obey their last `--port`.
  */
-const databaseIn = (
+const planDatabase = (
   database: Database,
   place: Pick<NodePlan, 'name' | 'namespace' | 'port'>,
 ): NodePlan => {
@@ -35,37 +37,47 @@ const databaseIn = (
   };
 };
 
-/** `--on mysql`: MariaDB takes the place of a user's server. */
+/**
+ * Applies `--on mysql`: MariaDB replaces the plan's standalone Redis servers, as a server from
+ * `--server` would.
+ */
 export const useMysql = (plan: ClusterPlan): ClusterPlan => {
   const { places, nodes, namespaces } = replaceServers(plan, ['mysql']);
   return {
     ...plan,
     namespaces,
-    nodes: [...nodes, databaseIn('mysql', { ...(places[0] as NodePlan), name: 'mysql' })],
+    nodes: [...nodes, planDatabase('mysql', { ...(places[0] as NodePlan), name: 'mysql' })],
   };
 };
 
-/** `data`: the value of the option. The server joins the first network namespace. */
+/**
+ * Adds the server of `--data` to the plan's first network namespace. `data` is the option's value:
+ * `postgresql`, `mysql`, or a shell command that starts some other server.
+ */
 export const withDataServer = (plan: ClusterPlan, data: string | undefined): ClusterPlan => {
-  const [first, ...others] = plan.namespaces;
+  const [first, ...otherNamespaces] = plan.namespaces;
   if (data === undefined || !first) return plan;
   const database = DATABASES.find((name) => name === data);
-  const node = databaseIn(database ?? 'postgresql', {
+  const node = planDatabase(database ?? 'postgresql', {
     name: DATA_NODE,
     namespace: first.name,
-    port: PORT,
+    port: DATA_PORT,
   });
+  // A server that a command starts borrows only the place of this node, not its program.
   const { program: _, ...place } = node;
   return {
     ...plan,
-    namespaces: [{ ...first, ports: [...first.ports, PORT] }, ...others],
+    namespaces: [{ ...first, ports: [...first.ports, DATA_PORT] }, ...otherNamespaces],
     dataNode: database
       ? { ...node, role: database === 'mysql' ? 'other' : 'database' }
       : commandNode(data, place),
   };
 };
 
-/** The variables that lead a program to a database of ours. `host` and `port` are placeholders. */
+/**
+ * The environment variables that point a program to a database that we start. `host` and `port` are
+ * placeholders, which the caller fills in later.
+ */
 export const databaseVariables = (
   database: Database,
   host: string,

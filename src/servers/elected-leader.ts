@@ -1,11 +1,17 @@
-/** Servers that elect a leader, and another one when the leader is silent. */
+/**
+ * Finds the leader among servers that elect one, as etcd and Consul do, by asking each member whom
+ * it follows. The result is a `Succession`: the interface through which faults find the leader,
+ * request a failover, and prove that a failover has happened.
+ */
 import { until } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import type { Succession } from './server.ts';
 
-const UNHEARD_LIMIT: Millis = 5_000;
+/** How long the other members get to elect a new leader after the old one was cut off. */
+const ELECTION_LIMIT: Millis = 5_000;
 
+/** What one member believes about the leadership. */
 export interface LeaderView {
   /** The member's id. */
   readonly id: string;
@@ -18,8 +24,8 @@ export interface ElectingMember {
 }
 
 /**
- * `members`, by name. `ask`: has the leader give its place to the one of that id, where it can be
- * asked.
+ * `members` has the servers by name. `transferLeadership` asks the leader to hand over to the
+ * member with the id `next`. It is omitted for servers that do not support that.
  */
 export const electedLeader = <V extends ElectingMember>(
   members: ReadonlyMap<string, V>,
@@ -60,7 +66,7 @@ export const electedLeader = <V extends ElectingMember>(
         const views = await leaderViews();
         const name = await primary();
         const leader = name === undefined ? undefined : members.get(name);
-        const [, next] = [...views].find(([other]) => other !== name) ?? [];
+        const [, next] = [...views].find(([member]) => member !== name) ?? [];
         if (!leader || !next) {
           throw new InfrastructureError('there is no leader, or no member that could replace it');
         }
@@ -72,18 +78,18 @@ export const electedLeader = <V extends ElectingMember>(
      * others follow another leader.
      */
     async isIsolated(name, signal) {
-      const left = async (): Promise<true | undefined> => {
+      const haveOthersMovedOn = async (): Promise<true | undefined> => {
         const views = await leaderViews();
         const leaders = [...views]
-          .filter(([other]) => other !== name)
+          .filter(([member]) => member !== name)
           .map(([, { leader }]) => leader);
-        return (
-          (leaders.length > 0 &&
-            leaders.every((leader) => leader !== undefined && leader !== views.get(name)?.id)) ||
-          undefined
-        );
+        const followsAnother = (leader: string | undefined): boolean =>
+          leader !== undefined && leader !== views.get(name)?.id;
+        return leaders.length > 0 && leaders.every(followsAnother) ? true : undefined;
       };
-      return until(UNHEARD_LIMIT, `the others leaving ${name}`, left, signal).catch(() => false);
+      return until(ELECTION_LIMIT, `the others leaving ${name}`, haveOthersMovedOn, signal).catch(
+        () => false,
+      );
     },
   };
 };

@@ -1,4 +1,9 @@
-/** The conductor's connection to a server with an HTTP API. Each request has a deadline. */
+/**
+ * The test's own HTTP client for a server with an HTTP API (etcd, Consul, Kubernetes). It is the
+ * base of the classes that inspect those servers, and of their probes: connections that go through
+ * a proxy to check that a network fault works there. It keeps its connections alive and numbers
+ * them, so that a probe can tell whether a fault has closed one.
+ */
 import { Agent, request } from 'node:http';
 import { Agent as TlsAgent } from 'node:https';
 import type { Socket } from 'node:net';
@@ -21,11 +26,12 @@ export interface AdminRequest {
 
 export interface AdminResponse {
   readonly body: string;
+  /** The `Date` header, or empty without one. */
   readonly date: string;
 }
 
 export interface HttpApi {
-  /** Answered as long as the server runs. */
+  /** A request that is answered as long as the server runs. */
   readonly healthRequest: AdminRequest;
   /** The server speaks only TLS, with a certificate that it makes when we start it. */
   readonly selfSigned?: true;
@@ -33,8 +39,8 @@ export interface HttpApi {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** etcd reports errors in JSON, Consul in plain text. */
-const refusalIn = (answer: string, status: number | undefined): string =>
+/** The reason in an error response. etcd reports errors in JSON, and Consul in plain text. */
+const errorMessageIn = (answer: string, status: number | undefined): string =>
   /"message":"([^"]+)"/.exec(answer)?.[1] ?? (answer.trim() || `it answered ${status}`);
 
 export class HttpConnection implements Connection {
@@ -43,14 +49,15 @@ export class HttpConnection implements Connection {
   readonly #api: HttpApi;
   readonly #agent: Agent;
   #socket: Socket | undefined;
-  #sockets = 0;
+  /** How many sockets were used so far. */
+  #socketCount = 0;
 
-  /** `sockets`: with one, a request waits for the answers to earlier ones. */
-  constructor(name: string, address: Address, api: HttpApi, sockets = Number.POSITIVE_INFINITY) {
+  /** With a `maxSockets` of 1, a request waits for the answers to earlier ones. */
+  constructor(name: string, address: Address, api: HttpApi, maxSockets = Number.POSITIVE_INFINITY) {
     this.#name = name;
     this.#address = address;
     this.#api = api;
-    const options = { keepAlive: true, maxSockets: sockets };
+    const options = { keepAlive: true, maxSockets };
     this.#agent = api.selfSigned
       ? new TlsAgent({ ...options, rejectUnauthorized: false })
       : new Agent(options);
@@ -58,19 +65,19 @@ export class HttpConnection implements Connection {
 
   /** The number of the current connection, from 1; undefined without one. */
   get connection(): number | undefined {
-    return this.#socket?.destroyed === false ? this.#sockets : undefined;
+    return this.#socket?.destroyed === false ? this.#socketCount : undefined;
   }
 
-  #use(socket: Socket): void {
+  #noteSocket(socket: Socket): void {
     if (socket === this.#socket) return;
     this.#socket = socket;
-    this.#sockets += 1;
+    this.#socketCount += 1;
   }
 
   /**
-   * Has no deadline, and a caller that stops waiting does not close the connection: what happens to
-   * it proves faults.
-   * @throws if the connection fails, or the server refuses
+   * Sends a request without a deadline. A caller that stops waiting does not close the connection,
+   * because probes judge a fault by what happens to that connection.
+   * @throws if the connection fails, or the server responds with an error
    */
   protected async send({
     method,
@@ -92,20 +99,23 @@ export class HttpConnection implements Connection {
             } else if (response.statusCode === 404 && notFoundBody !== undefined) {
               resolve({ body: notFoundBody, date });
             } else {
-              reject(new Error(refusalIn(answer, response.statusCode)));
+              reject(new Error(errorMessageIn(answer, response.statusCode)));
             }
           }, reject);
         },
       );
-      pendingRequest.on('socket', (socket) => this.#use(socket));
+      pendingRequest.on('socket', (socket) => this.#noteSocket(socket));
       pendingRequest.on('error', reject);
       pendingRequest.end(body);
     });
   }
 
-  /** @throws InfrastructureError that names the server and the request, after 2 s at the latest */
-  async ask(question: AdminRequest, limit = CALL_LIMIT): Promise<AdminResponse> {
-    return namedWithin(limit, `${this.#name} ${question.path}`, this.send(question));
+  /**
+   * Sends a request with a deadline, which is 2 s by default.
+   * @throws InfrastructureError that names the server and the request
+   */
+  async ask(adminRequest: AdminRequest, limit = CALL_LIMIT): Promise<AdminResponse> {
+    return namedWithin(limit, `${this.#name} ${adminRequest.path}`, this.send(adminRequest));
   }
 
   async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
@@ -123,7 +133,7 @@ export class HttpConnection implements Connection {
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
       limit,
       signal,
     );

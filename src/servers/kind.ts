@@ -1,6 +1,10 @@
 /**
- * What each kind of server provides: how it is started, asked and probed, and how clients reach it.
- * Each kind has a folder here.
+ * The interfaces that each kind of server (Redis, etcd, PostgreSQL and so on) implements in its
+ * folder under `kinds/`: how its servers are started and inspected, and how clients reach them.
+ *
+ * A node is one server of a run, and its role is its job, such as `primary` or `sentinel`. A link
+ * is a proxy in front of a node, where network faults act. A contender is a process that competes
+ * for the lock, and a custom lock is one that the user brings, as opposed to a built-in one.
  */
 
 import type { Open } from '../model/open-together.ts';
@@ -31,25 +35,28 @@ export interface StartContext {
 
 /** The servers of one kind, once they are ready. */
 export interface ReadyServers {
-  /** Undefined if they cannot be asked. */
+  /** The version that the servers report. Undefined if they cannot be asked. */
   readonly version?: string;
+  /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
+  /** Prepares the servers again after they have lost their data. */
   readonly setup?: Cluster['setup'];
-  /** What a lock needs besides the nodes' addresses, if it uses these links. */
+  /** What a client of these links needs besides the nodes' addresses, such as the sentinels. */
   lockServers?(links: readonly Link[]): Partial<LockServers>;
 }
 
 /** The addresses for a custom lock, through the links of one contender. */
 export interface ClientAddresses {
-  /** All servers that store keys. */
+  /** The URLs of all servers that store keys. */
   readonly nodes: readonly string[];
-  /** The only server, or a relay to the primary. */
+  /** The URL of the only server, or of a relay that forwards to the current primary. */
   readonly url: string;
   readonly sentinels: readonly Address[];
+  /** The name by which the sentinels know the primary and its replicas. */
   readonly group?: string;
-  /** The same as environment variables, with common names. */
+  /** The same addresses as environment variables with conventional names, such as `REDIS_URL`. */
   readonly variables: Readonly<Record<string, string>>;
-  /** The contents of configuration files, each by the variable that must have its path. */
+  /** The contents of configuration files, by the environment variable that must hold each path. */
   readonly files?: Readonly<Record<string, string>>;
 }
 
@@ -61,37 +68,44 @@ export interface ClientSupport {
   readonly variable: string;
   /** Leases are multiples of this, and the server rounds the remaining time down to it. */
   readonly leaseStep: Millis;
-  /** A lock lasts as long as its owner's session, so its end is not known in advance. */
+  /**
+   * True if a lock lasts as long as its owner's session, so that its end is not known in advance.
+   */
   readonly sessions?: true;
   /** Clients consider a server silent if it does not answer within this time. */
   readonly answerLimit: Millis;
-  /** A question for the user: why the preflight may not see the lock. */
+  /**
+   * A hint for the user if the preflight (the first run, which looks for the lock) finds no lock.
+   */
   readonly unseenHint?: string;
-  /** Its locks are mostly elections, whose leaders do not release. */
+  /** True if locks on this kind are mostly leader elections, whose winners do not release. */
   readonly hasElections?: true;
-  /** The key for a lock's name, if the key determines the server. */
+  /** Turns a lock's name into its key. Only for kinds where the key determines the server. */
   readonly keyName?: (key: string) => string;
   /**
-   * `open`: registers relays and connections, which close with the contender. `onDiscovery`: the
-   * client asks a sentinel itself.
+   * Builds the addresses for one contender. `open` registers relays and connections, so that they
+   * close with the contender. `onDiscovery` is called when the client asks a sentinel itself.
    */
   addresses(servers: LockServers, open: Open, onDiscovery?: () => void): Promise<ClientAddresses>;
 }
 
-/** What is enough for servers that run already. */
+/** The part of a kind that connects to servers that are already running. */
 export interface ConnectedKind {
   readonly roles: readonly NodeRole[];
-  /** `isExternal`: it is a server of the user. */
+  /** Opens the test's own connection to a server. `isExternal` is true if the user runs it. */
   connect(name: string, endpoint: Endpoint, isExternal?: boolean): Server;
-  /** Connects a probe. `server` is asked whether its commands have arrived. */
+  /**
+   * Opens a probe: a connection over a link, which shows what a fault does to that link. The probe
+   * asks `server` whether its commands have arrived.
+   */
   probe(name: string, endpoint: Endpoint, server: Server): Probe;
   /** Absent if custom locks are not supported. */
   readonly clients?: ClientSupport;
 }
 
-/** A kind whose servers can be started. */
+/** A kind whose servers a run can start, possibly with a command that the user supplies. */
 export interface StartedKind extends ConnectedKind {
-  /** Also the name of its version in a result. */
+  /** The kind's name. A run's result lists the servers' version under it. */
   readonly name: string;
   /**
    * Checks the programs for these roles before anything starts.
@@ -105,7 +119,7 @@ export interface StartedKind extends ConnectedKind {
   start(context: StartContext): Promise<ReadyServers>;
 }
 
-/** A kind that this package can start by itself. */
+/** A kind that this package can start without a command from the user. */
 export interface ServerKind extends StartedKind {
   /** How `images build` makes its image from this machine's program. */
   readonly image: ImageRecipe;

@@ -1,4 +1,8 @@
-/** The kinds of servers. */
+/**
+ * The registry of the kinds of server (Redis, etcd, PostgreSQL and so on). Each server of a run has
+ * a role, such as `primary` or `sentinel`, and each role belongs to one kind. The functions here
+ * find the kind for a role, so that other code can start or inspect any server in the same way.
+ */
 import { ARRANGEMENTS, type NodeRole, type TopologyKind } from '../model/topology.ts';
 import type { ClientSupport, ConnectedKind, ServerKind, StartedKind } from './kind.ts';
 import { consul } from './kinds/consul/kind.ts';
@@ -29,10 +33,11 @@ const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromE
   [...KINDS, other].flatMap((kind) => kind.roles.map((role) => [role, kind] as const)),
 );
 
+/** The kinds in `KINDS` to which these roles belong. */
 export const kindsOf = (roles: readonly NodeRole[]): readonly ServerKind[] =>
   KINDS.filter((kind) => kind.roles.some((role) => roles.includes(role)));
 
-/** The same, with servers that a command of the user starts. */
+/** Like `kindsOf`, but includes the kind `other`, whose servers a command of the user starts. */
 export const startedKindsOf = (roles: readonly NodeRole[]): readonly StartedKind[] => [
   ...kindsOf(roles),
   ...(other.roles.some((role) => roles.includes(role)) ? [other] : []),
@@ -41,7 +46,10 @@ export const startedKindsOf = (roles: readonly NodeRole[]): readonly StartedKind
 /** Each role belongs to exactly one kind, as a test ensures. */
 export const kindOf = (role: NodeRole): ConnectedKind => BY_ROLE[role] as ConnectedKind;
 
-/** The support for custom locks in this topology; undefined if there is none. */
+/**
+ * How the user's own clients reach the servers of a topology (an arrangement such as `sentinel`).
+ * Undefined if custom locks are not supported there.
+ */
 export const clientsOf = (topology: TopologyKind): ClientSupport | undefined => {
   const [role] = ARRANGEMENTS[topology].roles;
   return role && kindOf(role).clients;

@@ -1,4 +1,9 @@
-/** The roles and arrangements of each kind of server, in the order of lists and messages. */
+/**
+ * Lists the layout of each kind of server. A layout is plain data: the roles that its servers can
+ * have (`primary`, `replica`), and the arrangements that `--on` can name (`single`, `sentinel`).
+ * Planning and reports read it without loading any client library. The order here is the order in
+ * which lists and messages show the kinds.
+ */
 
 import { consul } from './kinds/consul/layout.ts';
 import { etcd } from './kinds/etcd/layout.ts';

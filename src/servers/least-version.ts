@@ -1,19 +1,23 @@
-/** Refuses servers that are too old, before anything starts. */
+/**
+ * Refuses a server program that is too old, before anything starts. Each kind of server calls
+ * `checkVersion` with the oldest version that it supports.
+ */
 
 import { InfrastructureError } from '../model/errors.ts';
 import type { Program } from './runtime/programs.ts';
 
 interface Requirement {
-  /** The server's name. */
+  /** The product's name for the error message, such as `Redis`. */
   readonly server: string;
+  /** The oldest version that works, such as `6.2`. */
   readonly least: string;
-  /** What needs it. */
+  /** What needs this version, such as `a run with Sentinel`. Default: `this run`. */
   readonly purpose?: string;
-  /** What works with an older version. */
+  /** A sentence for the hint, which says what still works with the older version. */
   readonly alternative?: string;
 }
 
-/** False if a part is no number. */
+/** Compares dotted versions part by part. It returns false at a part that is not a number. */
 const isOlder = (version: string, least: string): boolean => {
   const parts = version.split('.').map(Number);
   for (const [index, wanted] of least.split('.').map(Number).entries()) {

@@ -1,15 +1,24 @@
 /**
- * The protected resource: a Redis that no fault touches. Each write returns the value that it
- * replaced, which reveals lost updates.
+ * The client for the ledger: the test's own data, which stands for the resource that a lock
+ * protects. It lives in a Redis that no fault touches.
+ *
+ * A lock holder reads a value and later writes a new one. Each write returns the value that it
+ * replaced. If a holder read A but its write replaces B, somebody else wrote in between, and that
+ * update is lost. The ledger can also enforce fencing tokens, which grow with each grant of the
+ * lock.
  */
 import { Redis } from 'ioredis';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 
-const LIMIT: Millis = 5_000;
+const REQUEST_LIMIT: Millis = 5_000;
 
 /**
+ * The start of the Lua scripts for reads and writes. KEYS[1] holds the value, KEYS[2] the highest
+ * token, and ARGV[1] is the caller's token or empty. The scripts return `{higher token, false}` or
+ * `{false, value}`.
+ *
  * Rejects a fencing token that is lower than the highest seen so far. Tokens are decimal numbers of
  * any length, so their lengths are compared first.
  * https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing
@@ -27,19 +36,21 @@ const READ = `${FENCE}return {false, redis.call('get', KEYS[1]) or ''}`;
 /** Atomic, so that the replaced values show the order of all writes. */
 const WRITE = `${FENCE}local old = redis.call('get', KEYS[1]) redis.call('set', KEYS[1], ARGV[2]) return {false, old or ''}`;
 
+/** Adds a user to a set, and returns all members. */
 const JOIN = `redis.call('sadd', KEYS[1], ARGV[1]) return table.concat(redis.call('smembers', KEYS[1]), ' ')`;
 
 /** A value, or the higher fencing token because of which the request was rejected. */
 export type LedgerAnswer = { readonly value: string } | { readonly fencedOffBy: string };
 
 /**
- * If this process was stopped, its timer may have expired although the answer has arrived. So the
- * answer is read before a timeout is reported.
+ * Awaits a request with a deadline. If a fault has paused this process, the timer may have expired
+ * although the answer has arrived. So one more turn of the event loop reads the answer before a
+ * timeout is reported.
  * @throws InfrastructureError
  */
-const answered = <T>(what: string, work: Promise<T>): Promise<T> =>
-  within(LIMIT, what, work).catch((late: unknown) => {
-    const timedOut = new Promise<never>((_, reject) => setImmediate(() => reject(late)));
+const withDeadline = <T>(what: string, work: Promise<T>): Promise<T> =>
+  within(REQUEST_LIMIT, what, work).catch((error: unknown) => {
+    const timedOut = new Promise<never>((_, reject) => setImmediate(() => reject(error)));
     return Promise.race([work, timedOut]);
   });
 
@@ -58,17 +69,20 @@ export class Ledger implements AsyncDisposable {
   }
 
   async connected(): Promise<void> {
-    await answered('the ledger', this.#redis.ping());
+    await withDeadline('the ledger', this.#redis.ping());
   }
 
   /**
-   * @returns the current value, at first `''`. `token`: the fencing token, if the resource checks
-   *   it.
+   * Reads the resource. `token` is the caller's fencing token, or empty if tokens are not checked.
+   * @returns the current value, which is empty before the first write
    * @throws InfrastructureError
    */
   async read(resource: string, token = ''): Promise<LedgerAnswer> {
     return answerOf(
-      await answered('reading the ledger', this.#redis.eval(READ, 2, ...keysOf(resource), token)),
+      await withDeadline(
+        'reading the ledger',
+        this.#redis.eval(READ, 2, ...keysOf(resource), token),
+      ),
     );
   }
 
@@ -79,7 +93,7 @@ export class Ledger implements AsyncDisposable {
    */
   async write(resource: string, value: string, token = ''): Promise<LedgerAnswer> {
     return answerOf(
-      await answered(
+      await withDeadline(
         'writing the ledger',
         this.#redis.eval(WRITE, 2, ...keysOf(resource), token, value),
       ),
@@ -87,21 +101,28 @@ export class Ledger implements AsyncDisposable {
   }
 
   /**
-   * The resource of a semaphore is the set of its users.
-   * @returns their names, with spaces between.
+   * Adds `who` to the users of a resource. This replaces reads and writes for a semaphore, which
+   * several may hold at once.
+   * @returns the names of all current users, separated by spaces
    * @throws InfrastructureError
    */
   async join(resource: string, who: string): Promise<LedgerAnswer> {
     return {
       value: String(
-        await answered('joining the ledger', this.#redis.eval(JOIN, 1, usersOf(resource), who)),
+        await withDeadline(
+          'joining the ledger',
+          this.#redis.eval(JOIN, 1, usersKeyOf(resource), who),
+        ),
       ),
     };
   }
 
-  /** @throws InfrastructureError */
+  /**
+   * Removes `who` from the users of a semaphore's resource.
+   * @throws InfrastructureError
+   */
   async leave(resource: string, who: string): Promise<void> {
-    await answered('leaving the ledger', this.#redis.srem(usersOf(resource), who));
+    await withDeadline('leaving the ledger', this.#redis.srem(usersKeyOf(resource), who));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -114,7 +135,7 @@ const keysOf = (resource: string): [value: string, highest: string] => [
   `ledger:${resource}:token`,
 ];
 
-const usersOf = (resource: string): string => `ledger:${resource}:users`;
+const usersKeyOf = (resource: string): string => `ledger:${resource}:users`;
 
 const answerOf = (reply: unknown): LedgerAnswer => {
   const [fencedOffBy, value] = reply as [string | null, string | null];

@@ -1,6 +1,10 @@
 /**
- * Servers that publish metrics for Prometheus. These show restarts, CPU time, and whether a request
- * has arrived.
+ * Inspects servers that publish Prometheus metrics (etcd, Consul, Kubernetes). The metrics show
+ * restarts and CPU time, with which the test proves that a fault has worked.
+ *
+ * `MetricsServer` connects to the server directly. `MetricsProbe` connects through a link, the
+ * proxy where network faults act, and sends a request that nobody else sends. If the server's
+ * counter for that request grows, the request has arrived, even if its reply was lost.
  */
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
@@ -8,22 +12,24 @@ import { answeredWithin } from './answered-within.ts';
 import { type AdminRequest, type HttpApi, HttpConnection } from './http-connection.ts';
 import type { Arrival, ArrivalTest, ClockReading, Probe } from './server.ts';
 
-/** Takes some milliseconds on a current machine. */
-const WORK = 4;
+/** How many requests `doWork` sends. They take some milliseconds on a current machine. */
+const WORK_REQUESTS = 4;
 const SECOND: Millis = 1_000;
 
 /** Requests that a server answers without the other members of its cluster. */
 export interface MetricsApi extends HttpApi {
+  /** The path of the metrics page. */
   readonly metrics: string;
-  /** A request that only probes send, and the metric that counts it, with its older names. */
+  /** A request that only probes send. */
   readonly probeRequest: AdminRequest;
+  /** The metric that counts `probeRequest`, under its names in different versions of the server. */
   readonly probeCounters: readonly string[];
 }
 
 export class MetricsServer extends HttpConnection {
   readonly #api: MetricsApi;
-  /** Probes take turns, since the metric only counts requests. */
-  #turn: Promise<unknown> = Promise.resolve();
+  /** The end of the queue of probes. They run one at a time, since they share one counter. */
+  #lastInQueue: Promise<unknown> = Promise.resolve();
   #probesCounted = 0;
 
   constructor(name: string, address: Address, api: MetricsApi) {
@@ -31,7 +37,7 @@ export class MetricsServer extends HttpConnection {
     this.#api = api;
   }
 
-  /** Reads a metric. `names`: its name in different versions of the server. */
+  /** Reads a metric, or 0 if it is missing. `names` are its names in different server versions. */
   protected async metric(...names: readonly string[]): Promise<number> {
     const { body } = await this.ask({ method: 'GET', path: this.#api.metrics });
     const known = names.find((name) => body.includes(`\n${name} `));
@@ -45,15 +51,18 @@ export class MetricsServer extends HttpConnection {
     return String(await this.metric('process_start_time_seconds'));
   }
 
-  /** The `Date` header is the only sign of its clock, and has whole seconds. */
+  /** Reads the server's clock from the `Date` header, its only source, which has whole seconds. */
   async time(): Promise<ClockReading> {
     const { date } = await this.ask(this.#api.healthRequest);
     return { from: Date.parse(date), to: Date.parse(date) + SECOND };
   }
 
+  /** Keeps the server's CPU busy for a moment. */
   async doWork(): Promise<void> {
     await Promise.all(
-      Array.from({ length: WORK }, () => this.ask({ method: 'GET', path: this.#api.metrics })),
+      Array.from({ length: WORK_REQUESTS }, () =>
+        this.ask({ method: 'GET', path: this.#api.metrics }),
+      ),
     );
   }
 
@@ -63,14 +72,17 @@ export class MetricsServer extends HttpConnection {
 
   /** Reads how many requests of probes have arrived so far. */
   async countProbes(): Promise<void> {
-    await this.#inTurn(async () => {
+    await this.#enqueue(async () => {
       this.#probesCounted = await this.metric(...this.#api.probeCounters);
     });
   }
 
-  /** Whether the request of `send` is answered, and whether it has arrived since the last count. */
+  /**
+   * Calls `send`, and reports whether its request was answered, and whether the server has counted
+   * a probe's request since the last count.
+   */
   arrival(send: () => Promise<boolean>): Promise<Arrival> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const before = this.#probesCounted;
       const answered = await send();
       this.#probesCounted = await this.metric(...this.#api.probeCounters);
@@ -78,9 +90,9 @@ export class MetricsServer extends HttpConnection {
     });
   }
 
-  #inTurn<T>(act: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(act);
-    this.#turn = done.catch(() => {});
+  #enqueue<T>(act: () => Promise<T>): Promise<T> {
+    const done = this.#lastInQueue.then(act);
+    this.#lastInQueue = done.catch(() => {});
     return done;
   }
 }

@@ -1,4 +1,9 @@
-/** Opens the tap of a cluster in the tap's thread. */
+/**
+ * Opens the tap for a running cluster. The tap is a relay between the contenders (the processes
+ * that compete for the lock) and the servers, which records every request and can hold one back. It
+ * runs in a worker thread that all runs of this process share. This file starts that thread, and
+ * tells the tap which servers and links (the proxies in front of them) there are.
+ */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { DATA_NODE } from '../model/data.ts';
@@ -9,23 +14,25 @@ import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 
 let thread: Worker | undefined;
-/** Why the last thread has ended. */
+/** The error with which the last thread ended. */
 let crash: unknown;
 
 /**
- * The thread starts at the first call, and does not keep the process alive. Undefined from source,
- * where Node.js 20 cannot start one.
+ * Returns the tap's thread. It starts at the first call, and does not keep the process alive. The
+ * result is undefined when we run from TypeScript source, where Node.js 20 cannot start one.
  */
 export const startTapThread = (): Worker | undefined => {
   const { file, options } = programOf('src/servers/tap-thread');
   if (thread || options.length > 0) return thread;
   thread = new Worker(file).on('error', (error) => {
-    [thread, crash] = [undefined, error];
+    thread = undefined;
+    crash = error;
   });
   thread.unref();
   return thread;
 };
 
+/** Opens a channel to a new tap in the thread. Without a thread, the tap runs in this one. */
 const portToHost = async (): Promise<MessagePort> => {
   const { port1, port2 } = new MessageChannel();
   const worker = startTapThread();
@@ -42,7 +49,8 @@ const portToHost = async (): Promise<MessagePort> => {
 };
 
 /**
- * The tap watches only servers that the plan starts from our own compose file.
+ * The tap relays the traffic of all servers that store keys. It also watches their keys over a
+ * connection of its own, but only on servers that we start from our own compose file.
  * @throws InfrastructureError
  */
 export const openTap = async (
@@ -62,7 +70,8 @@ export const openTap = async (
         : new InfrastructureError(`the tap: ${messageOf(crash)}`, { cause: crash }),
     );
   const links: TappedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
-  // The duties of a lock would take the statements on the data for the lock's own.
+  // Only a test of the data taps the server of `--data`. In a test of the lock, the judge would
+  // mistake the application's queries for requests of the lock.
   const address = options.keys.recordsAll && cluster.serversFor('').data;
   if (address) {
     servers.push({ name: DATA_NODE, role: 'other' });

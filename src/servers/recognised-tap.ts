@@ -1,21 +1,28 @@
 /**
- * The tap on a server of an unknown kind, in a test of the data. The first bytes of each connection
- * show whether it is Redis, PostgreSQL or MySQL.
+ * Chooses how the tap (the relay that records clients' requests) reads a server of unknown kind,
+ * such as one from `--server` or `--data`. In a test of the application's data, the first bytes of
+ * each connection show whether it speaks Redis, PostgreSQL or MySQL. For any other protocol, and in
+ * tests of a lock, the tap records only bursts: when bytes were sent, and how many.
  */
 
 import { isMysqlGreeting, mysqlProtocol } from './kinds/mysql/tap.ts';
 import { openPostgresTap } from './kinds/postgresql/tap/postgres-tap.ts';
 import { openRedisTap } from './kinds/redis/tap/redis-tap.ts';
 import { bursts } from './links/tap/bursts.ts';
-import type { OpenKindTap, Protocol } from './links/tap/protocol.ts';
+import type { KindTap, OpenKindTap, Protocol } from './links/tap/protocol.ts';
 
-/** The major numbers of a start-up message, and of a request for encryption. */
+/**
+ * The major version numbers in PostgreSQL's start-up message (3), and in its request for encryption
+ * (1234).
+ */
 const POSTGRES_VERSIONS = [3, 1234];
 
+/** PostgreSQL's first message begins with its own length, followed by the version. */
 const isPostgresStart = (chunk: Buffer): boolean =>
   chunk.length >= 8 &&
   chunk.readUInt32BE() === chunk.length &&
   POSTGRES_VERSIONS.includes(chunk.readUInt16BE(4));
+/** A Redis command begins with the number of its words, such as `*3`. */
 const isRedisCommand = (chunk: Buffer): boolean =>
   /^\*\d+\r\n/.test(chunk.toString('latin1', 0, 16));
 
@@ -23,22 +30,20 @@ export const openRecognisedTap: OpenKindTap = (context) => {
   if (!context.keys.recordsAll) return {};
   const redis = openRedisTap(context);
   const postgres = openPostgresTap(context);
+  const recognise = (firstChunk: Buffer): KindTap | undefined => {
+    if (isRedisCommand(firstChunk)) return redis;
+    return isPostgresStart(firstChunk) ? postgres : undefined;
+  };
   return {
     protocol(connection) {
       let chosen: Protocol | undefined;
       return {
         fromClient(chunk) {
-          const kind = chosen
-            ? undefined
-            : isRedisCommand(chunk)
-              ? redis
-              : isPostgresStart(chunk)
-                ? postgres
-                : undefined;
-          chosen ??= kind?.protocol?.(connection) ?? bursts(connection, context.clock);
+          chosen ??= recognise(chunk)?.protocol?.(connection) ?? bursts(connection, context.clock);
           chosen.fromClient(chunk);
         },
         fromServer(chunk) {
+          // Of the three protocols, only in MySQL's does the server speak first.
           chosen ??= (isMysqlGreeting(chunk) ? mysqlProtocol : bursts)(connection, context.clock);
           chosen.fromServer(chunk);
         },

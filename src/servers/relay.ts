@@ -1,60 +1,68 @@
 /**
- * A relay on this machine. It forwards each connection to a server that is chosen then, and can
- * change the server's answers.
+ * A small TCP proxy on this machine. It chooses the server anew for each connection, and can
+ * rewrite the server's replies. The test puts one in front of the user's program, for example to
+ * offer one address that always leads to the current primary, or to log in on the program's behalf.
  */
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../model/topology.ts';
 
-const HERE = '127.0.0.1';
+const LOCALHOST = '127.0.0.1';
 
 /** A relay's connection to a server. */
 export interface ServerConnection {
   /** The client's data is written to it. */
   readonly socket: Socket;
-  /** Filters the server's data before the client gets it. Default: no change. */
+  /** Filters the server's data, before `RelayOptions.answers` gets it. Default: no change. */
   readonly answers?: (chunk: Buffer) => Buffer;
 }
 
 export interface RelayOptions {
   /** Connects a new client to a server. If this fails, the client's connection is closed. */
   readonly connect: () => Promise<ServerConnection>;
-  /** Creates a function for each connection that changes the server's answers. */
+  /** Called for each connection. It returns a function that rewrites the server's data. */
   readonly answers?: () => (chunk: Buffer) => Buffer;
 }
 
 export class Relay implements AsyncDisposable {
   readonly #server: Server;
-  readonly #open = new Set<Socket>();
+  readonly #openSockets = new Set<Socket>();
 
   constructor({ connect, answers }: RelayOptions) {
     this.#server = createServer(async (client) => {
       this.#track(client);
-      const passage = await connect().catch(() => undefined);
-      if (!passage) return void client.destroy();
-      const { socket: server, answers: first = (chunk) => chunk } = passage;
+      const upstream = await connect().catch(() => undefined);
+      if (!upstream) {
+        client.destroy();
+        return;
+      }
+      const { socket: server, answers: filter = (chunk) => chunk } = upstream;
       this.#track(server);
-      if (client.destroyed) return void server.destroy();
+      if (client.destroyed) {
+        server.destroy();
+        return;
+      }
       for (const socket of [client, server]) socket.setNoDelay(true);
       // When one side closes, the other does too.
       client.once('close', () => server.destroy());
       server.once('close', () => client.destroy());
       client.pipe(server);
-      const change = answers?.();
+      const rewrite = answers?.();
       server.on('data', (chunk: Buffer) => {
-        const rest = first(chunk);
-        client.write(change ? change(rest) : rest);
+        const filtered = filter(chunk);
+        client.write(rewrite ? rewrite(filtered) : filtered);
       });
     });
   }
 
   #track(socket: Socket): void {
-    this.#open.add(socket);
+    this.#openSockets.add(socket);
     socket.on('error', () => {});
-    socket.once('close', () => this.#open.delete(socket));
+    socket.once('close', () => this.#openSockets.delete(socket));
   }
 
-  async listening({ host, port }: Address = { host: HERE, port: 0 }): Promise<Address> {
+  /** Starts to listen, by default on a free port, and returns the address. */
+  async listening({ host, port }: Address = { host: LOCALHOST, port: 0 }): Promise<Address> {
     this.#server.listen(port, host);
     await once(this.#server, 'listening');
     const address = this.#server.address();
@@ -63,6 +71,6 @@ export class Relay implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#server.close();
-    for (const socket of this.#open) socket.destroy();
+    for (const socket of this.#openSockets) socket.destroy();
   }
 }

@@ -1,19 +1,23 @@
 /**
- * Puts other servers in the places of a plan's independent ones. Links lead to these, and servers
- * without a replacement are removed.
+ * Rewrites a cluster plan (the servers and proxies that a run starts) for servers of the user.
+ *
+ * docker-compose.yml defines standalone Redis servers with the role `independent`, and links
+ * (proxies) to them. Options such as `--server` reuse their places: the first given server takes
+ * over the links of the first Redis, and so on. Links to the remaining places are removed.
  */
 import type { ClusterPlan, LinkPlan, NodePlan } from './runtime/plan.ts';
 
 interface Replaced extends Pick<ClusterPlan, 'namespaces'> {
-  /** The independent servers, in their order. */
+  /** The independent servers that were taken out of the plan, in their order. */
   readonly places: readonly NodePlan[];
-  /** All others. */
+  /** The servers that stay in the plan. */
   readonly nodes: readonly NodePlan[];
 }
 
 /**
- * `names`: of the other servers, at most as many as the plan has places. `redirect`: changes a link
- * to the server in that place.
+ * The caller adds the new servers to the plan itself.
+ * @param names the names of the new servers, at most as many as the plan has places
+ * @param redirect changes a link that leads to the new server with the index `place`
  */
 export const replaceServers = (
   plan: ClusterPlan,
@@ -23,11 +27,10 @@ export const replaceServers = (
   const places = plan.nodes.filter(({ role }) => role === 'independent');
   const relink = (link: LinkPlan): LinkPlan[] => {
     const place = places.findIndex(({ name }) => name === link.to);
+    if (place < 0) return [link];
     const to = names[place];
-    if (place >= 0 && to === undefined) return [];
-    return to === undefined
-      ? [link]
-      : [redirect({ ...link, name: `${link.from}>${to}`, to }, place)];
+    if (to === undefined) return [];
+    return [redirect({ ...link, name: `${link.from}>${to}`, to }, place)];
   };
   return {
     places,

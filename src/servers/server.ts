@@ -1,6 +1,10 @@
 /**
- * What the conductor can ask a server, of any kind. Methods that only some kinds support are
- * optional.
+ * The interfaces through which the test inspects a server of any kind: to read who holds a lock,
+ * and to prove that a fault has worked. Each folder in `kinds/` implements them. Methods that only
+ * some kinds support are optional.
+ *
+ * A `Server` is a direct connection, which no network fault affects. A `Probe` goes through a link,
+ * the proxy that the contenders (the processes that compete for the lock) use and where faults act.
  */
 
 import type { ObservedKey } from '../model/event.ts';
@@ -8,20 +12,21 @@ import type { Millis } from '../model/time.ts';
 import type { Link } from './links/links.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
-/** A connection of the conductor, not of a contender. */
+/** A connection that the test itself has to a server. */
 export interface Connection extends AsyncDisposable {
-  /** Whether it answers now. */
+  /** Tries once, and resolves with whether the server answers within `limit`. */
   answers(limit?: Millis, signal?: AbortSignal): Promise<boolean>;
   /**
-   * Resolves when it answers.
+   * Keeps trying until the server answers.
    * @throws InfrastructureError after `limit`
    */
   answered(limit: Millis, signal?: AbortSignal): Promise<void>;
 }
 
+/** What became of a probe's command. */
 export interface Arrival {
   readonly answered: boolean;
-  /** Undefined if the server does not tell. */
+  /** Whether it reached the server. Undefined if the server cannot tell. */
   readonly arrived?: boolean;
 }
 
@@ -42,20 +47,20 @@ export type ArrivalTest = (limit: Millis) => Promise<Arrival>;
 
 /** A connection over a contenders' link, which shows what a fault does to that link. */
 export interface Probe extends Connection {
-  /** The number of the current connection; undefined without one. */
+  /** A number that changes with each reconnection. Undefined while there is no connection. */
   readonly connection: number | undefined;
-  /** The server's id for this connection, as in `connections`. */
+  /** The server's id for this connection, as `Server.connections` lists it. */
   id?(): Promise<string>;
-  /** Must be called before a fault, which may delay what is read here. */
+  /** Prepares a test of the link. Call it before the fault, which could delay the preparation. */
   prepareArrival(): Promise<ArrivalTest>;
-  /** Sends so many bytes, and receives them again. */
+  /** Sends this many bytes and receives them again, to measure the link's bandwidth. */
   echo?(bytes: number): Promise<void>;
 }
 
 /** Identifies a server's process: a restart changes the id. */
 export interface ServerProcess {
   readonly id: string;
-  /** The number of its keys. Missing if it cannot know that without the other servers. */
+  /** The number of its keys. Undefined if it cannot know that without the other servers. */
   readonly keys?: number;
 }
 
@@ -71,27 +76,27 @@ export interface KeyEvents extends AsyncDisposable {
 }
 
 /**
- * Reached over the admin link, without a proxy. Each method has a deadline, and throws an
- * InfrastructureError that names the server.
+ * The test's direct connection to a server, without a proxy. Each method has a deadline, and throws
+ * an InfrastructureError that names the server.
  */
 export interface Server extends Connection {
   process(): Promise<ServerProcess>;
-  /** Makes its links fit for probes. Called once, before any contender connects. */
+  /** Prepares the links to this server for probes. Called once, before any contender connects. */
   prepareLinks?(links: readonly Link[], runtime: Runtime, signal: AbortSignal): Promise<void>;
   /** Reads its wall clock. */
   time(): Promise<ClockReading>;
-  /** Reads the owner of a key, and the rest of its lease. */
+  /** Reads the owner of a key, and the rest of its lease. The result is null if the key is free. */
   observe(key: string): Promise<ObservedKey>;
   /** The ids of its client connections, without this one. */
   connections?(): Promise<readonly string[]>;
-  /** Keeps it busy for some milliseconds. */
+  /** Keeps the server's CPU busy for some milliseconds. */
   doWork?(): Promise<void>;
   /** The CPU time it has used since it started. */
   cpuTime?(): Promise<Millis>;
   readonly persistence?: Persistence;
   /**
-   * Simulates power loss while it is dead.
-   * @returns what was lost, in words
+   * Simulates power loss by removing data from the disk. The server must be dead.
+   * @returns what was lost, in words for a report
    */
   loseData?(runtime: Runtime, loss: DiskLoss): Promise<string>;
   readonly replication?: Replication;
@@ -99,7 +104,7 @@ export interface Server extends Connection {
   follows?(): Promise<boolean>;
   /** The keys of all locks that are held. */
   keys?(): Promise<readonly string[]>;
-  /** The keys of recent data that does not look like a lock, and may be one. */
+  /** The keys of recently written data that may be a lock, although it does not look like one. */
   records?(): Promise<readonly string[]>;
   /**
    * Everything that it stores for locks, with values. Each element of a set, a hash or a queue is
@@ -113,22 +118,26 @@ export interface Server extends Connection {
   waits?(until: WaitTarget): Promise<number>;
   /** Records what happens to keys from now on. */
   keyEvents?(): Promise<KeyEvents>;
-  /** The session that holds a key; undefined if it belongs to another server. */
+  /** The session that holds a key. Undefined if none does, or it belongs to another server. */
   session?(key: string): Promise<LockSession | undefined>;
 }
 
 /**
- * `last byte`: a torn write. `last set`: everything from the last SET on. `everything`: all data.
+ * What a server can lose of its data on disk.
+ * - `last byte`: the end of its last write, as after a torn write.
+ * - `last set`: everything from the last SET on.
+ * - `everything`: all data.
  */
 export const LOSSES = ['last byte', 'last set', 'everything'] as const;
 export type DiskLoss = (typeof LOSSES)[number];
 
 export type WaitTarget = 'replicas' | 'disk';
 
+/** A client's session on the server, with which its locks end. */
 export interface LockSession {
-  /** How long it lives without a sign of its owner. Undefined: until it is ended explicitly. */
+  /** How long it lives without a heartbeat of its owner. Undefined if it never times out. */
   readonly ttl: Millis | undefined;
-  /** How long its lock stays blocked after that. */
+  /** How long its lock may stay unavailable to others after that. */
   readonly delay: Millis;
   /** The number of renewals on this server so far. Missing if a connection keeps sessions alive. */
   readonly renewals?: number;
@@ -148,15 +157,15 @@ export interface Persistence {
 export interface Replication {
   /** Sends a marker to the replicas without leaving a key. */
   writeMarker(): Promise<void>;
-  /** On the primary: the end of its log. */
+  /** Asked on the primary: the current end of its replication log. */
   position(): Promise<string>;
-  /** On a replica: whether it has everything up to that position. */
+  /** Asked on a replica: whether it has everything up to that position. */
   hasReached(position: string): Promise<boolean>;
 }
 
-/** A primary or leader, and how another server replaces it. */
+/** Failover: which server is the primary or leader, and how another one replaces it. */
 export interface Succession {
-  /** The name of the role. */
+  /** What this kind of server calls the role, for messages. */
   readonly title: 'primary' | 'leader';
   /**
    * The current primary, confirmed by itself and by a majority of those that elect it; undefined
@@ -164,13 +173,13 @@ export interface Succession {
    */
   primary(): Promise<string | undefined>;
   /**
-   * How it is known to be the primary: `a majority of sentinels say redis-7, and its ROLE is
-   * master`.
+   * Says for a report how we know that this is the primary, such as `a majority of sentinels say
+   * redis-7, and its ROLE is master`.
    */
   proof(primary: string): string;
-  /** Whether the node now follows another. */
+  /** Whether the node is a replica or follower of another one. */
   follows(node: string): Promise<boolean>;
-  /** How it is known to follow another. */
+  /** Says for a report how we know that a node follows, such as `its ROLE is slave`. */
   readonly followsProof: string;
   /** Why no server was promoted, as the end of a sentence; empty if unknown. */
   whyNoPromotion(): Promise<string>;
@@ -180,8 +189,8 @@ export interface Succession {
    */
   handOver?(): Promise<void>;
   /**
-   * Waits until the servers that elect a primary hear nothing of the node.
-   * @returns false if some still do after a while
+   * Waits until the servers that elect a primary have lost contact with the node.
+   * @returns false if some are still in contact after a while
    */
   isIsolated(node: string, signal: AbortSignal): Promise<boolean>;
 }

@@ -1,6 +1,10 @@
 /**
- * The addresses that a stack's servers announce, and the direct addresses that would bypass their
- * links.
+ * Keeps clients from going around the test's proxies when the servers come from a stack, which is
+ * the user's own compose file (`--stack`).
+ *
+ * Clients must reach each server through its link, the proxy where network faults act. But servers
+ * such as a MongoDB replica set announce their own addresses to clients. This file maps those
+ * addresses to links, lists the addresses that bypass a link, and detects connections to them.
  */
 
 import { BypassError } from '../model/errors.ts';
@@ -11,27 +15,34 @@ import type { NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
 
-/** As `connections.ts` writes them: /proc gives only the last four bytes of ::1. */
+/**
+ * The loopback addresses as `runtime/connections.ts` reports them. `0.0.0.1` stands for ::1, of
+ * which /proc gives only the last four bytes.
+ */
 const LOCALHOST = ['127.0.0.1', '::1', '0.0.0.1'];
 
 interface RunningServer extends StackServer {
   readonly port: number;
+  /** The address of its container. */
   readonly ip: string | undefined;
 }
 
 export class StackAddresses {
   readonly #servers: readonly RunningServer[];
-  /** A container of an earlier run may have had the same address. */
-  readonly #earlier: ReadonlySet<string>;
+  /**
+   * The connections that existed before this run's clients started. They are ignored, because a
+   * container of an earlier run may have had the same address.
+   */
+  readonly #earlierConnections: ReadonlySet<string>;
 
   private constructor(servers: readonly RunningServer[]) {
     this.#servers = servers;
-    this.#earlier = new Set(this.#connections().map(({ id }) => id));
+    this.#earlierConnections = new Set(this.#connections().map(({ id }) => id));
   }
 
   /**
-   * Must be called after the servers have started, and before contenders connect. Nodes that are in
-   * no stack have no such addresses.
+   * Must be called after the servers have started, and before any client connects. Nodes that do
+   * not come from a stack are ignored.
    */
   static async of(
     nodes: readonly NodePlan[],
@@ -46,7 +57,7 @@ export class StackAddresses {
     return new StackAddresses(await Promise.all(servers ?? []));
   }
 
-  /** `links`: those of one contender. */
+  /** Pairs each address that a server announces with its link. `links` are those of one client. */
   announced(links: readonly Link[]): AnnouncedAddress[] {
     return this.#servers.flatMap(({ name, hostNames, port }) =>
       links
@@ -55,23 +66,28 @@ export class StackAddresses {
     );
   }
 
-  /** Its container, and the same service in the user's own stack, as `host:port`. */
+  /**
+   * The addresses (`host:port`) that bypass a node's link: that of its container, and the ports
+   * that the same service publishes in the user's own running stack.
+   */
   direct(node: string): string[] {
     return this.#servers
       .filter(({ name }) => name === node)
       .flatMap(({ ip, port, publishedPorts }) => [
         `${ip}:${port}`,
-        ...publishedPorts.flatMap((one) => LOCALHOST.map((host) => `${host}:${one}`)),
+        ...publishedPorts.flatMap((publishedPort) =>
+          LOCALHOST.map((host) => `${host}:${publishedPort}`),
+        ),
       ]);
   }
 
   /**
-   * We never dial a server's container, so any connection to it is a client's, however short it
-   * was.
+   * Checks that nobody has connected to a server's container directly. The test never does, so any
+   * such connection is a client's, however short it was.
    * @throws BypassError
    */
   checkNoBypass(): void {
-    const bypass = this.#connections().find(({ id }) => !this.#earlier.has(id));
+    const bypass = this.#connections().find(({ id }) => !this.#earlierConnections.has(id));
     if (bypass) {
       throw new BypassError(
         `a client connected to ${bypass.name} at ${bypass.remote}, past its link, where no fault reaches it`,
@@ -82,6 +98,7 @@ export class StackAddresses {
     }
   }
 
+  /** This machine's open and recently closed connections to the servers' containers. */
   #connections() {
     if (this.#servers.length === 0) return [];
     return recentConnections().flatMap(({ local, remote }) =>

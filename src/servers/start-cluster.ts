@@ -1,4 +1,11 @@
-/** Starts the servers of a plan and their links. */
+/**
+ * Starts the cluster of one run from its plan, and returns it as a `Cluster`.
+ *
+ * First Toxiproxy starts and gets its links: the proxies through which the contenders (the
+ * processes that compete for the lock) reach the servers, and where network faults act. Then each
+ * kind of server (Redis, etcd and so on) starts its own nodes in the order that it needs. The
+ * `runtime` does the actual starting, with local processes or with containers.
+ */
 
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { ObservedKey } from '../model/event.ts';
@@ -23,13 +30,14 @@ import type { Probe } from './server.ts';
 import { StackAddresses } from './stack-addresses.ts';
 
 const READY_LIMIT: Millis = 30_000;
-const LOOK_EVERY: Millis = 1_000;
+/** While we wait for a server's first answer, we check this often whether it has exited. */
+const EXIT_CHECK_INTERVAL: Millis = 1_000;
 
 export interface StartOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
   readonly signal: AbortSignal;
-  /** Shows what the start waits for. */
+  /** Shows the user what the start is waiting for. */
   readonly doing?: ((text: string) => void) | undefined;
 }
 
@@ -54,36 +62,38 @@ export const startCluster = async ({
   for (const node of [...plan.nodes, plan.dataNode]) {
     if (node?.program) await runtime.program(node.program, node, signal);
   }
-  const waits = new Waits(doing);
+  const progress = new ProgressDisplay(doing);
   await runtime.prepare(plan.nodes, signal);
-  await waits.for('Toxiproxy to start', () => runtime.startNamespaces(plan.namespaces, signal));
-  const namespaces = await waits.for('Toxiproxy to answer', () =>
+  await progress.waitFor('Toxiproxy to start', () =>
+    runtime.startNamespaces(plan.namespaces, signal),
+  );
+  const namespaces = await progress.waitFor('Toxiproxy to answer', () =>
     Promise.all(plan.namespaces.map((namespace) => openLinks(runtime, namespace, signal))),
   );
   const links = namespaces.flatMap((namespace) => namespace.links);
   if (plan.outages) await Promise.all(links.map((link) => link.prepareOutages()));
-  const all = [
+  const allNodes = [
     ...plan.nodes.map((node) => connect(runtime, node)),
     ...plan.externalNodes.map(connectExternal),
   ];
-  const nodes = new Map(all.map((node): [string, Node] => [node.name, node]));
+  const nodes = new Map(allNodes.map((node): [string, Node] => [node.name, node]));
   const withRole = (...roles: readonly NodeRole[]): Node[] =>
-    all.filter(({ role }) => roles.includes(role));
+    allNodes.filter(({ role }) => roles.includes(role));
   const start = async (planned: readonly NodePlan[], limit = READY_LIMIT): Promise<void> => {
-    await waits.for(`${list(planned.map(({ name }) => name))} to start`, () =>
+    await progress.waitFor(`${list(planned.map(({ name }) => name))} to start`, () =>
       runtime.startNodes(planned, signal),
     );
     await Promise.all(
       planned.map(({ name }) =>
-        waits.for(`${name} to answer`, () =>
-          answered(nodes.get(name) as Node, runtime, limit, signal),
+        progress.waitFor(`${name} to answer`, () =>
+          waitForAnswer(nodes.get(name) as Node, runtime, limit, signal),
         ),
       ),
     );
   };
   try {
     const context: StartContext = { runtime, plan, links, signal, withRole, start };
-    const readiness = ({ name }: StartedKind): string =>
+    const describeWait = ({ name }: StartedKind): string =>
       name === 'other'
         ? 'the setup of the servers to succeed'
         : `the ${name} servers to be ready for clients`;
@@ -92,16 +102,18 @@ export const startCluster = async ({
       Promise.all(
         kinds.map(
           async (kind) =>
-            [kind, await waits.for(readiness(kind), () => kind.start(context))] as const,
+            [kind, await progress.waitFor(describeWait(kind), () => kind.start(context))] as const,
         ),
       ),
       dataNode &&
-        waits.for('the server of --data to answer', () => startDataNode(dataNode, runtime, signal)),
+        progress.waitFor('the server of --data to answer', () =>
+          startDataNode(dataNode, runtime, signal),
+        ),
     ]);
     const linksTo = (node: string): Link[] => links.filter(({ to }) => to === node);
-    await waits.for('the servers to answer a probe', () =>
+    await progress.waitFor('the servers to answer a probe', () =>
       Promise.all(
-        all.map(({ name, server }) => server.prepareLinks?.(linksTo(name), runtime, signal)),
+        allNodes.map(({ name, server }) => server.prepareLinks?.(linksTo(name), runtime, signal)),
       ),
     );
     await Promise.all(
@@ -119,13 +131,16 @@ export const startCluster = async ({
     });
   } catch (cause) {
     failed.abort(cause);
-    await disconnect(all);
+    await disconnect(allNodes);
     throw cause;
   }
 };
 
-/** Several waits run at once, and some within others. Shows the latest that is not over. */
-class Waits {
+/**
+ * Shows the user what the start is waiting for. Several waits run at once, and some within others,
+ * so it shows the most recent one that is not over.
+ */
+class ProgressDisplay {
   readonly #doing: StartOptions['doing'];
   readonly #pending = new Set<{ readonly what: string }>();
 
@@ -133,7 +148,7 @@ class Waits {
     this.#doing = doing;
   }
 
-  async for<T>(what: string, begin: () => Promise<T>): Promise<T> {
+  async waitFor<T>(what: string, begin: () => Promise<T>): Promise<T> {
     const wait = { what };
     this.#pending.add(wait);
     this.#show();
@@ -167,7 +182,7 @@ const startDataNode = async (
   const node = connect(runtime, plan);
   await using server = node.server;
   if (server instanceof OtherServer) server.startedBy(runtime);
-  await answered(node, runtime, READY_LIMIT, signal);
+  await waitForAnswer(node, runtime, READY_LIMIT, signal);
 };
 
 const connectExternal = ({ name, role, endpoint }: ExternalNode): Node => ({
@@ -182,17 +197,18 @@ const disconnect = async (nodes: readonly Node[]): Promise<void> => {
 };
 
 /**
- * @throws InfrastructureError with the last line of its log, within a second if the server has
- *   ended
+ * Waits until a started server answers.
+ * @throws InfrastructureError with the last line of its log: after `limit`, or within a second if
+ *   the server has exited
  */
-const answered = async (
+const waitForAnswer = async (
   { name, server }: Node,
   runtime: Runtime,
   limit: Millis,
   signal: AbortSignal,
 ): Promise<void> => {
-  for (let waited = 0; waited < limit; waited += LOOK_EVERY) {
-    const answers = await server.answered(LOOK_EVERY, signal).then(
+  for (let waited = 0; waited < limit; waited += EXIT_CHECK_INTERVAL) {
+    const answers = await server.answered(EXIT_CHECK_INTERVAL, signal).then(
       () => true,
       () => false,
     );
@@ -210,6 +226,7 @@ interface StartedClusterOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
   readonly nodes: ReadonlyMap<string, Node>;
+  /** The links of each network namespace, which has its own Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly stackAddresses: StackAddresses;
@@ -234,7 +251,7 @@ class StartedCluster implements Cluster {
     this.#plan = plan;
     this.#stackAddresses = stackAddresses;
     this.#namespaces = namespaces;
-    this.#ready = ready.map(([, each]) => each);
+    this.#ready = ready.map(([, servers]) => servers);
     this.versions = {
       ...Object.fromEntries(
         ready.flatMap(([{ name }, { version }]) =>
@@ -243,7 +260,7 @@ class StartedCluster implements Cluster {
       ),
       toxiproxy: namespaces[0]?.version ?? 'unknown',
     };
-    const succession = this.#ready.find((each) => each.succession)?.succession;
+    const succession = this.#ready.find((servers) => servers.succession)?.succession;
     if (succession) this.succession = succession;
   }
 
@@ -271,6 +288,7 @@ class StartedCluster implements Cluster {
     ]);
   }
 
+  /** A setup that was assigned from outside, which overrides that of the kinds. */
   #setup: Cluster['setup'];
 
   get setup(): Cluster['setup'] {
@@ -287,21 +305,22 @@ class StartedCluster implements Cluster {
 
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
     const ownLinks = this.links.filter((link) => link.from === contender);
-    const own =
+    // A contender without links of its own uses the shared ones, whose source is `contenders`.
+    const usedLinks =
       ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
     const { dataNode } = this.#plan;
     const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
       {
-        nodes: own
+        nodes: usedLinks
           .filter(({ to }) => lockNodeNames.has(to))
           .map((link) => ({ name: link.to, address: link.address })),
         ...(dataNode && { data: this.runtime.address(dataNode.namespace, dataNode.port) }),
         sentinels: [],
         natMap: {},
-        announced: this.#stackAddresses.announced(own),
+        announced: this.#stackAddresses.announced(usedLinks),
       },
-      ...this.#ready.map((each) => each.lockServers?.(own)),
+      ...this.#ready.map((servers) => servers.lockServers?.(usedLinks)),
     );
   }
 
@@ -333,10 +352,12 @@ class StartedCluster implements Cluster {
   }
 
   async observe(key: string): Promise<Readonly<Record<string, ObservedKey>>> {
-    const look = ({ server }: Node): Promise<ObservedKey> =>
+    const observeOn = ({ server }: Node): Promise<ObservedKey> =>
       server.observe(key).catch((error: unknown) => ({ error: messageOf(error) }));
     return Object.fromEntries(
-      await Promise.all(this.lockNodes.map(async (node) => [node.name, await look(node)] as const)),
+      await Promise.all(
+        this.lockNodes.map(async (node) => [node.name, await observeOn(node)] as const),
+      ),
     );
   }
 

@@ -1,6 +1,7 @@
 /**
- * The servers whose protocol the tap reads, or whose keys it watches. It is apart from `kinds.ts`,
- * so that the tap's thread loads little.
+ * Tells the tap (the relay that records clients' requests) how to read each kind of server: it maps
+ * a server's role to the code that parses its protocol and watches its keys. This table is kept
+ * apart from `kinds.ts`, so that the tap's thread has few modules to load.
  */
 
 import { consulTap } from './kinds/consul/tap.ts';
@@ -11,7 +12,7 @@ import { zookeeperTap } from './kinds/zookeeper/tap.ts';
 import type { KindTaps } from './links/tap/tap-host.ts';
 import { openRecognisedTap } from './recognised-tap.ts';
 
-/** By role. The tap counts bursts on all other servers. */
+/** For a role that is missing here, the tap records only when bytes were sent, and how many. */
 export const KIND_TAPS: KindTaps = {
   independent: openRedisTap,
   primary: openRedisTap,

@@ -1,4 +1,8 @@
-/** The tap's thread. It serves all runs of the process, each over a port of its own. */
+/**
+ * The entry point of the worker thread in which the tap runs, the relay that records clients'
+ * requests. The thread serves all runs of the process: `open-tap.ts` sends it a message port for
+ * each.
+ */
 import { type MessagePort, parentPort } from 'node:worker_threads';
 import { hostTap } from './links/tap/tap-host.ts';
 import { KIND_TAPS } from './tap-kinds.ts';

@@ -1,18 +1,23 @@
-/** Waits until a server answers. All connections of the conductor use it. */
+/**
+ * Polls a server until it answers, for example after a start or a restart. The test's own
+ * connections to all kinds of server share this loop.
+ */
 import { abortedAfter, pause } from '../model/deadline.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 
 /**
- * The pause grows with each try, since a JVM takes seconds to start, and the tries slow it down.
+ * The pause between tries grows, since a JVM takes seconds to start, and the tries slow it down.
  */
-const [FIRST_PAUSE, LONGEST_PAUSE] = [20, 100] as const satisfies Millis[];
-/** The limit for "does it answer now?": a busy machine may take that long. */
+const FIRST_PAUSE: Millis = 20;
+const LONGEST_PAUSE: Millis = 100;
+/** How long to wait for the answer to a single health check. A busy machine may take that long. */
 export const PROBE_TIMEOUT: Millis = 2_000;
 
 interface AnswerCheck {
-  /** The server, for the error. */
+  /** The server's name, for the error message. */
   readonly name: string;
+  /** Tries once, and resolves with whether the server has answered. */
   answers(limit: Millis, signal: AbortSignal): Promise<boolean>;
   /** Waits between two tries. Default: a short pause. */
   rest?(signal: AbortSignal): Promise<void>;
@@ -24,15 +29,15 @@ export const untilAnswered = async (
   limit: Millis,
   signal?: AbortSignal,
 ): Promise<void> => {
-  const late = abortedAfter(limit, signal);
+  const deadline = abortedAfter(limit, signal);
+  let nextPause = FIRST_PAUSE;
   // Each try may use the whole limit: on a busy machine one answer may take long.
-  for (
-    let time: Millis = FIRST_PAUSE;
-    !(await answers(limit, late));
-    time = Math.min(1.1 * time, LONGEST_PAUSE)
-  ) {
+  while (!(await answers(limit, deadline))) {
     signal?.throwIfAborted();
-    if (late.aborted) throw new InfrastructureError(`${name} does not answer within ${limit} ms`);
-    await (rest?.(late) ?? pause(time, late)).catch(() => {});
+    if (deadline.aborted) {
+      throw new InfrastructureError(`${name} does not answer within ${limit} ms`);
+    }
+    await (rest?.(deadline) ?? pause(nextPause, deadline)).catch(() => {});
+    nextPause = Math.min(1.1 * nextPause, LONGEST_PAUSE);
   }
 };

@@ -1,12 +1,13 @@
 /**
- * A toxic that only buffers. One stands behind all toxics that are ever updated, and keeps
- * Toxiproxy 2.12 from a deadlock.
+ * Works around a deadlock in Toxiproxy 2.12, the proxy with which the test injects network faults.
+ * Toxiproxy passes a connection's data through a chain of toxics (filters such as `latency`). We
+ * add a toxic that only buffers behind all toxics that are ever updated.
  *
  * An update holds the proxy's mutex until the toxic has passed its current chunk on. If the
  * receiver has left, the connection's writer takes no more chunks, and waits for that mutex
  * (`UpdateToxic` and `write` in its link.go). A `latency` has an input queue of 1,024 chunks, even
- * when it is off. So it takes the chunk in the writer's place. It must never be updated or removed
- * itself.
+ * when it is off, so it takes the chunk in the writer's place. The buffer itself must never be
+ * updated or removed.
  */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ToxiproxyProxy } from 'toxiproxy-node-client';
@@ -14,7 +15,10 @@ import { answerTo } from './toxiproxy.ts';
 
 const PREFIX = 'buffer-';
 
-/** This releases the data that the last toxic holds, so that toxic must still be off. */
+/**
+ * Appends a buffer to one direction of a proxy. Adding it releases the data that the last toxic
+ * holds, so that toxic must still be off.
+ */
 export const addBuffer = async (
   proxy: ToxiproxyProxy,
   stream: ICreateToxicBody<unknown>['stream'],

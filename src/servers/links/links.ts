@@ -1,6 +1,8 @@
 /**
- * Links between contenders and servers, and between servers. Each is a proxy of Toxiproxy, on which
- * faults put toxics.
+ * Creates and controls links. A link is one proxy of Toxiproxy: from the contenders (the processes
+ * that compete for the lock) to a server, or from one server to another. Network faults act on
+ * links. They add a toxic, which is Toxiproxy's word for a disturbance such as latency, or they
+ * close the link. Several faults may act on one link at once, and each removes only its own toxic.
  */
 import type {
   ICreateToxicBody,
@@ -26,8 +28,8 @@ import {
 import { answerTo, toxiproxyAt } from './toxiproxy.ts';
 
 /**
- * Toxiproxy first delivers the data that the toxic held, and waits five seconds for a receiver that
- * has left.
+ * How long the removal of a toxic may take. Toxiproxy first delivers the data that the toxic held,
+ * and waits five seconds for a receiver that has left.
  */
 const REMOVAL_LIMIT: Millis = 12_000;
 const START_LIMIT: Millis = 10_000;
@@ -57,13 +59,13 @@ interface ProxyState {
   readonly toxics: readonly ListedToxic[];
 }
 
-/** Handled by the permanent toxics of outage.ts. */
+/** Toxics that are not added to Toxiproxy. `Outage` switches permanent toxics for them instead. */
 type OutageToxic = Extract<Toxic, { readonly type: 'outage' | 'slow_close' }>;
 const isOutageToxic = (toxic: Toxic): toxic is OutageToxic =>
   toxic.type === 'outage' || toxic.type === 'slow_close';
 
 /**
- * What a new connection meets. It gets no answer from a link that is `down`, and a `closed` link
+ * What happens to a new connection: a link that is `down` does not answer it, and a `closed` link
  * refuses it.
  */
 export type LinkState = 'up' | 'down' | 'closed';
@@ -74,12 +76,12 @@ export class Link {
   readonly name: string;
   readonly from: string;
   readonly to: string;
-  /** It leads from one contender or from all to a node, not from server to server. */
+  /** True if it leads from one contender or from all to a server, and not from server to server. */
   readonly ofContenders: boolean;
   /** The address for clients on this machine. Only contenders' links are published. */
   readonly address: Endpoint;
   readonly #proxy: ToxiproxyProxy;
-  /** The toxics of all faults on this link, by name. */
+  /** The toxics that faults currently want on this link, by name. */
   readonly #wanted = new Map<string, Toxic>();
   /**
    * The toxics that exist in Toxiproxy, by name. A `latency` is never deleted, but set to 0 ms and
@@ -109,8 +111,8 @@ export class Link {
   }
 
   /**
-   * If another fault uses the name already, it gets a number.
-   * @returns the name for `remove`
+   * Puts a toxic into effect. If another fault uses its name already, a number is appended.
+   * @returns the name to pass to `remove`
    */
   async add(toxic: Toxic): Promise<string> {
     if (isOutageToxic(toxic)) {
@@ -160,29 +162,30 @@ export class Link {
     return name;
   }
 
+  /** Whether a toxic exists in Toxiproxy although no fault wants it: a latency of 0 ms. */
   #isIdle({ name }: Pick<ListedToxic, 'name'>): boolean {
     return this.#placed.has(name) && !this.#wanted.has(name);
   }
 
-  /** A direction is down as long as one fault requires it. */
+  /** Applies all wanted outages. A direction is down as long as at least one fault requires it. */
   async #updateOutage(): Promise<void> {
-    const wanted = (way: Direction) => {
-      const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === way);
+    const wanted = (stream: Direction) => {
+      const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === stream);
       const closing = toxics.reduce(
         (sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0),
         0,
       );
       return { down: toxics.some(({ type }) => type === 'outage'), closing };
     };
-    if (this.#wantedState !== 'up') await this.#announce();
+    if (this.#wantedState !== 'up') await this.#notifyListeners();
     await this.#outage.change(() => ({
       upstream: wanted('upstream'),
       downstream: wanted('downstream'),
     }));
-    if (this.#wantedState === 'up') await this.#announce();
+    if (this.#wantedState === 'up') await this.#notifyListeners();
   }
 
-  /** Removing a `timeout` closes the connections it affected. */
+  /** Ends a toxic. Removing a `timeout` closes the connections that it affected. */
   async remove(name: string): Promise<void> {
     const toxic = this.#wanted.get(name);
     if (!toxic) return;
@@ -195,14 +198,14 @@ export class Link {
       return;
     }
     const placed = this.#placed.get(name);
-    if (placed) await this.#takeOff(placed);
+    if (placed) await this.#deactivate(placed);
     this.#wanted.delete(name);
   }
 
-  async #takeOff(toxic: ToxiproxyToxic<unknown>): Promise<void> {
+  async #deactivate(toxic: ToxiproxyToxic<unknown>): Promise<void> {
     const { name, type } = toxic;
-    const stays = type === 'latency';
-    const removal = stays
+    const isKeptIdle = type === 'latency';
+    const removal = isKeptIdle
       ? answerTo(
           `changing latency on ${this.name}`,
           toxic.update({ ...toxic.toJson(), attributes: NO_DELAY }),
@@ -210,10 +213,10 @@ export class Link {
       : answerTo(`healing ${this.name}`, toxic.remove(), REMOVAL_LIMIT);
     try {
       await removal;
-      if (stays) return;
+      if (isKeptIdle) return;
     } catch (cause) {
-      // It may be gone all the same: the removal took longer than we waited, or another process did
-      // it.
+      // The toxic may be gone despite the error: the removal took longer than we waited, or another
+      // process removed it.
       if ((await this.toxics()).includes(name)) throw cause;
     }
     this.#placed.delete(name);
@@ -222,15 +225,15 @@ export class Link {
   /** The names of the toxics that are in effect, as Toxiproxy reports them. */
   async toxics(): Promise<string[]> {
     const { toxics } = await this.#state();
-    const works = ({ type, direction }: OutageToxic): boolean =>
+    const isInEffect = ({ type, direction }: OutageToxic): boolean =>
       (type === 'outage' ? isDown : closesLate)(direction, toxics);
-    const ofOutage = [...this.#wanted]
-      .filter(([, toxic]) => isOutageToxic(toxic) && works(toxic))
+    const outageNames = [...this.#wanted]
+      .filter(([, toxic]) => isOutageToxic(toxic) && isInEffect(toxic))
       .map(([name]) => name);
     const ordinary = toxics.filter(
       (toxic) => !isOutageToxicName(toxic) && !isBuffer(toxic) && !this.#isIdle(toxic),
     );
-    return [...ordinary.map(({ name }) => name), ...ofOutage];
+    return [...ordinary.map(({ name }) => name), ...outageNames];
   }
 
   /** Whether it refuses connections, as Toxiproxy reports it. */
@@ -238,7 +241,9 @@ export class Link {
     return !(await this.#state()).enabled;
   }
 
-  /** The package's `Proxy` leaves the toxics out. */
+  /**
+   * Reads the proxy's state from the API, because the client package's `Proxy` omits the toxics.
+   */
   async #state(): Promise<ProxyState> {
     const { data } = await answerTo(
       `looking at ${this.name}`,
@@ -249,17 +254,17 @@ export class Link {
 
   /** Closes all connections, and refuses new ones. */
   disable(): Promise<void> {
-    return this.#enable('closing', false);
+    return this.#setEnabled('closing', false);
   }
 
   enable(): Promise<void> {
-    return this.#enable('opening', true);
+    return this.#setEnabled('opening', true);
   }
 
-  /** Changes where the link ends. That closes its connections. */
+  /** Points the link to another server address. That closes its connections. */
   leadTo({ host, port }: Address): Promise<void> {
     this.#upstream = `${host}:${port}`;
-    return this.#enable('redirecting', true);
+    return this.#setEnabled('redirecting', true);
   }
 
   /** `listener` is awaited before the link goes down or closes, and after it has come back. */
@@ -272,21 +277,21 @@ export class Link {
     return [...this.#wanted.values()].some(({ type }) => type === 'outage') ? 'down' : 'up';
   }
 
-  async #announce(): Promise<void> {
+  async #notifyListeners(): Promise<void> {
     await Promise.all(this.#switchListeners.map((listener) => listener(this.#wantedState)));
   }
 
-  async #enable(request: string, enabled: boolean): Promise<void> {
+  async #setEnabled(request: string, enabled: boolean): Promise<void> {
     this.#isEnabled = enabled;
-    if (!enabled) await this.#announce();
+    if (!enabled) await this.#notifyListeners();
     const { listen } = this.#proxy;
     const upstream = this.#upstream;
     await answerTo(`${request} ${this.name}`, this.#proxy.update({ enabled, listen, upstream }));
-    if (enabled) await this.#announce();
+    if (enabled) await this.#notifyListeners();
   }
 }
 
-/** The answer is JSON since 2.6, and plain text before. */
+/** Reads Toxiproxy's version from its answer, which is JSON since 2.6, and plain text before. */
 const versionIn = (answer: string): string =>
   /"version":\s*"([^"]+)"/.exec(answer)?.[1] ?? answer.trim();
 
@@ -301,7 +306,7 @@ export interface NamespaceLinks {
   check(limit: Millis): Promise<void>;
 }
 
-/** Creates the links of one network namespace when its Toxiproxy answers. */
+/** Waits until the Toxiproxy of a network namespace answers, and creates its links. */
 export const openLinks = async (
   runtime: Runtime,
   namespace: NamespacePlan,
@@ -324,7 +329,7 @@ export const openLinks = async (
       enabled: true,
     }),
   );
-  // The package cannot read Toxiproxy's answer to an empty list.
+  // The client package cannot read Toxiproxy's answer to an empty list.
   const proxies =
     bodies.length === 0
       ? {}

@@ -1,10 +1,13 @@
 /**
- * Takes a link down like an unplugged cable: nothing passes, connections stay open, and the data
- * arrives when the link is up again.
+ * Takes a link (a proxy of Toxiproxy in front of a server) down like an unplugged cable: nothing
+ * passes, connections stay open, and the data arrives when the link is up again. Toxiproxy has no
+ * such fault, so we combine three of its toxics (filters on the data): `latency` holds the data,
+ * `slow_close` holds the end of a connection, and `limit_data` blocks new connections.
  *
- * The toxics for that are always on the link, and faults switch them by their toxicity. If they
- * were added and deleted instead, Toxiproxy 2.12 could crash: a closed connection that waits in a
- * `slow_close` still counts the deleted toxic (`AddToxic` in its link.go).
+ * These toxics are always on the link, and faults switch them by their toxicity, the share of
+ * connections that they affect. If they were added and deleted instead, Toxiproxy 2.12 could crash:
+ * a closed connection that waits in a `slow_close` still counts the deleted toxic (`AddToxic` in
+ * its link.go).
  */
 import { isDeepStrictEqual } from 'node:util';
 import type {
@@ -16,30 +19,32 @@ import type { Millis } from '../../model/time.ts';
 import { addBuffer } from './buffer-toxic.ts';
 import { answerTo } from './toxiproxy.ts';
 
-/** Longer than any run. Switching the toxic off delivers the data that it held. */
-const LONG: Millis = 3_600_000;
+/** A delay that is longer than any run. Switching the toxic off delivers the data that it held. */
+const ENDLESS_DELAY: Millis = 3_600_000;
 
 /**
- * Blocks connections that begin while the link is down. A real link would not let them connect.
- * Toxiproxy accepts them, and their requests would arrive later, even if the client has left. The
- * tap keeps such connections of contenders waiting, so they do not get here.
+ * The `limit_data` value that blocks connections that begin while the link is down. A real link
+ * would not let them connect. Toxiproxy accepts them, and their requests would arrive later, even
+ * if the client has left. (The tap, our relay in front of the link, keeps such connections of the
+ * programs under test waiting, so those do not get here.)
  *
  * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow.
  * With the lowest number, a connection that has sent data is not limited. One that has sent nothing
  * may send nothing, and is closed when the link is up again.
  */
 const ONLY_OLD_CONNECTIONS = -(2n ** 63n);
+/** A `limit_data` value so high that it limits no connection. */
 const EVERY_CONNECTION = 2n ** 62n;
 
 const DIRECTIONS = ['upstream', 'downstream'] as const;
 
-/** `upstream`: what the source sends; `downstream`: what the node answers. */
+/** `upstream` is what the client sends, and `downstream` what the server answers. */
 export type Direction = (typeof DIRECTIONS)[number];
 
 /** The combined effect of all faults on one direction. */
 interface WantedOutage {
   readonly down: boolean;
-  /** How much longer the end of a connection takes. */
+  /** By how much the closing of a connection is delayed. */
   readonly closing: Millis;
 }
 
@@ -53,7 +58,7 @@ interface OutageToxicState {
 
 const anyDown = (wanted: WantedOutages): boolean => DIRECTIONS.some((way) => wanted[way].down);
 
-/** In the order in which data passes them. */
+/** The state of each permanent toxic for the wanted outages, in the order in which data passes. */
 const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
   {
     body: {
@@ -67,13 +72,13 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
   },
   ...DIRECTIONS.flatMap((stream): OutageToxicState[] => {
     const { down: holds, closing } = wanted[stream];
-    const delay = closing + (holds ? LONG : 0);
+    const delay = closing + (holds ? ENDLESS_DELAY : 0);
     const data = {
       name: `outage-data-${stream}`,
       type: 'latency',
       stream,
       toxicity: holds ? 1 : 0,
-      attributes: { latency: LONG },
+      attributes: { latency: ENDLESS_DELAY },
     } as const;
     const end = {
       name: `outage-end-${stream}`,
@@ -96,13 +101,14 @@ export class Outage {
   readonly #toxics = new Map<string, ToxiproxyToxic<unknown>>();
   /** The last state of each toxic that Toxiproxy has confirmed, by name. */
   readonly #confirmed = new Map<string, ICreateToxicBody<unknown>>();
-  /** One change after the other. */
-  #last: Promise<void> = Promise.resolve();
+  /** The latest change. The next one waits for it, so that changes do not interleave. */
+  #lastChange: Promise<void> = Promise.resolve();
 
   constructor(proxy: ToxiproxyProxy) {
     this.#proxy = proxy;
   }
 
+  /** Adds the permanent toxics, all switched off. */
   async install(): Promise<void> {
     for (const { body } of outageToxics({ upstream: UP, downstream: UP })) {
       this.#toxics.set(
@@ -114,10 +120,12 @@ export class Outage {
     for (const stream of DIRECTIONS) await addBuffer(this.#proxy, stream);
   }
 
-  /** `wanted` is called when earlier changes are done. */
+  /** Switches the toxics. `wanted` is called only when earlier changes are done. */
   change(wanted: () => WantedOutages): Promise<void> {
-    const changed = this.#last.catch(() => {}).then(() => this.#change(outageToxics(wanted())));
-    this.#last = changed;
+    const changed = this.#lastChange
+      .catch(() => {})
+      .then(() => this.#change(outageToxics(wanted())));
+    this.#lastChange = changed;
     return changed;
   }
 
@@ -126,11 +134,11 @@ export class Outage {
     const changed = toxics.filter(
       ({ body }) => !isDeepStrictEqual(this.#confirmed.get(body.name), body),
     );
-    // From the far end: the receiver of released data may have left, and a toxic that still stands
-    // in its way then never answers again.
+    // Release from the receiver's end backwards. The receiver of released data may have left, and a
+    // toxic that still stands in the data's way would then never answer again.
     const released = changed.filter(({ holds }) => !holds).reverse();
     for (const { body } of released) await this.#update(body);
-    // At once, so that a busy machine does not make a short outage a long one.
+    // Switch these on in parallel, so that a busy machine does not make a short outage a long one.
     await Promise.all(changed.filter(({ holds }) => holds).map(({ body }) => this.#update(body)));
   }
 
@@ -161,5 +169,6 @@ export const isDown = (way: Direction, listed: readonly ListedToxic[]): boolean 
   listed.some(({ name, toxicity }) => name === `outage-data-${way}` && toxicity > 0) &&
   closesLate(way, listed);
 
+/** Whether the closing of connections is delayed in this direction. */
 export const closesLate = (way: Direction, listed: readonly ListedToxic[]): boolean =>
   listed.some(({ name, toxicity }) => name === `outage-end-${way}` && toxicity > 0);

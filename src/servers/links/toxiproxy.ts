@@ -1,7 +1,8 @@
 /**
- * The client for Toxiproxy's control API. The package sends its requests with `fetch`, which costs
- * a process a quarter of a second, and reports a failure by its status alone. It lets its transport
- * be replaced, and this is ours.
+ * Creates the client for the control API of Toxiproxy, the proxy with which the test injects
+ * network faults. We use the package `toxiproxy-node-client`, but replace its HTTP transport. The
+ * package's own uses `fetch`, which costs a process a quarter of a second, and it reports a failure
+ * by its status code alone.
  */
 import { text } from 'node:stream/consumers';
 import { Toxiproxy } from 'toxiproxy-node-client';
@@ -11,12 +12,12 @@ import { type RequestOptions, sendRequest } from '../../model/http.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 
-/** Toxiproxy has been seen not to answer (Shopify/toxiproxy #558). */
+/** Every request has a deadline, because Toxiproxy can hang (Shopify/toxiproxy #558). */
 const REQUEST_LIMIT: Millis = 5_000;
 
 /**
- * `JSON.stringify`, with each bigint as an integer: Toxiproxy reads integers of 64 bits, and a
- * number of JavaScript has 53.
+ * Like `JSON.stringify`, but writes each bigint as an integer. Toxiproxy reads integers of 64 bits,
+ * and a JavaScript number has only 53.
  */
 const toJson = (value: object): string =>
   JSON.stringify(value, (_, field) => (typeof field === 'bigint' ? `${field}n` : field)).replace(

@@ -1,6 +1,9 @@
 /**
- * The calls of Consul's API that locks use. Of a query, only the parameters that locks use are
- * read, since another may be a token.
+ * Interprets an HTTP request to Consul for the tap, the relay that records clients' requests. It
+ * yields a text for the run's history, the keys that the request names, and what it may do to their
+ * locks. For example, `PUT /v1/kv/orders?acquire=<session>` may acquire `orders`.
+ *
+ * Only the query parameters that locks use are read, since another one may be an access token.
  */
 import type { Millis } from '../../../model/time.ts';
 import { type HttpMessage, jsonIn } from '../../links/tap/http-messages.ts';
@@ -16,9 +19,11 @@ export interface ConsulCall {
   /** The method and the endpoint, such as `PUT kv`. */
   readonly name: string;
   readonly text: string;
+  /** What all repetitions have in common, whatever their key and session: `PUT kv acquire`. */
   readonly shape: string;
   readonly keys: readonly string[];
   readonly writes: readonly ConsulWrite[];
+  /** True for a blocking query, which waits for a change. */
   readonly blocks?: boolean;
   /** The session that it renews, destroys or asks about. */
   readonly session?: string;
@@ -26,18 +31,18 @@ export interface ConsulCall {
   readonly ttl?: Millis;
 }
 
-const PARAMETERS = ['acquire', 'release', 'cas', 'recurse', 'index'];
+const LOCK_PARAMETERS = ['acquire', 'release', 'cas', 'recurse', 'index'];
 
 /** Consul reads the names of JSON fields in any case. */
 const fieldOf = (object: unknown, name: string): unknown =>
-  Object.entries(object ?? {}).find(([own]) => own.toLowerCase() === name)?.[1];
+  Object.entries(object ?? {}).find(([fieldName]) => fieldName.toLowerCase() === name)?.[1];
 const textOf = (object: unknown, name: string): string => String(fieldOf(object, name) ?? '');
 
-/** The beginning of a session's id tells it from the others. */
+/** Shortens a session's id. Its beginning is enough to tell it from the others. */
 export const shortId = (session: string): string => session.slice(0, 8);
 
-const onKey = (method: string, key: string, query: URLSearchParams): ConsulCall => {
-  const used = PARAMETERS.filter(
+const keyCall = (method: string, key: string, query: URLSearchParams): ConsulCall => {
+  const used = LOCK_PARAMETERS.filter(
     (parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'),
   );
   const locking = (['acquire', 'release'] as const).filter(
@@ -63,7 +68,7 @@ const onKey = (method: string, key: string, query: URLSearchParams): ConsulCall 
   };
 };
 
-const transaction = (body: unknown): ConsulCall => {
+const transactionCall = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
     const pair = fieldOf(operation, 'kv');
     const session = fieldOf(operation, 'session');
@@ -92,7 +97,7 @@ const transaction = (body: unknown): ConsulCall => {
   return { name: 'PUT txn', text: `${shape} ${keys[0] ?? ''}`.trim(), shape, keys, writes };
 };
 
-const onSession = (
+const sessionCall = (
   method: string,
   [action = '', session = '']: readonly string[],
   body: string,
@@ -111,13 +116,16 @@ const onSession = (
   };
 };
 
-/** @throws URIError if the path is malformed */
+/**
+ * Interprets a request, whose path has the form `/v1/<endpoint>/<rest>`.
+ * @throws URIError if the path is malformed
+ */
 export const consulCallOf = ({ start: [method, target], body }: HttpMessage): ConsulCall => {
   const [, path = '', query] = /^([^?]*)\??(.*)$/.exec(target) ?? [];
   const [, , endpoint = '', ...rest] = decodeURIComponent(path).split('/');
-  if (endpoint === 'kv') return onKey(method, rest.join('/'), new URLSearchParams(query));
-  if (endpoint === 'txn') return transaction(jsonIn(body));
-  if (endpoint === 'session') return onSession(method, rest, body);
+  if (endpoint === 'kv') return keyCall(method, rest.join('/'), new URLSearchParams(query));
+  if (endpoint === 'txn') return transactionCall(jsonIn(body));
+  if (endpoint === 'session') return sessionCall(method, rest, body);
   const name = `${method} ${endpoint}`;
   return { name, text: name, shape: name, keys: [], writes: [] };
 };

@@ -1,7 +1,8 @@
 /**
- * The addresses for clients of Consul. With several servers, a relay connects each client to one
- * that answers, like a local Consul agent. It prefers followers: a session depends on the server
- * where it was created, and an agent would survive the leader.
+ * Builds the Consul address that the user's program gets (`CONSUL_HTTP_ADDR`). With several
+ * servers, it is that of a small local relay, which connects each client to a server that answers,
+ * as a local Consul agent would. The relay prefers followers: a session depends on the server where
+ * it was created, and a real agent would survive the death of the leader.
  */
 import { connect } from 'node:net';
 import { within } from '../../../model/deadline.ts';
@@ -14,7 +15,7 @@ import { ConsulServer } from './server.ts';
 
 const ANSWER_LIMIT: Millis = 500;
 
-const inWords = ({ host, port }: Address): string => `${host}:${port}`;
+const hostAndPort = ({ host, port }: Address): string => `${host}:${port}`;
 
 export const consulClients: ClientSupport = {
   defaultAddress: 'localhost:8500',
@@ -30,26 +31,28 @@ export const consulClients: ClientSupport = {
       address,
       server: open(new ConsulServer(name, address)),
     }));
-    const toOne = async () => {
+    const connectToAnyServer = async () => {
       const leaderViews = candidates.map(async ({ name, address, server }) => {
         const { id, leader } = await within(ANSWER_LIMIT, name, server.leaderView());
         return { address, leads: id === leader };
       });
-      const there = (await Promise.allSettled(leaderViews)).flatMap((one) =>
-        one.status === 'fulfilled' ? [one.value] : [],
+      const answering = (await Promise.allSettled(leaderViews)).flatMap((result) =>
+        result.status === 'fulfilled' ? [result.value] : [],
       );
-      const { address } = there.find(({ leads }) => !leads) ?? there[0] ?? {};
+      const { address } = answering.find(({ leads }) => !leads) ?? answering[0] ?? {};
       if (!address) throw new InfrastructureError('no Consul answers');
       return { socket: connect(address.port, address.host) };
     };
     const address =
-      others.length === 0 ? first : await open(new Relay({ connect: toOne })).listening();
-    const url = `http://${inWords(address)}`;
+      others.length === 0
+        ? first
+        : await open(new Relay({ connect: connectToAnyServer })).listening();
+    const url = `http://${hostAndPort(address)}`;
     return {
-      nodes: nodes.map((node) => `http://${inWords(node.address)}`),
+      nodes: nodes.map((node) => `http://${hostAndPort(node.address)}`),
       url,
       sentinels: [],
-      variables: { CONSUL_HTTP_ADDR: inWords(address) },
+      variables: { CONSUL_HTTP_ADDR: hostAndPort(address) },
     };
   },
 };

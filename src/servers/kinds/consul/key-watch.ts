@@ -1,7 +1,11 @@
 /**
- * Watches which session holds each key, with a blocking query on every Consul server. Such a query
- * returns states, and may skip one. The requests that have passed the tap show when a whole hold
- * may have been skipped, and the watch then goes off and on again.
+ * Records in the run's history which session holds each of the lock's keys on Consul, and which
+ * client request caused each change.
+ *
+ * It runs a blocking query on every server, and compares successive results. Such a query returns
+ * states, not events, so it may skip a lock that was taken and released in between. `ConsulWrites`
+ * knows the clients' requests, and tells when that may have happened. The watch then records that
+ * it went off and on again, so that nothing is concluded from the gap.
  */
 import { text } from 'node:stream/consumers';
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -20,7 +24,7 @@ interface KeyValue {
   readonly Key: string;
   readonly Session?: string;
   readonly CreateIndex: number;
-  /** Grows with each acquire by another session than the holder. */
+  /** Grows each time that a session other than the holder acquires the key. */
   readonly LockIndex: number;
 }
 
@@ -31,7 +35,7 @@ interface Snapshot {
 
 interface Holder extends KeyValue {
   readonly Session: string;
-  /** It acquired the key after this time. */
+  /** A time before which it had not acquired the key. */
   since: Millis;
 }
 
@@ -49,8 +53,8 @@ export class ConsulWatch implements KeyWatch {
   readonly #holders = new Map<string, Holder>();
   /** The index of the last state that was reported. Undefined while the watch is off. */
   #index: number | undefined;
-  /** The servers that are being queried. */
-  #queries = 0;
+  /** The number of servers that are being queried. The watch is off when none is. */
+  #queryCount = 0;
 
   constructor(context: KindContext, writes: ConsulWrites) {
     this.#context = context;
@@ -77,14 +81,16 @@ export class ConsulWatch implements KeyWatch {
     return { index, entries: entries.filter(({ Key }) => this.#isWatched(Key)) };
   }
 
-  /** The leader answers, so the state is not an old one. */
+  /**
+   * Reads the keys with `consistent`, so that the leader answers and the state is not an old one.
+   */
   #list(url: string): Promise<Snapshot> {
     return this.#ask(`${url}&consistent`, abortedAfter(LIST_LIMIT, this.#closed.signal));
   }
 
   async #watch(url: string, onAttached: () => void): Promise<void> {
     let snapshot = await this.#list(url);
-    this.#queries += 1;
+    this.#queryCount += 1;
     try {
       for (;;) {
         this.#onSnapshot(snapshot);
@@ -92,8 +98,8 @@ export class ConsulWatch implements KeyWatch {
         snapshot = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
       }
     } finally {
-      this.#queries -= 1;
-      if (this.#queries === 0) this.#end();
+      this.#queryCount -= 1;
+      if (this.#queryCount === 0) this.#end();
     }
   }
 
@@ -127,6 +133,7 @@ export class ConsulWatch implements KeyWatch {
     this.#index = undefined;
   }
 
+  /** Writes that a holder has got or lost its key, once the request behind that is decided. */
   #report(holder: Holder, isRemoval: boolean): void {
     const { Key: key, Session: session } = holder;
     const change = {
@@ -142,7 +149,8 @@ export class ConsulWatch implements KeyWatch {
     };
     this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
       if (author.request !== undefined) holder.since = suspects[0]?.request.passedAt ?? 0;
-      this.#write(holder, isRemoval ? (isUnprompted ? 'expired' : 'deleted') : 'created', author);
+      const removal = isUnprompted ? 'expired' : 'deleted';
+      this.#write(holder, isRemoval ? removal : 'created', author);
     });
   }
 

@@ -1,4 +1,7 @@
-/** Consul: one server, or a group of three. */
+/**
+ * Registers Consul as a kind of server: how its Docker image is built, which version it needs, and
+ * how it is started and inspected. A run has one server (role `lone-peer`), or three (role `peer`).
+ */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import { electedLeader } from '../../elected-leader.ts';
@@ -20,8 +23,9 @@ const startConsul = async ({
   const servers = new Map(
     withRole('peer', 'lone-peer').map(({ name, server }) => [name, server as ConsulServer]),
   );
-  // The leader may be known before the nodes are registered that sessions belong to.
-  const serves = (server: ConsulServer) => () => server.makesSessions().catch(() => undefined);
+  // Wait until each server can create a session. Knowing the leader is not enough, since the nodes
+  // to which sessions belong may be registered later.
+  const serves = (server: ConsulServer) => () => server.createTestSession().catch(() => undefined);
   await Promise.all(
     [...servers].map(([name, server]) =>
       until(READY_LIMIT, `${name} making a session`, serves(server), signal),

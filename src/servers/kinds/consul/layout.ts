@@ -1,6 +1,11 @@
-/** Three Consul servers that decide together, or one. */
+/**
+ * Describes Consul for planning and reports: the roles of its servers, and the arrangements that
+ * `--on` can select, which are three servers with a leader, or a single one. `Layout` explains the
+ * fields.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
+/** Consul's default, in milliseconds: how long it blocks a lock after its session has ended. */
 const LOCK_DELAY = 15_000;
 
 export const consul = defineLayout({

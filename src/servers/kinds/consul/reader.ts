@@ -1,4 +1,9 @@
-/** Reads one client's connection to Consul. */
+/**
+ * Parses one client's HTTP connection to Consul for the tap, the relay that records clients'
+ * requests. It describes each request and its reply for the run's history, with details only if
+ * they concern the lock. It also passes them to `ConsulWrites`, which finds the request behind each
+ * change of a key.
+ */
 import type { Topic } from '../../../model/conversation.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
@@ -13,26 +18,21 @@ const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
   return isAboutSession || call.keys.some((key) => keys.concerns(key)) ? 'lock' : 'other';
 };
 
-/** What a reply with status 200 says about the lock. */
+/** Summarises a reply with status 200: `true` or `false`, a new session, or who holds a key. */
 const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
   const json = jsonIn(body);
   if (typeof json === 'boolean') return String(json);
   if (ttl !== undefined) {
     return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
   }
-  if (
-    name !== 'GET kv' ||
-    !Array.isArray(json) ||
-    json.length !== 1 ||
-    json[0]?.LockIndex === undefined
-  ) {
-    return '200';
-  }
+  const isOneKey = Array.isArray(json) && json.length === 1 && json[0]?.LockIndex !== undefined;
+  if (name !== 'GET kv' || !isOneKey) return '200';
   return typeof json[0].Session === 'string' ? `held by ${shortId(json[0].Session)}` : 'free';
 };
 
 export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
+  // For each request without a reply, oldest first, the function that describes its reply.
   const unanswered: ((response: HttpMessage) => Reply)[] = [];
   return {
     requestsIn: (chunk, newRequest) =>

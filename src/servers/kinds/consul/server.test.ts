@@ -10,15 +10,8 @@ it.each(['my lock', 'aufträge/1', 'a?b', 'a#b', 'service/web:1/leader'])(
     const http = createServer(({ url = '' }, response) => {
       const { pathname } = new URL(url, 'http://consul');
       const isKey = decodeURIComponent(pathname) === `/v1/kv/${key}`;
-      response.end(
-        JSON.stringify(
-          pathname.startsWith('/v1/kv/')
-            ? isKey
-              ? [{ Key: key, Session: 's1' }]
-              : []
-            : [{ TTL: '10s' }],
-        ),
-      );
+      const keys = isKey ? [{ Key: key, Session: 's1' }] : [];
+      response.end(JSON.stringify(pathname.startsWith('/v1/kv/') ? keys : [{ TTL: '10s' }]));
     }).listen(0, '127.0.0.1');
     await once(http, 'listening');
     await using server = new ConsulServer('consul-1', {

@@ -1,6 +1,7 @@
 /**
- * Asks one Consul server. Most requests allow stale answers, so that it can answer without the
- * others.
+ * The test's own connection to one Consul server. It reads which session holds a lock, how long
+ * that session lasts, and whom the server takes for the leader. Most requests allow stale answers,
+ * so that the server can answer while a fault cuts it off from the others.
  */
 
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -15,10 +16,10 @@ import { millisOf } from './duration.ts';
 import { pathOfKey } from './key-path.ts';
 
 /**
- * A server that has just started knows its leader after up to ten seconds, and delays requests for
- * keys until then.
+ * The deadline for reading keys and sessions. It is short because a server that has just started
+ * delays such requests until it knows its leader, which takes up to ten seconds.
  */
-const LOOK_LIMIT: Millis = 500;
+const READ_LIMIT: Millis = 500;
 
 export const CONSUL_API: MetricsApi = {
   healthRequest: { method: 'GET', path: '/v1/status/leader' },
@@ -41,16 +42,16 @@ interface ConsulKeyValue {
   readonly Session?: string;
 }
 
-/** The metric's new name and its old one. */
-const RENEWALS = [
+/** The metric that counts renewals of sessions, under its new name and its old one. */
+const RENEWAL_COUNTERS = [
   'consul_api_http_count{method="PUT",path="v1_session_renew_"}',
   'consul_http_PUT_v1_session_renew___count',
 ];
 
 interface SessionInfo {
-  /** In Go's format: `15s`, `1m30s`; empty without a ttl. */
+  /** In Go's format, such as `15s` or `1m30s`. Empty if the session does not expire. */
   readonly TTL: string;
-  /** In nanoseconds. */
+  /** How long Consul blocks the session's locks after it has ended, in nanoseconds. */
   readonly LockDelay: number;
 }
 
@@ -71,10 +72,10 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
   }
 
   /**
-   * Creates a session that expires after a second.
-   * @throws if the server is not ready for sessions
+   * Tests whether the server is ready, by creating a session that expires after a second.
+   * @throws if it is not
    */
-  async makesSessions(): Promise<true> {
+  async createTestSession(): Promise<true> {
     await this.ask({
       method: 'PUT',
       path: '/v1/session/create',
@@ -90,15 +91,17 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
     return { id: this.#name, leader: peers.find(({ Leader }) => Leader)?.Node };
   }
 
-  /** Locked keys with this prefix. Keys stay after their release, so others are ignored. */
-  async #held(prefix: string): Promise<readonly ConsulKeyValue[]> {
-    const question = {
+  /**
+   * The locked keys with this prefix. A key stays after its release, so unlocked ones are ignored.
+   */
+  async #lockedKeys(prefix: string): Promise<readonly ConsulKeyValue[]> {
+    const request = {
       method: 'GET',
       path: `/v1/${pathOfKey(prefix)}?recurse&stale`,
       notFoundBody: '[]',
     } as const;
     const found = JSON.parse(
-      (await this.ask(question, LOOK_LIMIT)).body,
+      (await this.ask(request, READ_LIMIT)).body,
     ) as readonly ConsulKeyValue[];
     return found.filter(({ Session }) => Session !== undefined);
   }
@@ -113,28 +116,33 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
 
   async #sessionInfo(id: string): Promise<SessionInfo | undefined> {
     const [info] = JSON.parse(
-      (await this.ask({ method: 'GET', path: `/v1/session/info/${id}?stale` }, LOOK_LIMIT)).body,
+      (await this.ask({ method: 'GET', path: `/v1/session/info/${id}?stale` }, READ_LIMIT)).body,
     ) as readonly SessionInfo[];
     return info;
   }
 
-  /** Consul does not say how long a session has left. One without a TTL outlives its owner. */
+  /**
+   * Reads a key's holder. Consul does not say how long a session has left, so the remaining time is
+   * known only for one without a TTL, which never expires.
+   */
   async observe(key: string): Promise<ObservedKey> {
-    const value = (await this.#held(key)).find(({ Key }) => Key === key)?.Session;
+    const value = (await this.#lockedKeys(key)).find(({ Key }) => Key === key)?.Session;
     if (value === undefined) return null;
     return { value, ...((await this.#sessionInfo(value))?.TTL === '' && { pttl: FOR_EVER }) };
   }
 
   async keys(): Promise<readonly string[]> {
-    return (await this.#held('')).map(({ Key }) => Key);
+    return (await this.#lockedKeys('')).map(({ Key }) => Key);
   }
 
-  /** Consul may keep a session for up to twice its ttl. */
+  /**
+   * The `delay` includes one more TTL, because Consul may keep a session for up to twice its TTL.
+   */
   async session(key: string): Promise<LockSession | undefined> {
     const seen = await this.observe(key);
     if (seen === null || !('value' in seen)) return undefined;
     const [renewals, session] = await Promise.all([
-      this.metric(...RENEWALS),
+      this.metric(...RENEWAL_COUNTERS),
       this.#sessionInfo(seen.value),
     ]);
     const ttl = session && millisOf(session.TTL);

@@ -1,6 +1,8 @@
 /**
- * Follows the contenders' writes and sessions on Consul, so that each change of a key's holder gets
- * its author, and a missed one is noticed.
+ * Tracks the writes and sessions that clients have sent to Consul. The watch that records who holds
+ * each key (`key-watch.ts`) sees only states, and asks this class two things:
+ * - Which request caused a change? Each write is a suspect, among which `Attribution` decides.
+ * - May a key have been acquired and lost again between two states that the watch has seen?
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -14,11 +16,11 @@ import {
 import { jsonIn } from '../../links/tap/http-messages.ts';
 import type { ConsulCall, ConsulWrite } from './calls.ts';
 
-/** A session holds a key. */
+/** The fact that a session holds a key. */
 export interface Holding {
   readonly key: string;
   readonly session: string;
-  /** It began after this time. */
+  /** A time before which the session did not hold the key. */
   readonly since: Millis;
 }
 
@@ -27,16 +29,18 @@ export interface HolderChange extends ReportedChange, Holding {
 }
 
 /**
- * Consul's replies to writes have no index, so their position is their time. The watch reports a
- * write within this time of its reply.
+ * `Attribution` orders writes by a position. Consul's replies to writes have no index, so we use
+ * their time. The watch reports a write within this time of its reply.
  */
 const WATCH_LAG: Millis = 5_000;
-const MOST_SESSIONS = 10_000;
-/** Nothing sees the acquires while the watch is off, or on a server of the user. */
-const MOST_UNSEEN = 10_000;
+const MAX_SESSIONS = 10_000;
+/** Bounds the unseen acquires, which pile up while the watch is off, or on a server of the user. */
+const MAX_UNSEEN = 10_000;
 
+/** The position (a time) up to which the watch has certainly reported all writes. */
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
+/** Whether a write, if it succeeds, takes the key from that session. */
 const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
   if (write.kind === 'delete') {
     return write.isPrefix ? key.startsWith(write.key) : key === write.key;
@@ -47,6 +51,7 @@ const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
   );
 };
 
+/** A request that may have changed the holder of a key. */
 export class ConsulSuspect implements Suspect<HolderChange> {
   readonly request: SentRequest;
   readonly writes: readonly ConsulWrite[];
@@ -57,7 +62,7 @@ export class ConsulSuspect implements Suspect<HolderChange> {
     this.request = request;
   }
 
-  /** The write with which it may have ended that holding. */
+  /** The write of this request that may have ended that holding, if there is one. */
   endOf(holding: Holding): ConsulWrite | undefined {
     const isEarlier = this.position !== undefined && this.position < holding.since;
     return isEarlier || this.request.passedAt === undefined
@@ -70,7 +75,8 @@ export class ConsulSuspect implements Suspect<HolderChange> {
       write.kind === 'acquire' && write.key === change.key && write.session === change.session;
     const write = change.isRemoval ? this.endOf(change) : this.writes.find(begins);
     if (!write) return 'did-not';
-    // Consul also confirms the deletion of a key, or the end of a session, that is gone already.
+    // Only a confirmed acquire or release is proof. Consul also confirms the deletion of a key, or
+    // the end of a session, that is gone already.
     return this.position !== undefined && (write.kind === 'acquire' || write.kind === 'release')
       ? 'did'
       : 'may';
@@ -89,7 +95,7 @@ export class ConsulWrites {
   /**
    * The acquires that Consul has not refused, and whose session the watch has not seen on the key.
    */
-  readonly #unseen = new Map<ConsulSuspect, Omit<Holding, 'since'>>();
+  readonly #unseenAcquires = new Map<ConsulSuspect, Omit<Holding, 'since'>>();
 
   mayHaveExpired(session: string, at: Millis): boolean {
     return at >= (this.#sessions.get(session)?.lastsUntil ?? at);
@@ -103,30 +109,33 @@ export class ConsulWrites {
     isWatched: (key: string) => boolean,
     holderOf: (key: string) => string | undefined,
   ): boolean {
-    let isMissed = !this.attribution.seesAll;
-    for (const [suspect, { key, session }] of this.#unseen) {
+    let isMissed = !this.attribution.knowsAllRequests;
+    for (const [suspect, { key, session }] of this.#unseenAcquires) {
       const since = suspect.request.passedAt;
       if (since === undefined) continue;
       const isSeen = !isWatched(key) || holderOf(key) === session;
       const isOver =
         !isSeen &&
         (this.mayHaveExpired(session, now()) ||
-          this.attribution.suspects.some((one) => one.endOf({ key, session, since })));
+          this.attribution.suspects.some((candidate) => candidate.endOf({ key, session, since })));
       isMissed ||= isOver;
-      if (isSeen || isOver) this.#unseen.delete(suspect);
+      if (isSeen || isOver) this.#unseenAcquires.delete(suspect);
     }
     return isMissed;
   }
 
-  /** @returns the function to call with the request's reply */
+  /**
+   * Registers a request.
+   * @returns the function to call with the request's reply
+   */
   follow(call: ConsulCall, request: SentRequest): (status: number, body: string) => void {
     const suspect = new ConsulSuspect(call.writes, request);
     if (call.writes.length > 0) this.attribution.add(suspect);
     for (const write of call.writes) {
-      if (write.kind === 'acquire') this.#unseen.set(suspect, write);
+      if (write.kind === 'acquire') this.#unseenAcquires.set(suspect, write);
     }
-    const [oldest = suspect] = this.#unseen.keys();
-    if (this.#unseen.size > MOST_UNSEEN) this.#unseen.delete(oldest);
+    const [oldest = suspect] = this.#unseenAcquires.keys();
+    if (this.#unseenAcquires.size > MAX_UNSEEN) this.#unseenAcquires.delete(oldest);
     return (status, body) => {
       if (status === 200) this.#noteSession(call, request, body);
       if (call.writes.length === 0) return;
@@ -134,11 +143,12 @@ export class ConsulWrites {
         status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
       if (status === 200) suspect.position = BigInt(Math.ceil(now()));
       if (!isRefused) return this.attribution.review();
-      this.#unseen.delete(suspect);
+      this.#unseenAcquires.delete(suspect);
       this.attribution.clear(suspect);
     };
   }
 
+  /** Remembers how long a session lasts at least, after its creation or renewal. */
   #noteSession(call: ConsulCall, { passedAt }: SentRequest, body: string): void {
     const id =
       call.ttl === undefined
@@ -149,6 +159,6 @@ export class ConsulWrites {
     this.#sessions.delete(id);
     this.#sessions.set(id, { ttl, lastsUntil: passedAt + ttl });
     const [oldest = id] = this.#sessions.keys();
-    if (this.#sessions.size > MOST_SESSIONS) this.#sessions.delete(oldest);
+    if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(oldest);
   }
 }

@@ -1,6 +1,11 @@
 /**
- * The calls of etcd's API that locks use: what each request is about, what it may write, and how
- * its reply reads.
+ * Interprets the calls of etcd's API for the tap, the relay that records clients' requests. For
+ * each call that locks use, it says which keys it names, what it may write, and how to summarise
+ * its reply. For example, a transaction that creates a lock reads `Txn Put orders`, and its reply
+ * `succeeded` or `comparison failed`.
+ *
+ * A call may come as gRPC or as JSON, so each field is read by both its name and its number in
+ * etcd's protobuf definitions, as in `request.integer('lease', 3)`.
  */
 import type { Fields } from './fields.ts';
 
@@ -10,22 +15,26 @@ export interface KeyRange {
   readonly end: string;
 }
 
-export const isInRange = ({ key, end }: KeyRange, other: string): boolean =>
-  end === '' ? other === key : other >= key && (end === '\0' || other < end);
+export const isInRange = ({ key, end }: KeyRange, candidate: string): boolean =>
+  end === '' ? candidate === key : candidate >= key && (end === '\0' || candidate < end);
 
-/** `isDoneBy` says whether a successful reply confirms the write. It is absent if no reply can. */
+/**
+ * A write that a call may make. `isDoneBy` tells from a successful reply whether it was made. It is
+ * absent if no reply can confirm that.
+ */
 export type EtcdWrite = KeyRange & { readonly isDoneBy?: (reply: Fields) => boolean } & (
     | { readonly kind: 'put'; readonly lease?: bigint }
     | { readonly kind: 'delete' }
     /**
-     * The server queues a key for a lease, and deletes it again if the call fails or is cancelled.
+     * For `Lock` and `Campaign`: the server creates a key in a queue, and deletes it again if the
+     * call fails or is cancelled.
      */
     | { readonly kind: 'enqueue'; readonly lease: bigint }
   );
 
 export interface EtcdCall {
   readonly name: string;
-  /** The words after its name. */
+  /** What follows the name in the call's description, such as its key. */
   readonly detail: string;
   /** What distinguishes it from other calls of that name, whatever its keys. */
   readonly variant?: string;
@@ -33,6 +42,7 @@ export interface EtcdCall {
   readonly writes?: readonly EtcdWrite[];
   /** The lease that it grants, renews, revokes or asks about. 0 lets the server choose. */
   readonly lease?: bigint;
+  /** True if the call waits for a change. */
   readonly listens?: true;
   replyText(reply: Fields): string;
 }
@@ -41,7 +51,7 @@ export const inHex = (lease: bigint): string => lease.toString(16);
 const counted = (count: number | bigint, noun: string): string =>
   `${count} ${noun}${Number(count) === 1 ? '' : 's'}`;
 const ok = (): string => 'OK';
-const single = (key: string): KeyRange => ({ key, end: '' });
+const singleKey = (key: string): KeyRange => ({ key, end: '' });
 const rangeIn = (fields: Fields): KeyRange => ({
   key: fields.text('key', 1),
   end: fields.text('range_end', 2),
@@ -53,7 +63,7 @@ const range = (request: Fields): EtcdCall => ({
   name: 'Range',
   detail: rangeText(rangeIn(request)),
   ranges: [rangeIn(request)],
-  // `count` ignores the request's filters.
+  // The reply's `count` ignores the request's filters, so the returned keys are counted instead.
   replyText: (reply) =>
     counted(
       request.integer('count_only', 9)
@@ -64,7 +74,7 @@ const range = (request: Fields): EtcdCall => ({
 });
 
 const put = (request: Fields): EtcdCall => {
-  const key = single(request.text('key', 1));
+  const key = singleKey(request.text('key', 1));
   const lease = request.integer('lease', 3);
   const write = {
     kind: 'put',
@@ -88,8 +98,8 @@ const deleteRange = (request: Fields): EtcdCall => ({
 const hasSucceeded = (reply: Fields): boolean => reply.integer('succeeded', 2) !== 0n;
 
 /**
- * The operations of one branch of a transaction. Their writes and their replies are read from the
- * transaction's reply.
+ * Interprets the operations of one branch of a transaction. Each finds its own reply within the
+ * transaction's, provided that this branch ran.
  */
 const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[] =>
   operations.flatMap((operation, index) =>
@@ -97,7 +107,7 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[]
       ([name, read], position) =>
         operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
           const call = read(request);
-          const own = (reply: Fields): readonly Fields[] =>
+          const ownReplies = (reply: Fields): readonly Fields[] =>
             hasSucceeded(reply) === isSuccess
               ? (reply
                   .messages('responses', 3)
@@ -105,9 +115,14 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[]
               : [];
           const writes = (call.writes ?? []).map((write) => ({
             ...write,
-            isDoneBy: (reply: Fields) => own(reply).some((one) => write.isDoneBy?.(one)),
+            isDoneBy: (reply: Fields) =>
+              ownReplies(reply).some((ownReply) => write.isDoneBy?.(ownReply)),
           }));
-          return { ...call, writes, replyText: (reply) => own(reply).map(call.replyText).join() };
+          return {
+            ...call,
+            writes,
+            replyText: (reply) => ownReplies(reply).map(call.replyText).join(),
+          };
         }),
     ),
   );
@@ -123,7 +138,7 @@ const txn = (request: Fields): EtcdCall => {
   const variant = success.map(({ name }) => name).join('+');
   return {
     name: 'Txn',
-    detail: [variant, rangeText(success[0]?.ranges?.[0] ?? ranges[0] ?? single(''))]
+    detail: [variant, rangeText(success[0]?.ranges?.[0] ?? ranges[0] ?? singleKey(''))]
       .join(' ')
       .trim(),
     variant,
@@ -133,7 +148,7 @@ const txn = (request: Fields): EtcdCall => {
   };
 };
 
-const onLease =
+const leaseCall =
   (name: string, replyText: EtcdCall['replyText']) =>
   (request: Fields): EtcdCall => ({
     name,
@@ -177,15 +192,18 @@ const watch = (request: Fields): EtcdCall => {
   };
 };
 
-/** The server answers when the key is first in its queue. */
+/**
+ * Interprets `Lock` or `Campaign`. The server answers when the client's key is first in the queue.
+ */
 const enqueue =
   (name: string) =>
   (request: Fields): EtcdCall => {
     const queue = request.text('name', 1);
     const lease = request.integer('lease', 2);
-    // Without a lease, the server grants one.
+    // The key is named after the lease. Without a lease the server grants one, so any key in the
+    // queue may be meant. (`0` is the character after `/`.)
     const place =
-      lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : single(`${queue}/${inHex(lease)}`);
+      lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : singleKey(`${queue}/${inHex(lease)}`);
     return {
       name,
       detail: queue,
@@ -196,23 +214,24 @@ const enqueue =
     };
   };
 
-const onKey = (name: string, kind: 'put' | 'delete', key: string): EtcdCall => ({
+const keyCall = (name: string, kind: 'put' | 'delete', key: string): EtcdCall => ({
   name,
   detail: key,
-  ranges: [single(key)],
-  writes: [{ kind, ...single(key) }],
+  ranges: [singleKey(key)],
+  writes: [{ kind, ...singleKey(key) }],
   replyText: ok,
 });
 const leaderKeyIn = (request: Fields): string =>
   request.messages('leader', 1)[0]?.text('key', 2) ?? '';
 
-const onElection = (name: string, request: Fields): EtcdCall => ({
+const electionCall = (name: string, request: Fields): EtcdCall => ({
   name,
   detail: request.text('name', 1),
-  ranges: [single(request.text('name', 1))],
+  ranges: [singleKey(request.text('name', 1))],
   replyText: ok,
 });
 
+/** The interpreter for each call, by its name in lower case and without the prefix `lease`. */
 const CALLS = new Map<string, (request: Fields) => EtcdCall>(
   Object.entries({
     range,
@@ -221,22 +240,26 @@ const CALLS = new Map<string, (request: Fields) => EtcdCall>(
     txn,
     watch,
     grant,
-    revoke: onLease('LeaseRevoke', ok),
-    keepalive: onLease('LeaseKeepAlive', ttlIn),
-    timetolive: onLease('LeaseTimeToLive', ttlIn),
+    revoke: leaseCall('LeaseRevoke', ok),
+    keepalive: leaseCall('LeaseKeepAlive', ttlIn),
+    timetolive: leaseCall('LeaseTimeToLive', ttlIn),
     lock: enqueue('Lock'),
-    unlock: (request: Fields) => onKey('Unlock', 'delete', request.text('key', 1)),
+    unlock: (request: Fields) => keyCall('Unlock', 'delete', request.text('key', 1)),
     campaign: enqueue('Campaign'),
-    proclaim: (request: Fields) => onKey('Proclaim', 'put', leaderKeyIn(request)),
-    resign: (request: Fields) => onKey('Resign', 'delete', leaderKeyIn(request)),
-    leader: (request: Fields) => onElection('Leader', request),
-    observe: (request: Fields): EtcdCall => ({ ...onElection('Observe', request), listens: true }),
+    proclaim: (request: Fields) => keyCall('Proclaim', 'put', leaderKeyIn(request)),
+    resign: (request: Fields) => keyCall('Resign', 'delete', leaderKeyIn(request)),
+    leader: (request: Fields) => electionCall('Leader', request),
+    observe: (request: Fields): EtcdCall => ({
+      ...electionCall('Observe', request),
+      listens: true,
+    }),
   }),
 );
 
 /**
- * `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's, such as
- * `/v3/lease/grant`. The request of any other call is not read, since it may have a password.
+ * Interprets a call. `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's,
+ * such as `/v3/lease/grant`. The request of any other call is not read, since it may have a
+ * password.
  */
 export const etcdCallOf = (path: string, request: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';

@@ -1,6 +1,8 @@
 /**
- * One gRPC stream, or one request to etcd's gateway: it describes the requests, and pairs the
- * replies with them.
+ * Describes the requests and replies of one exchange with etcd for the run's history, and pairs
+ * them. An exchange is one gRPC stream, or one HTTP request to etcd's JSON gateway. Most have one
+ * request and one reply, but a watch or a lease's keep-alive has many. Each outcome is also passed
+ * to `EtcdWrites`, which finds the request behind each change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/tap/attribution.ts';
@@ -10,27 +12,24 @@ import { type EtcdCall, etcdCallOf, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 import type { CallOutcome, EtcdWrites } from './writes.ts';
 
+/** The names of gRPC's status codes, by number. */
 const STATUS_NAMES = [
-  ...[
-    'OK',
-    'Canceled',
-    'Unknown',
-    'InvalidArgument',
-    'DeadlineExceeded',
-    'NotFound',
-    'AlreadyExists',
-    'PermissionDenied',
-  ],
-  ...[
-    'ResourceExhausted',
-    'FailedPrecondition',
-    'Aborted',
-    'OutOfRange',
-    'Unimplemented',
-    'Internal',
-    'Unavailable',
-    'DataLoss',
-  ],
+  'OK',
+  'Canceled',
+  'Unknown',
+  'InvalidArgument',
+  'DeadlineExceeded',
+  'NotFound',
+  'AlreadyExists',
+  'PermissionDenied',
+  'ResourceExhausted',
+  'FailedPrecondition',
+  'Aborted',
+  'OutOfRange',
+  'Unimplemented',
+  'Internal',
+  'Unavailable',
+  'DataLoss',
   'Unauthenticated',
 ];
 
@@ -40,6 +39,7 @@ interface Pending {
   readonly settle: (outcome: CallOutcome) => void;
 }
 
+/** Classifies a call: it keeps a lease alive, concerns the lock, or is unrelated. */
 const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic => {
   if (name === 'LeaseKeepAlive') return 'heartbeat';
   const isAboutLock = ranges.some(
@@ -48,8 +48,11 @@ const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic 
   return isAboutLock || lease !== undefined ? 'lock' : 'other';
 };
 
-/** On a watch's stream, events come between the replies. */
-const answers = ({ name }: EtcdCall, reply: () => Fields): boolean => {
+/**
+ * Whether a message is the reply to this call. On a watch's stream, events come between the
+ * replies.
+ */
+const isReplyTo = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   if (name === 'Watch') return reply().integer('created', 3) !== 0n;
   return name !== 'WatchCancel' || reply().integer('canceled', 4) !== 0n;
 };
@@ -59,7 +62,7 @@ export class EtcdExchange {
   readonly #keys: LockKeys;
   readonly #writes: EtcdWrites;
   readonly #pending: Pending[] = [];
-  #last: EtcdCall | undefined;
+  #lastCall: EtcdCall | undefined;
 
   constructor(path: string, keys: LockKeys, writes: EtcdWrites) {
     this.#path = path;
@@ -67,14 +70,13 @@ export class EtcdExchange {
     this.#writes = writes;
   }
 
+  /** `fields` parses the message. It is called only for calls that we interpret. */
   request(fields: () => Fields, sent: SentRequest): Request {
     const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
-    const [text, shape] =
-      topic === 'other'
-        ? [name, name]
-        : [`${name} ${detail}`.trim(), `${name} ${variant ?? ''}`.trim()];
+    const text = topic === 'other' ? name : `${name} ${detail}`.trim();
+    const shape = topic === 'other' ? name : `${name} ${variant ?? ''}`.trim();
     const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter(
       (key) => topic === 'lock' && this.#keys.concerns(key),
     );
@@ -89,16 +91,18 @@ export class EtcdExchange {
     if (name !== 'WatchProgress') {
       this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
     }
-    this.#last = call;
+    this.#lastCall = call;
     return request;
   }
 
   reply(fields: () => Fields): Reply {
-    const index = this.#pending.findIndex(({ call }) => answers(call, fields));
+    const index = this.#pending.findIndex(({ call }) => isReplyTo(call, fields));
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
     if (!pending) {
       return {
-        text: this.#last?.name.startsWith('Watch') ? this.#last.replyText(fields()) : 'message',
+        text: this.#lastCall?.name.startsWith('Watch')
+          ? this.#lastCall.replyText(fields())
+          : 'message',
       };
     }
     const { call, request, settle } = pending;
@@ -111,8 +115,8 @@ export class EtcdExchange {
   }
 
   /**
-   * The server ends the exchange with an error. Its message may quote a request, so only etcd's
-   * fixed ones are kept.
+   * Ends the exchange with the server's error. Its message may quote a request, so only etcd's
+   * fixed messages are kept.
    */
   failure(code: number, message: string): Reply {
     const [first] = this.#pending;
@@ -122,6 +126,7 @@ export class EtcdExchange {
     return { ...(first && { request: first.request.id }), text, error: true };
   }
 
+  /** Ends the exchange without replies, because it was reset or its connection was closed. */
   abandon(): void {
     this.#end('abandoned');
   }

@@ -1,28 +1,31 @@
 /**
- * Reads a message of etcd's API, whether it came as Protocol Buffers over gRPC or as JSON through
- * the gateway.
+ * Gives one interface to the fields of an etcd message, whether it came as Protocol Buffers over
+ * gRPC or as JSON through the gateway. The code that records clients' requests needs only a few
+ * fields, so there is no schema: the caller names each field by its JSON name and its protobuf
+ * number.
  */
 import { fromBase64 } from '../../../model/base64.ts';
 
-/**
- * Each field is given by its name and its number. A missing field has its default: empty, 0 or
- * false.
- */
+/** A missing field has its default: empty, 0 or false. */
 export interface Fields {
-  /** A field of type `bytes`. */
+  /** A field of type `bytes`, as text. */
   text(name: string, number: number): string;
   /** An integer or a boolean. */
   integer(name: string, number: number): bigint;
-  /** A repeated message. A single one is a list of one at most. */
+  /** A field with nested messages. One that is not repeated gives a list of at most one. */
   messages(name: string, number: number): readonly Fields[];
 }
 
+// The wire types of Protocol Buffers.
 const VARINT = 0;
 const FIXED_64 = 1;
 const SIZED = 2;
 const FIXED_32 = 5;
 
-/** @throws RangeError if the message is malformed */
+/**
+ * Decodes one level of a protobuf message. Nested messages are decoded when they are read.
+ * @throws RangeError if the message is malformed
+ */
 export const protobufFields = (bytes: Buffer): Fields => {
   let at = 0;
   const varint = (): bigint => {
@@ -53,10 +56,13 @@ export const protobufFields = (bytes: Buffer): Fields => {
     }
   }
   return {
-    text: (_, number) => sized.findLast(([own]) => own === number)?.[1].toString() ?? '',
+    text: (_, number) =>
+      sized.findLast(([fieldNumber]) => fieldNumber === number)?.[1].toString() ?? '',
     integer: (_, number) => integers.get(number) ?? 0n,
     messages: (_, number) =>
-      sized.filter(([own]) => own === number).map(([, inner]) => protobufFields(inner)),
+      sized
+        .filter(([fieldNumber]) => fieldNumber === number)
+        .map(([, inner]) => protobufFields(inner)),
   };
 };
 
@@ -64,8 +70,8 @@ const inCamelCase = (name: string): string =>
   name.replace(/_(.)/g, (_, letter: string) => letter.toUpperCase());
 
 /**
- * The gateway accepts both `range_end` and `rangeEnd`. `integer` throws a SyntaxError for other
- * text than a number.
+ * Wraps parsed JSON. The gateway accepts both `range_end` and `rangeEnd`, and has bytes in base64.
+ * `integer` throws a SyntaxError for text that is not a number.
  */
 export const jsonFields = (message: unknown): Fields => {
   const object = (message ?? {}) as Readonly<Record<string, unknown>>;

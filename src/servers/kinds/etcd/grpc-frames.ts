@@ -1,7 +1,8 @@
 /**
- * Finds the gRPC messages in one direction of an HTTP/2 connection (RFC 9113). Frames that only
- * keep the connection going, such as PING, SETTINGS and WINDOW_UPDATE, are skipped: their number
- * varies from run to run.
+ * An incremental parser for one direction of an HTTP/2 connection (RFC 9113), with which the test
+ * records clients' gRPC calls to etcd. It reports headers, gRPC messages and resets, each with the
+ * offset at which it ends in the chunk. Frames that only keep the connection going, such as PING,
+ * SETTINGS and WINDOW_UPDATE, are skipped: their number varies from run to run.
  */
 import type { Ending } from '../../links/tap/observed-protocol.ts';
 import { HeaderDecoder } from './hpack.ts';
@@ -15,25 +16,32 @@ export type GrpcEvent = { readonly stream: number } & (
 /** What a client sends before its first frame. */
 export const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
+// Frame types.
 const DATA = 0;
 const HEADERS = 1;
 const RST_STREAM = 3;
 const CONTINUATION = 9;
+// Frame flags.
 const END_HEADERS = 0x4;
 const PADDED = 0x8;
 const PRIORITY = 0x20;
+/** A frame begins with its length (3 bytes), type (1), flags (1) and stream (4). */
 const FRAME_HEAD = 9;
 const PRIORITY_SIZE = 5;
+/** A gRPC message begins with a flag for compression (1 byte) and its length (4). */
 const MESSAGE_HEAD = 5;
-const MOST_KEPT = 16 << 20;
-const NOTHING: Buffer = Buffer.alloc(0);
+const MAX_MESSAGE_BYTES = 16 << 20;
+const NO_BYTES: Buffer = Buffer.alloc(0);
 
 export class GrpcFrames {
   readonly #decoder = new HeaderDecoder();
-  /** For each stream, the beginning of its next message. */
-  readonly #begun = new Map<number, Buffer>();
-  #block = NOTHING;
-  #rest = NOTHING;
+  /** For each stream, the bytes of a message that is not complete yet. */
+  readonly #partialMessages = new Map<number, Buffer>();
+  /** A header block that continues in a later frame. */
+  #block = NO_BYTES;
+  /** The bytes of an incomplete frame. */
+  #rest = NO_BYTES;
+  /** How many bytes of the client's preface are still to be skipped. */
   #skip: number;
 
   constructor(sender: 'client' | 'server') {
@@ -63,7 +71,7 @@ export class GrpcFrames {
     const flags = frame.readUInt8(4);
     const stream = frame.readUInt32BE(5) & 0x7fffffff;
     if (type === RST_STREAM) {
-      this.#begun.delete(stream);
+      this.#partialMessages.delete(stream);
       return [{ type: 'reset', stream }];
     }
     if (type !== DATA && type !== HEADERS && type !== CONTINUATION) return [];
@@ -78,22 +86,24 @@ export class GrpcFrames {
     ]);
     if (!(flags & END_HEADERS)) return [];
     const headers = this.#decoder.decode(this.#block);
-    this.#block = NOTHING;
+    this.#block = NO_BYTES;
     return [{ type: 'headers', stream, headers }];
   }
 
   #messages(stream: number, payload: Buffer): GrpcEvent[] {
     const found: GrpcEvent[] = [];
-    let bytes = Buffer.concat([this.#begun.get(stream) ?? NOTHING, payload]);
+    let bytes = Buffer.concat([this.#partialMessages.get(stream) ?? NO_BYTES, payload]);
     while (bytes.length >= MESSAGE_HEAD) {
       const end = MESSAGE_HEAD + bytes.readUInt32BE(1);
-      if (bytes[0] !== 0 || end > MOST_KEPT) throw new Error('a message is compressed or too long');
+      if (bytes[0] !== 0 || end > MAX_MESSAGE_BYTES) {
+        throw new Error('a message is compressed or too long');
+      }
       if (end > bytes.length) break;
       found.push({ type: 'message', stream, bytes: bytes.subarray(MESSAGE_HEAD, end) });
       bytes = bytes.subarray(end);
     }
-    if (bytes.length > 0) this.#begun.set(stream, bytes);
-    else this.#begun.delete(stream);
+    if (bytes.length > 0) this.#partialMessages.set(stream, bytes);
+    else this.#partialMessages.delete(stream);
     return found;
   }
 }

@@ -1,11 +1,12 @@
 /**
- * Decodes the header blocks of one direction of an HTTP/2 connection, as far as gRPC's method and
- * status need it (RFC 7541).
+ * A minimal decoder for HPACK, the header compression of HTTP/2 (RFC 7541). The test records
+ * clients' gRPC calls to etcd, and needs only each call's method (`:path`) and status from the
+ * headers. One decoder serves one direction of a connection, because headers refer to earlier ones.
  */
 
 /**
- * The Huffman code of appendix B is canonical, so the symbols of each length define it. Longer
- * codes are not printable.
+ * The symbols of the Huffman code in appendix B, by the length of their code in bits. The code is
+ * canonical, so this order defines it. Symbols with longer codes are not printable.
  */
 const SYMBOLS: Readonly<Record<number, string>> = {
   5: '012aceiost',
@@ -20,21 +21,22 @@ const SYMBOLS: Readonly<Record<number, string>> = {
   15: '<`{',
   19: '\\',
 };
-const LONGEST = 19;
+const LONGEST_CODE = 19;
 
-/** Stops at the first symbol that is not printable. */
+/** Decodes a Huffman-coded string. It stops at the first symbol that is not printable. */
 const fromHuffman = (bytes: Buffer): string => {
   let text = '';
   // `rank` is the position of the bits so far among the codes of their length.
   let rank = 0;
   let length = 0;
-  for (let bit = 0; bit < bytes.length * 8 && length < LONGEST; bit++) {
+  for (let bit = 0; bit < bytes.length * 8 && length < LONGEST_CODE; bit++) {
     rank = rank * 2 + ((bytes.readUInt8(bit >> 3) >> (7 - (bit & 7))) & 1);
     length += 1;
     const symbols = SYMBOLS[length] ?? '';
     if (rank < symbols.length) {
       text += symbols[rank];
-      [rank, length] = [0, 0];
+      rank = 0;
+      length = 0;
     } else {
       rank -= symbols.length;
     }
@@ -50,10 +52,10 @@ const STATIC: Readonly<Record<number, Header>> = { 4: [':path', '/'], 5: [':path
  * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. This
  * many fill a table of 64 KiB.
  */
-const MOST_ENTRIES = 2_048;
+const MAX_ENTRIES = 2_048;
 
 export class HeaderDecoder {
-  /** The newest first. */
+  /** The dynamic table, with the newest entry first. */
   readonly #table: Header[] = [];
 
   #entry(index: number): Header {
@@ -64,15 +66,16 @@ export class HeaderDecoder {
   }
 
   /**
-   * Of the static table's names, only `:path` is known.
+   * Decodes one header block. Of the static table's names, only `:path` is known.
    * @throws RangeError if the block is malformed
    */
   decode(block: Buffer): ReadonlyMap<string, string> {
     let at = 0;
+    /** Reads an integer that begins in the lowest `bits` of the current byte (section 5.1). */
     const integer = (bits: number): number => {
-      const most = (1 << bits) - 1;
-      let value = block.readUInt8(at++) & most;
-      for (let more = value === most, weight = 1; more; weight *= 128) {
+      const prefixMax = (1 << bits) - 1;
+      let value = block.readUInt8(at++) & prefixMax;
+      for (let more = value === prefixMax, weight = 1; more; weight *= 128) {
         const byte = block.readUInt8(at++);
         value += (byte & 127) * weight;
         more = byte > 127;
@@ -93,12 +96,14 @@ export class HeaderDecoder {
     const headers: Header[] = [];
     while (at < block.length) {
       const first = block.readUInt8(at);
+      // The high bits tell the form (section 6): an index, a literal that joins the table, an
+      // update of the table's size, or a literal that does not join it.
       if (first >= 0x80) {
         headers.push(this.#entry(integer(7)));
       } else if (first >= 0x40) {
         const header = literal(6);
         headers.push(header);
-        if (this.#table.unshift(header) > MOST_ENTRIES) this.#table.pop();
+        if (this.#table.unshift(header) > MAX_ENTRIES) this.#table.pop();
       } else if (first >= 0x20) {
         integer(5);
       } else {

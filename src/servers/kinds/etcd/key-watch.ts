@@ -1,7 +1,10 @@
 /**
- * Watches the keys on all members of etcd at once, and takes each revision from the member that is
- * first to report it. So a member that is dead, paused or cut off leaves no gap. The watch is off
- * while no member has its stream open.
+ * Records every change of the lock's keys on etcd in the run's history, with the client request
+ * that caused it (which `EtcdWrites` finds).
+ *
+ * It opens a watch stream on all members at once, and takes each revision from the member that is
+ * first to report it. So a member that is dead, paused or cut off leaves no gap. While no member
+ * has its stream open, the history says that the watch is off.
  */
 import type { IncomingMessage } from 'node:http';
 import { connect } from 'node:net';
@@ -44,6 +47,7 @@ interface WatchMessage {
 
 const leaseOf = ({ lease = '0' }: KeyValue): bigint => BigInt(lease);
 
+/** The gateway sends the messages of a stream as one JSON value on each line. */
 const messagesOf = async function* (response: IncomingMessage): AsyncGenerator<WatchMessage> {
   let rest = '';
   for await (const chunk of response.setEncoding('utf8')) {
@@ -56,9 +60,9 @@ const messagesOf = async function* (response: IncomingMessage): AsyncGenerator<W
 const apiOf = ({ host, port }: Address): string => `http://${host}:${port}/v3`;
 
 /**
- * A member that shuts down in order closes its idle connections, and then waits seconds for open
- * streams. The watch must not delay it.
- * @returns a signal that aborts when the member closes an idle connection
+ * Notices when a member shuts down. In an orderly shutdown it closes its idle connections, and then
+ * waits seconds for open streams. The watch must not delay it, so we keep an idle connection.
+ * @returns a signal that aborts when the member closes that connection
  */
 const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: AbortSignal } => {
   const shutdown = new AbortController();
@@ -74,11 +78,12 @@ export class EtcdWatch implements KeyWatch {
   readonly #writes: EtcdWrites;
   readonly #members: readonly Address[];
   readonly #closed = new AbortController();
+  /** The present keys, by their name in base64. */
   readonly #entries = new Map<string, KeyValue>();
   /** The last revision that was reported. Undefined while the watch is off. */
   #revision: bigint | undefined;
-  /** The members whose stream is open, or is being opened. */
-  #streams = 0;
+  /** The number of members whose stream is open, or is being opened. */
+  #streamCount = 0;
 
   constructor(context: KindContext, writes: EtcdWrites) {
     this.#context = context;
@@ -90,7 +95,7 @@ export class EtcdWatch implements KeyWatch {
     this.attached = Promise.all(attempts).then(() => {});
   }
 
-  /** The read is linearizable, so a member that is behind gives no listing. */
+  /** Lists all keys. The read is linearizable, so a member that is behind gives no listing. */
   async #list(member: Address): Promise<Listing> {
     const body = { ...EVERY_KEY, sort_target: 'CREATE', sort_order: 'ASCEND' };
     const response = await sendRequest(`${apiOf(member)}/kv/range`, {
@@ -105,15 +110,11 @@ export class EtcdWatch implements KeyWatch {
 
   async #watch(member: Address, onAttached: () => void): Promise<void> {
     const listing = await this.#list(member);
-    const body = {
-      create_request: {
-        ...EVERY_KEY,
-        start_revision: String((this.#revision ?? this.#begin(listing)) + 1n),
-      },
-    };
+    const reportedUpTo = this.#revision ?? this.#begin(listing);
+    const body = { create_request: { ...EVERY_KEY, start_revision: String(reportedUpTo + 1n) } };
     using shutdown = shutdownOf(member);
     const signal = AbortSignal.any([shutdown.signal, this.#closed.signal]);
-    this.#streams += 1;
+    this.#streamCount += 1;
     try {
       const response = await sendRequest(`${apiOf(member)}/watch`, {
         method: 'POST',
@@ -129,11 +130,12 @@ export class EtcdWatch implements KeyWatch {
         }
       }
     } finally {
-      this.#streams -= 1;
-      if (this.#streams === 0) this.#end();
+      this.#streamCount -= 1;
+      if (this.#streamCount === 0) this.#end();
     }
   }
 
+  /** Turns the watch on, reports the existing keys, and returns their revision. */
   #begin({ header, kvs = [] }: Listing): bigint {
     this.#context.write({ type: 'watch', state: 'on' });
     for (const entry of kvs) {
@@ -151,6 +153,7 @@ export class EtcdWatch implements KeyWatch {
     this.#context.write({ type: 'watch', state: 'off' });
   }
 
+  /** The lock to which a key belongs, if any. A place in a queue is named after its lease. */
   #placeOf(entry: KeyValue): LockPlace | undefined {
     const key = fromBase64(entry.key);
     const isQueued =
@@ -182,7 +185,8 @@ export class EtcdWatch implements KeyWatch {
     };
     this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
       const isSame = before?.value === entry.value && before?.lease === entry.lease;
-      const put = before ? (isSame ? 'renewed' : 'overwritten') : 'created';
+      const update = isSame ? 'renewed' : 'overwritten';
+      const put = before ? update : 'created';
       const removal = isUnprompted && lease !== 0n ? 'expired' : 'deleted';
       this.#write(entry, isRemoval ? removal : put, author);
     });

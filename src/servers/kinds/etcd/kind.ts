@@ -1,4 +1,8 @@
-/** etcd: one member, or a cluster of three. */
+/**
+ * Registers etcd as a kind of server: how its Docker image is built, which version it needs, how it
+ * is started and inspected, and how the user's clients reach it. A run has one member (role
+ * `lone-member`), or a cluster of three (role `member`).
+ */
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -38,7 +42,7 @@ export const etcd: ServerKind = {
   clients: etcdClients,
   async check(roles, program) {
     const [member] = roles.filter((role) => etcd.roles.includes(role));
-    // The first with `--unsafe-no-fsync`.
+    // etcd 3.4.10 is the first version with `--unsafe-no-fsync`.
     if (member) checkVersion(await program('etcd', member), { server: 'etcd', least: '3.4.10' });
   },
   start: startEtcd,

@@ -1,4 +1,8 @@
-/** Three members of etcd that decide together, or one. */
+/**
+ * Describes etcd for planning and reports: the roles of its servers, and the arrangements that
+ * `--on` can select, which are a cluster of three members, or a single one. `Layout` explains the
+ * fields.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const etcd = defineLayout({

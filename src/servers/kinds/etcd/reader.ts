@@ -1,5 +1,8 @@
 /**
- * Reads one client's connection to etcd, which serves gRPC and its JSON gateway on the same port.
+ * Parses one client's connection to etcd for the tap, the relay that records clients' requests.
+ * etcd serves gRPC and a JSON gateway on the same port, so there is a reader for each, and the
+ * client's first bytes choose between them. Both hand their messages to an `EtcdExchange`, which
+ * describes the requests and replies of one gRPC stream or one HTTP request.
  */
 import { HttpMessages, jsonIn } from '../../links/tap/http-messages.ts';
 import type { LockKeys } from '../../links/tap/lock-keys.ts';
@@ -12,11 +15,12 @@ import type { EtcdWrites } from './writes.ts';
 
 type OpenExchange = (path: string) => EtcdExchange;
 
-const UNKNOWN = 2;
+/** gRPC's status code for an unknown error. */
+const UNKNOWN_STATUS = 2;
 
 /**
- * The gateway takes the id of a lease as a number too, which `JSON.parse` would round. Its own
- * replies have strings.
+ * Puts quotes around long integers in a request. The gateway accepts the id of a lease as a number
+ * too, which `JSON.parse` would round. Its own replies have strings.
  */
 const withExactIntegers = (json: string): string =>
   json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?[\d.eE+-]+/g, (token) =>
@@ -59,7 +63,7 @@ const grpcReader = (open: OpenExchange): MessageReader => {
   };
 };
 
-/** The messages of a stream are wrapped in `result` or `error`. */
+/** A reply of the gateway. The messages of a stream are wrapped in `result` or `error`. */
 interface GatewayBody {
   readonly result?: unknown;
   readonly error?:
@@ -72,16 +76,19 @@ interface GatewayBody {
 const gatewayReader = (open: OpenExchange): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   const unanswered: EtcdExchange[] = [];
-  let asking: EtcdExchange | undefined;
+  let requesting: EtcdExchange | undefined;
   let answering: EtcdExchange | undefined;
   return {
     requestsIn: (chunk, newRequest) =>
       described(messages.client.read(chunk), ({ start: [, path], body, continues }) => {
         if (!continues) {
-          asking = open(path);
-          unanswered.push(asking);
+          requesting = open(path);
+          unanswered.push(requesting);
         }
-        return asking?.request(() => jsonFields(JSON.parse(withExactIntegers(body))), newRequest());
+        return requesting?.request(
+          () => jsonFields(JSON.parse(withExactIntegers(body))),
+          newRequest(),
+        );
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), ({ start: [, status], body, continues }) => {
@@ -92,7 +99,7 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
         }
         const error =
           typeof json.error === 'object' ? { code: json.error.grpc_code, ...json.error } : json;
-        return answering?.failure(error.code ?? UNKNOWN, error.message ?? '');
+        return answering?.failure(error.code ?? UNKNOWN_STATUS, error.message ?? '');
       }),
     onClosed() {
       for (const exchange of [answering, ...unanswered]) exchange?.abandon();
@@ -104,13 +111,14 @@ export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader =>
   const open: OpenExchange = (path) => new EtcdExchange(path, keys, writes);
   const grpc = grpcReader(open);
   const gateway = gatewayReader(open);
-  /** The client's first two bytes tell `PRI` from `POST` and `PUT`. */
-  let first = '';
-  const chosen = (): MessageReader => (PREFACE.startsWith(first) ? grpc : gateway);
+  /** The client's first two bytes, which tell HTTP/2's `PRI` from `POST` and `PUT`. */
+  let firstBytes = '';
+  const chosen = (): MessageReader => (PREFACE.startsWith(firstBytes) ? grpc : gateway);
   return {
     requestsIn(chunk, newRequest) {
-      first += chunk.toString('latin1', 0, 2 - first.length);
-      if (first === 'P') gateway.requestsIn(chunk, newRequest);
+      firstBytes += chunk.toString('latin1', 0, 2 - firstBytes.length);
+      // After a single `P` the choice is still open, so both readers get that byte.
+      if (firstBytes === 'P') gateway.requestsIn(chunk, newRequest);
       return chosen().requestsIn(chunk, newRequest);
     },
     repliesIn: (chunk) => chosen().repliesIn(chunk),

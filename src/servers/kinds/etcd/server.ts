@@ -1,6 +1,7 @@
 /**
- * Asks one member of etcd. Most requests are serializable, so that it can answer without the
- * others.
+ * The test's own connection to one member of etcd, over its JSON gateway. It reads who holds a
+ * lock, how long its lease has left, and whom the member takes for the leader. Most reads are
+ * serializable (answered from local data), so that they work while a fault cuts the member off.
  */
 import { fromBase64, toBase64 } from '../../../model/base64.ts';
 import type { ObservedKey } from '../../../model/event.ts';
@@ -11,13 +12,13 @@ import { type MetricsApi, MetricsServer } from '../../metrics-server.ts';
 import type { Server, ServerProcess } from '../../server.ts';
 
 /**
- * Without a leader, a member cannot know how long a lease has left, and does not answer for seven
- * seconds.
+ * The deadline for asking how long a lease has left. It is short because a member without a leader
+ * cannot know that, and does not answer for seven seconds.
  */
 const LEASE_LIMIT: Millis = 200;
 const SECOND: Millis = 1_000;
 
-/** etcd leaves out fields that are 0. */
+/** The range of all keys. (In replies, etcd leaves out fields that are 0, such as `count`.) */
 const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0'), serializable: true };
 
 export const ETCD_API: MetricsApi = {
@@ -35,14 +36,15 @@ export const ETCD_API: MetricsApi = {
 };
 
 /**
- * The key of one attempt: a time or a UUID below the lock's name, where a read-write lock also puts
- * its role.
+ * Matches the suffix of a key that stands for one attempt to lock: a time or a UUID below the
+ * lock's name, where a read-write lock also puts its role.
  */
-const ATTEMPT = /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
+const ATTEMPT_SUFFIX =
+  /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
 
 /**
- * The name of the lock. Keys of a queue end with a lease id, in hexadecimal (etcd's own recipe) or
- * decimal.
+ * The name of the lock to which a key belongs. Keys of a queue end with a lease id, in hexadecimal
+ * (etcd's own recipe) or decimal.
  */
 const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   const name = fromBase64(key);
@@ -50,7 +52,7 @@ const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   if (lease === '') return name;
   return [lease, BigInt(lease).toString(16)].includes(place)
     ? name.slice(0, -place.length - 1)
-    : name.replace(ATTEMPT, '');
+    : name.replace(ATTEMPT_SUFFIX, '');
 };
 
 interface EtcdKeyValue {
@@ -64,7 +66,10 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     super(name, address, ETCD_API);
   }
 
-  /** @throws InfrastructureError, as `ask` does */
+  /**
+   * Calls the gateway, with a path such as `kv/range`.
+   * @throws InfrastructureError, as `ask` does
+   */
   async call(
     path: string,
     body: object = {},
@@ -92,7 +97,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     return { id, keys: Number(count) };
   }
 
-  /** If the key is a queue (`key/…`), its first entry. */
+  /** Reads a lock's holder. If the lock is a queue (`key/…`), that is its oldest entry. */
   async observe(key: string): Promise<ObservedKey> {
     const range = {
       key: toBase64(key),
@@ -103,7 +108,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     };
     const found = ((await this.call('kv/range', range))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
     const first = found.find(
-      (one) => one.key === toBase64(key) || fromBase64(one.key).startsWith(`${key}/`),
+      (entry) => entry.key === toBase64(key) || fromBase64(entry.key).startsWith(`${key}/`),
     );
     if (!first) return null;
     // etcd's own lock service stores no value, so the lease identifies the owner.
@@ -126,7 +131,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
     return new Map(found.map(({ key, value = '' }) => [fromBase64(key), fromBase64(value)]));
   }
 
-  /** The names of locks: a queue counts once. */
+  /** The names of the locks. All keys of a queue count as one lock. */
   async keys(): Promise<readonly string[]> {
     const found =
       ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];

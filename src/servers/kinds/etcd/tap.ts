@@ -1,4 +1,9 @@
-/** The tap on etcd. */
+/**
+ * Sets up the etcd side of the tap (the relay that records clients' requests) for one run. Each
+ * connection gets a reader, which parses its requests. A watch records how the lock's keys change,
+ * but only if the test has started all the servers, and so has their `admin` addresses. The two
+ * share `writes`, which matches each change to the request that caused it.
+ */
 import { observedProtocol } from '../../links/tap/observed-protocol.ts';
 import type { OpenKindTap } from '../../links/tap/protocol.ts';
 import { EtcdWatch } from './key-watch.ts';
@@ -10,7 +15,7 @@ export const etcdTap: OpenKindTap = (context) => {
   return {
     protocol: (connection) =>
       observedProtocol(connection, etcdReader(context.keys, writes), () =>
-        writes.attribution.loseSight(),
+        writes.attribution.noteUnknownRequests(),
       ),
     ...(context.servers.every(({ admin }) => admin) && { watch: new EtcdWatch(context, writes) }),
   };

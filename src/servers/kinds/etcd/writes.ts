@@ -1,6 +1,10 @@
 /**
- * Follows the contenders' writes and leases on etcd, so that each change that the watch reports
- * gets its author.
+ * Tracks the writes and leases that clients have sent to etcd, so that each change of a key can be
+ * recorded with the request that caused it. etcd's watch does not name that request.
+ *
+ * Each write becomes a suspect, which says whether it did, may have, or did not make a given
+ * change, and `Attribution` decides among them. A reply that confirms the write and has the
+ * change's revision is proof. The leases tell whether a removal may have been an expiry instead.
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -30,7 +34,7 @@ export type CallOutcome = Fields | number | 'abandoned';
  */
 const REFUSALS = [3, 5, 7, 9, 11, 16];
 const SECOND: Millis = 1_000;
-const MOST_LEASES = 10_000;
+const MAX_LEASES = 10_000;
 
 interface Lease {
   readonly ttl: Millis | undefined;
@@ -56,21 +60,24 @@ class EtcdSuspect implements Suspect<EtcdChange> {
     }
     const all = (this.#call.writes ?? [])
       .filter((write) => isInRange(write, change.key))
-      .map((write) => this.#through(write, change));
-    return all.find((one) => one === 'did') ?? all.find((one) => one === 'may') ?? 'did-not';
+      .map((write) => this.#involvementOf(write, change));
+    return (
+      all.find((involvement) => involvement === 'did') ??
+      all.find((involvement) => involvement === 'may') ??
+      'did-not'
+    );
   }
 
-  #through(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
+  /** Whether the request made the change through this one write. */
+  #involvementOf(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
     if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
-    if (
-      isRemoval !== (write.kind === 'delete') ||
-      (write.kind === 'put' && (write.lease ?? lease) !== lease)
-    ) {
-      return 'did-not';
-    }
+    const isOtherKind = isRemoval !== (write.kind === 'delete');
+    const hasOtherLease = write.kind === 'put' && (write.lease ?? lease) !== lease;
+    if (isOtherKind || hasOtherLease) return 'did-not';
     if (!this.reply) return 'may';
     if (this.position !== revision) return 'did-not';
-    // A request that writes nothing is answered with the revision of another's change.
+    // The revision alone is no proof: a request that writes nothing is answered with the revision
+    // of another's change.
     if (!write.isDoneBy) return 'may';
     return write.isDoneBy(this.reply) ? 'did' : 'did-not';
   }
@@ -89,7 +96,10 @@ export class EtcdWrites {
     return lease !== 0n && at >= (this.#leases.get(lease)?.lastsUntil ?? at);
   }
 
-  /** @returns the function to call with the request's outcome */
+  /**
+   * Registers a request.
+   * @returns the function to call with the request's outcome
+   */
   follow(call: EtcdCall, request: SentRequest): (outcome: CallOutcome) => void {
     const suspect = new EtcdSuspect(call, request);
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
@@ -114,7 +124,7 @@ export class EtcdWrites {
 
   #noteLease({ name, lease }: EtcdCall, { passedAt }: SentRequest, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
-    // etcd refuses to revoke a lease that has expired.
+    // etcd refuses to revoke a lease that has expired, so a revoked one did not expire.
     if (name === 'LeaseRevoke') {
       this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });
     } else {
@@ -123,10 +133,11 @@ export class EtcdWrites {
     }
   }
 
+  /** Stores a lease as the newest, and forgets the oldest beyond the limit. */
   #remember(id: bigint, lease: Lease): void {
     this.#leases.delete(id);
     this.#leases.set(id, lease);
     const [oldest = id] = this.#leases.keys();
-    if (this.#leases.size > MOST_LEASES) this.#leases.delete(oldest);
+    if (this.#leases.size > MAX_LEASES) this.#leases.delete(oldest);
   }
 }

@@ -1,12 +1,16 @@
-/** Clients of Kubernetes find their server in the file that KUBECONFIG names. */
+/**
+ * Points the user's program to the test's Kubernetes API server. Kubernetes clients read their
+ * server's address from the file that KUBECONFIG names, so this builds such a file. Its address is
+ * that of a link, the proxy in front of the server where network faults act.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport } from '../../kind.ts';
 import { SECOND } from './lease.ts';
 import { TOKEN } from './server.ts';
 
 /**
- * JSON is valid YAML. The server signs its own certificate, which does not name the address of a
- * link.
+ * Writes a kubeconfig as JSON, which is valid YAML. It skips TLS verification, because the server
+ * signs its own certificate, and that does not name the address of a link.
  */
 const kubeconfigFor = (server: string): string => {
   const name = 'redlock-chaos';

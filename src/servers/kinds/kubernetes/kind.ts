@@ -1,4 +1,8 @@
-/** Kubernetes: an API server, and an etcd that only the API server talks to. */
+/**
+ * Registers the two kinds of server that locks on Kubernetes Leases need: an API server, and an
+ * etcd that stores its objects and that only the API server talks to. Each kind says how its Docker
+ * image is built, and how it is started and inspected.
+ */
 import type { Millis } from '../../../model/time.ts';
 import type { ServerKind } from '../../kind.ts';
 import { MetricsProbe } from '../../metrics-server.ts';
@@ -7,7 +11,7 @@ import { kubernetesClients } from './clients.ts';
 import { ApiServer, KUBERNETES_API } from './server.ts';
 
 const STORE_LIMIT: Millis = 30_000;
-/** It needs 3 s of CPU time to start, and a busy machine may start several at once. */
+/** The API server needs 3 s of CPU time to start, and a busy machine may start several at once. */
 const READY_LIMIT: Millis = 90_000;
 
 const store: ServerKind = {
@@ -27,8 +31,9 @@ const apiServer: ServerKind = {
     name: 'kube-apiserver',
     program: 'kube-apiserver',
     paths: { 'kube-apiserver': '/usr/bin/kube-apiserver' },
-    // Some builds need the loader and no library, and `ldd` calls them static. The shell's
-    // libraries include the loader.
+    // The image gets the libraries of these programs too. Some builds of the API server need the
+    // dynamic loader but no library, so `ldd` calls them static. The shell's libraries include the
+    // loader.
     loads: () => ['/bin/sh'],
     optional: true,
   },

@@ -1,6 +1,7 @@
 /**
- * One API server of Kubernetes, and the etcd that stores its objects. Leases need no other part of
- * Kubernetes.
+ * Describes Kubernetes for planning and reports: the roles of its servers, and the arrangement that
+ * `--on kubernetes` selects. That is one API server and the etcd that stores its objects, since
+ * Leases need no other part of Kubernetes. `Layout` explains the fields.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Reads a Lease as a lock: who holds it, and for how long.
- * https://kubernetes.io/docs/concepts/architecture/leases/
+ * Interprets a Lease object of Kubernetes as a lock: who holds it (`value`), and how many
+ * milliseconds it has left (`pttl`). That is the form in which the test observes locks on every
+ * kind of server. https://kubernetes.io/docs/concepts/architecture/leases/
  */
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -23,7 +24,7 @@ export interface Lease {
   };
 }
 
-/** `orders`, or `shop/orders` outside the default namespace. */
+/** The test's key for a Lease: `orders`, or `shop/orders` outside the default namespace. */
 export const leaseKeyOf = ({ metadata: { namespace, name } }: Lease): string =>
   namespace === DEFAULT_NAMESPACE ? name : `${namespace}/${name}`;
 
@@ -60,8 +61,8 @@ const ageOf = (
 };
 
 /**
- * Kubernetes never ends a Lease. After its duration it has no time left, but its holder may renew
- * it until another takes it.
+ * Returns null if the Lease has no holder. Kubernetes never ends a Lease: after its duration it has
+ * no time left, but its holder may renew it until another takes it.
  */
 export const observeLease = (lease: Lease, clocks: Clocks): ObservedKey => {
   const { holderIdentity: value, leaseDurationSeconds } = lease.spec;

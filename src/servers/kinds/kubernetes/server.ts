@@ -1,4 +1,7 @@
-/** Asks an API server of Kubernetes about its Leases. */
+/**
+ * The test's own connection to a Kubernetes API server. It reads Lease objects, which are the locks
+ * of Kubernetes: which ones exist, who holds each, and for how long.
+ */
 import type { ObservedKey } from '../../../model/event.ts';
 import { clockFrom, newOrigin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -7,8 +10,8 @@ import type { LockSession, Server, ServerProcess } from '../../server.ts';
 import { type Lease, leaseKeyOf, leasePathOf, observeLease, SECOND } from './lease.ts';
 
 /**
- * As in docker-compose.yml. It is no secret: the API server does not allow everything to anonymous
- * clients, so they need some token.
+ * The token that docker-compose.yml configures. It is no secret: the API server does not allow
+ * everything to anonymous clients, so they need some token.
  */
 export const TOKEN = 'redlock-chaos';
 
@@ -23,7 +26,7 @@ export const KUBERNETES_API: MetricsApi = {
   ],
 };
 
-/** Without the Lease that the API server keeps for itself. */
+/** Lists the Leases of all namespaces, except the one that the API server keeps for itself. */
 const ALL_LEASES =
   '/apis/coordination.k8s.io/v1/leases?labelSelector=!apiserver.kubernetes.io/identity';
 
@@ -40,12 +43,8 @@ export class ApiServer extends MetricsServer implements Server {
   }
 
   async version(): Promise<string> {
-    return (
-      (await this.#get<{ readonly gitVersion: string }>('/version')).found?.gitVersion.replace(
-        /^v/,
-        '',
-      ) ?? 'unknown'
-    );
+    const { found } = await this.#get<{ readonly gitVersion: string }>('/version');
+    return found?.gitVersion.replace(/^v/, '') ?? 'unknown';
   }
 
   async process(): Promise<ServerProcess> {
@@ -65,8 +64,9 @@ export class ApiServer extends MetricsServer implements Server {
   }
 
   /**
-   * Each renewal raises the version. A waiter counts the duration from when it first sees the last
-   * renewal, and may look seldom: hence the delay.
+   * Describes a Lease as a session. Each renewal raises the resource version, which thus counts
+   * them. A waiter counts the duration from when it first sees the last renewal, and may look
+   * seldom, so the lock may stay unavailable for one more duration (`delay`).
    */
   async session(key: string): Promise<LockSession | undefined> {
     const { found } = await this.#get<Lease>(leasePathOf(key));

@@ -1,4 +1,8 @@
-/** MariaDB. A run treats it as a server of an unknown kind, so only its image is its own. */
+/**
+ * Registers MariaDB, which stands for MySQL, as a kind of server. A run starts and checks it like a
+ * server of unknown protocol (the kind `other`). Only the recipe for its Docker image is its own:
+ * the programs and folders that are copied from this machine.
+ */
 
 import { existsSync } from 'node:fs';
 import type { ServerKind } from '../../kind.ts';

@@ -1,6 +1,7 @@
 /**
- * MariaDB has no arrangement. It stands beside other servers with `--data`, or in the place of a
- * user's server with `--on`.
+ * Describes MariaDB for planning and reports. It has a role, but no arrangement of servers of its
+ * own: `--data mysql` starts it beside the lock's servers, and `--on mysql` runs it as if it were a
+ * server that the user has supplied.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

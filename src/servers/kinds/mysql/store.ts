@@ -1,4 +1,8 @@
-/** Saves and restores the rows of a MySQL database while the application stays connected. */
+/**
+ * Saves and restores the rows of a MySQL database while the application stays connected. A test of
+ * the application's data uses it to start each trial (one race or fault) from the same state. It
+ * compares a checksum of each table, and rewrites only those that changed.
+ */
 
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import type { Endpoint } from '../../../model/topology.ts';
@@ -8,8 +12,9 @@ const TABLES = `select table_name, auto_increment, table_rows, table_type from i
   where table_schema = database() and table_type <> 'VIEW'`;
 const COLUMNS = `select column_name from information_schema.columns
   where table_schema = database() and table_name = ? and coalesce(generation_expression, '') = ''`;
-/** A trigger would fire while its table is restored. */
+/** Finds triggers. A database with one cannot be restored here, as the trigger would fire. */
 const TRIGGERS = 'select 1 from information_schema.triggers where trigger_schema = database()';
+/** Finds what `dump` would miss: triggers, routines, events, views and other databases. */
 const BEYOND_A_DUMP = `${TRIGGERS}
   union select 1 from information_schema.routines where routine_schema = database()
   union select 1 from information_schema.events where event_schema = database()
@@ -19,11 +24,31 @@ const WITHOUT_CHECKS =
   "set foreign_key_checks = 0, lock_wait_timeout = 1, sql_mode = 'NO_AUTO_VALUE_ON_ZERO'";
 const INSERT = 'insert into ?? (??) values ?';
 
+/** Runs a query, and returns each row as an array. `?` stands for a value, and `??` for a name. */
 type Ask = (sql: string, ...values: unknown[]) => Promise<unknown[][]>;
 
 const readTable = async (ask: Ask, name: unknown) => {
   const columns = (await ask(COLUMNS, name)).flat();
   return { columns, rows: await ask('select ?? from ??', columns, name) };
+};
+
+interface SavedTable {
+  readonly columns: unknown[];
+  readonly rows: unknown[][];
+  /** The table's next AUTO_INCREMENT value, or null if it has none. */
+  readonly next: unknown;
+}
+
+/** Rewrites a table. One that was not saved is only emptied. */
+const restoreTable = async (
+  ask: Ask,
+  name: string,
+  saved: SavedTable | undefined,
+): Promise<void> => {
+  const { columns, rows = [], next } = saved ?? {};
+  await ask('delete from ??', name);
+  if (rows.length > 0) await ask(INSERT, name, columns, rows);
+  if (next) await ask('alter table ?? auto_increment = ?', name, Number(next));
 };
 
 const dump = async (ask: Ask, connection: Connection): Promise<string[] | undefined> => {
@@ -38,7 +63,7 @@ const dump = async (ask: Ask, connection: Connection): Promise<string[] | undefi
   return statements;
 };
 
-/** MySQL cannot roll the creation of a table back. */
+/** Runs a dump. MySQL cannot roll back the creation of a table, so a failure drops all tables. */
 const load = async (ask: Ask, statements: readonly string[]): Promise<void> => {
   await ask(WITHOUT_CHECKS);
   try {
@@ -53,10 +78,10 @@ export const mysqlStore = (
   { host, port, username: user = '', password = '' }: Endpoint,
   database: string,
 ): SqlStore => {
-  const connected = async <T>(
+  const withConnection = async <T>(
     work: (ask: Ask, connection: Connection) => Promise<T>,
   ): Promise<T> => {
-    // Loaded only when needed.
+    // The package is loaded only when a run needs it.
     const { default: mysql } = await import('mysql2/promise');
     const asText = { dateStrings: true, jsonStrings: true, supportBigNumbers: true };
     const connection = await mysql.createConnection({
@@ -81,7 +106,7 @@ export const mysqlStore = (
   };
   return {
     fingerprints: () =>
-      connected(async (ask) => {
+      withConnection(async (ask) => {
         const tables = await ask(TABLES);
         const isSmall =
           tables.reduce((sum, [, , rows]) => sum + Number(rows), 0) <= MOST_SAVED_ROWS;
@@ -98,33 +123,28 @@ export const mysqlStore = (
         );
       }),
     save: () =>
-      connected(async (askNow) => {
-        const saved = new Map<unknown, { columns: unknown[]; rows: unknown[][]; next: unknown }>();
+      withConnection(async (askNow) => {
+        const saved = new Map<unknown, SavedTable>();
         for (const [name, next] of await askNow(TABLES)) {
           saved.set(name, { ...(await readTable(askNow, name)), next });
         }
         return (changed) =>
-          connected(async (ask) => {
+          withConnection(async (ask) => {
             await ask(WITHOUT_CHECKS);
-            for (const name of changed) {
-              const { columns, rows = [], next } = saved.get(name) ?? {};
-              await ask('delete from ??', name);
-              if (rows.length > 0) await ask(INSERT, name, columns, rows);
-              if (next) await ask('alter table ?? auto_increment = ?', name, Number(next));
-            }
+            for (const name of changed) await restoreTable(ask, name, saved.get(name));
           });
       }),
-    isEmpty: () => connected(async (ask) => (await ask(TABLES)).length === 0),
-    dump: () => connected(dump),
-    load: (statements) => connected((ask) => load(ask, statements)),
+    isEmpty: () => withConnection(async (ask) => (await ask(TABLES)).length === 0),
+    dump: () => withConnection(dump),
+    load: (statements) => withConnection((ask) => load(ask, statements)),
     read: (sql) =>
-      connected(async (ask, connection) => {
+      withConnection(async (ask, connection) => {
         await ask('start transaction read only');
         const [rows, fields] = await connection.query<RowDataPacket[]>({
           sql,
           timeout: STATEMENT_LIMIT,
         });
-        // MySQL has 1 and 0 for true and false.
+        // MySQL has 1 and 0 for true and false, so those become booleans in the first column.
         const truthOf = (value: unknown, index: number): unknown =>
           index === 0 && (value === 0 || value === 1) ? value === 1 : value;
         return rows.map((row) =>

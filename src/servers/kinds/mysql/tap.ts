@@ -1,6 +1,10 @@
 /**
- * Reads the statements of a connection to MySQL, and the status of each reply. Values and rows pass
- * unread.
+ * Parses one MySQL connection for the tap, the relay that records clients' requests. It records
+ * each statement without its values, and the status of each reply. Rows pass unread. On a
+ * compressed or encrypted connection, it records only bursts: when bytes were sent, and how many.
+ *
+ * A packet has a length of three bytes, a sequence number, and a body. A command has the sequence
+ * number 0, and its body begins with the command's code.
  */
 
 import type { Clock } from '../../../model/time.ts';
@@ -15,24 +19,28 @@ import {
 } from '../postgresql/tap/statement.ts';
 
 const HEADER = 4;
+// The codes of commands.
 const QUERY = 0x03;
 const PING = 0x0e;
 const PREPARE = 0x16;
 const EXECUTE = 0x17;
 const SEND_DATA = 0x18;
 const CLOSE = 0x19;
+// The first byte of a reply.
 const OK = 0x00;
 const ERROR = 0xff;
+// Capability flags in the client's first packet.
 const COMPRESS = 0x20;
 const SSL = 0x800;
 const STATEMENTS_REMEMBERED = 5_000;
 /**
- * Unlike in PostgreSQL, double quotes make a string, a backslash always escapes, and `#` begins a
- * comment.
+ * Matches a name in backticks, a comment, or a string. Unlike in PostgreSQL, double quotes make a
+ * string, a backslash always escapes, and `#` begins a comment.
  */
 const QUOTED =
   /`([^`]*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
 
+/** Removes MySQL's own quoting, and then describes the statement as one of PostgreSQL. */
 export const describeMysql = (sql: string): SqlStatement =>
   describeStatement(
     sql.replace(QUOTED, (_, name?: string, comment?: string) => name ?? (comment ? ' ' : '?')),
@@ -40,25 +48,35 @@ export const describeMysql = (sql: string): SqlStatement =>
 
 const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 3);
 
-/** The further bytes of a number, by its first. */
+/** How many more bytes a length-encoded integer has, by its first byte. */
 const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 
-/** In an OK packet, the flags of the session follow two numbers. */
+/**
+ * Reads the transaction flag of an OK packet. The status flags follow two length-encoded integers.
+ */
 const isInTransaction = (packet: Buffer): boolean => {
   const after = (at: number): number => at + 1 + (NUMBER_SIZES[packet.readUInt8(at)] ?? 0);
   return (packet.readUInt8(after(after(HEADER + 1))) & 1) === 1;
 };
 
-/** A server's first packet has the version of the protocol, which is 10, and then its own. */
+/** Whether this is a MySQL server's first packet, which begins with the protocol version 10. */
 export const isMysqlGreeting = (chunk: Buffer): boolean =>
   chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
 
+const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
+  if (kind === 'ping') return 'heartbeat';
+  return kind === 'setup' ? 'other' : 'lock';
+};
+
 export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protocol => {
   const prepared = new RecentMap<number, SqlStatement>(STATEMENTS_REMEMBERED);
-  let [running, preparing]: (SqlStatement | undefined)[] = [];
+  // The statement that awaits its reply, and the one whose PREPARE awaits its id.
+  let running: SqlStatement | undefined;
+  let preparing: SqlStatement | undefined;
   let isReadable: boolean | undefined;
 
   const statementIn = (packet: Buffer): SqlStatement => {
+    // A packet that is not a command is taken as part of the login.
     if (packet[3] !== 0) return protocolStep('connect');
     // MySQL 8 puts the number of query attributes before the text.
     const text = (): string =>
@@ -75,7 +93,7 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
   };
 
   const requestOf = ({ sql, shape, kind, commits }: SqlStatement): Omit<Request, 'id'> => ({
-    topic: kind === 'ping' ? 'heartbeat' : kind === 'setup' ? 'other' : 'lock',
+    topic: topicOf(kind),
     text: shortenedSql(sql) || shape,
     shape,
     ...(commits && { commits }),
@@ -95,15 +113,17 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
     };
   };
 
-  const unread = bursts(context, clock);
+  const fallback = bursts(context, clock);
   let awaited: number | undefined;
   let partial: Buffer = Buffer.alloc(0);
   const send = (packet: Buffer): void => {
+    // These two commands get no reply, so they are not recorded as requests.
     if (packet[3] === 0 && (packet[HEADER] === CLOSE || packet[HEADER] === SEND_DATA)) {
       context.toServer(packet);
       return;
     }
-    [running, awaited] = [statementIn(packet), context.newId()];
+    running = statementIn(packet);
+    awaited = context.newId();
     context.toServer(packet, { id: awaited, ...requestOf(running) });
   };
   return {
@@ -111,20 +131,18 @@ export const mysqlProtocol = (context: ConnectionContext, clock: Clock): Protoco
       // The client's first packet says whether it will compress or encrypt.
       isReadable ??=
         chunk.length > HEADER + 1 && (chunk.readUInt16LE(HEADER) & (COMPRESS | SSL)) === 0;
-      if (!isReadable) return unread.fromClient(chunk);
-      for (
-        partial = Buffer.concat([partial, chunk]);
-        partial.length >= HEADER && partial.length >= sizeOf(partial);
-      ) {
+      if (!isReadable) return fallback.fromClient(chunk);
+      partial = Buffer.concat([partial, chunk]);
+      while (partial.length >= HEADER && partial.length >= sizeOf(partial)) {
         send(partial.subarray(0, sizeOf(partial)));
         partial = partial.subarray(sizeOf(partial));
       }
     },
     fromServer(chunk) {
-      if (isReadable === false) return unread.fromServer(chunk);
+      if (isReadable === false) return fallback.fromServer(chunk);
       const request = awaited;
       awaited = undefined;
-      // The padding lets a first packet that is cut short be read too.
+      // The chunk is cut or padded to a fixed size, so that an incomplete packet can be read too.
       context.toClient(
         chunk,
         request === undefined

@@ -1,10 +1,16 @@
-/** Servers of any other kind. They run already, or a command of the user starts them. */
+/**
+ * Registers the kind `other`: servers whose protocol the test does not know, such as MongoDB or
+ * NATS. They run already, or a command or compose file of the user starts them. The test can check
+ * only that they answer, and it runs the user's `--setup` command once they do.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import type { ClientSupport, StartedKind } from '../../kind.ts';
 import { OtherProbe, OtherServer } from './server.ts';
 import { runSetup, SETUP_LIMIT } from './setup.ts';
 
-/** Programs find the links by the names in `--env`, not by variables of ours. */
+/**
+ * A program gets the addresses of these servers from the user's `--env`, not from our variables.
+ */
 const otherClients: ClientSupport = {
   defaultAddress: 'the address in its own settings',
   variable: '--env',

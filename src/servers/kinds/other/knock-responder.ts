@@ -1,6 +1,10 @@
 /**
- * Answers knocks for a server that answers none. It stands between the links and the server, and
- * passes everything else on. So a knock still crosses the link both ways, and proves a fault on it.
+ * Lets the test check network faults on a silent server: one that answers none of its knocks, the
+ * generic requests with which it tests whether a server of unknown protocol responds.
+ *
+ * The responder is a small proxy between the links (the proxies where faults act) and the server.
+ * It answers knocks itself, and forwards everything else. So a knock still crosses the link in both
+ * directions, and shows whether a fault on that link works.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
@@ -19,8 +23,8 @@ export class KnockResponder implements Disposable {
   readonly #sockets = new Set<Socket>();
 
   /**
-   * `runs`: whether the server's process runs. The kernel accepts connections for a stopped one
-   * too.
+   * `runs` tells whether the server's process is running. A knock is answered only then, because
+   * the kernel accepts connections for a paused process too.
    */
   constructor(server: Address, runs: () => Promise<boolean>) {
     this.#server = server;

@@ -1,6 +1,8 @@
 /**
- * Shows whether a server answers, without its protocol: it gets a request that it need not
- * understand, and any byte that comes back is an answer.
+ * Tests whether a server responds, without knowing its protocol. A knock is a request that the
+ * server need not understand, such as an HTTP GET: any byte that comes back, even an error, counts
+ * as an answer. The test knocks to see that a user's server is up, and that a network fault blocks
+ * it.
  */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
@@ -10,14 +12,14 @@ import type { Address } from '../../../model/topology.ts';
 import { PROBE_TIMEOUT } from '../../until-answered.ts';
 
 export interface KnockStyle {
-  /** The server speaks first, and its greeting is awaited. */
+  /** True if the server speaks first. The knock then waits for that greeting before its request. */
   readonly greets: boolean;
   readonly request: Buffer;
 }
 
 /**
- * Servers that speak first talk in lines or packets, and close the connection at once if the first
- * letter is none that they know.
+ * The knock for servers that speak first. They talk in lines or packets, and close the connection
+ * at once if the first letter is none that they know.
  */
 export const AFTER_GREETING: KnockStyle = { greets: true, request: Buffer.from('PING\r\n') };
 
@@ -31,15 +33,16 @@ const MONGODB_HELLO = [
 /** An SSLRequest: length and code. The answer is one letter. */
 const POSTGRESQL_SSL_REQUEST = '0000000804d2162f';
 
-/** Its path tells it from the request of a real client. */
+/** The usual knock. Its path distinguishes it from the request of a real client. */
 export const HTTP_KNOCK: KnockStyle = {
   greets: false,
   request: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n'),
 };
 
 /**
- * In the order in which they are tried. Nearly every server answers HTTP somehow, but MongoDB 8.3
- * and PostgreSQL close the connection without a byte.
+ * The knocks for servers that do not speak first, in the order in which they are tried. Nearly
+ * every server answers HTTP somehow, but MongoDB 8.3 and PostgreSQL close the connection without a
+ * byte.
  */
 export const WITHOUT_GREETING: readonly KnockStyle[] = [
   HTTP_KNOCK,
@@ -64,7 +67,7 @@ export class Knock implements Disposable {
   }
 
   /**
-   * Connects.
+   * Connects, and waits for the greeting if the style has one.
    * @throws the error of the connection, or the signal's reason
    */
   static async open(
@@ -88,8 +91,8 @@ export class Knock implements Disposable {
   }
 
   /**
-   * Sends the first byte. A link that goes down lets only those connections stand that have sent
-   * something.
+   * Sends the first byte ahead of the rest. When a fault takes a link (the proxy in front of the
+   * server) down, only connections that have sent something survive.
    */
   begin(): void {
     this.#socket.write(this.#request.subarray(0, 1));
@@ -129,12 +132,12 @@ export const answeredStyle = async (
   limit: Millis,
   signal?: AbortSignal,
 ): Promise<KnockStyle | undefined> => {
-  const late = abortedAfter(limit, signal);
+  const deadline = abortedAfter(limit, signal);
   for (const style of styles) {
-    using knock = await Knock.open(address, style, late).catch(() => undefined);
+    using knock = await Knock.open(address, style, deadline).catch(() => undefined);
     if (!knock) break;
-    if (await knock.isAnswered(late)) return style;
-    if (late.aborted) break;
+    if (await knock.isAnswered(deadline)) return style;
+    if (deadline.aborted) break;
   }
   return undefined;
 };
@@ -144,10 +147,10 @@ export const answeredStyle = async (
  * counts from its answer on a later connection.
  */
 export const speaksFirst = async (address: Address): Promise<boolean> => {
-  const late = new AbortController();
-  const greeted = Knock.open(address, AFTER_GREETING, late.signal).catch(() => undefined);
+  const deadline = new AbortController();
+  const greeted = Knock.open(address, AFTER_GREETING, deadline.signal).catch(() => undefined);
   await answeredStyle(address, WITHOUT_GREETING, PROBE_TIMEOUT);
-  const timer = setTimeout(() => late.abort(), GREETING_LIMIT);
+  const timer = setTimeout(() => deadline.abort(), GREETING_LIMIT);
   using knock = await greeted;
   clearTimeout(timer);
   return knock !== undefined;

@@ -1,4 +1,8 @@
-/** The user's servers, of any kind. Stories treat several of them as one. */
+/**
+ * Describes, for planning and reports, servers that the user supplies and whose protocol the test
+ * does not know (`--server`, `--stack`). Scenarios treat several of them as one server. `Layout`
+ * explains the fields.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const other = defineLayout({

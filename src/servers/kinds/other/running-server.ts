@@ -1,4 +1,8 @@
-/** Reads `--server`: the addresses of servers that run already, of whatever kind. */
+/**
+ * Parses the values of `--server` that are addresses of servers that run already, such as
+ * `127.0.0.1:6443` or `mongo-1=127.0.0.1:27017`. They may be of any kind. A server on another
+ * machine may be in real use, so it needs the user's explicit consent.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { ExternalServer } from '../redis/external/external-server.ts';
@@ -7,7 +11,7 @@ import { namedServers } from './server-name.ts';
 const isOnThisMachine = (host: string): boolean =>
   host === 'localhost' || host === '::1' || /^127(\.\d{1,3}){3}$/.test(host);
 
-const readOne = ({
+const readAddress = ({
   name,
   value: address,
 }: {
@@ -19,8 +23,9 @@ const readOne = ({
       hint: 'Such as --server 127.0.0.1:6443, or --server mongo-1=127.0.0.1:27017.',
     });
   };
-  const [, host = refuse('not host:port'), port] =
-    /^\[?([^\s/@[\]]+?)\]?:(\d{1,5})$/.exec(address) ?? [];
+  // An IPv6 host may stand in brackets.
+  const [, host, port] = /^\[?([^\s/@[\]]+?)\]?:(\d{1,5})$/.exec(address) ?? [];
+  if (host === undefined) return refuse('not host:port');
   if (Number(port) < 1 || Number(port) > 65_535) refuse(`${port} is no port`);
   return {
     label: `${host}:${port}`,
@@ -30,14 +35,14 @@ const readOne = ({
 };
 
 /**
- * `elsewhere`: the user has agreed to servers on other machines.
+ * `elsewhere` is true if the user has agreed to servers on other machines.
  * @throws UsageError
  */
 export const readRunningServers = (
   texts: readonly string[],
   elsewhere: boolean,
 ): readonly ExternalServer[] => {
-  const servers = namedServers(texts).map(readOne);
+  const servers = namedServers(texts).map(readAddress);
   const remote = servers
     .filter(({ endpoint }) => !isOnThisMachine(endpoint.host))
     .map(({ label }) => label);

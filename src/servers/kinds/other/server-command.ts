@@ -1,6 +1,11 @@
 /**
- * Servers that a command of the user starts: `--server 'nats-server -a {host} -p {port} -js -sd
- * {folder}'`. They run as local processes in the places of our own independent servers.
+ * Plans the servers that a command of the user starts, such as `--server 'nats-server -a {host} -p
+ * {port} -js -sd {folder}'`. It fills in the placeholders, wraps each command in a shell script,
+ * and puts it into the cluster plan (the servers and proxies that a run starts) in the place of one
+ * of our standalone Redis servers. It runs as a local process.
+ *
+ * The scripts are templates as in a compose file: the runtime fills in `${NAME}`, and a literal `$`
+ * must be written as `$$`.
  */
 import { basename } from 'node:path';
 import { UsageError } from '../../../model/errors.ts';
@@ -12,14 +17,17 @@ import { SETUP_NAME, SETUP_STATUS } from './setup.ts';
 
 export interface ServerCommand {
   readonly name: string;
-  /** As it was typed. */
+  /** The command as the user typed it. */
   readonly command: string;
 }
 
-/** An address has no blanks. */
+/** Tells a command from an address, which has no blanks. */
 export const isServerCommand = (text: string): boolean => /\s/.test(text.trim());
 
-/** @throws UsageError */
+/**
+ * Parses the values of `--server`, all of which must be commands.
+ * @throws UsageError
+ */
 export const readServerCommands = (texts: readonly string[]): readonly ServerCommand[] =>
   namedServers(texts).map(({ name, value: command }) => {
     if (!isServerCommand(command)) {
@@ -35,39 +43,46 @@ export const readServerCommands = (texts: readonly string[]): readonly ServerCom
     return { name, command };
   });
 
-/** For servers that talk to each other, on a second port. */
-const PEER_PORTS = 300;
+/** `{peer-port}` is this far above `{port}`. It is for servers that talk to each other. */
+const PEER_PORT_OFFSET = 300;
 
 /** In the compose file's templates, this is the address of the server's network namespace. */
 const HOST = '${REDLOCK_CHAOS_ADDRESS}';
-/** In the server's working folder. */
+/** The value of `{folder}`, which lies in the server's working folder. */
 const FOLDER = '${REDLOCK_CHAOS_FOLDER}/data';
 
+/** Matches a placeholder such as `{port}` or `{mongo-1.host}`, or a `$`, which must be escaped. */
 const PLACEHOLDER = /\{([a-z][a-z0-9.-]*)\}|\$/g;
 
-/** Several commands, and not just a redirection such as `2>&1`. */
-const SEVERAL = /[;|\n]|(?<![<>])&(?!>)/;
+/** Matches a line with several commands. A redirection such as `2>&1` does not count. */
+const SEVERAL_COMMANDS = /[;|\n]|(?<![<>])&(?!>)/;
+/** Matches the assignments of variables before a command, such as `DEBUG=1 `. */
 const ASSIGNMENTS = /^(?:\w+=\S*\s+)*/;
 
-/** Takes the place of the shell, so that a server that is asked to stop hears of it. */
-const inPlaceOfShell = (command: string): string =>
-  SEVERAL.test(command)
+/** Adds `exec` to a single command, so that the server replaces the shell and gets its signals. */
+const withExec = (command: string): string =>
+  SEVERAL_COMMANDS.test(command)
     ? command
     : command.replace(ASSIGNMENTS, (assignments) => `${assignments}exec `);
 
-/** The command may name files by where it was typed. */
-const here = (): string =>
+/** A `cd` to the current folder, since the command may have paths that are relative to it. */
+const changeToCurrentFolder = (): string =>
   `cd '${process.cwd().replaceAll("'", "'\\''").replaceAll('$', '$$$$')}' && `;
 
-/** Root's server may drop its privileges, and must still be able to write. */
+/**
+ * A server that root starts may drop its privileges, and must still be able to write its folder.
+ */
 const FOLDER_MODE = process.getuid?.() === 0 ? '1777' : '700';
 
-/** The folder is emptied if `kept` is: see `delete-data.ts`. */
-const EMPTIED = `[ -s kept ] || { rm -rf data; mkdir -m ${FOLDER_MODE} data; }; echo kept >kept; `;
+/**
+ * Recreates the data folder unless the file `kept` has content. A fault that simulates the loss of
+ * a disk empties that file: see `delete-data.ts`.
+ */
+const PREPARE_DATA_FOLDER = `[ -s kept ] || { rm -rf data; mkdir -m ${FOLDER_MODE} data; }; echo kept >kept; `;
 
 /**
- * Whether a command gives a server the address of its link. The server passes that on to all
- * clients, so they share the link.
+ * Whether a command uses `{announce}`, which gives a server the address of its link (the proxy in
+ * front of it). The server passes that on to all clients, so they must share one link.
  */
 export const announcesLink = (command: string): boolean =>
   /\{([a-z][a-z0-9-]*\.)?announce\}/.test(command);
@@ -75,7 +90,7 @@ export const announcesLink = (command: string): boolean =>
 interface ServerPorts {
   readonly name: string;
   readonly port: number;
-  /** The port of the link that contenders share. Undefined if each has its own. */
+  /** The port of the link that all clients share. Undefined if each has its own. */
   readonly linkPort: number | undefined;
 }
 
@@ -84,16 +99,20 @@ type Placeholder = readonly [name: string, value: string];
 const placeholdersOf = (prefix: string, { port, linkPort }: ServerPorts): Placeholder[] => [
   [`${prefix}host`, HOST],
   [`${prefix}port`, String(port)],
-  [`${prefix}peer-port`, String(port + PEER_PORTS)],
+  [`${prefix}peer-port`, String(port + PEER_PORT_OFFSET)],
   ...(linkPort === undefined ? [] : [[`${prefix}announce`, `${HOST}:${linkPort}`] as const]),
 ];
 
-/** `own`: the server that a placeholder without a name refers to. */
-const filledIn = (command: string, own: ServerPorts, servers: readonly ServerPorts[]): string => {
+/** Fills in the placeholders. `own` is the server to which those without a server's name refer. */
+const fillPlaceholders = (
+  command: string,
+  own: ServerPorts,
+  servers: readonly ServerPorts[],
+): string => {
   const values = new Map<string, string>([
-    ...servers.flatMap((one): Placeholder[] => [
-      [one.name, `${HOST}:${one.port}`],
-      ...placeholdersOf(`${one.name}.`, one),
+    ...servers.flatMap((server): Placeholder[] => [
+      [server.name, `${HOST}:${server.port}`],
+      ...placeholdersOf(`${server.name}.`, server),
     ]),
     ...placeholdersOf('', own),
     ['folder', FOLDER],
@@ -133,15 +152,15 @@ const nodeOf = (
 };
 
 const serverScript = (command: string, own: ServerPorts, servers: readonly ServerPorts[]): string =>
-  `${EMPTIED}${here()}${inPlaceOfShell(filledIn(command, own, servers))}`;
+  `${PREPARE_DATA_FOLDER}${changeToCurrentFolder()}${withExec(fillPlaceholders(command, own, servers))}`;
 
-/** A single server without links, under the name of its place. */
+/** Plans a single server that has no links, under the name of `place`. */
 export const commandNode = (command: string, place: NodePlan): NodePlan =>
   nodeOf(place.name, serverScript(command, { ...place, linkPort: undefined }, []), place, 'server');
 
 /**
- * The plan must have at least as many independent nodes as there are commands. `setup`: the command
- * of `--setup`.
+ * Puts the servers into the plan, which must have at least as many independent nodes as there are
+ * commands. `setup` is the command of `--setup`.
  */
 export const useServerCommands = (
   plan: ClusterPlan,
@@ -167,12 +186,12 @@ export const useServerCommands = (
   });
   const [first] = servers;
   if (!first) return plan;
-  const started = servers.map((one) =>
-    nodeOf(one.name, serverScript(one.command, one, servers), one.place, 'server'),
+  const started = servers.map((server) =>
+    nodeOf(server.name, serverScript(server.command, server, servers), server.place, 'server'),
   );
   const setupScript =
     setup &&
-    `mkdir -p data; (${here()}${filledIn(setup, first, servers)}\n); echo $$? >${SETUP_STATUS}`;
+    `mkdir -p data; (${changeToCurrentFolder()}${fillPlaceholders(setup, first, servers)}\n); echo $$? >${SETUP_STATUS}`;
   return {
     ...plan,
     namespaces,

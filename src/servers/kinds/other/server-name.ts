@@ -1,11 +1,16 @@
-/** Names of the servers in `--server` and `--stack`, by which `--env` refers to them. */
+/**
+ * Parses and checks the names of the user's servers. In `--server mongo-1=127.0.0.1:27017` the name
+ * is `mongo-1`, and `--env` can then refer to that server as `{mongo-1}`. With `--stack`, the names
+ * are those of the compose file's services.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 
 /** The number of servers for which docker-compose.yml has links. */
-const MOST = 5;
+const MAX_SERVERS = 5;
 const NAMED = /^([a-z][a-z0-9-]*)=(.*)$/s;
-const TAKEN = ['ledger', 'host', 'port', 'peer-port', 'folder', 'announce'];
+/** The test's own data server, and the placeholders of a server's command. */
+const RESERVED_NAMES = ['ledger', 'host', 'port', 'peer-port', 'folder', 'announce'];
 
 interface NamedServer {
   readonly name: string;
@@ -14,15 +19,17 @@ interface NamedServer {
 }
 
 /**
- * `option`: where the names come from.
+ * Refuses too many, reserved and duplicate names. `option` is their source, for the message.
  * @throws UsageError
  */
 export const checkServerNames = (names: readonly string[], option: string): void => {
-  if (names.length > MOST) {
-    throw new UsageError(`${option} names ${names.length} servers, and a run has ${MOST} at most`);
+  if (names.length > MAX_SERVERS) {
+    throw new UsageError(
+      `${option} names ${names.length} servers, and a run has ${MAX_SERVERS} at most`,
+    );
   }
   for (const [index, name] of names.entries()) {
-    if (TAKEN.includes(name) || isContenderName(name)) {
+    if (RESERVED_NAMES.includes(name) || isContenderName(name)) {
       throw new UsageError(`${option}: ${name} means something else in a run`, {
         hint: 'Choose another name.',
       });
@@ -34,13 +41,14 @@ export const checkServerNames = (names: readonly string[], option: string): void
 };
 
 /**
- * `name=…`. Without a name, the only server is `server`, and several are `server-1`, `server-2`, …
+ * Splits each `name=value`. Without a name, a single server is called `server`, and several are
+ * `server-1`, `server-2` and so on.
  * @throws UsageError
  */
 export const namedServers = (texts: readonly string[]): readonly NamedServer[] => {
   const servers = texts.map((text, index) => {
-    const [, name = texts.length === 1 ? 'server' : `server-${index + 1}`, value = text] =
-      NAMED.exec(text.trim()) ?? [];
+    const defaultName = texts.length === 1 ? 'server' : `server-${index + 1}`;
+    const [, name = defaultName, value = text] = NAMED.exec(text.trim()) ?? [];
     return { name, value };
   });
   checkServerNames(

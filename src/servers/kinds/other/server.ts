@@ -1,6 +1,10 @@
 /**
- * A server of which nothing is known but its address. It is up when it answers a knock. A silent
- * server answers none, and is up when its process runs and accepts connections.
+ * Checks a server of which nothing is known but its address, such as one from `--server`.
+ *
+ * The server counts as up when it answers a knock: a generic request to which any byte is an
+ * answer. A silent server answers no knock, and counts as up when its process runs and accepts
+ * connections. `OtherServer` connects directly. `OtherProbe` knocks through a link, the proxy where
+ * network faults act, to check that a fault works.
  */
 
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -35,8 +39,9 @@ import { READINESS_LIMIT } from './readiness.ts';
 const CONNECT_LIMIT: Millis = 2_000;
 
 /**
- * A server that has accepted connections for so long without an answer is silent. Taking a slow one
- * for silent does no harm, except in Docker: no responder can stand behind the links there.
+ * A server that has accepted connections for this long without an answer is considered silent.
+ * Mistaking a slow one for silent does no harm, except in Docker, where no `KnockResponder` can
+ * answer in its place.
  */
 const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<
   Runtime['mode'],
@@ -45,12 +50,13 @@ const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<
 
 const { now } = clockFrom('0');
 
+/** A connection that tests by knocking whether an address answers. */
 export class KnockedServer implements Connection {
   protected readonly name: string;
   protected readonly address: Address;
   /**
-   * The knock that the server has answered. No other is sent after that: a server that is just
-   * starting may get only the other, and never answer it.
+   * The style of knock that the server has answered. No other is sent after that: a server that is
+   * just starting might get only a style that it never answers.
    */
   #style: KnockStyle | undefined;
 
@@ -77,7 +83,7 @@ export class KnockedServer implements Connection {
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.name, answers: (most, stop) => this.answers(most, stop) },
+      { name: this.name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
       limit,
       signal,
     );
@@ -88,9 +94,11 @@ export class KnockedServer implements Connection {
 
 export class OtherServer extends KnockedServer implements Server {
   #speaksFirst: Promise<boolean> | undefined;
-  /** Only of a server that we start. */
+  /** Undefined for a server that the user runs. */
   #runtime: Runtime | undefined;
+  /** Undefined until the server has answered a knock, or is found to be silent. */
   #kind: 'answering' | 'silent' | undefined;
+  /** Since when it has accepted connections without answering. */
   #acceptsSince: Nanos | undefined;
   #responder: KnockResponder | undefined;
 
@@ -111,11 +119,8 @@ export class OtherServer extends KnockedServer implements Server {
     const accepts =
       (await this.#runs()) && (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
     this.#acceptsSince = accepts ? (this.#acceptsSince ?? now()) : undefined;
-    if (
-      millis(now() - (this.#acceptsSince ?? now())) >= SILENT_AFTER[this.#runtime?.mode ?? 'local']
-    ) {
-      this.#kind = 'silent';
-    }
+    const acceptsFor = millis(now() - (this.#acceptsSince ?? now()));
+    if (acceptsFor >= SILENT_AFTER[this.#runtime?.mode ?? 'local']) this.#kind = 'silent';
     return accepts && this.isSilent;
   }
 
@@ -123,7 +128,7 @@ export class OtherServer extends KnockedServer implements Server {
     return !this.#runtime || (await this.#runtime.state(this.name)) === 'running';
   }
 
-  /** Leads the links of a silent server through a responder. */
+  /** Puts a responder behind the links of a silent server, which answers knocks in its place. */
   async prepareLinks(
     links: readonly Link[],
     { mode }: Runtime,
@@ -136,7 +141,10 @@ export class OtherServer extends KnockedServer implements Server {
     await Promise.all(links.map((link) => link.leadTo(address)));
   }
 
-  /** @throws UsageError if no knock over a link can be answered */
+  /**
+   * Checks that knocks over a link can be answered, by the server or by a responder.
+   * @throws UsageError if they cannot
+   */
   checkProbesWork(): void {
     if (this.isSilent && !this.#responder) {
       throw new UsageError(
@@ -149,8 +157,9 @@ export class OtherServer extends KnockedServer implements Server {
   }
 
   /**
-   * @throws InfrastructureError: scenarios that need an answer to these are left out, since the
-   *   protocol is not known
+   * Rejects a question that would need the server's protocol. Scenarios that ask such questions are
+   * left out for these servers.
+   * @throws InfrastructureError
    */
   async #unknown(what: string): Promise<never> {
     throw new InfrastructureError(
@@ -187,12 +196,12 @@ export class OtherServer extends KnockedServer implements Server {
 }
 
 /**
- * Each answer is measured on a new connection: a server may close one after a request that it does
- * not know.
+ * Knocks through a link. Each knock uses a new connection, because a server may close one after a
+ * request that it does not know.
  */
 export class OtherProbe extends KnockedServer implements Probe {
   readonly #server: OtherServer;
-  #prepared: Knock | undefined;
+  #preparedKnock: Knock | undefined;
 
   constructor(name: string, address: Address, server: OtherServer) {
     super(name, address);
@@ -205,23 +214,24 @@ export class OtherProbe extends KnockedServer implements Probe {
   }
 
   get connection(): number | undefined {
-    return this.#prepared?.isOpen ? 1 : undefined;
+    return this.#preparedKnock?.isOpen ? 1 : undefined;
   }
 
+  /** Opens a connection and sends something on it, so that it survives when the link goes down. */
   async prepareArrival(): Promise<ArrivalTest> {
     const [style] = await this.styles();
     const knock = await Knock.open(this.address, style as KnockStyle, abortedAfter(CONNECT_LIMIT));
-    this.#prepared = knock;
+    this.#preparedKnock = knock;
     // A responder knows only whole knocks, and keeps the connection open after them.
     if (this.#server.isSilent) await knock.isAnswered(abortedAfter(CONNECT_LIMIT));
     else knock.begin();
-    // Nothing acknowledges that byte, and Docker's port proxy may still have it. It is through when
-    // a later connection is answered.
+    // Nothing acknowledges the first byte, and Docker's port proxy may still have it. It has passed
+    // when a later connection is answered.
     await this.answers();
     return async (limit) => ({ answered: await knock.isAnswered(abortedAfter(limit)) });
   }
 
   override async [Symbol.asyncDispose](): Promise<void> {
-    this.#prepared?.[Symbol.dispose]();
+    this.#preparedKnock?.[Symbol.dispose]();
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Runs the command of `--setup` on empty servers. The runtime starts it like a server, so that it
- * has a log and never outlives the run.
+ * Runs the user's `--setup` command, which prepares empty servers, for example by creating a
+ * replica set or running migrations. The runtime (which manages a run's processes) starts it like a
+ * server, so that it has a log and never outlives the run. This file also words its errors.
  */
 
 import { abortedAfter, pause, until } from '../../../model/deadline.ts';
@@ -11,31 +12,31 @@ import type { NodePlan } from '../../runtime/plan.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import { READINESS_LIMIT } from './readiness.ts';
 
-/** No server can have this name. */
+/** The name of the setup's process. No server can have it, because of the dot. */
 export const SETUP_NAME = 'setup.command';
-/** The file in its working folder that gets its exit code. */
+/** The file in the setup's working folder to which its script writes the exit code. */
 export const SETUP_STATUS = 'status';
 
 const ATTEMPT_LIMIT: Millis = 60_000;
 const RETRY_DELAY: Millis = 500;
 export const SETUP_LIMIT: Millis = READINESS_LIMIT + ATTEMPT_LIMIT;
 
-/** The shell could not find or run the program. */
+/** The exit codes with which a shell says that it could not find or run the program. */
 const NOT_RUNNABLE = ['126', '127'];
 
 /**
- * The frames that end a stack trace, and the runtime's version below them, say less than the error
- * above.
+ * Matches lines that an error message should skip: the frames at the end of a stack trace, and the
+ * version of Node.js below them. They say less than the error above them.
  */
 const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
 
-/** `end`: its exit code, or the signal that ended it. */
+/** The error for a failed setup. `end` is its exit code, or the signal that ended it. */
 export const setupFailure = (
   end: string | number | undefined,
   output: string,
 ): InfrastructureError => {
   const lines = output.trimEnd().split('\n');
-  const line = (lines.findLast((one) => !TRACE_LINE.test(one)) ?? lines.at(-1))
+  const line = (lines.findLast((candidate) => !TRACE_LINE.test(candidate)) ?? lines.at(-1))
     ?.trim()
     .slice(0, 300);
   const how = end ? ` with ${String(end).startsWith('SIG') ? '' : 'code '}${end}` : '';
@@ -53,15 +54,16 @@ export const setupTimeout = (limit: Millis): InfrastructureError =>
   });
 
 /**
- * Repeats a command that fails, since the servers may not be ready for it.
- * @throws InfrastructureError with its last line
+ * Runs the setup until it succeeds. A failure is retried for a while, since the servers may not be
+ * ready for it yet.
+ * @throws InfrastructureError with the last line of its output
  */
 export const runSetup = async (
   runtime: Runtime,
   setup: NodePlan,
   signal: AbortSignal,
 ): Promise<void> => {
-  const late = abortedAfter(READINESS_LIMIT);
+  const retryDeadline = abortedAfter(READINESS_LIMIT);
   const hasEnded = async (): Promise<true | undefined> =>
     (await runtime.state(setup.name)) === 'exited' || undefined;
   for (;;) {
@@ -72,7 +74,7 @@ export const runSetup = async (
     // A syntax error ends the shell before it writes the file.
     const code = (await runtime.readFile(setup.name, SETUP_STATUS))?.toString().trim();
     if (code === '0') return;
-    if (code === undefined || NOT_RUNNABLE.includes(code) || late.aborted) {
+    if (code === undefined || NOT_RUNNABLE.includes(code) || retryDeadline.aborted) {
       throw setupFailure(code, (await runtime.logs()).get(setup.name) ?? '');
     }
     await pause(RETRY_DELAY, signal);

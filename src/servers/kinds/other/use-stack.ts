@@ -1,4 +1,8 @@
-/** Puts the servers of the user's compose file in the places of a plan's independent ones. */
+/**
+ * Rewrites a cluster plan (the servers and proxies that a run starts) for a stack: the servers of
+ * the user's own compose file, from `--stack`. Each takes the place of one of our standalone Redis
+ * servers, and the links (the proxies where network faults act) are pointed to its container.
+ */
 
 import { replaceServers } from '../../replace-servers.ts';
 import type { ClusterPlan, NodePlan } from '../../runtime/plan.ts';
@@ -6,8 +10,8 @@ import { namespaceOwnerOf } from '../../runtime/stack/isolate.ts';
 import { portOf, type Stack } from '../../runtime/stack/stack.ts';
 
 /**
- * They publish no port. The port of each place is forwarded to its server instead, as the admin
- * link.
+ * A stack's servers publish no port. So that the test can still reach each one directly, the port
+ * of the replaced server becomes a forward to it: a proxy that no fault touches.
  */
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
   const names = stack.servers.map(({ name }) => name);
@@ -33,16 +37,21 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
     port,
     upstream: upstreams[place] as string,
   }));
-  const planned = [...places, ...plan.namespaces.flatMap(({ links }) => links)].map(
+  // The ports of the places and links that are no longer used need not be published.
+  const plannedPorts = [...places, ...plan.namespaces.flatMap(({ links }) => links)].map(
     ({ port }) => port,
   );
-  const used = [...servers, ...namespaces.flatMap(({ links }) => links)].map(({ port }) => port);
+  const usedPorts = [...servers, ...namespaces.flatMap(({ links }) => links)].map(
+    ({ port }) => port,
+  );
   return {
     ...plan,
     nodes: [...nodes, ...servers],
     namespaces: namespaces.map((namespace) => ({
       ...namespace,
-      ports: namespace.ports.filter((port) => used.includes(port) || !planned.includes(port)),
+      ports: namespace.ports.filter(
+        (port) => usedPorts.includes(port) || !plannedPorts.includes(port),
+      ),
       forwards: forwards.filter((forward) => forward.namespace === namespace.name),
     })),
   };

@@ -1,6 +1,8 @@
 /**
- * A PostgreSQL client with one connection at a time. It connects for the first query, and again
- * after the connection has ended.
+ * A thin wrapper around the `pg` client, for the built-in locks and for the test's own queries. It
+ * has one connection at a time. It connects for the first query, and again after a fault has ended
+ * the connection. Each connection has a random name, by which callers can tell whether they are
+ * still in the session that took a lock.
  */
 import { randomBytes } from 'node:crypto';
 import type { Client, ClientConfig, QueryResult } from 'pg';
@@ -8,20 +10,20 @@ import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 
 /**
- * Longer than a handshake on a busy machine, and shorter than a standstill that counts against a
- * lock.
+ * How long connecting may take. That is longer than a handshake on a busy machine, and shorter than
+ * a time without progress that the test would blame on a lock.
  */
 const HANDSHAKE_LIMIT: Millis = 2_000;
 
 export type Row = Readonly<Record<string, unknown>>;
 
-/** It is not connected yet. `name`: its `application_name`. */
+/** Creates a `pg` client that is not connected yet. `name` becomes its `application_name`. */
 export const newClient = async (
   { host, port, username = 'postgres', password = '' }: Endpoint,
   name: string,
-  more: ClientConfig = {},
+  overrides: ClientConfig = {},
 ): Promise<Client> => {
-  // Loaded only when needed.
+  // The package is loaded only when a run needs it.
   const { default: pg } = await import('pg');
   const client = new pg.Client({
     host,
@@ -32,7 +34,7 @@ export const newClient = async (
     ssl: false,
     application_name: name,
     connectionTimeoutMillis: HANDSHAKE_LIMIT,
-    ...more,
+    ...overrides,
   });
   client.on('error', () => {}); // every query reports its own failure
   return client;
@@ -43,7 +45,9 @@ interface PostgresSession {
   /** Its `application_name` on the server. */
   readonly name: string;
   readonly client: Client;
-  /** Settles with the latest query. `pg` accepts one at a time. */
+  /**
+   * Settles when the latest query has. The next query waits for it, as `pg` accepts one at a time.
+   */
   settled: Promise<unknown>;
 }
 
@@ -90,7 +94,8 @@ export class PostgresClient implements AsyncDisposable {
   }
 
   /**
-   * Has no deadline. Several statements at once accept no values, and return the rows of the last.
+   * Runs a query without a deadline. A text with several statements accepts no values, and returns
+   * the rows of the last.
    * @throws if the server refuses, or the connection fails
    */
   async query(text: string, values: readonly unknown[] = []): Promise<readonly Row[]> {

@@ -1,5 +1,7 @@
 /**
- * The addresses for clients of PostgreSQL. With a standby, a relay connects them to the primary.
+ * Builds the PostgreSQL addresses that the user's program gets, such as `DATABASE_URL`. With one
+ * server, that is the address of its link (the proxy where network faults act). With a standby, it
+ * is that of a small local relay, which forwards each new connection to the current primary.
  */
 import { connect } from 'node:net';
 import { until, within } from '../../../model/deadline.ts';
@@ -13,7 +15,7 @@ import { PostgresConnection } from './connection.ts';
 /** During a promotion, new connections wait for the primary, as with a load balancer. */
 const PRIMARY_LIMIT: Millis = 5_000;
 const ANSWER_LIMIT: Millis = 500;
-const ASK_AGAIN: Millis = 50;
+const POLL_INTERVAL: Millis = 50;
 
 const urlOf = ({ host, port }: { readonly host: string; readonly port: number | string }): string =>
   `postgresql://postgres@${host}:${port}/postgres?sslmode=disable`;
@@ -26,8 +28,8 @@ export const postgresVariables = (host: string, port: string): Record<string, st
   PGUSER: 'postgres',
   PGDATABASE: 'postgres',
   PGSSLMODE: 'disable',
-  // With a Kerberos ticket, libpq would encrypt despite that, and the tap could not read the
-  // connection.
+  // With a Kerberos ticket, libpq would encrypt despite PGSSLMODE, and the test could not record
+  // the queries.
   PGGSSENCMODE: 'disable',
 });
 
@@ -37,8 +39,9 @@ export const postgresClients: ClientSupport = {
   leaseStep: 1,
   answerLimit: ANSWER_LIMIT,
   async addresses({ nodes }, open) {
-    const [first, ...others] = nodes.map(({ address }) => address);
+    const [first, ...standbys] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no PostgreSQL for this lock');
+    const closed = new AbortController();
     const candidates = nodes.map(({ name, address }) => ({
       name,
       address,
@@ -50,8 +53,8 @@ export const postgresClients: ClientSupport = {
       const answers = candidates.map(({ name, server }) =>
         within(ANSWER_LIMIT, name, server.value('select pg_is_in_recovery()')),
       );
-      const copies = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
-      return candidates[copies.lastIndexOf(false)]?.address;
+      const isStandby = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
+      return candidates[isStandby.lastIndexOf(false)]?.address;
     };
     const toPrimary = async () => {
       const { host, port } = await until(
@@ -59,14 +62,13 @@ export const postgresClients: ClientSupport = {
         'a primary PostgreSQL',
         primary,
         closed.signal,
-        ASK_AGAIN,
+        POLL_INTERVAL,
       );
       return { socket: connect({ host, port }) };
     };
-    const closed = new AbortController();
     open({ [Symbol.asyncDispose]: async () => closed.abort() });
     const address =
-      others.length === 0 ? first : await open(new Relay({ connect: toPrimary })).listening();
+      standbys.length === 0 ? first : await open(new Relay({ connect: toPrimary })).listening();
     const url = urlOf(address);
     const variables = postgresVariables(address.host, String(address.port));
     return { nodes: nodes.map((node) => urlOf(node.address)), url, sentinels: [], variables };

@@ -1,4 +1,8 @@
-/** The conductor's connection to PostgreSQL. Each query has a deadline. */
+/**
+ * The test's own connection to PostgreSQL, with which it inspects the server or checks a network
+ * fault. It adds a deadline to each query, since faults make servers hang, and numbers its
+ * connections, so that a caller can tell whether a fault has closed one.
+ */
 
 import { namedWithin, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -11,13 +15,17 @@ const CALL_LIMIT: Millis = 2_000;
 
 const QUOTED_LENGTH = 60;
 
-/** A message is cut at its end, and must keep PostgreSQL's error. */
+/**
+ * Shortens a query for an error message. Long messages are cut at their end, where PostgreSQL's own
+ * error stands.
+ */
 const beginningOf = (sql: string): string =>
   sql.length > QUOTED_LENGTH ? `${sql.slice(0, QUOTED_LENGTH).replace(/\s+/g, ' ')}…` : sql;
 
 export class PostgresConnection implements Connection {
   readonly #name: string;
   readonly #client: PostgresClient;
+  /** The names of the sessions seen so far. */
   readonly #sessions: string[] = [];
 
   constructor(name: string, endpoint: Endpoint) {
@@ -33,7 +41,10 @@ export class PostgresConnection implements Connection {
     return this.#sessions.length;
   }
 
-  /** @throws InfrastructureError that names the server and the query, after 2 s at the latest */
+  /**
+   * Runs a query, and returns its rows.
+   * @throws InfrastructureError that names the server and the query, after 2 s at the latest
+   */
   async call(text: string, ...values: readonly unknown[]): Promise<readonly Row[]> {
     return namedWithin(
       CALL_LIMIT,
@@ -42,7 +53,7 @@ export class PostgresConnection implements Connection {
     );
   }
 
-  /** The first column of the first row. */
+  /** Runs a query, and returns the first column of its first row. */
   async value(text: string, ...values: readonly unknown[]): Promise<unknown> {
     return Object.values((await this.call(text, ...values))[0] ?? {})[0];
   }
@@ -56,7 +67,7 @@ export class PostgresConnection implements Connection {
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
       limit,
       signal,
     );

@@ -1,4 +1,8 @@
-/** Writes a whole database as plain statements, with this machine's `pg_dump`. */
+/**
+ * Dumps a whole PostgreSQL database as plain SQL, with this machine's `pg_dump`. The test dumps the
+ * result of the user's `--setup` command, so that it can load it into other fresh servers instead
+ * of running the command again.
+ */
 
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -12,13 +16,13 @@ const OPTIONS = [
   '--exclude-schema=redlock_chaos',
   '--encoding=UTF8',
 ];
-const LARGEST = 2 ** 28;
+const MAX_DUMP_BYTES = 2 ** 28;
 
-/** Commands of `psql`, and a setting that servers before version 17 lack. */
+/** Lines to remove: commands that only `psql` knows, and a setting that servers before 17 lack. */
 const NOT_FOR_THE_SERVER = /^(?:\\(?:un)?restrict \w+|SET transaction_timeout = 0;)$/gm;
 
 /**
- * Times are in UTC.
+ * Returns the SQL, with times in UTC.
  * @throws if `pg_dump` is missing, or older than the server
  */
 export const dumpDatabase = async (
@@ -35,7 +39,7 @@ export const dumpDatabase = async (
   };
   const { stdout } = await promisify(execFile)(findProgram('pg_dump'), OPTIONS, {
     env,
-    maxBuffer: LARGEST,
+    maxBuffer: MAX_DUMP_BYTES,
     timeout: 3 * STATEMENT_LIMIT,
   });
   return stdout.replaceAll(NOT_FOR_THE_SERVER, '');

@@ -1,6 +1,14 @@
 /**
- * Finds the locks that custom locks hold on PostgreSQL: advisory locks, rows locked by a
- * transaction, rows with the end of a lease, and other records.
+ * Finds the locks that the user's code holds in PostgreSQL, without knowing its schema. They are
+ * called foreign, as opposed to the built-in locks, whose tables we know. A lock has one of four
+ * forms:
+ * - `advisory`: an advisory lock, from `pg_locks`.
+ * - `locked-row`: a row that an open transaction has locked, as with SELECT FOR UPDATE.
+ * - `lease-row`: a row with a time in the future, which may be the end of a lease.
+ * - `record`: any other row, whose mere presence or content may be the lock.
+ *
+ * Each form has a SELECT with the columns (name, id, session, fields, pttl), and they run as one
+ * UNION. `pttl` is the remaining time in milliseconds.
  */
 
 import type { StoredFields } from '../../../history/stored-lock.ts';
@@ -20,14 +28,15 @@ import {
 } from './tables.ts';
 
 type ForeignLock = Extract<ObservedKey, { readonly value: string }>;
+/** The locks by their key, which `keyOf` builds from the form, the table and the row. */
 type ForeignLocks = ReadonlyMap<string, ForeignLock>;
 
-/** For `pg_locks`. The key of an advisory lock is one 64-bit number, or two of 32 bits. */
+/** SQL for the id of an advisory lock in `pg_locks`: one 64-bit number, or two of 32 bits. */
 export const ADVISORY_ID = `case objsubid when 1 then (classid::bigint << 32 | objid::bigint)::text else classid::int || ', ' || objid::int end`;
 export const IS_ADVISORY = "locktype = 'advisory' and granted and mode = 'ExclusiveLock'";
 /**
- * Each transaction, also a nested one, holds a lock on its own id. A row that it locks has that id
- * in `xmax`.
+ * Selects the locks that transactions, also nested ones, hold on their own ids. A row that a
+ * transaction has locked has that id in `xmax`.
  */
 export const IS_TRANSACTION = "locktype = 'transactionid' and granted and mode = 'ExclusiveLock'";
 
@@ -38,6 +47,7 @@ const nameSql = (form: LockName['form'], table?: Table, column?: string): string
 const ADVISORY_LOCKS = `select ${nameSql('advisory')}, ${ADVISORY_ID}, ${SESSION}, null::jsonb, ${FOR_EVER}
 from pg_locks join pg_stat_activity using (pid) where ${IS_ADVISORY}`;
 
+/** The alias of the user's row. The prefix `its_` keeps our aliases apart from the user's names. */
 const ROW = 'its_row';
 
 const lockedRows = (table: Table): string =>
@@ -45,33 +55,34 @@ const lockedRows = (table: Table): string =>
 join (select transactionid as its_number, ${SESSION} as its_session from pg_locks join pg_stat_activity using (pid) where ${IS_TRANSACTION})
 as its_transaction on ${ROW}.xmax = its_number`;
 
+/** The SELECT for rows whose time in this column lies ahead. Empty if it holds no times. */
 const leaseRows = (table: Table, column: string): string[] => {
   const time = timeColumnOf(table, column, ROW);
   if (!time) return [];
-  const left = `${time.sql} - ${NOW_SQL}`;
+  const timeLeft = `${time.sql} - ${NOW_SQL}`;
   const isEndless = `${time.sql} = 'infinity'`;
   return [
     `select ${nameSql('lease-row', table, column)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)},
-case when ${isEndless} then ${FOR_EVER} else greatest(0, floor(${left})) end
-from ${table.name} as ${ROW} where ${left} > 0${time.furthest ? ` and (${isEndless} or ${left} < ${time.furthest})` : ''}`,
+case when ${isEndless} then ${FOR_EVER} else greatest(0, floor(${timeLeft})) end
+from ${table.name} as ${ROW} where ${timeLeft} > 0${time.furthest ? ` and (${isEndless} or ${timeLeft} < ${time.furthest})` : ''}`,
   ];
 };
 
 /** The row of a lock that was just granted is among the latest of its table. */
 const LATEST_ROWS = 'order by age(xmin) limit 3';
 
-const records = (table: Table, which: string): string =>
-  `(select ${nameSql('record', table)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)}, ${FOR_EVER} from ${table.name} as ${ROW} ${which})`;
+const records = (table: Table, clause: string): string =>
+  `(select ${nameSql('record', table)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)}, ${FOR_EVER} from ${table.name} as ${ROW} ${clause})`;
 
 /**
- * Far below `deadlock_timeout`, so that PostgreSQL never cancels a user's migration because of our
- * query.
+ * How long our queries wait for a table lock. It is far below `deadlock_timeout`, so that
+ * PostgreSQL never cancels a user's migration because of them.
  */
 export const LOCK_TIMEOUT = "lock_timeout = '50ms'";
 
 /**
- * PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the
- * connection and the server.
+ * Whether PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the
+ * connection and the server instead.
  */
 const isRefusal = (error: unknown): boolean => {
   const { severity, code = '' } = ((error as Error).cause ?? {}) as {
@@ -82,8 +93,8 @@ const isRefusal = (error: unknown): boolean => {
 };
 
 /**
- * A table may have been dropped, changed or locked since it was listed, or have a value that JSON
- * cannot hold. Halving finds it, and leaves it out.
+ * Runs the SELECTs as one query. It fails if a table was dropped, changed or locked since it was
+ * listed, or has a value that JSON cannot hold. Bisection then finds that SELECT, and skips it.
  */
 const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly Row[]> => {
   try {
@@ -107,11 +118,10 @@ const readLocks = async (
   selects: readonly string[],
 ): Promise<ForeignLocks> => {
   const locks = new Map<string, ForeignLock>();
-  for (const { name, id, session, fields, pttl } of selects.length > 0
-    ? await readAll(ask, selects)
-    : []) {
+  const rows = selects.length > 0 ? await readAll(ask, selects) : [];
+  for (const { name, id, session, fields, pttl } of rows) {
     const lock = { ...(name as LockName), id: String(id) };
-    const table = tables.find((one) => 'table' in lock && one.name === lock.table);
+    const table = tables.find((candidate) => 'table' in lock && candidate.name === lock.table);
     const row =
       table && fields
         ? readLockRow(fields as StoredFields, table, lock.form === 'lease-row')
@@ -124,8 +134,8 @@ const readLocks = async (
 };
 
 /**
- * The locks that are held now, without records. If a row has several times, each may be the end of
- * a lease.
+ * Finds the locks that are held now, in all forms but `record`. If a row has several times, each
+ * may be the end of a lease.
  */
 export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
   const tables = await readTables(ask);
@@ -136,7 +146,7 @@ export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
   return readLocks(ask, tables, [ADVISORY_LOCKS, ...rows]);
 };
 
-/** The rows that may be locks although they state no end. */
+/** Finds recently written rows, which may be locks although they have no expiry time. */
 export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
   const tables = (await readTables(ask)).filter((table) => table.known_by.length > 0);
   return readLocks(
@@ -146,6 +156,7 @@ export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
   );
 };
 
+/** Reads one lock that was found earlier. Undefined if it is free. */
 export const readForeignLock = async (
   ask: Query,
   lock: LockName,

@@ -1,4 +1,8 @@
-/** PostgreSQL: one server, or a primary with a standby. */
+/**
+ * Registers PostgreSQL as a kind of server: how its Docker image is built, which version it needs,
+ * and how it is started and inspected. The role `database` is a primary, `standby` is its replica,
+ * and `pooled` is a server behind PgBouncer.
+ */
 
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -9,7 +13,7 @@ import { promotionOf } from './promotion.ts';
 import { SCHEMA } from './schema.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
 
-const COPIED_LIMIT: Millis = 30_000;
+const CATCH_UP_LIMIT: Millis = 30_000;
 
 const startPostgresql = async ({
   plan,
@@ -31,9 +35,9 @@ const startPostgresql = async ({
   const version = String(await primary?.value('show server_version')).replace(/ .*/, '');
   if (!primary || !standby) return { version };
   const written = await primary.replication.position();
-  const copied = async (): Promise<true | undefined> =>
+  const hasCaughtUp = async (): Promise<true | undefined> =>
     (await standby.replication.hasReached(written)) || undefined;
-  await until(COPIED_LIMIT, 'the standby catching up', copied, signal);
+  await until(CATCH_UP_LIMIT, 'the standby catching up', hasCaughtUp, signal);
   return { version, succession: promotionOf(servers) };
 };
 
@@ -71,7 +75,7 @@ export const postgresql: ServerKind = {
       program('initdb', database),
       program('pg_basebackup', database),
     ]);
-    // The first with `initdb --no-instructions`.
+    // PostgreSQL 14 is the first version with `initdb --no-instructions`.
     checkVersion(postgres, { server: 'PostgreSQL', least: '14' });
   },
   start: startPostgresql,

@@ -1,4 +1,8 @@
-/** PostgreSQL: with a standby that is promoted on request, alone, or behind PgBouncer. */
+/**
+ * Describes PostgreSQL for planning and reports: the roles of its servers, and the arrangements
+ * that `--on` can select. These are a primary with a standby that is promoted on request, a single
+ * server, and a server behind PgBouncer. `Layout` explains the fields.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const postgresql = defineLayout({

@@ -1,4 +1,10 @@
-/** Reads from the fields of a lock's row whose it is, and whether it is free. */
+/**
+ * Interprets a row of the user's table as a lock: who holds it, and whether it is free. The schema
+ * is unknown, so this goes by the names and types of the columns. For example,
+ * `{ name: 'orders', owner: 'c1', expires: ... }` is held by c1. It is free if `owner` is null, or
+ * if a column such as `locked` is false. Other columns may be business data, so only their hash is
+ * kept.
+ */
 import { createHash } from 'node:crypto';
 import {
   decodeLock,
@@ -11,22 +17,26 @@ import type { Table } from './tables.ts';
 
 export interface LockRow {
   /**
-   * Its name and its owner as JSON, with a digest of the other fields. The times and counters that
-   * a renewal changes are left out.
+   * What the history records: the row's name and owner as JSON, with a hash of the other fields.
+   * The times and counters that a renewal changes are left out.
    */
   readonly value: string;
-  /** The fields that name its holder, or `value` if none is known to. */
+  /** The fields that name its holder, as JSON. It equals `value` if no column is known to do so. */
   readonly holder: string;
-  /** A release may clear the owner or a flag, and leave the time as it is. */
+  /**
+   * True if it has no holder. A release may clear the owner or a flag, and leave the time as it is.
+   */
   readonly isFree: boolean;
 }
 
-/** Columns that name a holder if no column is called like an owner. */
-const PROCESS =
+/** Names of columns that identify a holder, such as `worker_id`, if none is named like an owner. */
+const PROCESS_COLUMN =
   /^(?:lock(?:ed)?_?)?(?:worker|instance|node|client|process|session|host|locker|runner|pid|(?:acquired|owned|taken|leased)_?by)_?(?:id|name)?$/i;
-const FLAG = /^(?:is_?)?(?:locked|held|taken|acquired|busy|in_?use)$/i;
-const STATE = /^(?:lock_?)?(?:state|status)$/i;
-const FREE = /^(?:free|unlocked|released|available)$/i;
+/** Names of columns that say whether the lock is held, such as `is_locked`. */
+const FLAG_COLUMN = /^(?:is_?)?(?:locked|held|taken|acquired|busy|in_?use)$/i;
+/** Names of columns with a state, and the values of such a column that mean "free". */
+const STATE_COLUMN = /^(?:lock_?)?(?:state|status)$/i;
+const FREE_STATE = /^(?:free|unlocked|released|available)$/i;
 const TIME = /^\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-][\d:]+)?$/;
 
 type Field = readonly [name: string, value: unknown];
@@ -35,8 +45,8 @@ const digestOf = (value: unknown): string =>
   `#${createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)}`;
 
 /**
- * A lease may share its row with business data. A digest still shows each rewrite. A time within a
- * value stays, since it may be the end of the lease.
+ * Replaces values by hashes, since a lease may share its row with business data. A hash still shows
+ * each rewrite. A time within a value stays readable, since it may be the end of the lease.
  */
 const concealed = (fields: readonly Field[]): Field[] => {
   const now = clockFrom('0').wall();
@@ -51,8 +61,8 @@ const concealed = (fields: readonly Field[]): Field[] => {
 };
 
 /**
- * `hasEnd`: a column has the end of a lease. Without one, a held row must have some text and some
- * time, if it has columns for them.
+ * `hasEnd` says that a column has the end of a lease. Without one, a held row must have some text
+ * and some time, if it has columns for them. `knownBy` lists the columns of the row's unique key.
  */
 export const readLockRow = (
   fields: StoredFields,
@@ -60,35 +70,38 @@ export const readLockRow = (
   hasEnd: boolean,
 ): LockRow => {
   const all = Object.entries(fields);
-  // A numeric token counts the grants.
+  // The columns that may tell the holder or state. A numeric token only counts the grants.
   const candidates = all.filter(
     ([name, field]) =>
       !knownBy.includes(name) && !(typeof field === 'number' && /token/i.test(name)),
   );
   const named = candidates.filter(([name]) => namesOwner(name));
-  const owners = named.length > 0 ? named : candidates.filter(([name]) => PROCESS.test(name));
+  const owners =
+    named.length > 0 ? named : candidates.filter(([name]) => PROCESS_COLUMN.test(name));
+  /** Times and numbers may change with each renewal, so they do not identify a holder. */
   const isChanging = ([name, field]: (typeof all)[number]): boolean =>
     /^(?:timestamp|interval|smallint|integer|bigint|numeric|real|double)/.test(types[name] ?? '') ||
     TIME.test(String(field));
-  const lasting = all.filter((field) => owners.includes(field) || !isChanging(field));
-  const shown = lasting.filter((field) => owners.includes(field) || knownBy.includes(field[0]));
+  const stable = all.filter((field) => owners.includes(field) || !isChanging(field));
+  const shown = stable.filter((field) => owners.includes(field) || knownBy.includes(field[0]));
   const value = JSON.stringify(
-    Object.fromEntries([...shown, ...concealed(lasting.filter((field) => !shown.includes(field)))]),
+    Object.fromEntries([...shown, ...concealed(stable.filter((field) => !shown.includes(field)))]),
   );
   const isMarkedFree = candidates.some(
     ([name, field]) =>
-      (FLAG.test(name) && (field === false || field === 0)) ||
-      (STATE.test(name) && FREE.test(String(field))),
+      (FLAG_COLUMN.test(name) && (field === false || field === 0)) ||
+      (STATE_COLUMN.test(name) && FREE_STATE.test(String(field))),
   );
-  const areEmpty = (some: typeof all): boolean =>
-    some.length > 0 && some.every(([, field]) => (field ?? '') === '');
+  const areEmpty = (group: typeof all): boolean =>
+    group.length > 0 && group.every(([, field]) => (field ?? '') === '');
+  /** Whether all columns of such a type are empty, in a row without the end of a lease. */
   const lacks = (type: RegExp): boolean =>
     !hasEnd && areEmpty(candidates.filter(([name]) => type.test(types[name] ?? '')));
-  const isCleared =
-    lacks(/^timestamp/) ||
-    (owners.length > 0
-      ? areEmpty(owners)
-      : lacks(/^(?:text|character|uuid)/) || decodeLock(fields, 0).isFree);
+  const hasNoOwner = (): boolean => {
+    if (owners.length > 0) return areEmpty(owners);
+    return lacks(/^(?:text|character|uuid)/) || decodeLock(fields, 0).isFree;
+  };
+  const isCleared = lacks(/^timestamp/) || hasNoOwner();
   return {
     value,
     holder: owners.length > 0 ? JSON.stringify(owners) : value,

@@ -1,6 +1,7 @@
 /**
- * PgBouncer in transaction mode: contenders share connections to PostgreSQL, each for one
- * transaction.
+ * Registers PgBouncer as a kind of server: how its Docker image is built, and how it is started. It
+ * runs in transaction mode in front of PostgreSQL. Clients then share server connections, each for
+ * one transaction, which breaks locks that belong to a session.
  */
 import type { ServerKind } from '../../kind.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
@@ -19,7 +20,7 @@ export const pgbouncer: ServerKind = {
   async check(_, program) {
     await program('pgbouncer', 'pooler');
   },
-  /** It answers when the PostgreSQL behind it does. */
+  /** PgBouncer answers a query only when the PostgreSQL behind it does, so this waits for both. */
   async start({ plan, runtime, signal, start }) {
     const nodes = plan.nodes.filter(({ role }) => role === 'pooler');
     await start(nodes);

@@ -1,19 +1,21 @@
 /**
- * A standby is promoted on request only. The old primary is not informed, and continues if it is
- * alive.
+ * Failover for PostgreSQL with a standby. This implements `Succession`: faults use it to find the
+ * current primary, to promote the standby, and to word the evidence in reports. A standby is
+ * promoted only on request. The old primary is not informed, and goes on accepting writes if it is
+ * alive, so the primary is the server with the newest timeline.
  */
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Succession } from '../../server.ts';
 import type { PostgresServer } from './server.ts';
 
 /**
- * Each promotion begins a new timeline. Its number is the first part of a WAL file's name. Null on
- * a standby.
+ * Reads a server's timeline, or null on a standby. Each promotion begins a new timeline, whose
+ * number is the first part of a WAL file's name.
  */
 const TIMELINE =
   'select case when not pg_is_in_recovery() then left(pg_walfile_name(pg_current_wal_lsn()), 8) end';
 
-/** `servers`, by name. */
+/** `servers` has the primary and the standby by name. */
 export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succession => {
   /** The timelines of the servers that answer. */
   const timelines = async (): Promise<(readonly [name: string, timeline: unknown])[]> => {
@@ -26,7 +28,9 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
   return {
     async primary() {
       const leading = (await timelines()).filter(([, timeline]) => timeline !== null);
-      return leading.sort(([, one], [, other]) => String(other).localeCompare(String(one)))[0]?.[0];
+      return leading.sort(([, left], [, right]) =>
+        String(right).localeCompare(String(left)),
+      )[0]?.[0];
     },
     proof: (name) => `${name} copies nobody, and was the last to be promoted`,
     follows: async (name) => (await servers.get(name)?.follows()) === true,
@@ -38,7 +42,7 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
       if (standby === undefined) throw new InfrastructureError('there is no standby to promote');
       await servers.get(standby)?.call('select pg_promote(false)');
     },
-    // No other server monitors the primary.
+    // No other server monitors the primary, so there is nothing to wait for.
     isIsolated: async () => true,
   };
 };

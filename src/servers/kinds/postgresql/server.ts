@@ -1,4 +1,9 @@
-/** Asks one PostgreSQL server. */
+/**
+ * Inspects one PostgreSQL server on behalf of the test. `PostgresServer` connects directly. It
+ * reads who holds a lock, and gathers the evidence that a fault has worked: a restart, a shifted
+ * clock, stalled replication. `PostgresProbe` connects through a link, the proxy where network
+ * faults act, and checks whether queries still get through.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { FOR_EVER, type ObservedKey } from '../../../model/event.ts';
@@ -23,21 +28,21 @@ import { IS_HELD, IS_LOCKED, SESSION } from './schema.ts';
 import type { Query } from './tables.ts';
 
 /**
- * Reads a lock of ours: an advisory lock or a locked row with its session, or a lease with its
- * owner.
+ * Reads a built-in lock: an advisory lock or a locked row with its session, or a lease with its
+ * owner. `pttl` is the remaining time in milliseconds.
  */
-const LOOK = `select ${SESSION} as value, ${FOR_EVER} as pttl from pg_locks join pg_stat_activity using (pid)
+const READ_BUILT_IN_LOCK = `select ${SESSION} as value, ${FOR_EVER} as pttl from pg_locks join pg_stat_activity using (pid)
 where ${IS_HELD}
 union all select application_name, ${FOR_EVER} from redlock_chaos.resource join pg_stat_activity on ${IS_LOCKED} where name = $1
 union all select owner, case when isfinite(until) then floor(1000 * extract(epoch from until - clock_timestamp())) else ${FOR_EVER} end
 from redlock_chaos.lease where name = $1 and until > clock_timestamp()`;
-const COUNT = `select (select count(*) from pg_locks where locktype = 'advisory') + (select count(*) from redlock_chaos.lease where until > clock_timestamp())`;
-/** Takes a few milliseconds on a current machine. */
-const WORK = 'select count(*) from generate_series(1, 50000)';
-const OTHERS = `select pid from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()`;
+const COUNT_LOCKS = `select (select count(*) from pg_locks where locktype = 'advisory') + (select count(*) from redlock_chaos.lease where until > clock_timestamp())`;
+/** Keeps the CPU busy for a few milliseconds on a current machine. */
+const BUSY_QUERY = 'select count(*) from generate_series(1, 50000)';
+const OTHER_BACKENDS = `select pid from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()`;
 /**
- * docker-compose.yml defines this function. In a user's own topology file, `postgres` may be a
- * superuser instead.
+ * Reads /proc/self/stat of the backend, for its CPU time. docker-compose.yml defines this function.
+ * In a user's own topology file, `postgres` may be a superuser instead.
  */
 const STAT = 'select redlock_chaos_stat()';
 const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
@@ -50,7 +55,7 @@ export class PostgresServer extends PostgresConnection implements Server {
   async process(): Promise<ServerProcess> {
     const [id, keys] = await Promise.all([
       this.value('select pg_postmaster_start_time()::text'),
-      this.value(COUNT),
+      this.value(COUNT_LOCKS),
     ]);
     return { id: String(id), keys: Number(keys) };
   }
@@ -62,13 +67,14 @@ export class PostgresServer extends PostgresConnection implements Server {
   }
 
   async observe(key: string): Promise<ObservedKey> {
+    // The key of a user's lock says where it is stored. Any other key is that of a built-in lock.
     const lock = lockNameOf(key);
     if (lock) return (await readForeignLock(this.#ask, lock)) ?? null;
-    const [found] = await this.call(LOOK, key);
+    const [found] = await this.call(READ_BUILT_IN_LOCK, key);
     return found ? { value: String(found['value']), pttl: Number(found['pttl']) } : null;
   }
 
-  /** The names of foreign locks. */
+  /** The keys of the locks that the user's code holds, which `foreign-locks.ts` finds. */
   async keys(): Promise<readonly string[]> {
     return [...(await findForeignLocks(this.#ask)).keys()];
   }
@@ -78,11 +84,11 @@ export class PostgresServer extends PostgresConnection implements Server {
   }
 
   async connections(): Promise<readonly string[]> {
-    return (await this.call(OTHERS)).map(({ pid }) => String(pid));
+    return (await this.call(OTHER_BACKENDS)).map(({ pid }) => String(pid));
   }
 
   async doWork(): Promise<void> {
-    await this.call(WORK);
+    await this.call(BUSY_QUERY);
   }
 
   async follows(): Promise<boolean> {
@@ -117,7 +123,7 @@ export class PostgresProbe extends PostgresConnection implements Probe {
     return String(await this.value('select pg_backend_pid()'));
   }
 
-  /** Sets the connection's name, which the server lists. */
+  /** The test sets the connection's name, and then looks for it in `pg_stat_activity`. */
   async prepareArrival(): Promise<ArrivalTest> {
     return (limit) => this.#arrival(limit);
   }

@@ -1,6 +1,7 @@
 /**
  * Saves and restores the rows and sequences of a PostgreSQL database while the application stays
- * connected.
+ * connected. A test of the application's data uses it to start each trial (one race or fault) from
+ * the same state. It compares a fingerprint of each table, and rewrites only those that changed.
  */
 
 import type { Client } from 'pg';
@@ -10,16 +11,18 @@ import { newClient } from './client.ts';
 import { dumpDatabase } from './dump.ts';
 import { quoted } from './schema.ts';
 
+/** Lists the user's tables and sequences, each with the columns that an INSERT may set. */
 const TABLES = `select format('%I.%I', nspname, relname) as name, relkind = 'S' as "isSequence",
     (select string_agg(quote_ident(attname), ', ') from pg_attribute where attrelid = c.oid and attnum > 0 and not attisdropped and attgenerated = '') as columns
   from pg_class c join pg_namespace n on n.oid = relnamespace
   where relkind in ('r', 'S') and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'`;
 const OTHER_DATABASES =
   "select from pg_database where not datistemplate and datname not in ('postgres', current_database())";
+/** Finds what a dump of this database would miss: other databases, and stored settings. */
 const BEYOND_A_DUMP = `${OTHER_DATABASES} union all select from pg_db_role_setting`;
 /**
- * Foreign keys and triggers must rest. On our own server only a function of docker-compose.yml may
- * see to that.
+ * Turns off foreign keys and triggers for the transaction. On our own server the user lacks the
+ * right to do so, and calls a function that docker-compose.yml defines.
  */
 const WITHOUT_TRIGGERS = `do $$ begin
   if to_regproc('redlock_chaos_no_triggers') is null then set local session_replication_role = replica; else perform redlock_chaos_no_triggers(); end if;
@@ -31,14 +34,15 @@ interface Table {
   readonly columns: string;
 }
 
+/** A SELECT for the table's number of rows, and a checksum that ignores their order. */
 const fingerprintOf = ({ name, isSequence }: Table): string =>
   isSequence
     ? `select ${quoted(name)} as name, 0 as size, concat(last_value, is_called) as print from ${name}`
     : `select ${quoted(name)} as name, count(*) as size, concat(sum(hashtextextended((t.*)::text, 0))) as print from only ${name} t`;
 
 /**
- * `rows`: each as the text of its row type. A sequence has its last value, and whether that was
- * handed out.
+ * Restores one table or sequence. `rows` has each row as the text of its row type, or else a
+ * sequence's last value and whether that was handed out. It is undefined if nothing was saved.
  */
 const restore = async (
   client: Client,
@@ -58,8 +62,9 @@ const restore = async (
 };
 
 export const postgresStore = (endpoint: Endpoint, database: string): SqlStore => {
-  // A fault may restart the server, so no connection is kept.
-  const connected = async <T>(work: (client: Client) => Promise<T>): Promise<T> => {
+  // Runs `work` in a transaction on a new connection. None is kept, as a fault may restart the
+  // server.
+  const withClient = async <T>(work: (client: Client) => Promise<T>): Promise<T> => {
     const client = await newClient(endpoint, 'redlock-chaos', {
       database,
       connectionTimeoutMillis: STATEMENT_LIMIT,
@@ -76,7 +81,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
     (await client.query<Table>(TABLES)).rows;
   return {
     fingerprints: () =>
-      connected(async (client) => {
+      withClient(async (client) => {
         if ((await client.query(OTHER_DATABASES)).rows.length > 0) return undefined;
         const { rows } = await client.query(
           (await tablesOf(client)).map(fingerprintOf).join(' union all '),
@@ -85,7 +90,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
         return isSmall ? new Map(rows.map(({ name, print }) => [name, print])) : undefined;
       }),
     save: () =>
-      connected(async (saving) => {
+      withClient(async (saving) => {
         const saved = new Map<string, string[]>();
         for (const { name, isSequence } of await tablesOf(saving)) {
           const text = isSequence
@@ -94,7 +99,7 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
           saved.set(name, (await saving.query({ text, rowMode: 'array' })).rows.flat());
         }
         return (changed) =>
-          connected(async (client) => {
+          withClient(async (client) => {
             await client.query(WITHOUT_TRIGGERS);
             for (const table of await tablesOf(client)) {
               if (changed.includes(table.name)) await restore(client, table, saved.get(table.name));
@@ -102,19 +107,21 @@ export const postgresStore = (endpoint: Endpoint, database: string): SqlStore =>
             await client.query('commit');
           });
       }),
-    isEmpty: () => connected(async (client) => (await tablesOf(client)).length === 0),
+    isEmpty: () => withClient(async (client) => (await tablesOf(client)).length === 0),
     dump: () =>
-      connected(async (client) =>
+      withClient(async (client) =>
         (await client.query(BEYOND_A_DUMP)).rows.length > 0
           ? undefined
           : [await dumpDatabase(endpoint, database)],
       ),
     load: (statements) =>
-      connected(async (client) => void (await client.query([...statements, 'commit'].join(';\n')))),
+      withClient(async (client) => {
+        await client.query([...statements, 'commit'].join(';\n'));
+      }),
     read: (text) =>
-      connected(async (client) => {
+      withClient(async (client) => {
         await client.query('set transaction read only');
-        // A named statement is prepared, and so cannot be several.
+        // A named statement is prepared, so the text cannot contain several statements.
         const { rows, fields } = await client.query({ name: 'invariant', text, rowMode: 'array' });
         return rows.map((row) => fields.map(({ name }, index) => [name, row[index]] as const));
       }),

@@ -1,6 +1,7 @@
 /**
- * The user's tables, and the SQL that reads a row of any shape: its name, its fields, and the time
- * in a column.
+ * Lists the user's PostgreSQL tables, and builds SQL that reads a row of any table: the values that
+ * identify it, its fields as JSON, and the time in a column. The test needs that to find and watch
+ * locks that are stored as rows, in a schema that it does not know.
  */
 import type { Row } from './client.ts';
 
@@ -8,16 +9,18 @@ export type Query = (text: string) => Promise<readonly Row[]>;
 
 export interface Table {
   readonly name: string;
-  /** The columns that name a row. Empty without a unique index. */
+  /** The columns of a unique index, which identify a row. Empty if the table has no such index. */
   readonly known_by: readonly string[];
-  /** By column. */
+  /** The type of each column. */
   readonly types: Readonly<Record<string, string>>;
 }
 
 /**
- * A generated id changes with each INSERT, so another unique index names a lock better. Tables that
- * cannot be read are left out: a standby has no unlogged rows, and readers wait for a lock on a
- * whole table, even for one that is not granted yet.
+ * Lists the tables as `Table` rows. Among several unique indexes it prefers one without generated
+ * ids: those change with each INSERT, so another index identifies a lock better.
+ *
+ * Tables that cannot be read are left out. A standby has no unlogged rows, and readers wait for a
+ * lock on a whole table, even for one that is not granted yet.
  */
 const TABLES = `select c.oid::regclass::text as name,
   array(select attname::text from pg_attribute where attrelid = c.oid and attnum = any (
@@ -36,46 +39,50 @@ export const readTables = async (ask: Query): Promise<readonly Table[]> =>
 
 const columnOf = (row: string, name: string): string => `${row}."${name.replaceAll('"', '""')}"`;
 
-/** In all of these, `row` is the row's alias. */
+/** SQL for the id of a row, such as `orders, 7`. Here and below, `row` is the row's alias. */
 export const idSql = ({ known_by: knownBy }: Table, row: string): string =>
   `concat_ws(', ', ${knownBy.map((column) => columnOf(row, column)).join() || "''"})`;
 
-/** A JSON object, with a digest in place of each long value. */
+/** SQL for the row as a JSON object, with a hash in place of each long value. */
 export const fieldsSql = (row: string): string =>
   `(select jsonb_object_agg(k, case when length(v::text) > 120 then to_jsonb(md5(v::text)) else v end) from jsonb_each(to_jsonb(${row})) as its_field (k, v))`;
 
-/** The server's time in Unix milliseconds. */
+/** SQL for the server's time in Unix milliseconds. */
 export const NOW_SQL = "(1000 * date_part('epoch', clock_timestamp()))";
 
 const DAY = 86_400_000;
 /**
- * Time zones differ by multiples of 15 minutes. A time without zone that is further off is probably
- * in another time zone.
+ * Time zones differ by multiples of 15 minutes. A time without a zone that is further ahead than
+ * this is probably local time in another zone, and not the end of a lease.
  */
-const ELSEWHERE = 900_000;
+const TIME_ZONE_STEP = 900_000;
 const ISO_TIME = "'^[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9:.]{8,}(Z|[+-][0-9:]+)$'";
 
 export interface TimeColumn {
-  /** Its time in Unix milliseconds, or null. */
+  /** SQL for the column's time in Unix milliseconds, or null. */
   readonly sql: string;
-  /** A finite time that is further ahead is no end of a lease. */
+  /** A finite time that is more milliseconds ahead than this is not the end of a lease. */
   readonly furthest?: number;
 }
 
 /**
- * Undefined if the column holds no times. Whole seconds do not count: they leave open in which
- * second the lock regards its lease as over.
+ * Says how to read a column as a time. Undefined if it holds no times. Whole seconds do not count:
+ * they leave open in which second the lock regards its lease as over.
  */
 export const timeColumnOf = (
   { types }: Table,
   name: string,
   row: string,
 ): TimeColumn | undefined => {
-  const [column, type = ''] = [columnOf(row, name), types[name]];
+  const column = columnOf(row, name);
+  const type = types[name] ?? '';
   const epochOf = (time: string): string => `(1000 * date_part('epoch', ${time}))`;
   if (type === 'timestamp with time zone') return { sql: epochOf(column) };
-  if (type === 'timestamp without time zone') return { sql: epochOf(column), furthest: ELSEWHERE };
+  if (type === 'timestamp without time zone') {
+    return { sql: epochOf(column), furthest: TIME_ZONE_STEP };
+  }
   if (['bigint', 'numeric', 'double precision'].includes(type)) {
+    // The magnitude tells the unit: nanoseconds, microseconds, milliseconds or seconds.
     const unit = `case when ${column} > 1e17 then 1e-6 when ${column} > 1e14 then 1e-3 when ${column} > 1e11 then 1 else ${type === 'bigint' ? 0 : 1_000} end`;
     return { sql: `(${column} * ${unit})::float8`, furthest: DAY };
   }

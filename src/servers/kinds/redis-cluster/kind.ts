@@ -1,5 +1,7 @@
 /**
- * Redis Cluster: masters that each store a part of the keys. The one with the lock has a replica.
+ * Registers Redis Cluster as a kind of server: how it is started and inspected, and how the user's
+ * clients reach it. Each master of the cluster stores a part of the keys. The lock's key always
+ * lands on the same master (role `shard`), which has a replica, so that faults know whom to hit.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -12,8 +14,9 @@ import { ClusterServer } from './server.ts';
 import { startRedisCluster } from './start.ts';
 
 /**
- * The addresses for clients of Redis Cluster. Relays translate redirections, so that these lead
- * through links too.
+ * The addresses for clients of Redis Cluster. Clients must use links, the proxies where network
+ * faults act, but the nodes announce their real addresses in redirections and slot maps. So each
+ * node gets a local relay, which rewrites those addresses to the relays' own.
  */
 const clusterClients: ClientSupport = {
   defaultAddress: 'localhost:6379',
@@ -24,17 +27,16 @@ const clusterClients: ClientSupport = {
   // The hash tag in braces determines the server, on which the faults act.
   keyName: (key) => `{lock}:${key}`,
   async addresses({ natMap }, open) {
-    const here = new Map<string, Address>();
-    const answers = addressTranslator((host, port) => here.get(`${host}:${port}`));
+    // The address of each node's relay, by the `host:port` that the node announces.
+    const relays = new Map<string, Address>();
+    const answers = addressTranslator((host, port) => relays.get(`${host}:${port}`));
     for (const [announced, address] of Object.entries(natMap)) {
-      here.set(
-        announced,
-        await open(
-          new Relay({ connect: async () => connectAuthenticated(address), answers }),
-        ).listening(),
+      const relay = open(
+        new Relay({ connect: async () => connectAuthenticated(address), answers }),
       );
+      relays.set(announced, await relay.listening());
     }
-    const nodes = [...here.values()].map(({ host, port }) => `redis://${host}:${port}`);
+    const nodes = [...relays.values()].map(({ host, port }) => `redis://${host}:${port}`);
     const [url] = nodes;
     if (url === undefined) throw new UsageError('there is no server for this lock');
     return { nodes, url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: nodes.join() } };

@@ -1,4 +1,8 @@
-/** When a master of a cluster fails, the other masters elect its replica. */
+/**
+ * Failover in Redis Cluster, where the other masters elect the replica of a master that fails. This
+ * implements `Succession` for the shard that stores the lock: faults use it to find the current
+ * primary, to request a failover, and to word the evidence in reports.
+ */
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Succession } from '../../server.ts';
 import { majorityOf } from '../redis/promotion.ts';
@@ -6,12 +10,13 @@ import type { ClusterServer, Membership } from './server.ts';
 
 type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
 
-/** `keeping`: the names of the lock's master and its replica. */
+/** `members` has all nodes by name. `shardNodes` names the lock's master and its replica. */
 export const clusterFailover = (
   members: ReadonlyMap<string, Member>,
   shardNodes: ReadonlySet<string>,
 ): Succession => {
   const shard = [...members].filter(([name]) => shardNodes.has(name));
+  /** Whether the node is a replica. Undefined if it does not answer. */
   const follows = async (name: string): Promise<boolean | undefined> =>
     members
       .get(name)
@@ -32,16 +37,16 @@ export const clusterFailover = (
     followsProof: 'its ROLE is slave',
     whyNoPromotion: async () => '',
     async handOver() {
-      const leaderViews = await Promise.all(
+      const roles = await Promise.all(
         shard.map(async ([name, { server }]) => ({ server, follows: await follows(name) })),
       );
-      const replica = leaderViews.find((one) => one.follows);
+      const replica = roles.find((node) => node.follows);
       if (!replica) throw new InfrastructureError('there is no replica to promote');
-      // Without FORCE the replica would ask its master to coordinate the failover.
-      const isAlone = leaderViews.every((one) => one.follows !== false);
-      await replica.server.call('CLUSTER', 'FAILOVER', ...(isAlone ? ['FORCE'] : []));
+      // Without FORCE the replica would ask its master to coordinate, and no master answers here.
+      const hasNoMaster = roles.every((node) => node.follows !== false);
+      await replica.server.call('CLUSTER', 'FAILOVER', ...(hasNoMaster ? ['FORCE'] : []));
     },
-    // Cluster nodes are connected directly, not through links.
+    // Cluster nodes are connected directly, not through our proxies, so no fault can isolate one.
     isIsolated: async () => false,
   };
 };

@@ -1,4 +1,7 @@
-/** Asks one node of a Redis Cluster. */
+/**
+ * The test's own connection to one node of a Redis Cluster. In addition to what any Redis can be
+ * asked, it reads the node's identity, the cluster's masters, and whether the cluster is ready.
+ */
 import type { ObservedKey } from '../../../model/event.ts';
 import { RedisServer } from '../redis/server.ts';
 
@@ -10,13 +13,14 @@ export interface Membership {
 }
 
 export class ClusterServer extends RedisServer {
-  /** Without READONLY a replica redirects clients to its master. */
+  /** Reads a key. Without READONLY, a replica would redirect the request to its master. */
   override async observe(key: string): Promise<ObservedKey> {
     await this.call('READONLY');
     return super.observe(key);
   }
 
   async membership(): Promise<Membership> {
+    // The node's own line reads `<id> <host:port>@<bus port> myself,master ...`.
     const [, id = '', announced = ''] =
       /^(\S+) (\S+)@\S+ myself/m.exec(String(await this.call('CLUSTER', 'NODES'))) ?? [];
     return { id, announced };

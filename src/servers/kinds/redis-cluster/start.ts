@@ -1,4 +1,8 @@
-/** Starts a Redis Cluster. */
+/**
+ * Starts the nodes of a Redis Cluster for a run, and waits until every slot is served and the
+ * replica is in sync. The roles `shard` and `shard-replica` store the lock's key, and `other-shard`
+ * stands for the other masters.
+ */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
@@ -39,16 +43,19 @@ export const startRedisCluster = async ({
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
     succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
     /**
-     * Clients find the master of a key themselves. The map translates the announced addresses into
-     * links.
+     * Clients find the master of a key themselves. `natMap` translates each address that a node
+     * announces into that of its link, the proxy where network faults act.
      */
     lockServers(links) {
-      const own = links.flatMap(({ to, address }) =>
-        [members.get(to)].flatMap((one) => (one ? [{ to, address, ...one }] : [])),
-      );
+      const memberLinks = links.flatMap(({ to, address }) => {
+        const member = members.get(to);
+        return member ? [{ to, address, ...member }] : [];
+      });
       return {
-        nodes: own.map(({ to, address }) => ({ name: to, address })),
-        natMap: Object.fromEntries(own.map(({ announced, address }) => [announced, address])),
+        nodes: memberLinks.map(({ to, address }) => ({ name: to, address })),
+        natMap: Object.fromEntries(
+          memberLinks.map(({ announced, address }) => [announced, address]),
+        ),
       };
     },
   };

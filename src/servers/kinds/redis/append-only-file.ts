@@ -1,13 +1,18 @@
-/** Simulates power loss: the end of the append-only file is missing. */
+/**
+ * Simulates power loss on Redis by cutting off the end of its append-only file, the log of writes
+ * from which it restores its data. A fault does this between killing and restarting the server, so
+ * that the server may forget a lock that it has granted.
+ */
 
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Runtime } from '../../runtime/runtime.ts';
 import type { DiskLoss } from '../../server.ts';
 
-/** Since Redis 7.0 the file is split into several. */
+/** Since Redis 7.0, the log is split into several files in this folder, which a manifest lists. */
 const FOLDER = 'appendonlydir';
 const MANIFEST = `${FOLDER}/appendonly.aof.manifest`;
-const ONLY = 'appendonly.aof';
+/** The single file of earlier versions. */
+const SINGLE_FILE = 'appendonly.aof';
 
 interface Command {
   readonly offset: number;
@@ -15,13 +20,13 @@ interface Command {
 }
 
 /**
- * Each command is an array of bulk strings, `*3\r\n$3\r\nSET\r\n…`. Lines that begin with `#` are
- * annotations.
+ * Lists the commands in the file, with their byte offsets. Each command is an array of bulk
+ * strings, `*3\r\n$3\r\nSET\r\n…`. Lines that begin with `#` are annotations.
  */
 export const commandsIn = (file: Buffer): Command[] => {
   const commands: Command[] = [];
   let at = 0;
-  const line = (): string => {
+  const readLine = (): string => {
     const end = file.indexOf('\r\n', at);
     if (end < 0) {
       throw new InfrastructureError(`the append-only file ends within a line, at byte ${at}`);
@@ -32,11 +37,11 @@ export const commandsIn = (file: Buffer): Command[] => {
   };
   while (at < file.length) {
     const offset = at;
-    const head = line();
+    const head = readLine();
     if (head.startsWith('#')) continue;
     const words: string[] = [];
     for (let left = Number(head.slice(1)); left > 0; left -= 1) {
-      const length = Number(line().slice(1));
+      const length = Number(readLine().slice(1));
       words.push(file.toString('latin1', at, at + length));
       at += length + 2;
     }
@@ -45,7 +50,7 @@ export const commandsIn = (file: Buffer): Command[] => {
   return commands;
 };
 
-/** Redis writes to the last incremental file. */
+/** The path of the last incremental file in the manifest, which is the one that Redis writes to. */
 const incrementalFile = (manifest: string): string => {
   const name = [...manifest.matchAll(/^file (\S+) seq \d+ type i/gm)].at(-1)?.[1];
   if (name === undefined) {
@@ -57,14 +62,14 @@ const incrementalFile = (manifest: string): string => {
 const whereToCut = (file: Buffer, loss: DiskLoss): number => {
   if (loss === 'everything') return 0;
   if (loss === 'last byte') return file.length - 1;
-  const set = commandsIn(file).findLast(({ name }) => name === 'SET');
-  if (!set) throw new InfrastructureError('the append-only file holds no SET');
-  return set.offset;
+  const lastSet = commandsIn(file).findLast(({ name }) => name === 'SET');
+  if (!lastSet) throw new InfrastructureError('the append-only file holds no SET');
+  return lastSet.offset;
 };
 
 /**
- * Only while the node is dead.
- * @returns what was lost, in words.
+ * Truncates the node's append-only file. The node must be dead.
+ * @returns what was lost, in words for a report
  * @throws InfrastructureError if it has no append-only file
  */
 export const loseLastWrites = async (
@@ -73,7 +78,7 @@ export const loseLastWrites = async (
   loss: DiskLoss,
 ): Promise<string> => {
   const manifest = await runtime.readFile(node, MANIFEST);
-  const path = manifest ? incrementalFile(manifest.toString()) : ONLY;
+  const path = manifest ? incrementalFile(manifest.toString()) : SINGLE_FILE;
   const file = await runtime.readFile(node, path);
   if (!file) {
     throw new InfrastructureError(

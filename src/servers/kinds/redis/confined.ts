@@ -1,6 +1,7 @@
 /**
- * A Redis user that may access one key only. Redis refuses, and logs, any other command of its
- * lock.
+ * Creates a Redis ACL user that may access only one key. The preflight (a first run that observes
+ * the user's lock) connects the lock as this user. Redis then refuses and logs any access to other
+ * keys, which shows whether the lock keeps to the one key that it was given.
  */
 import type { Credentials } from '../../../model/topology.ts';
 import type { RedisServer } from './server.ts';
@@ -8,28 +9,29 @@ import type { RedisServer } from './server.ts';
 const NAME = 'confined';
 export const CONFINED: Credentials = { username: NAME, password: NAME };
 
-/** All commands that name their keys, and those that clients send when they connect. */
+/** The ACL rules: all commands that name their keys, and those that clients send on connecting. */
 const RIGHTS = [
-  ...[
-    'reset',
-    'on',
-    `>${NAME}`,
-    '+@all',
-    '-@dangerous',
-    '-scan',
-    '-randomkey',
-    '+info',
-    '+role',
-    '+client',
-    '+config|get',
-  ],
+  'reset',
+  'on',
+  `>${NAME}`,
+  '+@all',
+  '-@dangerous',
+  '-scan',
+  '-randomkey',
+  '+info',
+  '+role',
+  '+client',
+  '+config|get',
   // All users share scripts, so they may be added, but not removed.
-  ...['-script', '+script|load', '+script|exists'],
+  '-script',
+  '+script|load',
+  '+script|exists',
 ];
 
+/** Creates the user, with access to `key` only. */
 export const confineTo = async (redis: RedisServer, key: string): Promise<void> => {
   await redis.call('ACL', 'SETUSER', NAME, ...RIGHTS, `~${key}`);
-  // not known before 6.2, where all users have all channels
+  // This rule is unknown before Redis 6.2, where all users have all channels anyway.
   await redis.call('ACL', 'SETUSER', NAME, 'allchannels').catch(() => {});
   await redis.call('ACL', 'SETUSER', NAME, '-function').catch(() => {}); // not known before 7
 };
@@ -38,8 +40,9 @@ export const confineTo = async (redis: RedisServer, key: string): Promise<void> 
 export const refusedTo = async (redis: RedisServer): Promise<readonly string[]> => {
   const entries = (await redis.call('ACL', 'LOG')) as readonly (readonly unknown[])[];
   return entries.flatMap((entry) => {
-    const fact = (name: string): string => String(entry[entry.indexOf(name) + 1]);
-    if (fact('reason') === 'key') return [`the key ${fact('object')}`];
-    return fact('reason') === 'command' ? [`the command ${fact('object').toUpperCase()}`] : [];
+    // An entry is a flat list in which each name is followed by its value.
+    const field = (name: string): string => String(entry[entry.indexOf(name) + 1]);
+    if (field('reason') === 'key') return [`the key ${field('object')}`];
+    return field('reason') === 'command' ? [`the command ${field('object').toUpperCase()}`] : [];
   });
 };

@@ -1,4 +1,8 @@
-/** The conductor's connection to a Redis or a sentinel. Each command has a deadline. */
+/**
+ * The test's own connection to a Redis or a sentinel, with which it inspects the server or checks a
+ * network fault. It wraps ioredis so that each command has a deadline and is never sent again:
+ * faults kill servers all the time, and a late answer would describe the wrong moment.
+ */
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
 import { namedWithin, pause, within } from '../../../model/deadline.ts';
@@ -8,7 +12,7 @@ import type { Connection } from '../../server.ts';
 import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 
 const CALL_LIMIT: Millis = 2_000;
-const RECONNECT: Millis = 20;
+const RECONNECT_DELAY: Millis = 20;
 /**
  * ioredis waits for a socket to close even if it is closed already, and its timer keeps this
  * process alive.
@@ -21,14 +25,14 @@ type Reconnects = 'for each command' | 'always';
 export class RedisConnection implements Connection {
   readonly #redis: Redis;
   readonly #name: string;
-  #ends = 0;
+  #closeCount = 0;
   #isDisposed = false;
 
   constructor(name: string, address: Endpoint, reconnects: Reconnects = 'for each command') {
     this.#name = name;
     this.#redis = new Redis({
       ...address,
-      retryStrategy: () => (reconnects === 'always' ? RECONNECT : null),
+      retryStrategy: () => (reconnects === 'always' ? RECONNECT_DELAY : null),
       // A command must not wait until the server is back: it would come too late. It waits for one
       // attempt to connect at most.
       enableOfflineQueue: reconnects !== 'always',
@@ -42,16 +46,19 @@ export class RedisConnection implements Connection {
     });
     this.#redis.on('error', () => {}); // every call reports its own failure
     this.#redis.on('close', () => {
-      this.#ends += 1;
+      this.#closeCount += 1;
     });
   }
 
-  /** The number of the current connection, from 0; undefined without one. */
+  /** The number of the current connection, counted from 0. Undefined while there is none. */
   get connection(): number | undefined {
-    return this.#redis.status === 'ready' ? this.#ends : undefined;
+    return this.#redis.status === 'ready' ? this.#closeCount : undefined;
   }
 
-  /** @throws InfrastructureError that names the server and the command, after 2 s at the latest */
+  /**
+   * Sends a command.
+   * @throws InfrastructureError that names the server and the command, after 2 s at the latest
+   */
   async call(command: string, ...words: (string | number)[]): Promise<unknown> {
     return namedWithin(CALL_LIMIT, `${this.#name} ${command}`, this.#send(command, words));
   }
@@ -59,7 +66,7 @@ export class RedisConnection implements Connection {
   /** Commands of one tick share a packet, so that the server and its proxy wake up once. */
   #send(command: string, words: readonly (string | number)[]): Promise<unknown> {
     const { status, stream } = this.#redis;
-    // the command fails too
+    // A failure to connect can be ignored here, because the command then fails too.
     if (status === 'end' && !this.#isDisposed) this.#redis.connect().catch(() => {});
     if (status === 'ready' && stream.writableCorked === 0) {
       stream.cork();
@@ -84,7 +91,7 @@ export class RedisConnection implements Connection {
     await untilAnswered(
       {
         name: this.#name,
-        answers: (most, stop) => this.answers(most, stop),
+        answers: (attemptLimit, stop) => this.answers(attemptLimit, stop),
         rest: (stop) => this.#connected(stop),
       },
       limit,
@@ -101,7 +108,7 @@ export class RedisConnection implements Connection {
     const ready = once(this.#redis, 'ready', { signal: stop.signal });
     ready.catch(() => {});
     try {
-      await Promise.race([ready, pause(RECONNECT, signal)]);
+      await Promise.race([ready, pause(RECONNECT_DELAY, signal)]);
     } finally {
       stop.abort();
     }

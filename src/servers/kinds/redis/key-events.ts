@@ -1,5 +1,7 @@
 /**
- * Records keyspace notifications of one Redis. They also show keys that exist only for a moment.
+ * Records the keyspace notifications of one Redis, such as `set` or `expired` for a key. The
+ * preflight (a first run that observes the user's lock) uses them to find the lock's keys. Unlike
+ * polling, they also show keys that exist only for a moment.
  */
 import { Redis } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
@@ -9,6 +11,7 @@ import type { KeyEvent, KeyEvents } from '../../server.ts';
 import type { RedisConnection } from './connection.ts';
 
 const EVENTS = '__keyevent@*__:*';
+/** The channel on which `events` sends a message to itself. */
 const MARKER = 'redlock-chaos:so-far';
 const LIMIT: Millis = 5_000;
 
@@ -33,13 +36,14 @@ export class RedisKeyEvents implements KeyEvents {
       events.#subscriber.subscribe(MARKER),
     ]);
     await within(LIMIT, 'subscribing to key events', subscribed);
+    // `EA` turns on key events (E) of all classes (A).
     await server.call('CONFIG', 'SET', 'notify-keyspace-events', 'EA');
     return events;
   }
 
   /**
-   * Redis sends notifications in order. So all events before our own marker have arrived when the
-   * marker has.
+   * Returns all events so far. Redis sends notifications in order. So all events before our own
+   * marker have arrived when the marker has.
    */
   async events(): Promise<readonly KeyEvent[]> {
     const marked = new Promise<void>((resolve) =>

@@ -1,6 +1,8 @@
 /**
- * Redis and Valkey: a single server, independent servers, or a primary with replicas under
- * Sentinel. The ledger is a Redis too.
+ * Registers Redis (or Valkey) as a kind of server: how its Docker image is built, which version it
+ * needs, and how it is started and inspected. It covers a single server, several independent ones
+ * as for Redlock, and a primary with replicas under Sentinel. The ledger, which stores the test's
+ * own data, is a Redis too.
  */
 import type { ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -26,11 +28,11 @@ export const redis: ServerKind = {
   probe: (name, endpoint, server) => new RedisProbe(name, endpoint, server as RedisServer),
   clients: redisClients,
   async check(roles, program) {
-    const [role] = roles.filter((one) => redis.roles.includes(one));
+    const [role] = roles.filter((candidate) => redis.roles.includes(candidate));
     if (role === undefined) return;
     const found = await program('redis-server', role);
     checkVersion(found, { server: 'Redis', least: '5.0' });
-    // The first whose sentinels support host names (`resolve-hostnames`).
+    // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`).
     const alternative = 'Locks on a single Redis, and Redlock, run on this one.';
     if (roles.includes('sentinel')) {
       checkVersion(found, {

@@ -1,6 +1,8 @@
 /**
- * One Redis, a primary with replicas under Sentinel, or several Redis that know nothing of each
- * other. The ledger is a Redis too.
+ * Describes Redis for planning and reports: the roles of its servers, and the arrangements that
+ * `--on` can select. These are one Redis, a primary with replicas under Sentinel, and several Redis
+ * that know nothing of each other, as Redlock needs. The ledger, which stores the test's own data,
+ * is a Redis too. `Layout` explains the fields.
  */
 import { defineLayout } from '../../../model/layout.ts';
 

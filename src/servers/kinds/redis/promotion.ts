@@ -1,4 +1,8 @@
-/** Failover by Sentinel: sentinels monitor the primary, and promote a replica when it fails. */
+/**
+ * Failover under Redis Sentinel, where sentinels monitor the primary and promote a replica when it
+ * fails. This implements `Succession`: faults use it to find the current primary, to request a
+ * failover, and to word the evidence in reports.
+ */
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -7,8 +11,11 @@ import type { Succession } from '../../server.ts';
 import type { Sentinel } from './sentinel.ts';
 import type { RedisServer } from './server.ts';
 
-/** Sentinels ping once a second, so a longer time without an answer is silence. */
+/**
+ * Sentinels ping once a second, so after a longer time without an answer they have lost contact.
+ */
 const SILENCE: Millis = 1_200;
+/** How long we wait for all sentinels to lose contact with an isolated node. */
 const SILENCE_LIMIT: Millis = 5_000;
 
 export interface PromotionOptions {
@@ -20,8 +27,9 @@ export interface PromotionOptions {
 /** The answer that more than half have given; undefined if there is none. */
 export const majorityOf = (answers: readonly (string | undefined)[]): string | undefined =>
   answers.find(
-    (one) =>
-      one !== undefined && answers.filter((other) => other === one).length > answers.length / 2,
+    (candidate) =>
+      candidate !== undefined &&
+      answers.filter((answer) => answer === candidate).length > answers.length / 2,
   );
 
 export const promotionBy = ({ sentinels, servers }: PromotionOptions): Succession => {
@@ -44,6 +52,7 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
     title: 'primary',
     followsProof: 'its ROLE is slave',
     async whyNoPromotion() {
+      // A sentinel whose timer was late enters TILT mode, in which it starts no failover.
       const tilted = await Promise.all(
         sentinels.map(({ sentinel }) => sentinel.isInTilt().catch(() => false)),
       );
@@ -61,13 +70,13 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       throw new InfrastructureError('no sentinel is running');
     },
     async isIsolated(node, signal) {
-      const deaf = async (sentinel: Sentinel): Promise<true | undefined> =>
+      const hasLostContact = async (sentinel: Sentinel): Promise<true | undefined> =>
         ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > SILENCE || undefined;
       const all = sentinels.map(({ sentinel }) =>
         until(
           SILENCE_LIMIT,
           `${sentinel.name} hearing nothing of ${node}`,
-          () => deaf(sentinel),
+          () => hasLostContact(sentinel),
           signal,
         ),
       );

@@ -1,6 +1,7 @@
 /**
- * Reads the sentinels' settings from docker-compose.yml: the group's name, and when each considers
- * the primary down.
+ * Reads and changes the configuration of the Redis sentinels, which docker-compose.yml has in the
+ * variable `SENTINEL_CONF`. The start of a cluster needs two settings: the name of the monitored
+ * group, and the time after which a sentinel considers the primary down.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -20,7 +21,7 @@ const confOf = ({ role, service }: NodePlan): string | undefined =>
   role === 'sentinel' ? service.environment['SENTINEL_CONF'] : undefined;
 
 /**
- * Undefined without sentinels.
+ * Returns undefined if none of the nodes is a sentinel.
  * @throws UsageError if a setting is missing
  */
 export const sentinelSettings = (nodes: readonly NodePlan[]): SentinelSettings | undefined => {

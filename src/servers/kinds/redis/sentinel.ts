@@ -1,12 +1,15 @@
-/** Asks one sentinel. */
+/**
+ * Wraps the `SENTINEL` commands that the test sends to one Redis sentinel: to see whether it is
+ * ready, to tune its timers, to ask which server is the primary, and to request a failover.
+ */
 import { until } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RedisConnection } from './connection.ts';
 
 /**
- * Once its primary is down, a sentinel trusts only a fresh INFO of a replica. It has one within
- * this time, and no event announces that.
+ * How long `failOver` retries. Once its primary is down, a sentinel promotes only a replica from
+ * which it has a fresh INFO. It has one within this time, and no event announces that.
  */
 const INFO_REFRESH: Millis = 1_500;
 
@@ -19,8 +22,8 @@ const rows = (reply: unknown): Readonly<Record<string, string>>[] =>
   );
 
 /**
- * Sentinels work with short periods until the cluster is ready, then with the defaults
- * (milliseconds; Redis 7 and later).
+ * The sentinel's timers in milliseconds. It works with these short periods until the cluster is
+ * ready, and then with the defaults. Only Redis 7 and later can change them.
  */
 const SHORT_PERIODS = [
   'PING-PERIOD',
@@ -42,9 +45,9 @@ const DEFAULT_PERIODS = [
 export class Sentinel {
   readonly name: string;
   readonly #connection: RedisConnection;
-  /** Its name for the primary and the replicas. */
+  /** The sentinel's name for the primary and its replicas. */
   readonly #group: string;
-  #shortened = false;
+  #hasShortPeriods = false;
 
   constructor(name: string, connection: RedisConnection, group: string) {
     this.name = name;
@@ -86,26 +89,26 @@ export class Sentinel {
   }
 
   /**
-   * Checks the servers more often, so that the cluster is ready sooner. Older versions do not
-   * support it.
+   * Makes the sentinel check the servers more often, so that the cluster is ready sooner. It does
+   * nothing on versions that do not support that.
    */
   async shortenPeriods(): Promise<void> {
-    this.#shortened = await this.#ask('DEBUG', ...SHORT_PERIODS).then(
+    this.#hasShortPeriods = await this.#ask('DEBUG', ...SHORT_PERIODS).then(
       () => true,
       () => false,
     );
   }
 
   /**
-   * Restores the default periods, or sets those of the scenario, and the down-after time for the
-   * run.
+   * Sets the timers for the run: the default periods, overridden by the scenario's `periods`, and
+   * the time after which a silent primary counts as down.
    */
   async restorePeriods(
     periods: Readonly<Record<string, Millis>>,
     downAfter: Millis,
   ): Promise<void> {
     const changedPeriods = Object.entries(periods).flat().map(String);
-    if (this.#shortened || changedPeriods.length > 0) {
+    if (this.#hasShortPeriods || changedPeriods.length > 0) {
       await this.#ask('DEBUG', ...DEFAULT_PERIODS, ...changedPeriods);
     }
     await this.#ask('SET', this.#group, 'down-after-milliseconds', String(downAfter));
@@ -125,8 +128,8 @@ export class Sentinel {
   }
 
   /**
-   * Whether it is in TILT mode: its timer was late by more than two seconds, so it takes no action
-   * for thirty.
+   * Whether the sentinel is in TILT mode: its timer was late by more than two seconds, so it takes
+   * no action for thirty seconds.
    */
   async isInTilt(): Promise<boolean> {
     return /^sentinel_tilt:1/m.test(String(await this.#connection.call('INFO', 'sentinel')));
@@ -134,7 +137,7 @@ export class Sentinel {
 
   /**
    * Requests a failover, unless the sentinels have begun one.
-   * @throws if no replica is fit
+   * @throws if no replica can be promoted
    */
   async failOver(): Promise<void> {
     await until(INFO_REFRESH, 'a replica that Sentinel can promote', () =>

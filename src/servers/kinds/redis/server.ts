@@ -1,4 +1,9 @@
-/** Asks one Redis server. */
+/**
+ * Inspects one Redis server on behalf of the test. `RedisServer` connects directly. It reads who
+ * holds a lock, in whatever data type the lock is stored, and gathers the evidence that a fault has
+ * worked: a restart, a shifted clock, stalled replication. `RedisProbe` connects through a link,
+ * the proxy where network faults act, and checks whether commands still get through.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { decodeLock, fieldsOf } from '../../../history/stored-lock.ts';
@@ -28,22 +33,29 @@ import { RedisConnection } from './connection.ts';
 import { RedisKeyEvents } from './key-events.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
-/** Takes a few milliseconds on a current machine, and ends in time even if Redis is throttled. */
-const WORK = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
+/**
+ * A script that keeps the CPU busy for a few milliseconds on a current machine. It ends in time
+ * even if Redis is throttled.
+ */
+const BUSY_SCRIPT = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
 /** PTTL's reply for a missing key. */
 const GONE = -2;
+/** A script that runs one command in the database ARGV[1]. */
 const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
-/** A larger hash is no lock. */
-const MOST_FIELDS = 1_000;
+/** A hash with more fields than this is not a lock, so their expiry times are not read. */
+const MAX_FIELDS = 1_000;
+/** More replicas than any run has. */
 const MORE_REPLICAS = 1_000;
 const MARKER = 'redlock-chaos:marker';
 /**
  * One script, since a separate deletion would be a second write. If the disk is busy, Redis
+ * postpones writes for two seconds from the first one. Causes a write to disk, and leaves no key.
+ * It is one script, since a separate deletion would be a second write. If the disk is busy, Redis
  * postpones writes for two seconds from the first one.
  */
-const WRITE = "redis.call('SET', KEYS[1], '1') redis.call('DEL', KEYS[1])";
+const WRITE_SCRIPT = "redis.call('SET', KEYS[1], '1') redis.call('DEL', KEYS[1])";
 
-/** How to read values that are no strings, by type. */
+/** The command that reads a value, for each type other than strings. */
 const CONTENTS: Readonly<Record<string, readonly [command: string, ...words: string[]]>> = {
   hash: ['HGETALL'],
   list: ['LRANGE', '0', '-1'],
@@ -54,7 +66,7 @@ const CONTENTS: Readonly<Record<string, readonly [command: string, ...words: str
 export class RedisServer extends RedisConnection implements Server {
   readonly #name: string;
   readonly #endpoint: Endpoint;
-  /** A server of the user, whose other databases are not ours to read. */
+  /** True for a server of the user, whose other databases we must not read. */
   readonly #isExternal: boolean;
   readonly #clock = clockFrom(newOrigin());
 
@@ -92,7 +104,10 @@ export class RedisServer extends RedisConnection implements Server {
     return [...lines].map(([, db, size]) => ({ db: Number(db), size: Number(size) }));
   }
 
-  /** A script reads other databases, so the connection never leaves its own. */
+  /**
+   * Runs a command in a database. A script reads other databases, so the connection stays in its
+   * own.
+   */
   #read(db: number, ...words: [command: string, ...string[]]): Promise<unknown> {
     return db === (this.#endpoint.db ?? 0)
       ? this.call(...words)
@@ -104,7 +119,7 @@ export class RedisServer extends RedisConnection implements Server {
     return exactReading(Number(seconds) * 1_000 + Number(micros) / 1_000);
   }
 
-  /** The key in the first database that has it. */
+  /** Reads a key in the first database that has it, beginning with the connection's own. */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
     const [inOwn, databases] = await Promise.all([
@@ -119,6 +134,7 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async #observeIn(db: number, key: string): Promise<ObservedKey> {
+    // `string` is null for a missing key, and undefined for a key of another type.
     const [string, pttl] = await Promise.all([
       this.#read(db, 'GET', key).catch((error: unknown) => {
         if (!messageOf(error).includes('WRONGTYPE')) throw error;
@@ -132,35 +148,44 @@ export class RedisServer extends RedisConnection implements Server {
         ? null
         : { value: String(string), pttl: Number(pttl) };
     }
+    return this.#observeCollection(db, key, pttl);
+  }
+
+  /** Reads a key that is not a string. `pttl` is the reply to PTTL. */
+  async #observeCollection(db: number, key: string, pttl: unknown): Promise<ObservedKey> {
     const type = String(await this.#read(db, 'TYPE', key));
-    const words = await this.#words(db, key, type);
+    const words = await this.#elementsOf(db, key, type);
     if (type === 'none' || words?.length === 0) return null;
-    const left =
+    const timeLeft =
       words && type === 'hash' && pttl === FOR_EVER
-        ? await this.#timeOfFields(db, key, words)
+        ? await this.#ttlOfFields(db, key, words)
         : Number(pttl);
     const value = words?.join(' ') ?? type;
     if (type === 'zset') {
       return {
         value,
-        pttl: left,
+        pttl: timeLeft,
         content: [await this.#read(db, 'ZRANGE', key, '0', '-1', 'WITHSCORES')].flat(2).join(' '),
       };
     }
-    if (!words || type !== 'hash') return { value, pttl: left };
+    if (!words || type !== 'hash') return { value, pttl: timeLeft };
     const fields = Object.fromEntries(
       words.flatMap((field, index) => (index % 2 === 0 ? [[field, words[index + 1]]] : [])),
     );
     const { owner, isFree } = decodeLock(fields, this.#clock.wall());
     return isFree
       ? null
-      : { value: owner, pttl: left, ...(owner !== value && { content: JSON.stringify(fields) }) };
+      : {
+          value: owner,
+          pttl: timeLeft,
+          ...(owner !== value && { content: JSON.stringify(fields) }),
+        };
   }
 
-  /** Since Redis 7.4, a hash also ends when its last field expires. */
-  async #timeOfFields(db: number, key: string, words: readonly string[]): Promise<Millis> {
+  /** The time until the last field of a hash expires. Since Redis 7.4, that also ends the hash. */
+  async #ttlOfFields(db: number, key: string, words: readonly string[]): Promise<Millis> {
     const fields = words.filter((_, index) => index % 2 === 0);
-    if (fields.length > MOST_FIELDS) return FOR_EVER;
+    if (fields.length > MAX_FIELDS) return FOR_EVER;
     const times = (await this.#read(
       db,
       'HPTTL',
@@ -172,7 +197,8 @@ export class RedisServer extends RedisConnection implements Server {
     return times.includes(FOR_EVER) ? FOR_EVER : Math.max(0, ...times);
   }
 
-  async #words(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
+  /** The contents of a hash, list or set as a flat list. Undefined for other types. */
+  async #elementsOf(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
     const [command, ...words] = CONTENTS[type] ?? [];
     return command === undefined
       ? undefined
@@ -196,18 +222,19 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    const places = await Promise.all(
-      (await this.#keysWithDatabase()).map(({ db, key }) => this.#placesIn(db, key)),
+    const entries = await Promise.all(
+      (await this.#keysWithDatabase()).map(({ db, key }) => this.#entriesIn(db, key)),
     );
-    return new Map(places.flat());
+    return new Map(entries.flat());
   }
 
-  async #placesIn(
+  /** Splits a key into entries with values. A field or member is named `key element`. */
+  async #entriesIn(
     db: number,
     key: string,
   ): Promise<readonly (readonly [place: string, value: string])[]> {
     const type = String(await this.#read(db, 'TYPE', key));
-    const words = await this.#words(db, key, type);
+    const words = await this.#elementsOf(db, key, type);
     if (words === undefined) {
       return [[key, String(await this.#read(db, 'GET', key).catch(() => type))]];
     }
@@ -238,7 +265,7 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async doWork(): Promise<void> {
-    await this.call('EVAL', WORK, 0);
+    await this.call('EVAL', BUSY_SCRIPT, 0);
   }
 
   async cpuTime(): Promise<Millis> {
@@ -255,13 +282,16 @@ export class RedisServer extends RedisConnection implements Server {
       return appendOnly !== 'no';
     },
     write: async () => {
-      await this.call('EVAL', WRITE, 1, MARKER);
+      await this.call('EVAL', WRITE_SCRIPT, 1, MARKER);
     },
     isSyncing: async () => /^aof_pending_bio_fsync:[1-9]/m.test(await this.info('persistence')),
   };
 
-  /** The ids and offsets of the replication stream, and of the one before the last failover. */
-  async #streams(): Promise<ReadonlyMap<string, string>> {
+  /**
+   * The fields of `INFO replication`. They have the id and offset of the replication stream, and of
+   * the one before the last failover.
+   */
+  async #replicationInfo(): Promise<ReadonlyMap<string, string>> {
     const lines = (await this.info('replication')).matchAll(/^(\w+):(\w+)/gm);
     return new Map([...lines].map(([, name = '', value = '']) => [name, value]));
   }
@@ -279,12 +309,12 @@ export class RedisServer extends RedisConnection implements Server {
       await this.call('WAIT', MORE_REPLICAS, 1);
     },
     position: async () => {
-      const replicationInfo = await this.#streams();
+      const replicationInfo = await this.#replicationInfo();
       return `${replicationInfo.get('master_replid')}:${replicationInfo.get('master_repl_offset')}`;
     },
     hasReached: async (written) => {
       const [stream, offset] = written.split(':');
-      const replicationInfo = await this.#streams();
+      const replicationInfo = await this.#replicationInfo();
       if (stream === replicationInfo.get('master_replid')) {
         return Number(replicationInfo.get('slave_repl_offset')) >= Number(offset);
       }
@@ -304,7 +334,7 @@ export class RedisProbe extends RedisConnection implements Probe {
   readonly #server: RedisServer;
 
   constructor(name: string, endpoint: Endpoint, server: RedisServer) {
-    // Proofs need a connection that stood before their command.
+    // It reconnects at once, since the proof of a fault needs a connection that was open before.
     super(name, endpoint, 'always');
     this.#server = server;
   }
@@ -313,7 +343,7 @@ export class RedisProbe extends RedisConnection implements Probe {
     return String(await this.call('CLIENT', 'ID'));
   }
 
-  /** Sets the connection's name, which the server lists. */
+  /** The test sets the connection's name, and then looks for it in the server's list of clients. */
   async prepareArrival(): Promise<ArrivalTest> {
     return (limit) => this.#arrival(limit);
   }

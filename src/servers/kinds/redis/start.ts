@@ -1,4 +1,8 @@
-/** Starts Redis servers: independent ones, and a primary with replicas under Sentinel. */
+/**
+ * Starts the Redis servers of a run, and waits until they are ready for clients. These are the
+ * ledger (which stores the test's own data), standalone servers (role `independent`), or a primary
+ * with replicas under Sentinel.
+ */
 
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -13,7 +17,10 @@ import { type SentinelSettings, sentinelSettings, withDownAfter } from './sentin
 import { redisOf } from './server.ts';
 import { versionIn } from './version.ts';
 
-/** Longer than any start, so that no failover happens before the run begins. */
+/**
+ * The sentinels start with this failure timeout. It is longer than any start takes, so that no
+ * failover happens before the run begins.
+ */
 const DOWN_AFTER_UNTIL_READY: Millis = 60_000;
 const READY_LIMIT: Millis = 30_000;
 
@@ -32,14 +39,14 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   const settings = sentinelSettings(plan.nodes);
   if (!settings) return { version };
   await context.start(planned('replica'));
-  await replicasOnline(context);
+  await waitForReplicas(context);
   await context.start(
     planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),
   );
   const sentinels = context
     .withRole('sentinel')
     .map((node) => ({ node, sentinel: new Sentinel(node.name, redisOf(node), settings.group) }));
-  await seeEveryone(
+  await waitForSentinels(
     sentinels.map(({ sentinel }) => sentinel),
     settings,
     context,
@@ -55,26 +62,27 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
 };
 
 /**
- * Asks both sides: after a diskless transfer the primary reports a replica as online while that is
- * still loading.
+ * Waits until all replicas are in sync. It asks both sides, because after a diskless transfer the
+ * primary reports a replica as online while that is still loading.
  */
-const replicasOnline = async ({ withRole, signal }: StartContext): Promise<void> => {
+const waitForReplicas = async ({ withRole, signal }: StartContext): Promise<void> => {
   const replication = (node: Node): Promise<string> => redisOf(node).info('replication');
   const replicas = withRole('replica');
   const online = async (): Promise<true | undefined> => {
-    const [primary = '', ...seen] = await Promise.all(
+    const [primary = '', ...replicaInfos] = await Promise.all(
       [...withRole('primary'), ...replicas].map(replication),
     );
-    const known = (primary.match(/state=online/g) ?? []).length;
-    return (
-      (known === replicas.length && seen.every((info) => info.includes('master_link_status:up'))) ||
-      undefined
-    );
+    const onlineCount = (primary.match(/state=online/g) ?? []).length;
+    const areAllOnline =
+      onlineCount === replicas.length &&
+      replicaInfos.every((info) => info.includes('master_link_status:up'));
+    return areAllOnline ? true : undefined;
   };
   await until(READY_LIMIT, 'replicas online on the primary', online, signal);
 };
 
-const seeEveryone = async (
+/** Waits until each sentinel knows all servers, and then gives it the timers for the run. */
+const waitForSentinels = async (
   sentinels: readonly Sentinel[],
   { downAfter }: SentinelSettings,
   { plan, withRole, signal }: StartContext,
@@ -84,26 +92,32 @@ const seeEveryone = async (
   const sees = async (sentinel: Sentinel): Promise<true | undefined> =>
     (await sentinel.seesEveryone(replicas, sentinels.length - 1)) || undefined;
   await Promise.all(
-    sentinels.map((one) =>
-      until(READY_LIMIT, `${one.name} seeing everyone`, () => sees(one), signal),
+    sentinels.map((sentinel) =>
+      until(READY_LIMIT, `${sentinel.name} seeing everyone`, () => sees(sentinel), signal),
     ),
   );
   const periods = plan.settings.sentinel ?? {};
-  await Promise.all(sentinels.map((one) => one.restorePeriods(periods, downAfter[one.name] ?? 0)));
+  await Promise.all(
+    sentinels.map((sentinel) => sentinel.restorePeriods(periods, downAfter[sentinel.name] ?? 0)),
+  );
 };
 
-/** The addresses of the sentinels, and the link for each address that they announce. */
+/**
+ * What a client needs for Sentinel: the sentinels' addresses, and for each server address that they
+ * announce, the client's link (the proxy where network faults act). `own` are the client's links.
+ */
 const lockServers = (
   own: readonly Link[],
   group: string,
   { plan, links, withRole }: StartContext,
 ): Partial<LockServers> => {
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
+  // Sentinels know a server by the port of the link through which the other servers reach it.
   const announced = (name: string): string => {
-    const inside = links.find((link) => link.to === name && !link.ofContenders);
+    const serverLink = links.find((link) => link.to === name && !link.ofContenders);
     const port = plan.namespaces
       .flatMap((namespace) => namespace.links)
-      .find((link) => link.name === inside?.name)?.port;
+      .find((link) => link.name === serverLink?.name)?.port;
     return `${name}:${port ?? 0}`;
   };
   const toSentinels = own.filter(({ to }) => sentinels.has(to));

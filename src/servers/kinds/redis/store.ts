@@ -1,5 +1,7 @@
 /**
- * Saves and restores the keys of one Redis, in all its databases. A part is named `database:key`.
+ * Saves and restores the keys of one Redis, in all its databases, with DUMP and RESTORE. A test of
+ * the application's data uses it to start each trial (one race or fault) from the same state. The
+ * unit of comparison and restoring is a part: one key, named `database:key`.
  */
 
 import { createHash } from 'node:crypto';
@@ -11,14 +13,17 @@ import { WATCH_CLIENT } from './watch-client.ts';
 
 interface Dump {
   readonly value: Buffer;
-  /** 0 if it does not expire. */
+  /** The remaining time to live, or 0 if the key does not expire. */
   readonly ttl: Millis;
 }
 
-/** Keys are bytes, and this encoding keeps each of them. */
-const BYTES = 'latin1';
+/** Keys are arbitrary bytes, and this encoding turns them into strings without loss. */
+const KEY_ENCODING = 'latin1';
 
-/** Undefined if it has too many keys. A replica has none of its own. */
+/**
+ * Dumps all keys, by part. Undefined if there are too many. A replica yields none, since its keys
+ * are its primary's.
+ */
 const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> => {
   const dumps = new Map<string, Dump>();
   const info = await client.info();
@@ -28,7 +33,9 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> =>
     await client.select(db);
     const dump = async (key: Buffer): Promise<void> => {
       const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
-      if (value) dumps.set(`${db}:${key.toString(BYTES)}`, { value, ttl: ttl < 0 ? 0 : ttl + 1 });
+      if (value) {
+        dumps.set(`${db}:${key.toString(KEY_ENCODING)}`, { value, ttl: ttl < 0 ? 0 : ttl + 1 });
+      }
     };
     await Promise.all((await client.keysBuffer('*')).map(dump));
   }
@@ -36,7 +43,7 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump> | undefined> =>
 };
 
 export const redisStore = (endpoint: Endpoint): Store => {
-  const connected = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
+  const withClient = async <T>(work: (client: Redis) => Promise<T>): Promise<T> => {
     const client = new Redis({
       ...endpoint,
       connectionName: WATCH_CLIENT,
@@ -48,7 +55,7 @@ export const redisStore = (endpoint: Endpoint): Store => {
   };
   return {
     async fingerprints() {
-      const dumps = await connected(dumpAll);
+      const dumps = await withClient(dumpAll);
       return (
         dumps &&
         new Map(
@@ -60,9 +67,9 @@ export const redisStore = (endpoint: Endpoint): Store => {
       );
     },
     async save() {
-      const saved = await connected(dumpAll);
+      const saved = await withClient(dumpAll);
       const restore = (client: Redis, part: string): Promise<unknown>[] => {
-        const key = Buffer.from(part.slice(part.indexOf(':') + 1), BYTES);
+        const key = Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING);
         const dump = saved?.get(part);
         return [
           client.select(Number.parseInt(part, 10)),
@@ -70,10 +77,9 @@ export const redisStore = (endpoint: Endpoint): Store => {
         ];
       };
       return (changed) =>
-        connected(
-          async (client) =>
-            void (await Promise.all(changed.flatMap((part) => restore(client, part)))),
-        );
+        withClient(async (client) => {
+          await Promise.all(changed.flatMap((part) => restore(client, part)));
+        });
     },
   };
 };

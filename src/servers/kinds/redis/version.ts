@@ -1,6 +1,9 @@
-/** The version of a Redis server. */
+/** Reads the version of a Redis or Valkey server from its INFO, for the report of a run. */
 
-/** Reads the version from INFO. Valkey also reports itself as Redis 7.2.4, for compatibility. */
+/**
+ * Returns, for example, `7.4.1` or `valkey 8.0.1`. Valkey's own field is tried first, because
+ * Valkey also reports itself as Redis 7.2.4, for compatibility.
+ */
 export const versionIn = (info: string): string => {
   const [, valkey] = /^valkey_version:(\S+)/m.exec(info) ?? [];
   return valkey === undefined

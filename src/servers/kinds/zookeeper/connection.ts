@@ -1,6 +1,7 @@
 /**
- * The conductor's connections to ZooKeeper: by four-letter words, which need no session, and with a
- * session.
+ * The test's own two ways to talk to a ZooKeeper server. `FourLetterConnection` sends the admin
+ * commands that ZooKeeper calls four-letter words, such as `ruok`, which need no session.
+ * `SessionConnection` keeps a real client session, for example to check a network fault with pings.
  */
 import { connect } from 'node:net';
 import { abortedAfter, namedWithin, within } from '../../../model/deadline.ts';
@@ -12,10 +13,12 @@ import { PROBE_TIMEOUT, untilAnswered } from '../../until-answered.ts';
 import { ZookeeperConnection } from './wire-client.ts';
 
 const CALL_LIMIT: Millis = 2_000;
-/** The server uses a connection and a thread for each word. */
+/**
+ * The default deadline of a health check. The server uses a connection and a thread for each word.
+ */
 const ANSWER_LIMIT: Millis = 500;
-/** Longer than a run, so that the session needs no heartbeat. */
-const SESSION: Millis = 3_600_000;
+/** The session's timeout. It is longer than a run, so that the session needs no heartbeat. */
+const SESSION_TIMEOUT: Millis = 3_600_000;
 
 /** A server that is starting may answer this without closing the connection. */
 const NOT_SERVING = 'not currently serving requests';
@@ -53,7 +56,10 @@ export class FourLetterConnection implements Connection {
     this.address = address;
   }
 
-  /** @throws InfrastructureError that names the server and the word, after 2 s at the latest */
+  /**
+   * Sends a word, and returns the answer.
+   * @throws InfrastructureError that names the server and the word, after 2 s at the latest
+   */
   word(word: string): Promise<string> {
     return namedWithin(
       CALL_LIMIT,
@@ -63,9 +69,9 @@ export class FourLetterConnection implements Connection {
   }
 
   /**
-   * For words that the server answers only while it serves clients. `last`: a text near the end of
-   * a complete answer. A dying server may send a part only, and behind Docker's proxy a dead one
-   * seems to send an empty answer. Neither means that a lock is free.
+   * Sends a word that the server answers only while it serves clients. `last` is a text near the
+   * end of a complete answer. A dying server may send only a part, and behind Docker's proxy a dead
+   * one seems to send an empty answer. Neither may be mistaken for "no lock is held".
    * @throws InfrastructureError if the server does not serve clients, or the answer is incomplete
    */
   async wordWhileServing(word: string, last: string): Promise<string> {
@@ -89,7 +95,7 @@ export class FourLetterConnection implements Connection {
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.name, answers: (most, stop) => this.answers(most, stop) },
+      { name: this.name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
       limit,
       signal,
     );
@@ -104,7 +110,7 @@ export class SessionConnection implements Connection {
   readonly #address: Address;
   #opening: Promise<ZookeeperConnection> | undefined;
   #current: ZookeeperConnection | undefined;
-  #connections = 0;
+  #connectionCount = 0;
 
   constructor(name: string, address: Address) {
     this.#name = name;
@@ -113,20 +119,23 @@ export class SessionConnection implements Connection {
 
   /** The number of the current connection, from 1; undefined without one. */
   get connection(): number | undefined {
-    return this.#current?.ended.aborted === false ? this.#connections : undefined;
+    return this.#current?.ended.aborted === false ? this.#connectionCount : undefined;
   }
 
-  /** @throws if the connection cannot be opened */
+  /**
+   * Returns the current connection, or opens a new one.
+   * @throws if the connection cannot be opened
+   */
   async open(): Promise<ZookeeperConnection> {
     if (this.#current?.ended.aborted === false) return this.#current;
     this.#opening ??= ZookeeperConnection.open(
       this.#address,
-      { timeout: SESSION, seen: 0n },
+      { timeout: SESSION_TIMEOUT, seen: 0n },
       AbortSignal.timeout(CALL_LIMIT),
     );
     try {
       const connection = await this.#opening;
-      if (connection !== this.#current) this.#connections += 1;
+      if (connection !== this.#current) this.#connectionCount += 1;
       this.#current = connection;
       return connection;
     } finally {
@@ -144,7 +153,7 @@ export class SessionConnection implements Connection {
 
   async answered(limit: Millis, signal?: AbortSignal): Promise<void> {
     await untilAnswered(
-      { name: this.#name, answers: (most, stop) => this.answers(most, stop) },
+      { name: this.#name, answers: (attemptLimit, stop) => this.answers(attemptLimit, stop) },
       limit,
       signal,
     );

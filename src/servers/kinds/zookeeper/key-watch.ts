@@ -1,7 +1,10 @@
 /**
- * Keeps a persistent recursive watch on ZooKeeper's leader. A follower may fall behind without
- * notice, whereas nothing changes without the leader until another is elected, which takes longer
- * than it takes to miss a ping.
+ * Keeps a persistent recursive watch on ZooKeeper's leader, so that the run's history gets every
+ * change of the lock's znodes. This file finds the leader, pings it, and reconnects when it is
+ * lost. `ZnodeChanges` interprets the notifications.
+ *
+ * A follower would not do, since it may fall behind without notice. Without the leader nothing
+ * changes until another is elected, and that takes longer than it takes us to miss a ping.
  */
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -13,12 +16,17 @@ import { text, ZookeeperConnection } from './wire-client.ts';
 import type { ZookeeperWrites } from './writes.ts';
 import { ZnodeChanges } from './znode-changes.ts';
 
-const PING_EVERY: Millis = 250;
-/** Below `syncLimit` in docker-compose.yml, after which the followers elect another leader. */
+const PING_INTERVAL: Millis = 250;
+/**
+ * The deadline of a ping. It is below `syncLimit` in docker-compose.yml, after which the followers
+ * elect another leader.
+ */
 const PING_LIMIT: Millis = 1_500;
 const ATTACH_LIMIT: Millis = 4_000;
-/** The session outlasts a pause of a lone server. It owns nothing. */
-const SESSION: Millis = 3_600_000;
+/**
+ * The session's timeout, which outlasts any pause of a single server. The session owns no znode.
+ */
+const SESSION_TIMEOUT: Millis = 3_600_000;
 
 export class ZookeeperWatch implements KeyWatch {
   readonly attached: Promise<void>;
@@ -33,6 +41,7 @@ export class ZookeeperWatch implements KeyWatch {
     this.attached = keepAttached(this.#closed.signal, (onAttached) => this.#watch(onAttached));
   }
 
+  /** The direct address of the leader, or of the only server. Rejects if there is none. */
   #leader(): Promise<Address> {
     const leading = this.#context.servers.map(async ({ name, admin }) => {
       const { mode = 'follower' } =
@@ -43,14 +52,14 @@ export class ZookeeperWatch implements KeyWatch {
     return Promise.any(leading);
   }
 
-  /** Rejects when the leader is lost, or the watch is closed. */
+  /** Watches over one connection. Rejects when the leader is lost, or the watch is closed. */
   async #watch(onAttached: () => void): Promise<void> {
     const { signal } = this.#closed;
     const leader = await this.#leader();
     signal.throwIfAborted();
     const connection = await ZookeeperConnection.open(
       leader,
-      { timeout: SESSION, seen: 0n },
+      { timeout: SESSION_TIMEOUT, seen: 0n },
       abortedAfter(ATTACH_LIMIT, signal),
     );
     const changes = new ZnodeChanges(connection, this.#context, this.#writes);
@@ -59,7 +68,7 @@ export class ZookeeperWatch implements KeyWatch {
       await within(ATTACH_LIMIT, 'the watch', changes.begin(), signal);
       onAttached();
       for (;;) {
-        await pause(PING_EVERY, connection.ended);
+        await pause(PING_INTERVAL, connection.ended);
         const pong = connection.ask('ping');
         await (this.#context.servers.length > 1 ? within(PING_LIMIT, 'the leader', pong) : pong);
       }
@@ -69,6 +78,7 @@ export class ZookeeperWatch implements KeyWatch {
     }
   }
 
+  /** Writes all changes so far. Their notifications arrive before the reply to a `sync`. */
   async caughtUp(): Promise<void> {
     await this.#connection?.ask('sync', text('/')).catch(() => {});
     this.#writes.attribution.flush();

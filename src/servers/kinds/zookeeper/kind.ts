@@ -1,4 +1,8 @@
-/** ZooKeeper: one server, or an ensemble of three. */
+/**
+ * Registers ZooKeeper as a kind of server: how its Docker image is built, which version it needs,
+ * how it is started and inspected, and how the user's clients reach it. A run has one server (role
+ * `lone-voter`), or an ensemble of three (role `voter`).
+ */
 
 import { realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -97,7 +101,7 @@ export const zookeeper: ServerKind = {
     const [voter] = roles.filter((role) => zookeeper.roles.includes(role));
     if (!voter) return;
     const [jar] = await Promise.all([program('zookeeper.jar', voter), program('java', voter)]);
-    // The first that says when it started.
+    // ZooKeeper 3.6 is the first version that reports its uptime, by which we detect a restart.
     checkVersion(jar, { server: 'ZooKeeper', least: '3.6' });
   },
   start: startZookeeper,

@@ -1,4 +1,8 @@
-/** Three ZooKeeper servers that decide together, or one. */
+/**
+ * Describes ZooKeeper for planning and reports: the roles of its servers, and the arrangements that
+ * `--on` can select, which are an ensemble of three, or a single server. `Layout` explains the
+ * fields.
+ */
 import { defineLayout } from '../../../model/layout.ts';
 
 export const zookeeper = defineLayout({

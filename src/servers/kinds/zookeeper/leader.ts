@@ -1,13 +1,20 @@
-/** ZooKeeper servers elect a leader, and another one when the leader is silent. */
+/**
+ * Failover in a ZooKeeper ensemble, which elects a new leader when the old one is silent. This
+ * implements `Succession` by asking each server for its mode: faults use it to find the current
+ * leader, to wait for a new one, and to word the evidence in reports.
+ */
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Succession } from '../../server.ts';
 import type { ServerMode, ZookeeperServer } from './server.ts';
 
-/** Two seconds of silence, an election, and a busy machine. */
-const UNHEARD_LIMIT: Millis = 15_000;
+/**
+ * How long a new leader may take: two seconds of silence, an election, and slack for a busy
+ * machine.
+ */
+const ELECTION_LIMIT: Millis = 15_000;
 
-/** `servers`, by name. */
+/** `servers` has the members of the ensemble by name. */
 export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Succession => {
   /** The modes of all servers that serve clients. */
   const modes = async (): Promise<(readonly [name: string, mode: ServerMode])[]> => {
@@ -18,10 +25,10 @@ export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Success
       mode ? [[name, mode] as const] : [],
     );
   };
-  /** A leader that was cut off continues for two seconds. The new one has a higher epoch. */
+  /** A leader that was cut off still claims to lead for two seconds, so the highest epoch wins. */
   const primary = async (): Promise<string | undefined> => {
     const leaders = (await modes()).filter(([, { mode }]) => mode === 'leader');
-    return leaders.sort(([, one], [, other]) => other.epoch - one.epoch)[0]?.[0];
+    return leaders.sort(([, left], [, right]) => right.epoch - left.epoch)[0]?.[0];
   };
   return {
     primary,
@@ -31,10 +38,10 @@ export const leaderOf = (servers: ReadonlyMap<string, ZookeeperServer>): Success
     followsProof: 'it follows another',
     whyNoPromotion: async () => '',
     async isIsolated(name, signal) {
-      const replaced = async (): Promise<true | undefined> =>
-        (await modes()).some(([other, { mode }]) => other !== name && mode === 'leader') ||
+      const isReplaced = async (): Promise<true | undefined> =>
+        (await modes()).some(([server, { mode }]) => server !== name && mode === 'leader') ||
         undefined;
-      return until(UNHEARD_LIMIT, `the others leaving ${name}`, replaced, signal).catch(
+      return until(ELECTION_LIMIT, `the others leaving ${name}`, isReplaced, signal).catch(
         () => false,
       );
     },

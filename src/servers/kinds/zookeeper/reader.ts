@@ -1,6 +1,8 @@
 /**
- * Reads one client's connection to ZooKeeper: its handshake, and then requests, replies and
- * notifications.
+ * Parses one client's connection to ZooKeeper for the tap, the relay that records clients'
+ * requests: first the handshake, and then requests, replies and notifications. It describes each
+ * for the run's history, with paths only if they concern the lock. It also passes requests and
+ * their results to `ZookeeperWrites`, which finds the request behind each change of a znode.
  */
 import type { Topic } from '../../../model/conversation.ts';
 import type { SentRequest } from '../../links/tap/attribution.ts';
@@ -19,8 +21,10 @@ import { EVENT, ZookeeperReply } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
 
-const LENGTH = 4;
-/** Far above the server's own limit, and below the number that any four letters make. */
+const LENGTH_SIZE = 4;
+/**
+ * Far above the server's own limit, and below the length that a four-letter command would spell.
+ */
 const LONGEST_FRAME = 16 << 20;
 
 /** Splits one direction into frames, each of which begins with its length. */
@@ -31,14 +35,14 @@ class Frames {
     const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
     const found: Ending<ZookeeperReply>[] = [];
     let at = 0;
-    while (at + LENGTH <= bytes.length) {
+    while (at + LENGTH_SIZE <= bytes.length) {
       const length = bytes.readUInt32BE(at);
       if (length > LONGEST_FRAME) throw new RangeError('a frame is too long');
-      const end = at + LENGTH + length;
+      const end = at + LENGTH_SIZE + length;
       if (end > bytes.length) break;
       found.push({
         end: end - this.#rest.length,
-        message: new ZookeeperReply(bytes.subarray(at + LENGTH, end)),
+        message: new ZookeeperReply(bytes.subarray(at + LENGTH_SIZE, end)),
       });
       at = end;
     }
@@ -48,29 +52,32 @@ class Frames {
 }
 
 interface Pending {
+  /** The request's xid, which its reply repeats. */
   readonly number: number;
   readonly parsed: ZookeeperRequest;
   readonly request: Request;
   readonly onReply: (zxid: bigint, result: ZookeeperResult) => void;
 }
 
-const resultText = ({ created, children }: ZookeeperResult): string =>
-  children === undefined
-    ? created.filter(Boolean).join(', ') || 'OK'
-    : children === 1
-      ? '1 child'
-      : `${children} children`;
+const resultText = ({ created, children }: ZookeeperResult): string => {
+  if (children === undefined) return created.filter(Boolean).join(', ') || 'OK';
+  return children === 1 ? '1 child' : `${children} children`;
+};
 
 export class ZookeeperReader implements MessageReader {
   readonly #keys: LockKeys;
   readonly #writes: ZookeeperWrites;
   readonly #frames = { client: new Frames(), server: new Frames() };
-  /** Pings share one number, so this is a list. */
+  /**
+   * The requests without a reply. This is a list and not a map, because all pings share one xid.
+   */
   readonly #pending: Pending[] = [];
-  /** The id of the handshake's request. */
+  /** The id of the handshake's request. Undefined until the client has sent it. */
   #handshake: number | undefined;
   #session: ClientSession | undefined;
-  /** The connection carries a four-letter word, such as `isro`, and has no session. */
+  /**
+   * True if the connection carries a four-letter admin command, such as `isro`, and has no session.
+   */
   #isWord = false;
 
   constructor(keys: LockKeys, writes: ZookeeperWrites) {
@@ -117,12 +124,14 @@ export class ZookeeperReader implements MessageReader {
     const number = fields.int();
     const parsed = requestIn(fields);
     const { name } = parsed;
-    const own = parsed.operations.filter(({ path }) => this.#concerns(path));
+    const lockOperations = parsed.operations.filter(({ path }) => this.#concerns(path));
     const topic = this.#topicOf(parsed);
-    const listens = own.some(({ watches }) => watches);
+    const listens = lockOperations.some(({ watches }) => watches);
     const parts =
       topic === 'lock'
-        ? own.map((one) => (name === 'multi' ? `${one.name} ${one.path}` : one.path))
+        ? lockOperations.map((operation) =>
+            name === 'multi' ? `${operation.name} ${operation.path}` : operation.path,
+          )
         : [];
     const watch = listens && !name.includes('Watch') ? ' watch' : '';
     const text = `${name} ${parts.join(', ')}`.trim() + watch;
@@ -131,7 +140,7 @@ export class ZookeeperReader implements MessageReader {
       topic,
       text,
       shape: name + watch,
-      keys: own.flatMap(({ path }) => path ?? []),
+      keys: lockOperations.flatMap(({ path }) => path ?? []),
       ...(listens && { listens }),
     };
     this.#pending.push({
@@ -144,11 +153,14 @@ export class ZookeeperReader implements MessageReader {
   }
 
   #reply(fields: ZookeeperReply): Reply {
-    if (!this.#session) return this.#greeting(fields);
+    if (!this.#session) return this.#handshakeReply(fields);
     const number = fields.int();
     const zxid = fields.long();
     if (number === EVENT) {
-      const [, type, , path] = [fields.int(), fields.int(), fields.int(), fields.text()];
+      fields.int(); // the error code
+      const type = fields.int();
+      fields.int(); // the state of the connection
+      const path = fields.text();
       return {
         text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' '),
       };
@@ -163,9 +175,11 @@ export class ZookeeperReader implements MessageReader {
     return { request: id, text: topic === 'lock' ? resultText(result) : 'OK' };
   }
 
-  /** The session's password follows its id, and is not read. */
-  #greeting(fields: ZookeeperReply): Reply {
-    const [, timeout, id] = [fields.int(), fields.int(), fields.long()];
+  /** Reads the reply to the handshake. The session's password follows its id, and is not read. */
+  #handshakeReply(fields: ZookeeperReply): Reply {
+    fields.int(); // the version of the protocol
+    const timeout = fields.int();
+    const id = fields.long();
     const request = this.#handshake === undefined ? {} : { request: this.#handshake };
     this.#session = { id, timeout };
     if (timeout <= 0) return { ...request, text: 'SessionExpired', error: true };

@@ -1,9 +1,12 @@
 /**
- * Reads the requests and replies of ZooKeeper's client protocol, without their data and
- * credentials.
+ * Decodes the bodies of requests and replies in ZooKeeper's client protocol, for the relay that
+ * records clients' requests. It keeps operations, paths and result codes, and skips data and
+ * credentials. A `ZookeeperReply` is a cursor over the fields of any message, so a call such as
+ * `fields.int()` whose result is unused skips a field.
  */
 import type { ZookeeperReply } from './wire-client.ts';
 
+/** The operations by their code. The variants of an operation share a name. */
 const NAMES: Readonly<Record<number, string>> = {
   1: 'create',
   2: 'delete',
@@ -39,6 +42,7 @@ const WITHOUT_PATH = ['ping', 'reconfig', 'multiRead', 'auth', 'sasl', 'whoAmI',
 const CREATE = 1;
 const CREATE_WITH_TTL = 21;
 const SET_WATCHES = 101;
+/** The type of an error result within the reply to a `multi`. */
 const FAILURE = -1;
 const EPHEMERAL_MODES = [1, 3];
 const SEQUENTIAL_MODES = [2, 3, 6];
@@ -64,7 +68,10 @@ const ERRORS: Readonly<Record<number, string>> = {
 
 export const errorName = (code: number): string => ERRORS[code] ?? `error ${code}`;
 
-/** Codes below this are refusals. After a system error, the request may have been applied. */
+/**
+ * Whether the server refused the request. After a system error (above -100), it may have been
+ * applied.
+ */
 export const isRefusalCode = (code: number): boolean => code <= -100;
 
 export const EVENTS: Readonly<Record<number, string>> = {
@@ -85,7 +92,7 @@ export interface Operation {
 
 export interface ZookeeperRequest {
   readonly name: string;
-  /** One, except for `multi` and `setWatches`. */
+  /** Exactly one operation, except for `multi` and `setWatches`. */
   readonly operations: readonly Operation[];
 }
 
@@ -102,8 +109,8 @@ const operationIn = (type: number, fields: ZookeeperReply): Operation => {
   }
   const path = fields.text();
   if (name === 'create') {
-    fields.buffer();
-    listOf(fields, () => [fields.int(), fields.buffer(), fields.buffer()]);
+    fields.buffer(); // the data
+    listOf(fields, () => [fields.int(), fields.buffer(), fields.buffer()]); // the ACL
     const mode = fields.int();
     if (type === CREATE_WITH_TTL) fields.long();
     return {
@@ -113,6 +120,7 @@ const operationIn = (type: number, fields: ZookeeperReply): Operation => {
       isSequential: SEQUENTIAL_MODES.includes(mode),
     };
   }
+  // Skip the data, and the expected version.
   if (name === 'setData') fields.buffer();
   if (['setData', 'delete', 'check'].includes(name)) fields.int();
   return {
@@ -124,18 +132,20 @@ const operationIn = (type: number, fields: ZookeeperReply): Operation => {
   };
 };
 
-/** Each part of a `multi`, and of its reply, has a header with its type. */
+/** Reads the parts of a `multi` or of its reply. Each has a header with its type. */
 const partsOf = <T>(fields: ZookeeperReply, read: (type: number) => T): T[] => {
   const parts: T[] = [];
   for (;;) {
-    const [type, isDone] = [fields.int(), fields.flag(), fields.int()];
+    const type = fields.int();
+    const isDone = fields.flag();
+    fields.int(); // the error code
     if (isDone) return parts;
     parts.push(read(type));
   }
 };
 
 /**
- * Reads what follows the request's number.
+ * Reads what follows the request's xid.
  * @throws RangeError if it is malformed
  */
 export const requestIn = (fields: ZookeeperReply): ZookeeperRequest => {
@@ -145,7 +155,7 @@ export const requestIn = (fields: ZookeeperReply): ZookeeperRequest => {
     return { name, operations: partsOf(fields, (part) => operationIn(part, fields)) };
   }
   if (name === 'setWatches') {
-    fields.long();
+    fields.long(); // the last zxid that the client has seen
     const lists = Array.from({ length: type === SET_WATCHES ? 3 : 5 }, () =>
       listOf(fields, fields.text),
     );
@@ -163,6 +173,7 @@ export interface ZookeeperResult {
   readonly children?: number;
 }
 
+/** The size of a znode's Stat, in 32-bit numbers. */
 const STAT_NUMBERS = 17;
 
 /**
@@ -175,7 +186,7 @@ export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperReply): Zo
   if (name === 'getChildren') return { code, created: [], children: fields.int() };
   if (name !== 'multi') return { code, created: name === 'create' ? [fields.text()] : [] };
   const created = partsOf(fields, (type) => {
-    // Parts before the one that failed have the code 0.
+    // Keep the first error. Parts before the one that failed have the code 0.
     if (type === FAILURE) code = [code, fields.int()].find(Boolean) ?? 0;
     const path = NAMES[type] === 'create' ? fields.text() : undefined;
     if (NAMES[type] === 'setData' || (path !== undefined && type !== CREATE)) {

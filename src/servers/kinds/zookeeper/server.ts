@@ -1,4 +1,9 @@
-/** Asks one ZooKeeper server. */
+/**
+ * Inspects one ZooKeeper server on behalf of the test. `ZookeeperServer` uses the four-letter admin
+ * commands (`srvr`, `mntr`, `dump`, `cons`) to read who holds a lock, whether the server leads, and
+ * whether it has restarted. `ZookeeperProbe` has a session through a link, the proxy where network
+ * faults act, and checks whether its pings still get through.
+ */
 
 import { until } from '../../../model/deadline.ts';
 import type { ObservedKey } from '../../../model/event.ts';
@@ -45,43 +50,46 @@ const lockOf = (path: string): string =>
 const ownerOf = ({ path, session }: LockNode): string =>
   isSequential(path) ? path.slice(path.lastIndexOf('/') + 1) : session;
 
-/** The start time that a process reports may vary by this much. */
+/** Two computed start times that differ by less than this belong to the same process. */
 const SAME_START: Millis = 200;
-/** How long a server may take after its start, on a busy machine. */
+/** How long a server may take to serve clients after its start, on a busy machine. */
 const SERVING_LIMIT: Millis = 20_000;
 const { now } = clockFrom('0');
 
 export class ZookeeperServer extends FourLetterConnection implements Server {
+  /** The start times of the processes seen so far. The index serves as a process's id. */
   readonly #starts: Millis[] = [];
 
-  /** Undefined while it serves no clients. */
+  /** The server's role and epoch. Undefined while it serves no clients. */
   async mode(): Promise<ServerMode | undefined> {
     const answer = await this.word('srvr');
     const [, mode] = /^Mode: (leader|follower|standalone)$/m.exec(answer) ?? [];
-    const [, changes = '0'] = /^Zxid: (0x[\da-f]+)$/m.exec(answer) ?? [];
+    const [, zxid = '0'] = /^Zxid: (0x[\da-f]+)$/m.exec(answer) ?? [];
     return mode === undefined
       ? undefined
-      : { mode: mode as ServerMode['mode'], epoch: Number(BigInt(changes) >> 32n) };
+      : { mode: mode as ServerMode['mode'], epoch: Number(BigInt(zxid) >> 32n) };
   }
 
   async version(): Promise<string> {
     return /^Zookeeper version: ([\d.]+)/m.exec(await this.word('srvr'))?.[1] ?? 'unknown';
   }
 
-  async #monitored(): Promise<(name: string) => number> {
-    // Of the two values that we read, this one comes later.
+  /** Reads `mntr`, and returns a function that looks up one of its values. */
+  async #readMetrics(): Promise<(name: string) => number> {
+    // Of the two values that we read, this one comes later, so it shows that the answer is
+    // complete.
     const answer = await this.wordWhileServing('mntr', 'zk_ephemerals_count');
     return (name) => Number(new RegExp(`^${name}\\t([\\d.]+)$`, 'm').exec(answer)?.[1] ?? 0);
   }
 
-  /** ZooKeeper reports its uptime, from which we derive the start. */
+  /** Identifies the process by its start time, which we derive from its uptime. */
   async process(): Promise<ServerProcess> {
     // On a busy machine the first answer to a word may take seconds.
     const value = await until(SERVING_LIMIT, `${this.name} serving`, () =>
-      this.#monitored().catch(() => undefined),
+      this.#readMetrics().catch(() => undefined),
     );
     const start = millis(now()) - value('zk_uptime');
-    const known = this.#starts.findIndex((other) => Math.abs(other - start) < SAME_START);
+    const known = this.#starts.findIndex((knownStart) => Math.abs(knownStart - start) < SAME_START);
     if (known < 0) this.#starts.push(start);
     return {
       id: String(known < 0 ? this.#starts.length - 1 : known),
@@ -89,10 +97,10 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     };
   }
 
-  /** ZooKeeper reports when a session connected, by its own clock. */
+  /** Reads the server's clock: it opens a session, and `cons` reports when that has connected. */
   async time(): Promise<ClockReading> {
-    await using visit = new SessionConnection(this.name, this.address);
-    const { session } = await visit.open();
+    await using connection = new SessionConnection(this.name, this.address);
+    const { session } = await connection.open();
     const answer = await this.word('cons');
     return exactReading(
       Number(new RegExp(`sid=0x${session.id.toString(16)},.*?est=(\\d+)`).exec(answer)?.[1]),
@@ -100,7 +108,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   }
 
   /** All ephemeral znodes with their sessions. */
-  async #places(): Promise<readonly LockNode[]> {
+  async #ephemeralZnodes(): Promise<readonly LockNode[]> {
     let session = '';
     return (await this.wordWhileServing('dump', 'Connections dump:'))
       .split('\n')
@@ -111,29 +119,31 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    return new Map((await this.#places()).map(({ path, session }) => [path, session]));
+    return new Map((await this.#ephemeralZnodes()).map(({ path, session }) => [path, session]));
   }
 
   /** The holder: the first znode in the queue. */
-  async #first(key: string): Promise<LockNode | undefined> {
+  async #holderOf(key: string): Promise<LockNode | undefined> {
     const lock = pathOfLock(key);
-    const inLine = (await this.#places()).filter(({ path }) => lockOf(path) === lock);
-    return inLine.sort((one, other) => byNumber(one.path, other.path))[0];
+    const queue = (await this.#ephemeralZnodes()).filter(({ path }) => lockOf(path) === lock);
+    return queue.sort((left, right) => byNumber(left.path, right.path))[0];
   }
 
-  /** Without a lease: only the leader knows when a session ends. */
+  /** Reads a lock's holder, without a remaining time: only the leader knows when a session ends. */
   async observe(key: string): Promise<ObservedKey> {
-    const first = await this.#first(key);
+    const first = await this.#holderOf(key);
     return first === undefined ? null : { value: ownerOf(first) };
   }
 
   async keys(): Promise<readonly string[]> {
-    return [...new Set((await this.#places()).map(({ path }) => lockOf(path)))];
+    return [...new Set((await this.#ephemeralZnodes()).map(({ path }) => lockOf(path)))];
   }
 
-  /** Known only by the server to which the owner is connected. */
+  /**
+   * The timeout of the holder's session. Only the server to which the holder is connected knows it.
+   */
   async session(key: string): Promise<LockSession | undefined> {
-    const [first, connections] = await Promise.all([this.#first(key), this.word('cons')]);
+    const [first, connections] = await Promise.all([this.#holderOf(key), this.word('cons')]);
     const timeout = new RegExp(`sid=${first?.session},.*?to=(\\d+)`).exec(connections)?.[1];
     return timeout === undefined ? undefined : { ttl: Number(timeout), delay: 0 };
   }
@@ -146,7 +156,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   async packets(session: bigint): Promise<number> {
     const line = (await this.word('cons'))
       .split('\n')
-      .find((one) => one.includes(`sid=0x${session.toString(16)},`));
+      .find((candidate) => candidate.includes(`sid=0x${session.toString(16)},`));
     return Number(/recved=(\d+)/.exec(line ?? '')?.[1] ?? 0);
   }
 }

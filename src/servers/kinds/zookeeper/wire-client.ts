@@ -1,11 +1,16 @@
 /**
- * A connection to ZooKeeper with its session. Implements the part of the protocol that locks need.
+ * A minimal ZooKeeper client: one connection with its session, and the part of the binary protocol
+ * that locks need. The built-in ZooKeeper lock uses it, and so does the test to watch and check the
+ * servers. It never reconnects or sends heartbeats by itself, so its callers control the session.
+ *
+ * Each message is its length, followed by big-endian fields. A request begins with its number and
+ * the code of its operation, and a reply with that number, a transaction id and an error code.
  */
 import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 
-const TYPES = {
+const OPERATION_CODES = {
   delete: 2,
   exists: 3,
   children: 8,
@@ -15,12 +20,12 @@ const TYPES = {
   addWatch: 106,
   close: -11,
 } as const;
-type Operation = keyof typeof TYPES;
+type Operation = keyof typeof OPERATION_CODES;
 
-/** Special request ids: replies to pings, and notifications. All other requests are numbered. */
+/** Special request numbers: that of pings, and that of notifications. Other requests count up. */
 const PING = -2;
 export const EVENT = -1;
-const PASSWORD = 16;
+const PASSWORD_SIZE = 16;
 const PERSISTENT_RECURSIVE = 1;
 
 /** Error codes. */
@@ -46,6 +51,7 @@ export interface Session {
   readonly timeout: Millis;
 }
 
+// The encoders for the fields of a request.
 export const int = (value: number): Buffer => {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32BE(value);
@@ -60,7 +66,7 @@ const sized = (content: Buffer): Buffer => Buffer.concat([int(content.length), c
 export const text = (value: string): Buffer => sized(Buffer.from(value));
 export const flag = (value: boolean): Buffer => Buffer.of(Number(value));
 
-/** Reads the fields of a message, in order. */
+/** A cursor over a message: each method reads its next field. */
 export class ZookeeperReply {
   readonly #bytes: Buffer;
   #at = 0;
@@ -112,14 +118,14 @@ export interface SessionRequest {
 
 export class ZookeeperConnection {
   readonly session: Session;
-  /** The id of the last transaction that it has seen. */
+  /** The id of the last transaction that this client has seen. */
   seen: bigint;
   readonly #socket: Socket;
   readonly #pending = new Map<number, PendingRequest>();
   /** For each path, the callback that waits for its deletion. */
   readonly #watches = new Map<string, () => void>();
   readonly #ended = new AbortController();
-  #requests = 0;
+  #requestCount = 0;
   #onEvent: ((type: number, path: string) => void) | undefined;
 
   private constructor(socket: Socket, session: Session, seen: bigint) {
@@ -129,7 +135,7 @@ export class ZookeeperConnection {
   }
 
   /**
-   * `signal` aborts the attempt.
+   * Connects, and creates or resumes a session. `signal` aborts the attempt.
    * @throws SessionOverError, or an error of the connection
    */
   static async open(
@@ -141,7 +147,7 @@ export class ZookeeperConnection {
     const stop = (): unknown => socket.destroy(new Error('no answer to the handshake'));
     signal.addEventListener('abort', stop, { once: true });
     try {
-      const { id = 0n, password = Buffer.alloc(PASSWORD) } = session ?? {};
+      const { id = 0n, password = Buffer.alloc(PASSWORD_SIZE) } = session ?? {};
       socket.write(
         sized(
           Buffer.concat([int(0), long(seen), int(timeout), long(id), sized(password), flag(false)]),
@@ -150,7 +156,7 @@ export class ZookeeperConnection {
       const incoming = frames(socket);
       const { value: answer } = await incoming.next();
       if (!answer) throw new Error('it closed the connection');
-      answer.int();
+      answer.int(); // the version of the protocol
       const granted = {
         timeout: answer.int(),
         id: answer.long(),
@@ -168,6 +174,7 @@ export class ZookeeperConnection {
     }
   }
 
+  /** Aborts when the connection has ended. */
   get ended(): AbortSignal {
     return this.#ended.signal;
   }
@@ -186,7 +193,9 @@ export class ZookeeperConnection {
     const seen = answer.long();
     const code = answer.int();
     if (number === EVENT) {
-      const [type, , path] = [answer.int(), answer.int(), answer.text()];
+      const type = answer.int();
+      answer.int(); // the state of the connection
+      const path = answer.text();
       this.#onEvent?.(type, path);
       this.#watches.get(path)?.();
       return;
@@ -199,7 +208,7 @@ export class ZookeeperConnection {
   }
 
   /**
-   * Has no deadline.
+   * Sends a request without a deadline. `body` has its encoded fields.
    * @throws ZookeeperRefusal, or an error if the connection has ended
    */
   ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperReply> {
@@ -208,13 +217,15 @@ export class ZookeeperConnection {
 
   /** As `ask`, but `pending` is called before any later notification is handled. */
   send(operation: Operation, body: readonly Buffer[], pending: PendingRequest): void {
-    this.#requests += 1;
-    const number = operation === 'ping' ? PING : this.#requests;
+    this.#requestCount += 1;
+    const number = operation === 'ping' ? PING : this.#requestCount;
     if (this.ended.aborted) {
       pending.reject(new Error('the connection has ended'));
     } else {
       this.#pending.set(number, pending);
-      this.#socket.write(sized(Buffer.concat([int(number), int(TYPES[operation]), ...body])));
+      this.#socket.write(
+        sized(Buffer.concat([int(number), int(OPERATION_CODES[operation]), ...body])),
+      );
     }
   }
 

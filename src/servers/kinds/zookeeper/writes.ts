@@ -1,6 +1,10 @@
 /**
- * Follows the contenders' writes and sessions on ZooKeeper, so that each change that the watch
- * reports gets its author.
+ * Tracks the writes and sessions that clients have sent to ZooKeeper, so that each change of a
+ * znode can be recorded with the request that caused it. A notification does not name that request.
+ *
+ * Each write becomes a suspect, which says whether it did, may have, or did not make a given
+ * change, and `Attribution` decides among them. A suspect's `position` is the zxid (transaction id)
+ * in its reply. The sessions tell whether a removal may have been an expiry instead.
  */
 import type { Millis } from '../../../model/time.ts';
 import {
@@ -25,12 +29,15 @@ export interface ZnodeChange extends ReportedChange {
   readonly path: string;
   /** The session that owns the znode, or 0 if it is not ephemeral. Undefined if that is unknown. */
   readonly owner: bigint | undefined;
-  /** Known only if no other change of this name and path lies between `after` and this zxid. */
+  /**
+   * A zxid that is not below the change's. It is set only if no other change of this name and path
+   * lies between `after` and it.
+   */
   readonly upTo: bigint | undefined;
 }
 
 const WRITES = ['create', 'delete', 'setData', 'closeSession'];
-const MOST_SESSIONS = 10_000;
+const MAX_SESSIONS = 10_000;
 
 export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   readonly request: SentRequest;
@@ -49,6 +56,7 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
     this.#session = session;
   }
 
+  /** The operation of this request that fits the change, if any. */
   #operationFor({ name, path }: ZnodeChange): Operation | undefined {
     return this.#operations.find((operation, index) => {
       const named = this.created[index];
@@ -60,7 +68,10 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
     });
   }
 
-  /** The owner of the znode, if this request has created it. */
+  /**
+   * The owner that the znode has if this request has created it: its session, or 0 if not
+   * ephemeral.
+   */
   ownerOf(change: ZnodeChange): bigint | undefined {
     return this.#operationFor(change)?.isEphemeral ? this.#session() : 0n;
   }
@@ -89,17 +100,26 @@ export class ZookeeperWrites {
   readonly attribution = new Attribution<ZnodeChange, ZookeeperSuspect>();
   /** For each session, a time before which it has not expired. */
   readonly #lastsUntil = new Map<bigint, Millis>();
-  readonly #closed = new Set<bigint>();
+  /** The sessions that their clients have closed, and that therefore did not expire. */
+  readonly #closedSessions = new Set<bigint>();
 
-  /** `lag`: how long a server may answer a session without the leader hearing of it. */
+  /**
+   * Whether a znode's session may have expired by then. `lag` is how long a follower may answer a
+   * session without the leader hearing of it.
+   */
   mayHaveExpired(owner: bigint | undefined, at: Millis, lag: Millis): boolean {
     if (owner === undefined) return true;
     return (
-      owner !== 0n && !this.#closed.has(owner) && at + lag >= (this.#lastsUntil.get(owner) ?? at)
+      owner !== 0n &&
+      !this.#closedSessions.has(owner) &&
+      at + lag >= (this.#lastsUntil.get(owner) ?? at)
     );
   }
 
-  /** @returns the function to call with the request's reply */
+  /**
+   * Registers a request.
+   * @returns the function to call with the request's reply
+   */
   follow(
     parsed: ZookeeperRequest,
     request: SentRequest,
@@ -111,7 +131,10 @@ export class ZookeeperWrites {
     return (zxid, { code, created }) => {
       if (code === 0) this.#noteAnswer(session(), request, parsed.name === 'closeSession');
       if (!mayWrite) return;
-      if (code === 0) [suspect.position, suspect.created] = [zxid, created];
+      if (code === 0) {
+        suspect.position = zxid;
+        suspect.created = created;
+      }
       if (isRefusalCode(code)) this.attribution.clear(suspect);
       else this.attribution.review();
     };
@@ -124,10 +147,10 @@ export class ZookeeperWrites {
   ): void {
     if (!session || passedAt === undefined) return;
     this.#lastsUntil.set(session.id, passedAt + session.timeout);
-    if (isClosed) this.#closed.add(session.id);
+    if (isClosed) this.#closedSessions.add(session.id);
     const [oldest = session.id] = this.#lastsUntil.keys();
-    if (this.#lastsUntil.size <= MOST_SESSIONS) return;
+    if (this.#lastsUntil.size <= MAX_SESSIONS) return;
     this.#lastsUntil.delete(oldest);
-    this.#closed.delete(oldest);
+    this.#closedSessions.delete(oldest);
   }
 }

@@ -1,6 +1,10 @@
 /**
- * Turns the notifications of one connection to ZooKeeper into the changes of the lock's keys. A
- * notification has only a type and a path.
+ * Turns the notifications of one connection to ZooKeeper into lines of the run's history: which of
+ * the lock's znodes was created, overwritten, deleted or has expired, and through whose request.
+ *
+ * A notification has only a type and a path. So after each one, this class asks the server about
+ * the znode (an inquiry). The reply has the owning session and a zxid (transaction id), with which
+ * `ZookeeperWrites` can match the change to a client's request.
  */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -18,8 +22,12 @@ import {
 import type { WriteName, ZnodeChange, ZookeeperSuspect, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
 
+/** The write behind each type of notification. */
 const WRITES: Readonly<Record<number, WriteName>> = { 1: 'create', 2: 'delete', 3: 'setData' };
-/** A follower that is cut off from its leader answers pings for up to `syncLimit` and a tick. */
+/**
+ * How long a follower that is cut off from its leader may still answer pings: `syncLimit` and a
+ * tick.
+ */
 const FOLLOWER_LAG: Millis = 3_000;
 
 /** One znode, from its creation to its removal. */
@@ -33,16 +41,21 @@ interface Znode {
   isRecorded?: true;
 }
 
-/** A change, while the server is asked about its znode. */
+/**
+ * The question to the server about one change. The change's zxid lies above `after`, and is at most
+ * `upTo`, which is undefined until the reply has come.
+ */
 interface Inquiry {
   readonly subject: string;
   readonly after: bigint;
   upTo?: bigint;
-  /** The same happened to the same path again, so a zxid does not tell the two apart. */
+  /**
+   * True if the same happened to the same path again, so that a zxid does not tell the two apart.
+   */
   isRepeated?: true;
 }
 
-/** Skips the fields of a Stat that precede `ephemeralOwner`. */
+/** Reads `ephemeralOwner` from a znode's Stat, skipping the fields before it. */
 const ownerIn = (stat: ZookeeperReply): bigint => {
   for (const skip of [stat.long, stat.long, stat.long, stat.long, stat.int, stat.int, stat.int]) {
     skip();
@@ -62,7 +75,7 @@ export class ZnodeChanges {
   readonly #znodes = new Map<string, Znode>();
   #inquiries: Inquiry[] = [];
   #isOn = false;
-  /** The paths that have changed while the znodes are listed. */
+  /** The paths that have changed while `begin` lists the znodes, and must be read again. */
   readonly #stale = new Set<string>();
 
   constructor(connection: ZookeeperConnection, context: KindContext, writes: ZookeeperWrites) {
@@ -72,24 +85,24 @@ export class ZnodeChanges {
   }
 
   /**
-   * Sets the watch, and writes what exists.
+   * Sets the watch, and reports the existing znodes as created.
    * @throws if the connection ends
    */
   async begin(): Promise<void> {
     await this.#connection.watchAll((type, path) => this.#onEvent(WRITES[type], path));
     const { exact, patterns } = this.#context.keys;
     await Promise.all(
-      (patterns.length > 0 ? ['/'] : exact.map(pathOfLock)).map((path) => this.#list(path)),
+      (patterns.length > 0 ? ['/'] : exact.map(pathOfLock)).map((path) => this.#readTree(path)),
     );
     while (this.#stale.size > 0) {
       const paths = [...this.#stale];
       this.#stale.clear();
-      await Promise.all(paths.map((path) => this.#look(path)));
+      await Promise.all(paths.map((path) => this.#readZnode(path)));
     }
     this.#connection.ended.throwIfAborted();
     this.#isOn = true;
     this.#context.write({ type: 'watch', state: 'on' });
-    const oldestFirst = [...this.#znodes].sort(([one], [other]) => byNumber(one, other));
+    const oldestFirst = [...this.#znodes].sort(([left], [right]) => byNumber(left, right));
     for (const [path, znode] of oldestFirst) this.#write(path, znode, 'created', {});
   }
 
@@ -98,18 +111,20 @@ export class ZnodeChanges {
     if (this.#isOn) this.#context.write({ type: 'watch', state: 'off' });
   }
 
-  async #look(path: string): Promise<void> {
+  async #readZnode(path: string): Promise<void> {
     const stat = await this.#connection.ask('exists', text(path), flag(false)).catch(unlessGone);
     if (stat) this.#znodes.set(path, { owner: ownerIn(stat) });
     else this.#znodes.delete(path);
   }
 
-  async #list(path: string): Promise<void> {
+  async #readTree(path: string): Promise<void> {
     if (path === '/zookeeper') return;
-    if (path !== '/') await this.#look(path);
+    if (path !== '/') await this.#readZnode(path);
     const reply = await this.#connection.ask('children', text(path), flag(false)).catch(unlessGone);
     const children = reply ? Array.from({ length: reply.int() }, reply.text) : [];
-    await Promise.all(children.map((child) => this.#list(`${path === '/' ? '' : path}/${child}`)));
+    await Promise.all(
+      children.map((child) => this.#readTree(`${path === '/' ? '' : path}/${child}`)),
+    );
   }
 
   #onEvent(name: WriteName | undefined, path: string): void {
@@ -143,14 +158,15 @@ export class ZnodeChanges {
   }
 
   /**
-   * The reply has the znode's owner, and a zxid that is not below the change's. Notifications of
-   * all changes up to that zxid precede it.
+   * Asks the server about a znode that has changed. The reply has its owner, and a zxid that is not
+   * below the change's. Notifications of all changes up to that zxid precede the reply.
    */
   #inquire(subject: string, path: string, znode: Znode): Inquiry {
     const inquiry: Inquiry = { subject, after: this.#connection.seen };
     this.#inquiries = this.#inquiries.filter(({ upTo }) => upTo === undefined);
-    for (const other of this.#inquiries.filter((one) => one.subject === subject)) {
-      [other.isRepeated, inquiry.isRepeated] = [true, true];
+    for (const earlier of this.#inquiries.filter((candidate) => candidate.subject === subject)) {
+      earlier.isRepeated = true;
+      inquiry.isRepeated = true;
     }
     this.#inquiries.push(inquiry);
     const settle = (stat?: ZookeeperReply): void => {
@@ -173,7 +189,9 @@ export class ZnodeChanges {
   ): void {
     if (change.name === 'create') {
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
-      if (owners.size === 1 && this.#writes.attribution.seesAll) znode.owner ??= [...owners][0];
+      if (owners.size === 1 && this.#writes.attribution.knowsAllRequests) {
+        znode.owner ??= [...owners][0];
+      }
       this.#write(change.path, znode, 'created', author);
     } else if (znode.isRecorded) {
       const removal = isUnprompted && znode.owner !== 0n ? 'expired' : 'deleted';

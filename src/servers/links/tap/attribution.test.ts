@@ -78,7 +78,7 @@ it('names the contender, but no request, if several of its requests are possible
 it('concludes nothing by elimination once a connection is unreadable', () => {
   const only = suspect('c1', 1);
   const { attribution, found, report } = attributionOf(only);
-  attribution.loseSight();
+  attribution.noteUnknownRequests();
   report(removal(false));
   attribution.flush();
   attribution.clear(only);

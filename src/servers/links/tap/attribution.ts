@@ -1,38 +1,45 @@
 /**
- * Finds the request behind each change that a watch reports, on servers whose watch does not name
- * it. All writers pass the tap, so a change was made by one of the requests that could have made
- * it, or else by an expiry. The author is named only if nothing else is possible.
+ * Works out which client request caused each change of a lock's key. The watches on etcd, Consul
+ * and ZooKeeper report that a key has changed, but not who changed it.
+ *
+ * All clients write through the tap, the relay that records their requests. So a change was made by
+ * one of the recorded requests that could have made it (the suspects), or else by an expiry. For
+ * example, if `orders` is deleted while only c1 has a delete under way, and its lease cannot have
+ * run out, then c1 is the author. An author is named only if nothing else is possible. A change
+ * waits briefly for replies that may settle the question.
  */
 import { clockFrom, type Millis, millis } from '../../../model/time.ts';
 
 const clock = clockFrom('0');
+/** The clock for all times in this file and its users. */
 export const now = (): Millis => millis(clock.now());
 
 /**
- * How long a change waits for replies that may decide it. The judge allows a change to be somewhat
- * later than this.
+ * How long a change waits for replies that may decide its author. The judge, which reads the
+ * recorded history, allows a change to be recorded somewhat later than this.
  */
-const PATIENCE: Millis = 150;
+const MAX_WAIT: Millis = 150;
 /**
- * The reply to an older request is probably lost. If a link has only delayed the request, its reply
- * comes with the change.
+ * The reply to a request older than this is probably lost, so a change waits less for it. If a
+ * network fault has only delayed the request, its reply comes together with the change.
  */
-const OVERDUE: Millis = 1_000;
-const PATIENCE_IF_OVERDUE: Millis = 50;
+const OVERDUE_AFTER: Millis = 1_000;
+const MAX_WAIT_IF_OVERDUE: Millis = 50;
 /**
- * A request that has no reply after this long is taken for lost. No fault of a link delays it so
- * long.
+ * A request without a reply after this long is considered lost. No network fault delays it so long.
  */
-const FORGOTTEN: Millis = 120_000;
-const MOST_SUSPECTS = 1_000;
+const LOST_AFTER: Millis = 120_000;
+const MAX_SUSPECTS = 1_000;
 
 export interface SentRequest {
+  /** The name of the client process, such as `c1`. */
   readonly by: string;
   readonly id: number;
-  /** When the tap passed it on. Undefined while a trap holds it. */
+  /** When the tap passed it on to the server. Undefined while a fault holds it back in the tap. */
   readonly passedAt: Millis | undefined;
 }
 
+/** Whether a request made a change: certainly, possibly, or certainly not. */
 export type Involvement = 'did' | 'may' | 'did-not';
 
 /** A request that can change a key. */
@@ -44,18 +51,18 @@ export interface Suspect<Change> {
 }
 
 export interface ReportedChange {
-  /** What happened to which key. One request does that only once. */
+  /** What happened to which key, such as `delete /orders`. One request does that only once. */
   readonly subject: string;
-  /** The watch has reported all changes up to this position earlier. */
+  /** The position (revision or transaction id) up to which the watch has reported all changes. */
   readonly after: bigint;
-  /** The watch is still asking the server about it. */
+  /** True while the watch is still asking the server for details of the change. */
   readonly isIncomplete?: boolean;
   /** Whether it is a removal, and the lease or session may have run out by then. */
   mayBeExpiry(at: Millis): boolean;
 }
 
 export interface Attributed<Found> {
-  /** Empty unless it is certain. */
+  /** The client and its request, each only if it is certain. */
   readonly author: { readonly by?: string; readonly request?: number };
   /** The requests that may have made the change. */
   readonly suspects: readonly Found[];
@@ -63,12 +70,13 @@ export interface Attributed<Found> {
   readonly isUnprompted: boolean;
 }
 
-interface Waiting<Change, Found> {
+interface WaitingChange<Change, Found> {
   readonly change: Change;
   readonly at: Millis;
   readonly write: (finding: Attributed<Found>) => void;
 }
 
+/** Names the client if all requests are its own, and the request too if there is only one. */
 const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<never>['author'] => {
   if (!first || others.some(({ by }) => by !== first.by)) return {};
   return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
@@ -80,42 +88,44 @@ export class Attribution<
 > {
   /** For each suspect, the subjects that were attributed to it. */
   readonly #suspects = new Map<Found, Set<string>>();
-  readonly #waiting: Waiting<Change, Found>[] = [];
+  readonly #waiting: WaitingChange<Change, Found>[] = [];
   #timer: NodeJS.Timeout | undefined;
-  #seesAll = true;
+  #knowsAllRequests = true;
 
-  get seesAll(): boolean {
-    return this.#seesAll;
+  /** Whether every request so far could be read, so that the suspects are complete. */
+  get knowsAllRequests(): boolean {
+    return this.#knowsAllRequests;
   }
 
   get suspects(): readonly Found[] {
     return [...this.#suspects.keys()];
   }
 
+  /** Adds a suspect. Beyond the limit, it drops the oldest answered one, or else the oldest. */
   add(suspect: Found): void {
     this.#suspects.set(suspect, new Set());
-    if (this.#suspects.size <= MOST_SUSPECTS) return;
+    if (this.#suspects.size <= MAX_SUSPECTS) return;
     const all = [...this.#suspects.keys()];
     const answered = all.find(({ position }) => position !== undefined);
-    if (!answered) this.loseSight();
+    if (!answered) this.noteUnknownRequests();
     this.#suspects.delete(answered ?? all[0] ?? suspect);
   }
 
-  /** The server has refused the request, so it has changed nothing. */
+  /** Drops a suspect that the server has refused, and that has therefore changed nothing. */
   clear(suspect: Found): void {
     this.#suspects.delete(suspect);
     this.review();
   }
 
   /**
-   * Some requests are unknown, since a connection cannot be read. From now on, only a reply proves
-   * anything.
+   * Notes that some requests are unknown, for example because a connection cannot be parsed. From
+   * then on, only a reply can prove an author.
    */
-  loseSight(): void {
-    this.#seesAll = false;
+  noteUnknownRequests(): void {
+    this.#knowsAllRequests = false;
   }
 
-  /** Calls `write` once the change is decided. Changes keep their order. */
+  /** Calls `write` once the author of the change is decided. Changes keep their order. */
   report(change: Change, write: (finding: Attributed<Found>) => void): void {
     this.#waiting.push({ change, at: now(), write });
     this.review();
@@ -134,53 +144,70 @@ export class Attribution<
   #writeDecided(mayWait: boolean): void {
     clearTimeout(this.#timer);
     for (let [next] = this.#waiting; next; [next] = this.#waiting) {
-      const { finding, patience } = this.#examine(next);
-      const left = next.at + patience - now();
-      if (mayWait && patience > 0 && left > 0) {
+      const { finding, maxWait } = this.#examine(next);
+      const timeLeft = next.at + maxWait - now();
+      if (mayWait && maxWait > 0 && timeLeft > 0) {
         // After a stall of this process, replies that have arrived meanwhile are read first.
-        this.#timer = setTimeout(() => setImmediate(() => this.review()), left + 1).unref();
+        this.#timer = setTimeout(() => setImmediate(() => this.review()), timeLeft + 1).unref();
         return;
       }
       this.#waiting.shift();
-      for (const suspect of finding.author.request === undefined ? [] : finding.suspects) {
-        this.#suspects.get(suspect)?.add(next.change.subject);
+      if (finding.author.request !== undefined) {
+        for (const suspect of finding.suspects) {
+          this.#suspects.get(suspect)?.add(next.change.subject);
+        }
       }
       next.write(finding);
     }
   }
 
-  #examine({ change, at }: Waiting<Change, Found>): {
-    finding: Attributed<Found>;
-    patience: Millis;
-  } {
+  /**
+   * Sorts the suspects by their part in a change, and drops those that can explain no more changes.
+   */
+  #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
-      if (
+      const isObsolete =
         suspect.position === undefined
-          ? at - passedAt > FORGOTTEN
-          : suspect.position <= change.after
-      ) {
+          ? at - passedAt > LOST_AFTER
+          : suspect.position <= change.after;
+      if (isObsolete) {
         this.#suspects.delete(suspect);
       } else if (passedAt <= at && !subjects.has(change.subject)) {
         involved[suspect.involvement(change)].push(suspect);
       }
     }
+    return involved;
+  }
+
+  /**
+   * Returns what is known about a change, and how long after it more facts are worth waiting for.
+   */
+  #examine({ change, at }: WaitingChange<Change, Found>): {
+    finding: Attributed<Found>;
+    maxWait: Millis;
+  } {
+    const involved = this.#groupSuspects(change, at);
     const isProved = involved.did.length > 0;
     const suspects = isProved ? involved.did : involved.may;
-    const isCertain = isProved || (this.#seesAll && !change.mayBeExpiry(at));
+    const isCertain = isProved || (this.#knowsAllRequests && !change.mayBeExpiry(at));
     const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
-    const finding = { author, suspects, isUnprompted: this.#seesAll && suspects.length === 0 };
-    const ages = suspects.flatMap(({ position, request }) =>
+    const finding = {
+      author,
+      suspects,
+      isUnprompted: this.#knowsAllRequests && suspects.length === 0,
+    };
+    const unansweredAges = suspects.flatMap(({ position, request }) =>
       position === undefined ? [at - (request.passedAt ?? at)] : [],
     );
-    if (author.request !== undefined) return { finding, patience: 0 };
-    if (change.isIncomplete || ages.some((age) => age < OVERDUE)) {
-      return { finding, patience: PATIENCE };
+    if (author.request !== undefined) return { finding, maxWait: 0 };
+    if (change.isIncomplete || unansweredAges.some((age) => age < OVERDUE_AFTER)) {
+      return { finding, maxWait: MAX_WAIT };
     }
     return {
       finding,
-      patience: ages.length > 0 && author.by === undefined ? PATIENCE_IF_OVERDUE : 0,
+      maxWait: unansweredAges.length > 0 && author.by === undefined ? MAX_WAIT_IF_OVERDUE : 0,
     };
   }
 }

@@ -1,29 +1,35 @@
-/** The protocol for servers that the tap does not read: it counts bursts of bytes. */
+/**
+ * The fallback of the tap (the relay that records clients' traffic) for connections that it cannot
+ * parse, such as encrypted ones. It passes all bytes on, and groups them into bursts by direction
+ * and time. A burst from the client is recorded as a request, such as `71 bytes`, and the next
+ * burst from the server as its reply.
+ */
 import { plural } from '../../../model/phrases.ts';
 import { type Clock, type Nanos, nanos } from '../../../model/time.ts';
 import type { ConnectionContext, Protocol } from './protocol.ts';
 
 /**
- * Bytes that follow in the same direction within this time belong to the same burst. Its line has
- * the size of its first chunk.
+ * Bytes that follow in the same direction within this time belong to the same burst. The recorded
+ * size of a burst is that of its first chunk.
  */
-const QUIET: Nanos = nanos(2);
+const BURST_GAP: Nanos = nanos(2);
 
 export const bursts = (
   { newId, toServer, toClient }: ConnectionContext,
   clock: Clock,
 ): Protocol => {
   let last: { readonly side: 'client' | 'server'; readonly at: Nanos } | undefined;
+  // The id of the client's latest burst, until the server replies.
   let unanswered: number | undefined;
-  const begins = (side: 'client' | 'server'): boolean => {
+  const beginsBurst = (side: 'client' | 'server'): boolean => {
     const before = last;
     const at = clock.now();
     last = { side, at };
-    return before?.side !== side || at - before.at > QUIET;
+    return before?.side !== side || at - before.at > BURST_GAP;
   };
   return {
     fromClient(chunk) {
-      if (!begins('client')) return toServer(chunk);
+      if (!beginsBurst('client')) return toServer(chunk);
       unanswered = newId();
       toServer(chunk, {
         id: unanswered,
@@ -33,7 +39,7 @@ export const bursts = (
       });
     },
     fromServer(chunk) {
-      if (!begins('server')) return toClient(chunk);
+      if (!beginsBurst('server')) return toClient(chunk);
       const request = unanswered;
       unanswered = undefined;
       toClient(chunk, {

@@ -1,27 +1,31 @@
 /**
- * Finds the messages in one direction of an HTTP/1.1 connection. It only looks at the bytes, so the
- * caller may pass them on at once.
+ * An incremental parser for one direction of an HTTP/1.1 connection. The tap (the relay that
+ * records clients' requests) uses it for Consul and for etcd's JSON gateway. It takes the chunks as
+ * they arrive, and reports each complete message with the offset at which it ends. It only looks at
+ * the bytes, so the caller may pass them on at once.
  */
 import { gunzipSync } from 'node:zlib';
 import type { Ending } from './observed-protocol.ts';
 
 export interface HttpMessage {
-  /** The method and the target, or the version and the status. */
+  /** From the first line: a request's method and target, or a response's version and status. */
   readonly start: readonly [string, string];
   /** Empty if it is too long to keep. */
   readonly body: string;
   /**
-   * A chunked body may be a stream of JSON values, each of which is a message. This one is not the
-   * first.
+   * A chunked body may be a stream of JSON values, each of which counts as a message. This is true
+   * for all of them but the first.
    */
   readonly continues: boolean;
 }
 
-const MOST_KEPT = 1 << 20;
-const START = /^(?:([A-Z]+) (\S+) HTTP\/1\.[01]|(HTTP\/1\.[01]) (\d{3})(?: .*)?)$/;
+const MAX_KEPT_BYTES = 1 << 20;
+/** A request line such as `GET /path HTTP/1.1`, or a status line such as `HTTP/1.1 200 OK`. */
+const START_LINE = /^(?:([A-Z]+) (\S+) HTTP\/1\.[01]|(HTTP\/1\.[01]) (\d{3})(?: .*)?)$/;
+/** The status codes of responses that never have a body. */
 const BODILESS = ['204', '304'];
 
-/** The value of a JSON text, or undefined for any other. */
+/** Parses JSON. Returns undefined if the text is not valid JSON. */
 export const jsonIn = (text: string): unknown => {
   try {
     return JSON.parse(text);
@@ -63,7 +67,7 @@ export class HttpMessages {
   #takeBody(bytes: Buffer): HttpMessage | undefined {
     this.#missing -= bytes.length;
     this.#size += bytes.length;
-    if (this.#size <= MOST_KEPT) this.#body.push(bytes);
+    if (this.#size <= MAX_KEPT_BYTES) this.#body.push(bytes);
     else this.#body = [];
     if (this.#missing > 0) return undefined;
     if (this.#state === 'body') return this.#complete('start');
@@ -76,10 +80,8 @@ export class HttpMessages {
 
   #takeText(text: string): HttpMessage | undefined {
     this.#line += text;
-    if (
-      this.#line.length > MOST_KEPT ||
-      (this.#state === 'start' && !/^[A-Z\r\n]/.test(this.#line))
-    ) {
+    const startsWrongly = this.#state === 'start' && !/^[A-Z\r\n]/.test(this.#line);
+    if (this.#line.length > MAX_KEPT_BYTES || startsWrongly) {
       throw new Error('not HTTP/1.1');
     }
     if (!text.endsWith('\n')) return undefined;
@@ -100,7 +102,7 @@ export class HttpMessages {
   }
 
   #begin(line: string): void {
-    const [first, second] = START.exec(line)?.slice(1).filter(Boolean) ?? [];
+    const [first, second] = START_LINE.exec(line)?.slice(1).filter(Boolean) ?? [];
     if (first === undefined || second === undefined) throw new Error('not HTTP/1.1');
     this.#start = [first, second];
     this.#headers = new Map();
@@ -113,6 +115,7 @@ export class HttpMessages {
     this.#headers.set(line.slice(0, colon), line.slice(colon + 1).trim());
   }
 
+  /** Goes to the state `next` to read `length` bytes, or to `ifEmpty` if there are none. */
   #expect(length: number, next: State, ifEmpty: State): void {
     if (!Number.isSafeInteger(length) || length < 0) throw new Error('a length is not a number');
     this.#missing = length;
@@ -126,6 +129,7 @@ export class HttpMessages {
     if (first === 'HEAD' || this.#headers.has('upgrade')) {
       throw new Error('what follows has no known length');
     }
+    // An interim response (1xx) is skipped, because the real one follows.
     if (isResponse && second.startsWith('1')) {
       this.#state = 'start';
     } else if (this.#headers.get('transfer-encoding') === 'chunked') {
@@ -141,18 +145,23 @@ export class HttpMessages {
 
   #endChunks(): HttpMessage | undefined {
     const last = this.#continues ? undefined : this.#complete('start');
-    [this.#state, this.#body, this.#size] = ['start', [], 0];
+    this.#state = 'start';
+    this.#body = [];
+    this.#size = 0;
     return last;
   }
 
   #complete(next: State): HttpMessage {
     const bytes = Buffer.concat(this.#body);
-    const isPacked = bytes.length > 0 && this.#headers.get('content-encoding') === 'gzip';
+    const isCompressed = bytes.length > 0 && this.#headers.get('content-encoding') === 'gzip';
     const body = (
-      isPacked ? gunzipSync(bytes, { maxOutputLength: 16 * MOST_KEPT }) : bytes
+      isCompressed ? gunzipSync(bytes, { maxOutputLength: 16 * MAX_KEPT_BYTES }) : bytes
     ).toString();
     const message = { start: this.#start, body, continues: this.#continues };
-    [this.#state, this.#body, this.#size, this.#continues] = [next, [], 0, true];
+    this.#state = next;
+    this.#body = [];
+    this.#size = 0;
+    this.#continues = true;
     return message;
   }
 }

@@ -1,12 +1,17 @@
-/** Attaches a watch to a server again whenever it has lost it. */
+/**
+ * The reconnect loop of a watch, which is a connection on which a server reports changes of the
+ * lock's keys. Faults kill and restart servers, so a watch must attach again whenever it is cut
+ * off.
+ */
 import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 
-const AGAIN: Millis = 200;
+const RETRY_DELAY: Millis = 200;
 
 /**
- * Repeats `watch` until `signal` aborts. Resolves when the first attempt has attached itself, or
- * has failed.
+ * Calls `watch` again and again until `signal` aborts. `watch` calls `onAttached` once it is
+ * connected, and ends when it loses the server. The result resolves when the first attempt has
+ * attached or failed, and the loop goes on in the background.
  */
 export const keepAttached = (
   signal: AbortSignal,
@@ -17,7 +22,7 @@ export const keepAttached = (
       while (!signal.aborted) {
         await watch(resolve).catch(() => {}); // the history shows the gap
         resolve();
-        await pause(AGAIN, signal).catch(() => {});
+        await pause(RETRY_DELAY, signal).catch(() => {});
       }
     };
     void repeat();

@@ -1,16 +1,19 @@
 /**
- * One direction of a tapped connection. It passes bytes and the connection's end on in their order,
- * unless a trap holds them back.
+ * A lane is the queue for one direction of a connection through the tap, the relay between a client
+ * and a server. It forwards chunks of bytes, and finally the connection's end, in their order. When
+ * a fault holds one chunk back (`isHeld`), everything behind it waits too. The lane also applies
+ * backpressure: it stops reading while too much is waiting.
  */
 import type { Socket } from 'node:net';
 
-/** Beyond this, the lane stops reading until it may pass bytes on. */
-const MOST_HELD = 1_024 * 1_024;
+/** With more bytes than this held back, the lane stops reading until it may pass some on. */
+const MAX_HELD_BYTES = 1_024 * 1_024;
 
 export interface Chunk<Message> {
   bytes: Buffer;
+  /** The request or reply that these bytes complete, if any. */
   message: Message | undefined;
-  /** The sender has closed its side, or has reset the connection. */
+  /** Set on the last chunk: the sender has closed its side, or has reset the connection. */
   readonly end?: 'close' | 'reset';
 }
 
@@ -18,19 +21,20 @@ export interface LaneOptions<Message> {
   readonly from: Socket;
   readonly to: Socket;
   /**
-   * The lane reads on until so many bytes wait for the receiver. Default: the socket's high-water
-   * mark.
+   * The lane keeps reading until this many bytes wait for a slow receiver. Default: the socket's
+   * high-water mark.
    */
   readonly readAhead?: number;
-  readonly isHeld: (piece: Chunk<Message>) => boolean;
-  readonly onPass: (piece: Chunk<Message>) => void;
-  /** Called before the pieces that have passed are sent. */
+  readonly isHeld: (chunk: Chunk<Message>) => boolean;
+  /** Called for each chunk that is about to be sent. */
+  readonly onPass: (chunk: Chunk<Message>) => void;
+  /** Called after `onPass`, once for all chunks that are sent together. */
   readonly beforeSend: () => void;
 }
 
 export class Lane<Message> {
   readonly #options: LaneOptions<Message>;
-  readonly #pieces: Chunk<Message>[] = [];
+  readonly #queue: Chunk<Message>[] = [];
 
   constructor(options: LaneOptions<Message>) {
     this.#options = options;
@@ -38,40 +42,44 @@ export class Lane<Message> {
   }
 
   get waiting(): readonly Chunk<Message>[] {
-    return this.#pieces;
+    return this.#queue;
   }
 
-  /** It waits for `pass`. */
-  add(piece: Chunk<Message>): void {
-    this.#pieces.push(piece);
+  /** Queues a chunk. Nothing is sent until `pass` is called. */
+  add(chunk: Chunk<Message>): void {
+    this.#queue.push(chunk);
   }
 
+  /** Sends the chunks before the first held one, and pauses or resumes reading as needed. */
   pass(): void {
     const { from, to, readAhead = 0, isHeld, onPass, beforeSend } = this.#options;
-    const firstHeld = this.#pieces.findIndex(isHeld);
-    const passing = this.#pieces.splice(0, firstHeld < 0 ? this.#pieces.length : firstHeld);
+    const firstHeld = this.#queue.findIndex(isHeld);
+    const passing = this.#queue.splice(0, firstHeld < 0 ? this.#queue.length : firstHeld);
     if (passing.length > 0 && !to.destroyed) {
-      for (const piece of passing) onPass(piece);
+      for (const chunk of passing) onPass(chunk);
       beforeSend();
       this.#send(passing);
     }
-    const held = this.#pieces.reduce((sum, { bytes }) => sum + bytes.length, 0);
-    if (held > MOST_HELD || (to.writableNeedDrain && to.writableLength >= readAhead)) from.pause();
+    const heldBytes = this.#queue.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    const isReceiverBehind = to.writableNeedDrain && to.writableLength >= readAhead;
+    if (heldBytes > MAX_HELD_BYTES || isReceiverBehind) from.pause();
     else if (from.isPaused()) from.resume();
   }
 
-  #send(pieces: readonly Chunk<Message>[]): void {
+  #send(chunks: readonly Chunk<Message>[]): void {
     const { to } = this.#options;
-    const [only] = pieces;
+    const [first] = chunks;
     const bytes =
-      only && pieces.length === 1 ? only.bytes : Buffer.concat(pieces.map((piece) => piece.bytes));
-    if (pieces.some(({ end }) => end === 'reset')) {
+      first && chunks.length === 1
+        ? first.bytes
+        : Buffer.concat(chunks.map((chunk) => chunk.bytes));
+    if (chunks.some(({ end }) => end === 'reset')) {
       // Node.js cannot reset a socket whose side is closed already.
       if (to.writableEnded) to.destroySoon();
       else to.write(bytes, () => to.destroyed || to.resetAndDestroy());
       return;
     }
     if (bytes.length > 0 && to.writable) to.write(bytes);
-    if (pieces.some(({ end }) => end === 'close')) to.end();
+    if (chunks.some(({ end }) => end === 'close')) to.end();
   }
 }

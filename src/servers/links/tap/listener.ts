@@ -1,6 +1,7 @@
 /**
- * The tap's address for one contender and one server. It keeps its port while it refuses
- * connections.
+ * A TCP listener of the tap, the relay that records clients' requests. There is one for each pair
+ * of a client process and a server. When a fault closes the route to that server, the listener
+ * refuses connections, and afterwards accepts them again on the same port.
  */
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -8,14 +9,14 @@ import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../../../model/topology.ts';
 
 /**
- * Below the ports of outgoing connections, one of which could take the port of a listener that
- * refuses.
+ * The range of ports to choose from. It lies below the ports of outgoing connections, one of which
+ * could otherwise take the port while the listener refuses.
  */
 const PORTS = { from: 28_100, to: 32_768 };
-const ATTEMPTS = 100;
+const MAX_ATTEMPTS = 100;
 
 /** The ports of this thread's listeners. A listener keeps its port while it refuses connections. */
-const taken = new Set<number>();
+const takenPorts = new Set<number>();
 
 export class Listener {
   readonly address: Address;
@@ -26,11 +27,12 @@ export class Listener {
     this.address = address;
   }
 
+  /** Listens on a random free port of `host`. */
   static async open(host: string, onClient: (client: Socket) => void): Promise<Listener> {
     for (let attempt = 1; ; attempt += 1) {
       const port = randomInt(PORTS.from, PORTS.to);
-      if (taken.has(port) && attempt < ATTEMPTS) continue;
-      taken.add(port);
+      if (takenPorts.has(port) && attempt < MAX_ATTEMPTS) continue;
+      takenPorts.add(port);
       const listener = new Listener(
         createServer({ allowHalfOpen: true, noDelay: true }, onClient),
         { host, port },
@@ -40,7 +42,7 @@ export class Listener {
         return listener;
       } catch (error) {
         listener.close();
-        if (attempt >= ATTEMPTS) throw error;
+        if (attempt >= MAX_ATTEMPTS) throw error;
       }
     }
   }
@@ -51,13 +53,13 @@ export class Listener {
     }
   }
 
-  /** Open connections stay. */
+  /** Stops listening, so that new connections are refused. Open connections stay. */
   refuse(): void {
     if (this.#server.listening) this.#server.close();
   }
 
   close(): void {
     this.refuse();
-    taken.delete(this.address.port);
+    takenPorts.delete(this.address.port);
   }
 }

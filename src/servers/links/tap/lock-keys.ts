@@ -1,7 +1,12 @@
 /**
- * Tells the lock's keys from all others. A pattern may match the user's data too, as `order:*`
- * matches `order:7:customer`. So a matching key of a service is followed only once a request may
- * have locked it, and its values are recorded only once an acquire has.
+ * Decides which keys belong to the lock under test. The tap (the relay that records clients'
+ * requests) asks this, so that it records the lock's traffic in full and keeps the user's data out.
+ *
+ * Keys are given exactly, or by a pattern. A pattern may match the user's data too, as `order:*`
+ * matches `order:7:customer`. So a matching key of a service is followed (its requests and changes
+ * are recorded) only once a request may have locked it, and its values are recorded only once an
+ * acquire has. Requests are told apart by their shape: the command without key and values, such as
+ * `SET NX` or `script 3f2a1b`.
  */
 import { RecentMap } from './recent-map.ts';
 
@@ -11,14 +16,14 @@ export interface LockKeySpec {
   readonly patterns?: readonly string[];
   /**
    * The shapes of the requests that were seen to acquire a key of the patterns. Default: those that
-   * have a condition, or may have one.
+   * have a condition such as NX, or may have one, as scripts do.
    */
   readonly acquires?: readonly string[] | undefined;
-  /** The lock is not known yet. No value is recorded. */
+  /** True in the preflight, the first run, which has yet to find the lock. No value is recorded. */
   readonly isPreflight?: boolean;
-  /** In a test of the data, every request gets a line, on every server. */
+  /** True in a test of the application's data, where every request to every server is recorded. */
   readonly recordsAll?: boolean;
-  /** The lock shares its key with the user's data. */
+  /** True if the lock shares its key with the user's data, so that no value may be recorded. */
   readonly hidesValues?: boolean | undefined;
   /**
    * The name that the lock was given. If its key is `lock:orders`, then `lock-signal:orders` is
@@ -28,14 +33,17 @@ export interface LockKeySpec {
 }
 
 const EVERY_KEY = '*';
-/** More than a history has room for. */
+/** A history has no room for the requests of more keys than this. */
 const KEYS_REMEMBERED = 200_000;
+/** The shapes of writes that have a condition, or may have one because they run a script. */
 const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
-/** A lock that is set without a condition shows itself by its release. */
+/** The shapes of deletions. A lock that is set without a condition is recognised by its release. */
 const REMOVAL = /^(?:DEL|UNLINK|GETDEL)/;
 
+/** Whether a key matches a pattern. `parts` is the pattern, split at its stars. */
 const matches = (parts: readonly string[], key: string): boolean => {
-  const [first = '', last = ''] = [parts[0], parts.at(-1)];
+  const first = parts[0] ?? '';
+  const last = parts.at(-1) ?? '';
   if (parts.length === 1) return key === first;
   let at = key.startsWith(first) ? first.length : -1;
   for (const part of parts.slice(1, -1)) {
@@ -51,8 +59,8 @@ export class LockKeys {
   readonly isPreflight: boolean;
   readonly recordsAll: boolean;
   /** The patterns other than `*`, split at their stars. */
-  readonly #narrow: readonly (readonly string[])[];
-  /** The texts by which a key or channel is named after the lock. */
+  readonly #narrowPatterns: readonly (readonly string[])[];
+  /** For each exact key, the text that another key or channel must contain to be named after it. */
   readonly #stems: readonly string[];
   readonly #acquires: readonly string[] | undefined;
   /** For each key that only a pattern matches, whether an acquire has named it. */
@@ -76,7 +84,7 @@ export class LockKeys {
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
     this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
-    this.#narrow = patterns
+    this.#narrowPatterns = patterns
       .filter((pattern) => pattern !== EVERY_KEY)
       .map((pattern) => pattern.split('*'));
   }
@@ -89,7 +97,7 @@ export class LockKeys {
   }
 
   #matchesNarrowly(key: string): boolean {
-    return this.#narrow.some((parts) => matches(parts, key));
+    return this.#narrowPatterns.some((parts) => matches(parts, key));
   }
 
   /** Whether its requests and changes are recorded. */
@@ -98,6 +106,7 @@ export class LockKeys {
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
   }
 
+  /** Whether the key's values may be recorded. */
   showsValueOf(key: string): boolean {
     return !this.#hidesValues && (this.exact.includes(key) || this.#followed.get(key) === true);
   }
@@ -114,7 +123,7 @@ export class LockKeys {
     );
   }
 
-  /** Whether a request that names this key or channel has the topic `lock`. */
+  /** Whether a request that names this key or channel counts as a request of the lock. */
   concerns(name: string): boolean {
     return this.isPreflight || this.follows(name) || this.isNamedAfterLock(name);
   }
@@ -132,8 +141,8 @@ export class LockKeys {
   }
 
   /**
-   * A request names these keys. If it names several, only its effects show which of them it
-   * acquires.
+   * Notes that a request names these keys, and begins to follow those that it may lock. If it names
+   * several, only its effects show which of them it acquires.
    */
   requested(shape: string, keys: readonly string[]): void {
     const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
@@ -141,7 +150,7 @@ export class LockKeys {
     if (matching.length === 1 && this.isAcquire(shape)) this.#follow(matching[0] as string, true);
   }
 
-  /** A request has created this key, which it may not have named. */
+  /** Notes that a request has created this key, which it may not have named. */
   created(shape: string, key: string): void {
     const isAcquire = this.#acquires
       ? this.isAcquire(shape)

@@ -1,14 +1,18 @@
 /**
- * Finds the lock to which a key belongs, on servers whose keys are paths and whose queues are the
- * keys below a lock's own.
+ * Finds the lock to which a stored key belongs, on servers whose keys are paths (etcd, Consul,
+ * ZooKeeper). There, waiters often queue by creating keys below the lock's own:
+ * `/orders/lock-0000000007` is the entry `lock-0000000007` in the queue of the lock `/orders`.
  */
 import type { ChangeLine } from '../../../model/conversation.ts';
 import type { LockKeys } from './lock-keys.ts';
 
+/** The lock's key, the entry below it if any, and whether that entry is a place in a queue. */
 export type LockPlace = Pick<ChangeLine, 'key' | 'entry' | 'queued'>;
 
 /**
- * `isQueued`: its name has the form of a place in a queue. `pathOf` gives the path of a lock's key.
+ * Returns undefined if the path belongs to no key of the lock under test.
+ * @param isQueued whether the path's last part looks like a place in a queue
+ * @param pathOf turns a lock's key into its path on the server
  */
 export const lockPlaceOf = (
   keys: LockKeys,

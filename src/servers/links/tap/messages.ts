@@ -1,4 +1,11 @@
-/** The messages between the conductor's thread and the tap's. */
+/**
+ * The messages between the main thread, which directs a run, and the worker thread of the tap.
+ *
+ * The tap is a relay that records the requests of the contenders (the processes that compete for
+ * the lock) and forwards them to links (the proxies where network faults act). A trap tells the tap
+ * to hold back one particular request or its reply, and it springs when that request comes.
+ * `tap.ts` sends these calls, and `tap-host.ts` answers them.
+ */
 
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import type { Origin } from '../../../model/time.ts';
@@ -8,9 +15,11 @@ import type { LinkState } from '../links.ts';
 import type { LockKeySpec } from './lock-keys.ts';
 import type { TappedServer } from './protocol.ts';
 
-/** The way from one contender to one server. */
+/** The path from one contender to one server. The tap opens a listener for each. */
 export interface Route {
+  /** The contender's name. */
   readonly by: string;
+  /** The server's name. */
   readonly node: string;
   /** The name of the link, which several contenders may share. */
   readonly link: string;
@@ -20,32 +29,43 @@ export interface Route {
   readonly isEncrypted: boolean;
 }
 
+/** Everything that the tap needs for one run. */
 export interface TapPlan {
+  /** The path of the file to which the tap appends its records. */
   readonly history: string;
+  /** The zero point of the run's clock, which all its processes share. */
   readonly origin: Origin;
   readonly keys: LockKeySpec;
   readonly servers: readonly TappedServer[];
   readonly routes: readonly Route[];
-  /** The bound of the tap's lines, if it is not the usual one. */
+  /** The most bytes that the tap may add to the history, if that differs from the default. */
   readonly mostBytes?: number | undefined;
 }
 
-/** What the conductor's thread may ask of a run's tap. */
+/** What the main thread may ask of a run's tap. */
 export interface TapCalls {
-  /** @returns the tap's address for each route */
+  /**
+   * Starts listening.
+   * @returns the tap's address for each route
+   */
   open(plan: TapPlan): Promise<readonly Address[]>;
+  /** Tells the tap how to treat new connections over a link that goes down or comes back. */
   switchLink(link: string, state: LinkState): Promise<void>;
+  /** Adds keys to those whose changes on the servers are recorded. */
   watchKeys(keys: readonly string[]): Promise<void>;
   /** Writes the changes that the servers have made so far. */
   catchUp(): Promise<void>;
   trafficOf(contender: string): ClientTraffic;
   setTrap(trap: number, spec: TrapSpec): void;
+  /** Closes the connections in the trap's scope, and drops what it holds. */
   closeTrap(trap: number): void;
+  /** Answers the held request with an error. */
   failTrap(trap: number, error: ServerError): void;
+  /** Passes on what the trap holds, and ends it. */
   liftTrap(trap: number): void;
   /**
    * Writes the last changes, and closes everything.
-   * @returns the number of its lines
+   * @returns the number of lines that the tap has written
    */
   close(): Promise<number>;
 }
@@ -56,6 +76,10 @@ export interface TapCall {
   readonly parameters: readonly unknown[];
 }
 
+/**
+ * What the tap sends back: the answer to a call, or the news that it has written lines, that a trap
+ * has sprung, or that it cannot write.
+ */
 export type FromTap =
   | {
       readonly type: 'answer';

@@ -1,6 +1,10 @@
 /**
- * Makes a protocol of a reader that only looks at the bytes. Nothing waits for the rest of a
- * message: a trap holds back its last bytes.
+ * Adapts a passive parser (`MessageReader`) to the `Protocol` interface of the tap, the relay that
+ * records clients' requests. etcd, Consul and ZooKeeper use it.
+ *
+ * The parser only reports where messages end. The adapter cuts each chunk at those offsets, and
+ * forwards the parts without waiting for the rest of a message. A fault that holds a message back
+ * therefore holds only its last bytes, without which the receiver cannot act on it.
  */
 import { now, type SentRequest } from './attribution.ts';
 import type { ConnectionContext, Emit, Protocol, Reply, Request } from './protocol.ts';
@@ -13,14 +17,16 @@ export interface Ending<Message> {
 
 /** Reads one connection. Its methods throw if the bytes are unreadable. */
 export interface MessageReader {
-  /** It calls `newRequest` once for each request. */
+  /**
+   * Returns the requests that end in this chunk. It calls `newRequest` once for each, to get an id.
+   */
   requestsIn(chunk: Buffer, newRequest: () => SentRequest): readonly Ending<Request>[];
   repliesIn(chunk: Buffer): readonly Ending<Reply>[];
   /** The client has closed the connection, or has lost it. */
   onClosed?(): void;
 }
 
-/** Leaves out what `describe` gives no message for. */
+/** Maps each parsed message with `describe`, and drops those for which that returns undefined. */
 export const described = <Raw, Message>(
   endings: readonly Ending<Raw>[],
   describe: (raw: Raw) => Message | undefined,
@@ -33,8 +39,8 @@ export const described = <Raw, Message>(
 const NO_BYTES: Buffer = Buffer.alloc(0);
 
 /**
- * Messages that share a frame end together. Its bytes go with the last of them, so that each can be
- * held back.
+ * Emits a chunk, cut at the ends of its messages. Messages that share a frame end together. The
+ * frame's bytes then go with the last of them, so that holding any of them holds the frame.
  */
 const emitAll = <Message>(
   chunk: Buffer,
@@ -55,14 +61,20 @@ export const observedProtocol = (
   reader: MessageReader,
   onUnreadable: () => void,
 ): Protocol => {
+  // The chunk at which the parser threw, which the tap must still forward.
   const unread = { client: NO_BYTES, server: NO_BYTES };
+  // The requests that have not left the tap yet, by id.
   const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
   const newRequest = (): SentRequest => {
     const request = { by: context.by, id: context.newId(), passedAt: undefined };
     held.set(request.id, request);
     return request;
   };
-  const reading = <Found>(side: 'client' | 'server', chunk: Buffer, read: () => Found): Found => {
+  const tryReading = <Found>(
+    side: 'client' | 'server',
+    chunk: Buffer,
+    read: () => Found,
+  ): Found => {
     try {
       return read();
     } catch (error) {
@@ -73,11 +85,11 @@ export const observedProtocol = (
   };
   return {
     fromClient(chunk) {
-      const requests = reading('client', chunk, () => reader.requestsIn(chunk, newRequest));
+      const requests = tryReading('client', chunk, () => reader.requestsIn(chunk, newRequest));
       emitAll(chunk, requests, context.toServer);
     },
     fromServer(chunk) {
-      const replies = reading('server', chunk, () => reader.repliesIn(chunk));
+      const replies = tryReading('server', chunk, () => reader.repliesIn(chunk));
       emitAll(chunk, replies, context.toClient);
     },
     unread(side) {

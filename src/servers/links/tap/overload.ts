@@ -1,6 +1,10 @@
 /**
- * Notices when a cache's traffic makes the tap, or the watch, fall behind. Holds would then be seen
- * too late to be judged.
+ * Notices when the tap (the relay that records clients' requests) cannot keep up, typically because
+ * the application also uses the lock's Redis as a busy cache. The times at which the lock was taken
+ * and released would then be recorded too late to be judged.
+ *
+ * Every five seconds it looks at the rate of unrelated requests, and at two symptoms: the tap's
+ * timer fires too seldom, or the server's reports of key changes come long after their replies.
  */
 
 import type { ConversationLine, TapOverloaded } from '../../../model/conversation.ts';
@@ -8,14 +12,18 @@ import { millis, type Nanos, nanos } from '../../../model/time.ts';
 import { RecentMap } from './recent-map.ts';
 
 const WINDOW: Nanos = nanos(5_000);
-/** In a window. The tap is behind if it gets to its timer less often. */
-const FEWEST_TICKS = 20;
-/** The watch is behind if a change comes this long after the reply to its request. */
-const LONGEST_LAG: Nanos = nanos(1_000);
-/** Fewer requests a second are not the cause. */
-const LEAST_RATE = 1_000;
+/** The tap is behind if its timer fires less often than this in one window. */
+const MIN_TICKS = 20;
+/** Reports of key changes are behind if one comes this long after the reply to its request. */
+const MAX_LAG: Nanos = nanos(1_000);
+/** With fewer unrelated requests a second than this, the traffic is not the cause of a delay. */
+const MIN_RATE = 1_000;
 const REPLIES_REMEMBERED = 10_000;
 
+/**
+ * The counters of a new window. `omitted` counts the unrelated requests that got no line in the
+ * history. `lateSince` is the time of the earliest reply whose change came late.
+ */
 const windowFrom = (from: Nanos) => ({
   from,
   ticks: 0,
@@ -32,24 +40,29 @@ export class Overload {
     this.#window = windowFrom(now);
   }
 
+  /** Must be called with each line that the tap writes. */
   see(line: ConversationLine, now: Nanos): void {
     if (line.type === 'request') this.#window.omitted += line.omitted ?? 0;
     if (line.type === 'reply' && line.request !== undefined) this.#repliedAt.set(line.request, now);
     const repliedAt =
       line.type === 'change' ? (this.#repliedAt.get(line.request ?? -1) ?? now) : now;
-    if (now - repliedAt > LONGEST_LAG) {
+    if (now - repliedAt > MAX_LAG) {
       this.#window.lateSince = Math.min(this.#window.lateSince, repliedAt);
     }
   }
 
-  /** @returns the line that reports an overload, only once */
+  /**
+   * Must be called at each tick of the tap's timer.
+   * @returns the history line that reports an overload, at most once in a run
+   */
   tick(now: Nanos): TapOverloaded | undefined {
     this.#window.ticks += 1;
     const { from, ticks, omitted, lateSince } = this.#window;
     if (now - from < WINDOW || this.#isReported) return undefined;
     this.#window = windowFrom(now);
+    // Requests a second, rounded to hundreds.
     const rate = 100 * Math.round((10 * omitted) / millis(now - from));
-    this.#isReported = rate >= LEAST_RATE && (ticks < FEWEST_TICKS || Number.isFinite(lateSince));
+    this.#isReported = rate >= MIN_RATE && (ticks < MIN_TICKS || Number.isFinite(lateSince));
     return this.#isReported
       ? { type: 'tap-overloaded', from: Math.min(from, lateSince), rate }
       : undefined;

@@ -1,6 +1,11 @@
 /**
- * What a kind of server gives the tap: a protocol that splits connections into messages, and a
- * watch of the lock's keys.
+ * The interfaces that a kind of server implements for the tap. The tap is a relay between the
+ * contenders (the processes that compete for the lock) and the servers. It records their traffic as
+ * lines in the run's history, and a trap in it can hold back a request or a reply.
+ *
+ * A `Protocol` splits the bytes of one connection into requests and replies. A `KeyWatch` connects
+ * to the servers itself, and reports how the lock's keys change. Without a protocol, the tap
+ * records only bursts: when bytes were sent, and how many.
  */
 import type { ChangeLine, ReplyLine, RequestLine, WatchLine } from '../../../model/conversation.ts';
 import type { Clock } from '../../../model/time.ts';
@@ -11,23 +16,24 @@ import type { LockKeys } from './lock-keys.ts';
 /** The fields that the tap adds to each message of a connection. */
 type Envelope = 'type' | 'by' | 'node' | 'connection';
 
-/** The tap bounds `text`, `shape` and `keys`. */
+/** A request as a protocol describes it. The tap shortens long `text`, `shape` and `keys`. */
 export type Request = Omit<RequestLine, Envelope>;
 
 /**
- * `request` may be the id of any earlier request of the connection, so replies may come in any
- * order.
+ * A reply as a protocol describes it. `request` may be the id of any earlier request of the
+ * connection, so replies may come in any order.
  */
 export type Reply = Omit<ReplyLine, Envelope>;
 
 /**
- * Takes the next bytes of one direction. Bytes without a message, such as a frame of flow control,
- * get no line and spring no trap.
+ * Hands the next bytes of one direction to the tap, which forwards them. Bytes without a message,
+ * such as a frame of flow control, are not recorded and trigger no trap.
  */
 export type Emit<Message> = (bytes: Buffer, message?: Message) => void;
 
+/** What the tap gives to the protocol of one connection. */
 export interface ConnectionContext {
-  /** The contender. */
+  /** The contender's name. */
   readonly by: string;
   readonly node: string;
   readonly connection: number;
@@ -36,7 +42,7 @@ export interface ConnectionContext {
   /** A trap holds back the bytes of a request, and all that follow. */
   readonly toServer: Emit<Request>;
   readonly toClient: Emit<Reply>;
-  /** Must be called when `awaitsWatch` has ended. */
+  /** The protocol must call this when its `awaitsWatch` turns false again. */
   resume?(): void;
 }
 
@@ -46,8 +52,9 @@ export interface ConnectionContext {
  */
 export interface Protocol {
   /**
-   * @throws if the data is unreadable. The tap then passes on `unread`, and counts bursts on this
-   *   connection.
+   * Parses the next chunk from the client.
+   * @throws if the data is unreadable. The tap then forwards what `unread` returns, and records
+   *   only bursts on this connection.
    */
   fromClient(chunk: Buffer): void;
   /** @throws as `fromClient` does */
@@ -57,7 +64,9 @@ export interface Protocol {
    * which it threw.
    */
   unread(side: 'client' | 'server'): Buffer;
-  /** The request leaves the tap now. A trap may delay that, or prevent it. */
+  /**
+   * Called when the request leaves the tap for the server. A trap may delay that, or prevent it.
+   */
   onPassed?(request: Request): void;
   onClosed?(): void;
   /** Whether the server has yet to answer a request that the protocol has inserted. */
@@ -69,7 +78,7 @@ export interface Protocol {
   /** The errors that the server could give to this request, which has not been passed on. */
   errorsFor?(request: Request): readonly ServerError[];
   /**
-   * Emits the error when its turn has come.
+   * Makes a held request fail. The protocol emits the error after the replies to earlier requests.
    * @returns the bytes that the server gets in place of `bytes`
    */
   fail?(request: Request, bytes: Buffer, error: ServerError): Buffer;
@@ -80,7 +89,7 @@ export interface Protocol {
  * when it loses a server.
  */
 export interface KeyWatch {
-  /** For a watch that follows only keys that it knows by name: begins anew, with these too. */
+  /** Restarts the watch with these keys added. Only for a watch that must know its keys by name. */
   add?(keys: readonly string[]): Promise<void>;
   /**
    * Resolves when the first attempt to attach has ended, with or without success. Contenders
@@ -96,8 +105,8 @@ export interface TappedServer {
   readonly name: string;
   readonly role: NodeRole;
   /**
-   * Its address without a link. Absent for a server of the user, which the tap must neither watch
-   * nor change.
+   * Its direct address, for the watch. Undefined for a server of the user, which the tap must
+   * neither watch nor change.
    */
   readonly admin?: Endpoint;
 }
@@ -107,7 +116,7 @@ export interface KindContext {
   readonly servers: readonly TappedServer[];
   readonly keys: LockKeys;
   readonly clock: Clock;
-  /** The tap bounds the texts. */
+  /** Appends a line to the history. The tap shortens long texts. */
   write(line: ChangeLine | WatchLine): void;
 }
 
@@ -116,10 +125,10 @@ export interface KindContext {
  * recent requests that explain a change.
  */
 export interface KindTap {
-  /** Absent: bursts. */
+  /** Creates the parser for a new connection. If this is missing, the tap records only bursts. */
   protocol?(connection: ConnectionContext): Protocol;
   readonly watch?: KeyWatch;
 }
 
-/** Runs in the tap's thread. */
+/** Sets up one kind of server for a run. It is called in the tap's thread. */
 export type OpenKindTap = (context: KindContext) => KindTap;

@@ -1,5 +1,6 @@
 /**
- * A map that forgets old entries: it keeps at least the last `size` entries, and at most twice as
+ * A map that forgets old entries, so that the tap (the relay that records clients' requests) needs
+ * bounded memory in a long run. It keeps at least the last `size` entries, and at most twice as
  * many.
  */
 
@@ -20,7 +21,9 @@ export class RecentMap<K, V> {
     return this.#recent.has(key) || this.#older.has(key);
   }
 
-  /** Drops half of the entries at once, which is much cheaper than one by one. */
+  /**
+   * When the recent half is full, drops the older half at once, which is cheaper than one by one.
+   */
   set(key: K, value: V): void {
     if (this.#recent.size >= this.#size && !this.#recent.has(key)) {
       this.#older = this.#recent;

@@ -1,4 +1,8 @@
-/** Plays the bytes of a connection to a kind's protocol, without a server. */
+/**
+ * A helper for unit tests of the protocol parsers of the tap, the relay that records clients'
+ * requests. It feeds the recorded bytes of a connection to a parser, without a server or a socket,
+ * and returns the requests and replies that the parser has found, as text.
+ */
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { clockFrom } from '../../../model/time.ts';
@@ -6,10 +10,12 @@ import { LockKeys } from './lock-keys.ts';
 import type { OpenKindTap } from './protocol.ts';
 
 type Side = 'client' | 'server';
+/** The chunks of one connection in their order, each with its sender. */
 export type Traffic = readonly (readonly [Side, Buffer])[];
 
 /**
- * `file` has connections of real clients to real servers: for each client, its chunks in base64.
+ * Loads the traffic of one client from a JSON file. The file has recordings of real clients and
+ * servers: for each client's name, its chunks in base64.
  */
 export const captured = (file: URL, client: string): Traffic =>
   (JSON.parse(readFileSync(file, 'utf8'))[client] as [Side, string][]).map(([side, bytes]) => [
@@ -17,6 +23,7 @@ export const captured = (file: URL, client: string): Traffic =>
     Buffer.from(bytes, 'base64'),
   ]);
 
+/** Feeds the traffic in chunks of at most `size` bytes. `key` is the key of the lock. */
 const replayInChunks = (
   open: OpenKindTap,
   key: string,

@@ -1,4 +1,12 @@
-/** One run's tap, in the tap's thread: its listeners, connections, watches and traps. */
+/**
+ * The tap of one run, inside the tap's worker thread. The tap is a relay: it listens for the
+ * connections of the contenders (the processes that compete for the lock), records their traffic,
+ * and forwards it to the links (the proxies in front of the servers).
+ *
+ * `TapHost` owns the listeners, the connections, the watches (which report changes of the lock's
+ * keys on the servers) and the traps (which hold back a chosen request). The main thread calls its
+ * methods through a message port, and `messages.ts` documents them.
+ */
 
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
@@ -21,6 +29,7 @@ import { Traps } from './traps.ts';
 const ATTACH_LIMIT: Millis = 5_000;
 const CATCH_UP_LIMIT: Millis = 500;
 
+/** For each role of a server, how to parse its protocol and watch its keys. */
 export type KindTaps = Readonly<Partial<Record<NodeRole, OpenKindTap>>>;
 
 class TapHost implements TapCalls {
@@ -28,12 +37,14 @@ class TapHost implements TapCalls {
   readonly #post: (message: FromTap) => void;
   readonly #listeners: { readonly link: string; readonly listener: Listener }[] = [];
   readonly #connections = new Set<TappedConnection>();
-  /** For each link that is down, the connections that have begun since. */
+  /**
+   * For each link that is down, the connections that have begun since, and wait to be connected.
+   */
   readonly #dialing = new Map<string, TappedConnection[]>();
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
-  readonly #last = { connection: 0, request: 0 };
-  /** The bytes of connections that are gone, by contender. */
+  readonly #lastIds = { connection: 0, request: 0 };
+  /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
   #log: TapLog | undefined;
 
@@ -68,7 +79,10 @@ class TapHost implements TapCalls {
     return this.#listeners.map(({ listener }) => listener.address);
   }
 
-  /** @returns the protocol of each server that has one */
+  /**
+   * Sets up each kind of server once, which starts its watch.
+   * @returns the protocol of each server that has one, by the server's name
+   */
   #openKinds(
     { servers: all, keys }: TapPlan,
     log: TapLog,
@@ -94,13 +108,13 @@ class TapHost implements TapCalls {
     route: Route,
     shared: { protocol: KindTap['protocol']; log: TapLog; clock: Clock },
   ): void {
-    this.#last.connection += 1;
+    this.#lastIds.connection += 1;
     const connection = new TappedConnection({
       ...shared,
-      name: { by: route.by, node: route.node, connection: this.#last.connection },
+      name: { by: route.by, node: route.node, connection: this.#lastIds.connection },
       client,
       link: route.linkAddress,
-      newId: () => ++this.#last.request,
+      newId: () => ++this.#lastIds.request,
       traps: this.#traps,
       onGone: () => {
         this.#connections.delete(connection);
@@ -115,8 +129,8 @@ class TapHost implements TapCalls {
   }
 
   /**
-   * TCP repeats its handshake. So a connection that begins while the link is down comes about
-   * afterwards, if its client still waits.
+   * Makes new connections behave as on a real network. TCP repeats its handshake, so a connection
+   * that begins while the link is down is established afterwards, if its client still waits.
    */
   async switchLink(name: string, state: LinkState): Promise<void> {
     const dialing = this.#dialing.get(name) ?? [];
@@ -152,16 +166,19 @@ class TapHost implements TapCalls {
   }
 
   trafficOf(contender: string): ClientTraffic {
-    const own = [...this.#connections].filter(({ name }) => name.by === contender);
+    const ownConnections = [...this.#connections].filter(({ name }) => name.by === contender);
     return {
-      openConnections: own.filter(({ hasClient }) => hasClient).length,
-      sent: own.reduce((sum, { sent }) => sum + sent, this.#sentEarlier.get(contender) ?? 0),
+      openConnections: ownConnections.filter(({ hasClient }) => hasClient).length,
+      sent: ownConnections.reduce(
+        (sum, { sent }) => sum + sent,
+        this.#sentEarlier.get(contender) ?? 0,
+      ),
     };
   }
 
   setTrap(trap: number, spec: TrapSpec): void {
     this.#traps.set(trap, spec, (request) => {
-      // The request's line precedes all that the nemesis does about it.
+      // The request must be in the history before anything that a fault does about it.
       this.#log?.flush();
       this.#post({ type: 'sprung', trap, request });
     });

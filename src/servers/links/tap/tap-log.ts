@@ -1,6 +1,10 @@
 /**
- * Writes the tap's lines into a history, within bounds. Lines wait for `flush`, so that several
- * share one write.
+ * Appends the records of the tap (the relay between clients and servers) to the run's history, a
+ * file with one JSON event on each line. It shortens long texts, and stops at a size limit. Lines
+ * are collected until `flush`, so that several share one write.
+ *
+ * It also records when the tap itself has stalled or is overloaded, so that the judge of the
+ * history does not blame the lock for that delay.
  */
 
 import { closeSync, openSync } from 'node:fs';
@@ -11,20 +15,22 @@ import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
 import { Overload } from './overload.ts';
 
-const MOST_BYTES = MOST_TAP_MEGABYTES * 1_024 * 1_024;
+const MAX_BYTES = MOST_TAP_MEGABYTES * 1_024 * 1_024;
 const LONGEST_TEXT = 160;
 /** Keys and entries are compared, so they get more room. */
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
+/** A longer time without activity means that the thread stood still, since the timer was due. */
 const STALL: Nanos = nanos(TICK + 50);
 
+/** Cuts a text to `most` characters, the last of which is then `…`. */
 export const bounded = (text: string, most = LONGEST_TEXT): string =>
   text.length > most ? `${text.slice(0, most - 1)}…` : text;
 
-const MOST_KEYS = 12;
+const MAX_KEYS = 12;
 
 export const boundedKeys = (keys: readonly string[] = []): string[] =>
-  keys.slice(0, MOST_KEYS).map((key) => bounded(key, LONGEST_NAME));
+  keys.slice(0, MAX_KEYS).map((key) => bounded(key, LONGEST_NAME));
 
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
   if (line.type === 'request') {
@@ -61,7 +67,8 @@ export class TapLog {
   readonly #fd: number;
   readonly #timer: Disposable;
   #waiting: string[] = [];
-  #count = 0;
+  #lineCount = 0;
+  /** The value of `#count` when `onWrite` was last considered. */
   #reported = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
@@ -76,11 +83,12 @@ export class TapLog {
     this.#timer = every(TICK, () => this.#tick());
   }
 
+  /** Queues a line. At the size limit it writes `tap-full` instead, and nothing after that. */
   add(line: ConversationLine): void {
     if (this.#state !== 'recording') return;
     const now = this.#noticeStall();
     this.#overload.see(line, now);
-    if (this.#bytes < (this.#options.mostBytes ?? MOST_BYTES)) {
+    if (this.#bytes < (this.#options.mostBytes ?? MAX_BYTES)) {
       this.#append(line, now);
       return;
     }
@@ -89,11 +97,11 @@ export class TapLog {
   }
 
   #append(line: ConversationLine | Gap, at: Nanos): void {
-    this.#count += 1;
+    this.#lineCount += 1;
     const text = JSON.stringify({
       writer: TAP,
       incarnation: 1,
-      seq: this.#count,
+      seq: this.#lineCount,
       at,
       ...withBoundedTexts(line),
     });
@@ -102,8 +110,9 @@ export class TapLog {
   }
 
   /**
-   * Node.js 20 does not tell the processor time of a thread, so `cpu` is 0.
-   * @returns the time
+   * Writes a `gap` line if the thread has stalled. Its `cpu` is 0, because Node.js 20 does not
+   * report the CPU time of a thread.
+   * @returns the current time
    */
   #noticeStall(): Nanos {
     const from = this.#lastActive;
@@ -121,8 +130,8 @@ export class TapLog {
   #tick(): void {
     if (this.#state === 'recording') this.#noticeOverload(this.#noticeStall());
     this.flush();
-    if (this.#reported < this.#count) this.#options.onWrite();
-    this.#reported = this.#count;
+    if (this.#reported < this.#lineCount) this.#options.onWrite();
+    this.#reported = this.#lineCount;
   }
 
   flush(): void {
@@ -137,13 +146,16 @@ export class TapLog {
     }
   }
 
-  /** @returns the number of its lines */
+  /**
+   * Flushes and closes the file.
+   * @returns the number of lines written
+   */
   close(): number {
-    if (this.#state === 'closed') return this.#count;
+    if (this.#state === 'closed') return this.#lineCount;
     this.flush();
     this.#state = 'closed';
     this.#timer[Symbol.dispose]();
     closeSync(this.#fd);
-    return this.#count;
+    return this.#lineCount;
   }
 }

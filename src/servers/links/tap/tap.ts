@@ -1,7 +1,12 @@
 /**
- * The tap of one run, as the conductor sees it. The tap stands between each contender and its
- * links, records what passes, and holds the nemesis' traps. It works in a thread of its own, so
- * that a busy conductor delays no traffic.
+ * The main thread's handle on the tap of one run. The tap is a relay between each contender (a
+ * process that competes for the lock) and its links (the proxies in front of the servers):
+ *
+ *     contender -> tap -> link -> server
+ *
+ * It records what passes. Faults can set a trap in it, which springs at a chosen request and holds
+ * that request or its reply back. The tap works in a thread of its own, so that a busy main thread
+ * delays no traffic. This class only sends calls to that thread, where `tap-host.ts` runs them.
  */
 
 import type { MessagePort } from 'node:worker_threads';
@@ -18,11 +23,11 @@ export interface TapOptions extends Omit<TapPlan, 'routes'> {
   readonly contenders: readonly string[];
   readonly links: readonly TappedLink[];
   /**
-   * It listens on 127.0.0.1. Default: on the host of each link, so that a program that ignores the
-   * host reaches no server.
+   * Makes the tap listen on 127.0.0.1. By default it listens on the host of each link, so that a
+   * program that ignores the host reaches no server.
    */
   readonly onLocalhost?: boolean | undefined;
-  /** Called soon after it has written lines. */
+  /** Called soon after the tap has written lines to the history. */
   readonly onWrite: () => void;
   /** Called if it cannot write, or its thread has ended. */
   readonly onFailure: (error: InfrastructureError) => void;
@@ -30,6 +35,7 @@ export interface TapOptions extends Omit<TapPlan, 'routes'> {
 
 const LOCALHOST = '127.0.0.1';
 
+/** One route for each contender and server. A contender without own links uses the shared ones. */
 const routesOf = ({ contenders, links, servers, onLocalhost }: TapOptions): Route[] =>
   contenders.flatMap((by) => {
     const from = links.some((link) => link.from === by) ? by : 'contenders';
@@ -48,11 +54,14 @@ const routesOf = ({ contenders, links, servers, onLocalhost }: TapOptions): Rout
 export class Tap implements TapControl, AsyncDisposable {
   readonly #port: MessagePort;
   readonly #routes: readonly Route[];
+  /** The callbacks of the calls that await their answer, by id. */
   readonly #calls = new Map<
     number,
     (answer: { readonly value?: unknown; readonly error?: string }) => void
   >();
+  /** For each trap that has not sprung, the function that resolves its `sprung` promise. */
   readonly #unsprung = new Map<number, (request: TrappedRequest | undefined) => void>();
+  /** The tap's address for each of `#routes`. */
   #addresses: readonly Address[] = [];
   #lastId = 0;
   #closed: Promise<number> | undefined;
@@ -63,14 +72,14 @@ export class Tap implements TapControl, AsyncDisposable {
     this.#routes = routesOf(options);
     port.on('message', (message: FromTap) => {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
-      else if (message.type === 'sprung') this.#settle(message.trap, message.request);
+      else if (message.type === 'sprung') this.#settleTrap(message.trap, message.request);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
       else if (!this.#closed) options.onWrite();
     });
     port.once('close', () => {
       this.#hasEnded = true;
       for (const answer of this.#calls.values()) answer({ error: 'its thread has ended' });
-      for (const trap of this.#unsprung.keys()) this.#settle(trap, undefined);
+      for (const trap of this.#unsprung.keys()) this.#settleTrap(trap, undefined);
       if (!this.#closed) {
         options.onFailure(new InfrastructureError('the tap: its thread has ended'));
       }
@@ -98,7 +107,7 @@ export class Tap implements TapControl, AsyncDisposable {
       throw error;
     }
     for (const link of options.links) {
-      link.onSwitch((state) => tap.#order('switchLink', link.name, state));
+      link.onSwitch((state) => tap.#callIfOpen('switchLink', link.name, state));
     }
     return tap;
   }
@@ -119,28 +128,30 @@ export class Tap implements TapControl, AsyncDisposable {
     });
   }
 
-  /** A closed tap has nothing left to switch or lift. */
-  async #order<Method extends keyof TapCalls>(
+  /**
+   * Like `#call`, but does nothing once the tap is closed, when there is nothing left to act on.
+   */
+  async #callIfOpen<Method extends keyof TapCalls>(
     method: Method,
     ...parameters: Parameters<TapCalls[Method]>
   ): Promise<void> {
     if (!this.#closed) await this.#call(method, ...parameters);
   }
 
-  #settle(trap: number, request: TrappedRequest | undefined): void {
+  #settleTrap(trap: number, request: TrappedRequest | undefined): void {
     this.#unsprung.get(trap)?.(request);
     this.#unsprung.delete(trap);
   }
 
   /**
-   * The same servers, reached through the tap. `servers` has the addresses of this contender's
-   * links.
+   * Replaces the addresses of a contender's links in `servers` by those of the tap, so that the
+   * contender's traffic is recorded.
    */
   tapped(contender: string, servers: LockServers): LockServers {
     const tapOf = (address: Endpoint): Endpoint => {
-      const isIt = ({ by, linkAddress: { host, port } }: Route) =>
+      const isItsRoute = ({ by, linkAddress: { host, port } }: Route) =>
         by === contender && host === address.host && port === address.port;
-      return { ...address, ...this.#addresses[this.#routes.findIndex(isIt)] };
+      return { ...address, ...this.#addresses[this.#routes.findIndex(isItsRoute)] };
     };
     return {
       ...servers,
@@ -161,11 +172,11 @@ export class Tap implements TapControl, AsyncDisposable {
   }
 
   watchKeys(keys: readonly string[]): Promise<void> {
-    return this.#order('watchKeys', keys);
+    return this.#callIfOpen('watchKeys', keys);
   }
 
   catchUp(): Promise<void> {
-    return this.#order('catchUp');
+    return this.#callIfOpen('catchUp');
   }
 
   async trafficOf(contender: string): Promise<ClientTraffic> {
@@ -180,15 +191,16 @@ export class Tap implements TapControl, AsyncDisposable {
     await this.#call('setTrap', trap, spec);
     return {
       sprung,
-      close: () => this.#order('closeTrap', trap),
-      fail: (error) => this.#order('failTrap', trap, error),
-      lift: () => this.#order('liftTrap', trap).finally(() => this.#settle(trap, undefined)),
+      close: () => this.#callIfOpen('closeTrap', trap),
+      fail: (error) => this.#callIfOpen('failTrap', trap, error),
+      lift: () =>
+        this.#callIfOpen('liftTrap', trap).finally(() => this.#settleTrap(trap, undefined)),
     };
   }
 
   /**
-   * Closes its connections. It writes nothing after that.
-   * @returns the number of its lines
+   * Closes the tap's connections. It writes nothing after that.
+   * @returns the number of lines that it has written
    */
   close(): Promise<number> {
     this.#closed ??= this.#call('close').finally(() => this.#port.close());

@@ -1,6 +1,11 @@
 /**
- * One connection of a contender through the tap: it records the messages, and passes them to the
- * link and back.
+ * One client connection through the tap, the relay that records the traffic of the contenders (the
+ * processes that compete for the lock).
+ *
+ * Bytes from either socket go to the server's `Protocol`, which splits them into requests and
+ * replies. These are written to the history and queued in a `Lane`, one for each direction. A lane
+ * forwards them unless a trap (a fault that waits for a particular request) holds them back. If the
+ * protocol cannot parse the data, the rest is recorded only as bursts of bytes.
  */
 import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
@@ -16,21 +21,22 @@ type ConnectionName = Pick<ConnectionContext, 'by' | 'node' | 'connection'>;
 
 const NO_BYTES = Buffer.alloc(0);
 /**
- * Toxiproxy cannot change a toxic while its data is not read. So the tap reads so many bytes for a
- * contender that is paused.
+ * How many bytes the tap reads on behalf of a contender that is paused. Toxiproxy, the proxy behind
+ * the tap, cannot change a fault while nobody reads its data.
  */
 const READ_AHEAD = 64 * 1_024 * 1_024;
 
-/** What a connection asks and tells the traps. */
+/** How a connection shows its messages to the traps, and asks whether a chunk is held back. */
 export interface ConnectionTraps {
-  onRequest(connection: TappedConnection, piece: Chunk<Request>, request: Request): void;
-  onReply(connection: TappedConnection, piece: Chunk<Reply>, reply: Reply): void;
-  holds(connection: TappedConnection, piece: Chunk<unknown>): boolean;
+  onRequest(connection: TappedConnection, queued: Chunk<Request>, request: Request): void;
+  onReply(connection: TappedConnection, queued: Chunk<Reply>, reply: Reply): void;
+  holds(connection: TappedConnection, queued: Chunk<unknown>): boolean;
 }
 
 export interface TappedConnectionOptions {
   readonly name: ConnectionName;
   readonly client: Socket;
+  /** The address of the proxy that leads to the server. */
   readonly link: Address;
   readonly protocol: KindTap['protocol'];
   readonly newId: () => number;
@@ -45,12 +51,12 @@ export class TappedConnection {
   readonly name: ConnectionName;
   readonly #log: TapLog;
   readonly #sockets: Readonly<Record<Side, Socket>>;
-  /** By the side that sends. */
+  /** The queues, by the side that sends. */
   readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
   readonly #protocol: Protocol;
   readonly #bursts: Protocol;
-  /** The sides whose bytes the protocol still reads. */
-  readonly #reads = { client: true, server: true };
+  /** For each side, whether the protocol still parses its bytes. */
+  readonly #isParsed = { client: true, server: true };
   readonly #link: Address;
   #isOpen = true;
   #isConnected = false;
@@ -72,23 +78,23 @@ export class TappedConnection {
     const server = new Socket({ allowHalfOpen: true }).setNoDelay();
     this.#sockets = { client, server };
     const shared = {
-      isHeld: (piece: Chunk<unknown>) => !this.#isConnected || traps.holds(this, piece),
+      isHeld: (queued: Chunk<unknown>) => !this.#isConnected || traps.holds(this, queued),
       beforeSend: () => log.flush(),
     };
     this.#lanes = {
       client: new Lane<Request>({
         ...shared,
-        isHeld: (piece) => shared.isHeld(piece) || this.#protocol.awaitsWatch?.() === true,
+        isHeld: (queued) => shared.isHeld(queued) || this.#protocol.awaitsWatch?.() === true,
         from: client,
         to: server,
-        onPass: (piece) => this.#passRequest(piece),
+        onPass: (queued) => this.#passRequest(queued),
       }),
       server: new Lane<Reply>({
         ...shared,
         from: server,
         to: client,
         readAhead: READ_AHEAD,
-        onPass: (piece) => this.#passReply(piece),
+        onPass: (queued) => this.#passReply(queued),
       }),
     };
     const context: ConnectionContext = {
@@ -96,16 +102,16 @@ export class TappedConnection {
       newId,
       resume: () => this.pass(),
       toServer: (bytes, message) => {
-        const piece = { bytes, message };
-        this.#lanes.client.add(piece);
+        const queued = { bytes, message };
+        this.#lanes.client.add(queued);
         if (!message) return;
         log.add({ type: 'request', ...name, ...message });
-        traps.onRequest(this, piece, message);
+        traps.onRequest(this, queued, message);
       },
       toClient: (bytes, message) => {
-        const piece = { bytes, message };
-        this.#lanes.server.add(piece);
-        if (message) traps.onReply(this, piece, message);
+        const queued = { bytes, message };
+        this.#lanes.server.add(queued);
+        if (message) traps.onReply(this, queued, message);
       },
     };
     this.#bursts = bursts(context, clock);
@@ -126,7 +132,7 @@ export class TappedConnection {
     }
   }
 
-  /** Nothing passes until this is called. */
+  /** Connects to the link. Nothing is forwarded until this is called. */
   connect(): void {
     if (!this.#isOpen) return;
     this.#isConnected = true;
@@ -135,22 +141,23 @@ export class TappedConnection {
   }
 
   #read(side: Side, chunk: Buffer): void {
-    const reader = this.#reads[side] ? this.#protocol : this.#bursts;
+    const reader = this.#isParsed[side] ? this.#protocol : this.#bursts;
     try {
       if (side === 'client') reader.fromClient(chunk);
       else reader.fromServer(chunk);
     } catch {
-      if (this.#reads.client) this.#log.add({ type: 'unreadable', ...this.name });
-      this.#stopReading(side);
-      this.#stopReading('client');
+      if (this.#isParsed.client) this.#log.add({ type: 'unreadable', ...this.name });
+      this.#stopParsing(side);
+      this.#stopParsing('client');
     }
-    if (!this.#reads.client && !this.#protocol.awaitsOwnReply?.()) this.#stopReading('server');
+    // Replies are parsed until the protocol has removed those to the requests that it inserted.
+    if (!this.#isParsed.client && !this.#protocol.awaitsOwnReply?.()) this.#stopParsing('server');
     this.pass();
   }
 
-  #stopReading(side: Side): void {
-    if (!this.#reads[side]) return;
-    this.#reads[side] = false;
+  #stopParsing(side: Side): void {
+    if (!this.#isParsed[side]) return;
+    this.#isParsed[side] = false;
     const bytes = this.#protocol.unread(side);
     if (bytes.length === 0) return;
     if (side === 'client') this.#bursts.fromClient(bytes);
@@ -163,9 +170,9 @@ export class TappedConnection {
       this.close();
       return;
     }
-    const bytes = this.#reads[side] ? this.#protocol.unread(side) : NO_BYTES;
-    // Toxiproxy passes a reset on as a close anyway. After a close, the tap still reads the replies
-    // that are on their way.
+    const bytes = this.#isParsed[side] ? this.#protocol.unread(side) : NO_BYTES;
+    // A client's reset is forwarded as a close, which Toxiproxy would make of it anyway. After a
+    // close, the tap still reads the replies that are on their way.
     this.#lanes[side].add({ bytes, message: undefined, end: side === 'client' ? 'close' : end });
     if (side === 'client') this.#recordClosed();
     this.pass();
@@ -180,20 +187,21 @@ export class TappedConnection {
     if (end) this.#recordClosed();
   }
 
-  /** The connection is closed once the contender has closed it, or can see its end. */
+  /** Records the end once: when the contender has closed the connection, or can see its end. */
   #recordClosed(): void {
     if (this.#isOpen) this.#log.add({ type: 'connection', ...this.name, state: 'closed' });
     this.#isOpen = false;
   }
 
   /**
-   * The contender's side is certainly open. A socket that is not being read would not show its end.
+   * Whether the contender's side is certainly open. A paused socket does not count, since it would
+   * not show its end.
    */
   get hasClient(): boolean {
     return this.#isOpen && !this.#sockets.client.isPaused();
   }
 
-  /** The bytes from the contender. */
+  /** The number of bytes that the contender has sent. */
   get sent(): number {
     return this.#sockets.client.bytesRead;
   }
@@ -208,18 +216,19 @@ export class TappedConnection {
     this.#lanes.server.pass();
   }
 
+  /** The errors that can be injected as the reply to this request. */
   errorsFor(request: Request): readonly ServerError[] {
-    return (this.#reads.client && this.#protocol.errorsFor?.(request)) || [];
+    return (this.#isParsed.client && this.#protocol.errorsFor?.(request)) || [];
   }
 
-  /** `piece` must be held back, and `error` must be one of `errorsFor`. */
-  fail(piece: Chunk<Request>, error: ServerError): void {
-    if (piece.message) {
-      piece.bytes = this.#protocol.fail?.(piece.message, piece.bytes, error) ?? piece.bytes;
+  /** Makes a request fail. `queued` must be held back, and `error` must be one of `errorsFor`. */
+  fail(queued: Chunk<Request>, error: ServerError): void {
+    if (queued.message) {
+      queued.bytes = this.#protocol.fail?.(queued.message, queued.bytes, error) ?? queued.bytes;
     }
   }
 
-  /** Drops what is held back. */
+  /** Closes both sockets, and drops what is held back. */
   close(): void {
     this.#recordClosed();
     this.#log.flush();

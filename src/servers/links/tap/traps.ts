@@ -1,4 +1,13 @@
-/** The traps of one run, as the tap's thread keeps them. */
+/**
+ * The traps of one run. A trap lets a fault strike at an exact request: it waits in the tap (the
+ * relay between clients and servers) for a matching request of one contender (a process that
+ * competes for the lock), and holds back that request or its reply. For example: "hold the reply to
+ * c1's second `SET NX`".
+ *
+ * The trap then springs, which means that it notifies the fault. The fault ends it with `lift`
+ * (forward everything) or `fail` (reply with an error), and may `close` its connections first.
+ * `TrapSpec` explains the options.
+ */
 import type { Millis } from '../../../model/time.ts';
 import {
   keyFamilyOf,
@@ -11,62 +20,71 @@ import type { Reply, Request } from './protocol.ts';
 import { bounded, boundedKeys } from './tap-log.ts';
 import type { ConnectionTraps, TappedConnection } from './tapped-connection.ts';
 
-/** A request may block in the server, or get no reply at all. */
+/**
+ * A trap that holds a reply springs after this time even without one, because a request may block
+ * in the server, or get no reply at all.
+ */
 const REPLY_LIMIT: Millis = 300;
 
-interface Catch {
+/** The request that a trap has caught. */
+interface CaughtRequest {
   readonly connection: TappedConnection;
-  readonly piece: Chunk<Request>;
+  readonly chunk: Chunk<Request>;
   readonly request: TrappedRequest;
-  /** The pieces that came with the request or before it, and may still pass. */
+  /** The chunks that came with the request or before it, and may still pass. */
   readonly passing: ReadonlySet<Chunk<unknown>>;
 }
 
-interface SetTrap {
+interface ActiveTrap {
   readonly spec: TrapSpec;
   readonly onSprung: (request: TrappedRequest) => void;
-  seen: number;
-  /** With `followedBy`: the connection of the counted request. */
+  /** How many matching requests have come so far. */
+  matchCount: number;
+  /** With `spec.followedBy`: the connection on which the trap waits for the following request. */
   followed?: TappedConnection;
-  caught?: Catch;
+  caught?: CaughtRequest;
+  /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
   /** Runs while the trap waits for the reply. */
   timer?: NodeJS.Timeout | undefined;
   isClosed?: true;
 }
 
+/** Whether the trap applies to connections from this contender to this server. */
 const covers = (
   { contender, nodes }: TrapSpec,
   { by, node }: Pick<TappedConnection['name'], 'by' | 'node'>,
 ): boolean => by === contender && (nodes?.includes(node) ?? true);
 
 /**
- * Counts a request.
- * @returns whether the trap springs at it
+ * Counts a request if it matches the trap's shape (the command without its key and values).
+ * @returns whether it is the request that the trap waits for
  */
-const isAwaited = (trap: SetTrap, connection: TappedConnection, request: Request): boolean => {
+const isAwaited = (trap: ActiveTrap, connection: TappedConnection, request: Request): boolean => {
   const { spec, followed } = trap;
   const shape = bounded(request.shape);
   if (followed) return followed === connection && shape === spec.followedBy;
   if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
-  if ((spec.shape !== undefined && spec.shape !== shape) || ++trap.seen < spec.count) return false;
+  if (spec.shape !== undefined && spec.shape !== shape) return false;
+  trap.matchCount += 1;
+  if (trap.matchCount < spec.count) return false;
   if (spec.followedBy !== undefined) trap.followed = connection;
   return !trap.followed;
 };
 
 export class Traps implements ConnectionTraps {
-  readonly #traps = new Map<number, SetTrap>();
+  readonly #traps = new Map<number, ActiveTrap>();
   readonly #connections: ReadonlySet<TappedConnection>;
 
   constructor(connections: ReadonlySet<TappedConnection>) {
     this.#connections = connections;
   }
 
-  set(id: number, spec: TrapSpec, onSprung: SetTrap['onSprung']): void {
-    this.#traps.set(id, { spec, onSprung, seen: 0 });
+  set(id: number, spec: TrapSpec, onSprung: ActiveTrap['onSprung']): void {
+    this.#traps.set(id, { spec, onSprung, matchCount: 0 });
   }
 
-  onRequest(connection: TappedConnection, piece: Chunk<Request>, request: Request): void {
+  onRequest(connection: TappedConnection, chunk: Chunk<Request>, request: Request): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
       if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
@@ -83,46 +101,39 @@ export class Traps implements ConnectionTraps {
         errors,
       };
       const passing = new Set(
-        connection.waitingRequests.filter((other) => holdsReply || other !== piece),
+        connection.waitingRequests.filter((waiting) => holdsReply || waiting !== chunk),
       );
-      trap.caught = { connection, piece, request: trapped, passing };
+      trap.caught = { connection, chunk, request: trapped, passing };
       if (holdsReply) trap.timer = setTimeout(() => this.#spring(trap), REPLY_LIMIT);
       else this.#spring(trap);
     }
   }
 
-  onReply(_: TappedConnection, piece: Chunk<Reply>, reply: Reply): void {
+  onReply(_: TappedConnection, chunk: Chunk<Reply>, reply: Reply): void {
     for (const trap of this.#traps.values()) {
-      if (
-        trap.spec.holds !== 'reply' ||
-        trap.reply ||
-        !trap.caught ||
-        trap.caught.request.id !== reply.request
-      ) {
-        continue;
-      }
-      trap.reply = piece;
+      const awaitsReply = trap.spec.holds === 'reply' && !trap.reply;
+      if (!awaitsReply || !trap.caught || trap.caught.request.id !== reply.request) continue;
+      trap.reply = chunk;
       if (trap.timer) this.#spring(trap);
     }
   }
 
-  #spring(trap: SetTrap): void {
+  #spring(trap: ActiveTrap): void {
     clearTimeout(trap.timer);
     trap.timer = undefined;
     if (trap.caught) trap.onSprung(trap.caught.request);
   }
 
-  holds(connection: TappedConnection, piece: Chunk<unknown>): boolean {
+  /** Whether any trap holds this chunk back. */
+  holds(connection: TappedConnection, chunk: Chunk<unknown>): boolean {
     for (const { spec, caught, reply } of this.#traps.values()) {
-      if (!caught || caught.passing.has(piece)) continue;
+      if (!caught || caught.passing.has(chunk)) continue;
       if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
-      if (
+      const isInScope =
         spec.scope === 'contender'
           ? covers(spec, connection.name)
-          : piece === caught.piece || piece === reply
-      ) {
-        return true;
-      }
+          : chunk === caught.chunk || chunk === reply;
+      if (isInScope) return true;
     }
     return false;
   }
@@ -134,12 +145,13 @@ export class Traps implements ConnectionTraps {
     );
   }
 
+  /** Closes the connections in the trap's scope. The trap stays until it is lifted. */
   close(id: number): void {
     const trap = this.#traps.get(id);
     if (!trap) return;
     trap.isClosed = true;
     const { spec, caught } = trap;
-    const isHit = (connection: TappedConnection): boolean =>
+    const isInScope = (connection: TappedConnection): boolean =>
       spec.scope === 'machine'
         ? connection.name.by === spec.contender && connection !== caught?.connection
         : covers(spec, connection.name);
@@ -147,13 +159,13 @@ export class Traps implements ConnectionTraps {
       caught?.connection.close();
     } else {
       for (const connection of this.#connections) {
-        if (isHit(connection)) connection.close();
+        if (isInScope(connection)) connection.close();
       }
     }
   }
 
   /**
-   * Ends the trap, so that the error reaches the contender.
+   * Answers the held request with an error, and lifts the trap so that the error is delivered.
    * @throws if the trap holds no request that can get this error
    */
   fail(id: number, error: ServerError): void {
@@ -161,10 +173,11 @@ export class Traps implements ConnectionTraps {
     if (!caught?.request.errors.includes(error)) {
       throw new Error(`the trap holds no request that can get the error ${error}`);
     }
-    caught.connection.fail(caught.piece, error);
+    caught.connection.fail(caught.chunk, error);
     this.lift(id);
   }
 
+  /** Removes the trap, and forwards what it held. */
   lift(id: number): void {
     const trap = this.#traps.get(id);
     clearTimeout(trap?.timer);

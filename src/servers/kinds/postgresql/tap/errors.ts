@@ -1,16 +1,20 @@
 /**
- * PostgreSQL's errors: their names, and how the tap provokes one. The server gets a statement that
- * fails in place of the real one, so it aborts the transaction and skips the rest of a pipeline by
- * itself. The tap changes only the error's code and message.
+ * Names PostgreSQL's errors for the history, and lets a fault inject one, such as a deadlock.
+ *
+ * The tap (the relay between client and server) cannot simply fake an error, because the server's
+ * transaction would go on. So the server gets a substitute: a statement that really fails, since it
+ * names a portal that does not exist. The server then aborts the transaction and skips the rest of
+ * a pipeline by itself. The tap changes only the code and message of the resulting error.
  */
 import { POSTGRES_ERRORS, type PostgresError } from '../../../../model/trap.ts';
 import type { Reply } from '../../../links/tap/protocol.ts';
 import type { SqlStatement } from './statement.ts';
 import { encode } from './wire.ts';
 
-/** As ReadyForQuery reports it. */
+/** The state of a session's transaction, as the server's ReadyForQuery message reports it. */
 export type TransactionState = 'idle' | 'open' | 'failed';
 
+/** The names of common SQLSTATE codes. */
 const CONDITIONS: Readonly<Record<string, string>> = {
   '08P01': 'protocol_violation',
   '23505': 'unique_violation',
@@ -30,24 +34,25 @@ const CONDITIONS: Readonly<Record<string, string>> = {
   '57P05': 'idle_session_timeout',
 };
 
-/** The server's message may quote values, so it is not recorded. */
+/** Describes an error by its code. The server's message may quote values, so it is not recorded. */
 export const errorReply = (code: string): Reply => ({
   text: `${code} ${CONDITIONS[code] ?? 'error'}`,
   error: true,
   ...(code === '57P03' && { errorKind: 'unready' }),
-  // An INSERT or NOWAIT finds the lock taken in this way.
+  // With these errors, an INSERT or a NOWAIT learns that the lock is taken.
   ...((code === '23505' || code === '55P03') && { refused: true }),
 });
 
 interface ProvokedError {
+  /** Whether a real server could give this error to the statement. */
   readonly fits: (statement: SqlStatement, hasUsedTable: boolean) => boolean;
-  /** Absent: the server's own error is the right one. */
+  /** What the client is told. Undefined if the server's own error is the right one. */
   readonly report?: readonly [code: string, message: string];
 }
 
 /**
- * An operator can set the timeouts and the isolation level for all sessions, so the session's own
- * settings do not matter.
+ * The errors that can be injected. An operator can set the timeouts and the isolation level for all
+ * sessions, so the session's own settings do not limit which errors are realistic.
  */
 const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
   'serialization-failure': {
@@ -74,7 +79,8 @@ const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
 };
 
 /**
- * `hasUsedTable`: in the open transaction. Without a table, that cannot conflict with another one.
+ * The errors that a real server could give to a statement. `hasUsedTable` says whether the open
+ * transaction has touched a table. If it has not, it cannot conflict with another one.
  */
 export const errorsFor = (
   statement: SqlStatement,
@@ -85,10 +91,12 @@ export const errorsFor = (
     ? []
     : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
-/** No portal or statement has this name. */
+/** The name for substitutes. No portal or statement of the client has it. */
 const NAME = 'redlock_chaos';
 const NO_SUCH_PORTAL = '34000';
+/** An Execute message that fails, because its portal does not exist. */
 const EXECUTE = encode('E', `${NAME}\0\0\0\0\0`);
+/** A ROLLBACK in the extended protocol: Parse, Bind, Execute and Close. */
 const ROLLBACK = [
   encode('P', `${NAME}\0rollback\0\0\0`),
   encode('B', `${NAME}\0${NAME}\0\0\0\0\0\0\0`),
@@ -97,17 +105,20 @@ const ROLLBACK = [
 ];
 
 export interface Substitute {
-  /** In place of the Query or Execute message. */
+  /** What the server gets in place of the Query or Execute message. */
   readonly bytes: Buffer;
   /**
-   * The types of the replies that the client must not see, in their order. They come just before
-   * the error.
+   * The type characters of the replies that the client must not see, in their order. They come just
+   * before the error.
    */
   readonly hidden: string;
-  /** The error for the client, given the code of the server's. Undefined: the server's own. */
+  /**
+   * The error message for the client, given the server's code. Undefined keeps the server's own.
+   */
   errorFor(code: string): Buffer | undefined;
 }
 
+/** `isSimple` is true if the client sent a simple Query, and false for the extended protocol. */
 export const substituteFor = (
   { sql, commits, kind }: SqlStatement,
   error: PostgresError,
@@ -128,13 +139,14 @@ export const substituteFor = (
       'do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$',
     );
   }
-  // A COMMIT that fails ends its transaction.
+  // A COMMIT that fails ends its transaction, so its substitute rolls back first.
   if (commits && kind === 'control') {
     return isSimple
       ? query(`rollback; close ${NAME}`, 'C')
       : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
   }
-  return isSimple
-    ? query(`${/^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? ''}close ${NAME}`)
-    : { bytes: EXECUTE, hidden: '', errorFor };
+  if (!isSimple) return { bytes: EXECUTE, hidden: '', errorFor };
+  // A BEGIN at the start of the query is kept, so that the error leaves a failed transaction.
+  const begin = /^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? '';
+  return query(`${begin}close ${NAME}`);
 };

@@ -1,4 +1,8 @@
-/** What the watch of a server shares with the follower of each lock. */
+/**
+ * The types between `server-watch.ts`, which records how locks change on one PostgreSQL, and its
+ * followers. A follower tracks one lock: `row-lock.ts` one that is stored as a row, and
+ * `session-lock.ts` an advisory lock or a locked row. The watch polls each through its `Look`.
+ */
 import type { Client } from 'pg';
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Clock } from '../../../../model/time.ts';
@@ -7,16 +11,19 @@ import type { Sessions } from './sessions.ts';
 export type LockChange = Omit<ChangeLine, 'type' | 'node' | 'key'>;
 
 export interface FollowerContext {
+  /** The watch's own connection to the server. */
   readonly client: Client;
-  /** An identifier for this lock's statement, trigger and channel. */
+  /** An SQL identifier for this lock's prepared statement, trigger and notification channel. */
   readonly name: string;
+  /** The clients' recent statements, among which a follower finds the author of a change. */
   readonly sessions: Sessions;
   readonly clock: Clock;
+  /** Records a change of this lock in the run's history. */
   readonly write: (change: LockChange) => void;
 }
 
 /**
- * Writes the lock's changes since the last call. The first call lists what is there.
+ * Writes the lock's changes since the last call. The first call reports its present state.
  * @throws if a change may have been missed
  */
 export type Look = () => Promise<void>;

@@ -1,7 +1,16 @@
 /**
- * Reads one connection to PostgreSQL or PgBouncer. A request is a simple query, or an Execute with
- * the messages that prepare it. Its reply is the command's tag or the error's code. Parameters and
- * rows pass unread, except for the boolean of an advisory function.
+ * Parses one connection to PostgreSQL or PgBouncer for the tap, the relay that records clients'
+ * requests. It also injects errors for faults (see `errors.ts`), and tells `Sessions` which
+ * statements are under way, so that changes of the lock can be traced to them.
+ *
+ * A request is a simple query, or an Execute with the messages that prepare it. Its reply is the
+ * command's tag, such as `UPDATE 1`, or the error's code. Parameters and rows pass unread, except
+ * for the boolean result of an advisory lock function.
+ *
+ * Messages have a type character. From the client: P Parse, B Bind, D Describe, E Execute, C Close,
+ * S Sync, H Flush, Q Query, F FunctionCall, X Terminate. From the server: Z ReadyForQuery, E error,
+ * N notice, K BackendKeyData, A notification, 1 ParseComplete, D row, G CopyInResponse, C
+ * CommandComplete, I empty query, s PortalSuspended.
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
@@ -21,27 +30,33 @@ import { booleanIn, HEADER, MessageBuffer, reportIn, stringsOf, typeOf } from '.
 export interface ProtocolOptions {
   readonly sessions: Sessions;
   readonly describe: (sql: string) => SqlStatement;
+  /** Classifies a statement: does it concern the lock, is it a heartbeat, or something else? */
   readonly topicOf: (statement: SqlStatement) => Topic;
-  /** The shapes whose errors the history has. */
+  /**
+   * The shapes (statements without their values) whose possible errors the history lists already.
+   */
   readonly listed: Set<string>;
 }
 
 /** A request that awaits its reply. */
 interface Pending extends SentStatement {
-  /** Its Query or Execute. */
+  /** Its Query or Execute message, which a fault can replace. Undefined for other requests. */
   readonly message: Buffer | undefined;
-  /** Where that begins in the request's bytes. */
+  /** Where that message begins in the request's bytes. */
   readonly offset: number;
-  /** ReadyForQuery completes its reply. Otherwise its first tag does. */
+  /** True if ReadyForQuery completes its reply. Otherwise its first tag does. */
   readonly endsWhenReady: boolean;
   readonly tags: string[];
+  /** The result of an advisory lock function. */
   answer?: boolean | undefined;
+  /** Set if a fault has replaced the statement by one that fails. */
   substitute?: Substitute;
 }
 
 /** Stands in the queue for each ReadyForQuery that is due. */
 const READY = 'ready';
 
+// A client's first message has one of these codes, or else the version of the protocol.
 const CANCEL_CODE = 80_877_102;
 const SSL_CODE = 80_877_103;
 const GSS_CODE = 80_877_104;
@@ -68,11 +83,12 @@ export class PostgresProtocol implements Protocol {
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
+  /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Request, Pending>();
-  /** The request among the client's waiting messages. */
+  /** The request that the client's waiting messages make up, if they have one. */
   #request: Request | undefined;
-  /** The statement among them that is parsed, and not executed. */
+  /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
   #hasStarted = false;
   #asksForEncryption = false;
@@ -122,7 +138,10 @@ export class PostgresProtocol implements Protocol {
     return true;
   }
 
-  /** @returns whether the client may now wait for the server */
+  /**
+   * Reads one message of the client.
+   * @returns whether the client may now wait for the server, so that its messages must be sent
+   */
   #readRequest(message: Buffer): boolean {
     const type = typeOf(message);
     // A Sync or Flush travels with its statement, which has no reply without it.
@@ -159,6 +178,7 @@ export class PostgresProtocol implements Protocol {
     return !'PBDEC'.includes(type);
   }
 
+  /** Creates the request for a statement, and queues it for its reply. */
   #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): void {
     const { sql, shape, commits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
@@ -203,6 +223,7 @@ export class PostgresProtocol implements Protocol {
   fromServer(chunk: Buffer): void {
     const input = this.#input.server;
     input.add(chunk);
+    // The server answers a request for encryption with one byte: S or G for yes, N for no.
     const answer = this.#asksForEncryption ? input.peek(1) : undefined;
     if (answer) {
       if ('SG'.includes(typeOf(answer))) throw new Error('the connection is encrypted');
@@ -239,25 +260,32 @@ export class PostgresProtocol implements Protocol {
       this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
     } else if (type === 'A') {
       this.#emitReply({ text: 'notification' });
-    } else if (!pending || pending.substitute) {
-      return;
+    } else if (pending && !pending.substitute) {
+      this.#readResult(type, message, pending);
     }
-    // After a Flush, no ReadyForQuery follows ParseComplete.
-    else if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) {
+  }
+
+  /** Reads a message that is part of the successful reply to `pending`. */
+  #readResult(type: string, message: Buffer, pending: Pending): void {
+    if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) {
+      // After a Flush, no ReadyForQuery follows ParseComplete.
       this.#answer(pending, { text: 'OK' });
     } else if (type === 'D' && pending.statement.shape.includes('advisory')) {
       pending.answer ??= booleanIn(message);
-    }
-    // The server ignores a Sync while it reads the data of a COPY.
-    else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) {
+    } else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) {
+      // The server ignores a Sync while it reads the data of a COPY.
       this.#queue.splice(1, 1);
     } else if ('CIs'.includes(type)) {
-      const [tag = type === 's' ? 'some rows' : 'OK'] = stringsOf(message, 1);
-      pending.tags.push(tag);
-      if (tag === 'BEGIN') this.#state = 'open';
-      this.#hasUsedTable ||= pending.statement.namesTable;
-      if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
+      this.#readTag(type, message, pending);
     }
+  }
+
+  #readTag(type: string, message: Buffer, pending: Pending): void {
+    const [tag = type === 's' ? 'some rows' : 'OK'] = stringsOf(message, 1);
+    pending.tags.push(tag);
+    if (tag === 'BEGIN') this.#state = 'open';
+    this.#hasUsedTable ||= pending.statement.namesTable;
+    if (!pending.endsWhenReady) this.#answer(pending, this.#resultOf(pending));
   }
 
   #readReady(message: Buffer): void {
@@ -281,7 +309,7 @@ export class PostgresProtocol implements Protocol {
       const output = this.#output.server;
       output.splice(-1, 1, replaced);
       for (const type of substitute.hidden) {
-        const at = output.findLastIndex((other) => typeOf(other) === type);
+        const at = output.findLastIndex((waiting) => typeOf(waiting) === type);
         if (at >= 0) output.splice(at, 1);
       }
     }
@@ -289,11 +317,12 @@ export class PostgresProtocol implements Protocol {
       ...errorReply(reportIn(replaced ?? message).code),
       ...(substitute && { injected: true }),
     };
-    // A request that a trap holds back cannot be the cause.
+    // An error is not the reply to a request that a fault still holds back in the tap.
     if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
     else this.#emitReply(reply);
   }
 
+  /** Removes a notice of our own trigger, which marks the statement that changed the lock's row. */
   #readNotice(message: Buffer, pending: Pending | undefined): void {
     const { code, text } = reportIn(message);
     if (code !== MARK) return;
@@ -301,6 +330,10 @@ export class PostgresProtocol implements Protocol {
     if (pending) this.#options.sessions.marked(text, pending);
   }
 
+  /**
+   * A successful reply. It counts as `refused` if the result is false or no row was affected, and
+   * as `deferred` if its write takes effect only with a later COMMIT.
+   */
   #resultOf({ tags, answer, statement }: Pending): Reply {
     const counts = tags.filter((tag) => /\d$/.test(tag));
     const isRefused =

@@ -1,6 +1,9 @@
 /**
- * The tap on PostgreSQL: it reads the statements of every connection, and watches the lock that the
- * preflight has found.
+ * Sets up the PostgreSQL side of the tap (the relay that records clients' requests) for one run.
+ * Each connection gets a `PostgresProtocol`, which parses its statements. Each server that the test
+ * has started gets a `ServerWatch`, which records how the locks change. Those locks were found by
+ * the preflight, a first run that observes the user's code, and their keys say where they are
+ * stored.
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import { belongsToSession, type LockName, lockNameOf } from '../../../../model/postgres-lock.ts';
@@ -13,8 +16,11 @@ import { describeStatement, type SqlStatement } from './statement.ts';
 
 const STATEMENTS_REMEMBERED = 500;
 
-/** A statement may belong to the lock unless it only names other tables. */
-const topicAmong = (locks: readonly LockName[]): ((statement: SqlStatement) => Topic) => {
+/**
+ * Returns a function that classifies statements. One that does real work may belong to the lock,
+ * unless it names only tables other than those of these locks.
+ */
+const topicClassifier = (locks: readonly LockName[]): ((statement: SqlStatement) => Topic) => {
   const words = locks.flatMap((lock) =>
     'table' in lock
       ? lock.table.replaceAll(/^.*\.|"/g, '').toLowerCase()
@@ -29,8 +35,8 @@ const topicAmong = (locks: readonly LockName[]): ((statement: SqlStatement) => T
 };
 
 /**
- * A row without a unique index cannot be identified. Behind PgBouncer, a session belongs to no
- * contender.
+ * Whether a lock can be watched on this server. A row without a unique index cannot be identified.
+ * Behind PgBouncer, a session does not belong to any one client.
  */
 const canWatch = (lock: LockName, { role }: TappedServer): boolean =>
   lock.id !== '' && !(role === 'pooled' && belongsToSession(lock));
@@ -44,21 +50,13 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
       const watchable = locks.filter((lock) => canWatch(lock, server));
       const isWatched =
         admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
-      return isWatched
-        ? [
-            new ServerWatch({
-              node,
-              admin,
-              locks: watchable,
-              sessions: sessionsOn.get(node) as Sessions,
-              clock,
-              write,
-            }),
-          ]
-        : [];
+      if (!isWatched) return [];
+      const sessions = sessionsOn.get(node) as Sessions;
+      return [new ServerWatch({ node, admin, locks: watchable, sessions, clock, write })];
     });
   let watches = openWatches();
   let isClosed = false;
+  // Restarts the watches after locks were added.
   const reopen = async (): Promise<void> => {
     await Promise.all(watches.map((watch) => watch.close()));
     if (!isClosed) watches = openWatches();
@@ -71,7 +69,7 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
     statements.set(sql, statement);
     return statement;
   };
-  const shared = { describe, topicOf: topicAmong(locks), listed: new Set<string>() };
+  const shared = { describe, topicOf: topicClassifier(locks), listed: new Set<string>() };
   return {
     protocol: (connection) =>
       new PostgresProtocol(connection, {
@@ -80,7 +78,9 @@ export const openPostgresTap: OpenKindTap = ({ servers, keys, clock, write }) =>
       }),
     watch: {
       attached: Promise.all(watches.map(({ attached }) => attached)).then(() => {}),
-      caughtUp: async () => void (await Promise.all(watches.map((watch) => watch.caughtUp()))),
+      async caughtUp() {
+        await Promise.all(watches.map((watch) => watch.caughtUp()));
+      },
       add(names) {
         locks.push(...names.flatMap((name) => lockNameOf(name) ?? []));
         reopened = reopened.then(reopen);

@@ -1,39 +1,48 @@
 /**
- * Turns the committed versions of a lock's row into the changes of an entry. The row may stay when
- * its lease is over, and the entry does not.
+ * Translates the committed versions of a lock's row in PostgreSQL into the lock events that a run's
+ * history has for every kind of server: created, renewed, overwritten, deleted and expired.
+ *
+ * The two do not map one to one, because a row may stay when its lease is over. An UPDATE of an
+ * expired row is `created`, an UPDATE that clears the owner is `deleted`, and `expired` happens
+ * without any write. Where the row alone does not tell, the class uses what the same shape of
+ * statement (its SQL without values) was seen to do before.
  */
 import type { Millis } from '../../../../model/time.ts';
 import type { LockRow } from '../lock-row.ts';
 import type { LockChange } from './follower.ts';
 
 export interface RowVersion extends LockRow {
-  /** All of its fields. */
+  /** All of its fields, as JSON. */
   readonly content: string;
-  /**
-   * The end of its lease by the server's clock, in Unix milliseconds. Infinite if it states none.
-   */
+  /** The end of its lease by the server's clock, in Unix milliseconds. Infinite if it has none. */
   readonly end: number;
 }
 
+/**
+ * Who wrote a version, as far as known: the client, its request's id, and the statement's shape.
+ */
 export interface Author {
   readonly by?: string;
   readonly request?: number;
   readonly shape?: string;
 }
 
-/** A release may write the present time, rounded up. */
+/** A release may set the end of the lease to the present time, rounded up by this much. */
 const ROUNDING: Millis = 2;
-/** An end that is longer ago marks a free row, and is no late grant. */
+/**
+ * An end that is longer ago than this is a marker for a free row, and not a grant that came late.
+ */
 const LONG_AGO: Millis = 365 * 86_400_000;
 
 export class RowChanges {
   readonly #write: (change: LockChange) => void;
   /** The shapes of the statements that were seen to take a free row, and to renew their own. */
-  readonly #acquires = new Set<string | undefined>();
-  readonly #renewals = new Set<string | undefined>();
-  /** By contender: the holder that it wrote when it last took the row. */
-  readonly #names = new Map<string | undefined, string>();
+  readonly #acquireShapes = new Set<string | undefined>();
+  readonly #renewalShapes = new Set<string | undefined>();
+  /** For each client, the holder's name that it wrote when it last took the row. */
+  readonly #holderNames = new Map<string | undefined, string>();
   #row: RowVersion | undefined;
+  /** The client that took the row last, if that is known. */
   #owner: string | undefined;
   #isHeld = false;
 
@@ -41,7 +50,7 @@ export class RowChanges {
     this.#write = write;
   }
 
-  /** The server's clock shows this time. */
+  /** Advances to this time of the server's clock, and reports an expiry if the lease has ended. */
   passTo(now: number): void {
     if (!this.#isHeld || !this.#row || this.#row.end > now) return;
     this.#isHeld = false;
@@ -49,42 +58,36 @@ export class RowChanges {
   }
 
   /**
-   * `row`: undefined if it was deleted. `writtenAt` and `now` are the server's times of the
-   * statement and of its commit.
+   * Reports what a commit did to the lock. `row` is undefined if it was deleted. `writtenAt` and
+   * `now` are the server's times of the statement and of its commit.
    */
   committed(row: RowVersion | undefined, author: Author, writtenAt: number, now: number): void {
     this.passTo(writtenAt);
     const before = this.#row;
     const { shape, ...origin } = author;
-    // A renewal from a clock that is behind may end in the past too.
+    // An end in the past is a release, unless this shape is known to renew: a renewal from a clock
+    // that is behind may end in the past too.
     const endsNow =
       row &&
       this.#isHeld &&
       row.end <= writtenAt + ROUNDING &&
-      !(shape && this.#renewals.has(shape));
+      !(shape && this.#renewalShapes.has(shape));
     if (!row || row.isFree || endsNow || row.end < now - LONG_AGO) {
       if (this.#isHeld) this.#write({ what: 'deleted', ...origin });
-      [this.#row, this.#isHeld] = [undefined, false];
+      this.#row = undefined;
+      this.#isHeld = false;
       return;
     }
     this.#row = row;
     // A refused upsert may write the row back as it was.
     const hasEnd = Number.isFinite(row.end);
-    if (
-      before?.holder === row.holder &&
-      (hasEnd ? before.end === row.end : before.content === row.content)
-    ) {
-      return;
-    }
-    const change = this.#changeOf(row, before?.holder === row.holder, author);
+    const hasSameHolder = before?.holder === row.holder;
+    const isUnchanged =
+      hasSameHolder && (hasEnd ? before.end === row.end : before.content === row.content);
+    if (isUnchanged) return;
+    const change = this.#changeOf(row, hasSameHolder, author);
     if (!change) return;
-    if (change.what !== 'renewed') {
-      this.#owner = change.by;
-      this.#names.set(change.by, row.holder);
-    } else if (author.by === this.#owner && row.end >= (before?.end ?? 0)) {
-      this.#renewals.add(shape);
-    }
-    if (change.what === 'created' && !change.resumes && row.end > now) this.#acquires.add(shape);
+    this.#learnFrom(change, row, before, author, now);
     this.#isHeld = true;
     this.#write({
       ...change,
@@ -94,13 +97,32 @@ export class RowChanges {
     this.passTo(now);
   }
 
-  /** Undefined if the write leaves the lock as it was, such as a waiter's count. */
-  #changeOf(
-    { holder, end }: RowVersion,
-    hasSameHolder: boolean,
-    { shape, ...origin }: Author,
-  ): LockChange | undefined {
-    const hasEnd = Number.isFinite(end);
+  /** Remembers who owns the row, and whether the statement's shape acquires or renews. */
+  #learnFrom(
+    change: LockChange,
+    row: RowVersion,
+    before: RowVersion | undefined,
+    { by, shape }: Author,
+    now: number,
+  ): void {
+    if (change.what !== 'renewed') {
+      this.#owner = change.by;
+      this.#holderNames.set(change.by, row.holder);
+    } else if (by === this.#owner && row.end >= (before?.end ?? 0)) {
+      this.#renewalShapes.add(shape);
+    }
+    if (change.what === 'created' && !change.resumes && row.end > now) {
+      this.#acquireShapes.add(shape);
+    }
+  }
+
+  /**
+   * Classifies a write after which the row is held. Undefined if it leaves the lock as it was, as
+   * when a waiter raises a counter.
+   */
+  #changeOf(row: RowVersion, hasSameHolder: boolean, author: Author): LockChange | undefined {
+    const { shape: _, ...origin } = author;
+    const hasEnd = Number.isFinite(row.end);
     const mayBeOwner =
       this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
     const isOwner = origin.by !== undefined && origin.by === this.#owner;
@@ -110,11 +132,20 @@ export class RowChanges {
     }
     if (!hasSameHolder) return { what: 'overwritten', ...origin };
     if (isOwner || (mayBeOwner && hasEnd)) return { what: 'renewed', ...origin };
-    const isHeartbeat = this.#renewals.has(shape) && !this.#acquires.has(shape);
-    const hasOtherName = (this.#names.get(origin.by) ?? holder) !== holder;
+    return this.#changeByNonOwner(row, author);
+  }
+
+  /** Classifies a write that keeps the holder's name, and that is not known to be the owner's. */
+  #changeByNonOwner(
+    { holder, end }: RowVersion,
+    { shape, ...origin }: Author,
+  ): LockChange | undefined {
+    const hasEnd = Number.isFinite(end);
+    const isHeartbeat = this.#renewalShapes.has(shape) && !this.#acquireShapes.has(shape);
+    const hasOtherName = (this.#holderNames.get(origin.by) ?? holder) !== holder;
     if (hasOtherName) return hasEnd || isHeartbeat ? { what: 'renewed', ...origin } : undefined;
-    // Contenders may share a name, or write none. Without an end, even the statement of a heartbeat
-    // may then be a rightful takeover.
+    // Clients may share a holder's name, or write none. If the lease has no end, even the statement
+    // of a heartbeat may then be a rightful takeover.
     if (hasEnd && isHeartbeat) return { what: 'renewed', ...origin };
     return { what: 'overwritten', ...(hasEnd && origin) };
   }

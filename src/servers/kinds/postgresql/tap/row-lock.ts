@@ -1,7 +1,12 @@
 /**
- * Follows the row of a lease through a trigger. Its notifications come in the order of commits, and
- * only for what was committed. The trigger also sends a notice down the author's own connection,
- * which names the statement even behind PgBouncer.
+ * Records every committed change of a lock that is stored as a row in PostgreSQL, together with the
+ * client statement that made it.
+ *
+ * It installs a trigger on the user's table. For each change, the trigger sends the new row and a
+ * random mark with NOTIFY. Notifications come in the order of commits, and only for what was
+ * committed. The trigger also sends the mark as a notice down the author's own connection, where
+ * the tap (the relay that records clients' requests) sees it. That identifies the statement even
+ * behind PgBouncer.
  */
 import type { StoredFields } from '../../../../history/stored-lock.ts';
 import { type Millis, millis, type Nanos, nanos } from '../../../../model/time.ts';
@@ -14,14 +19,16 @@ import { MARK, type Sessions } from './sessions.ts';
 
 export interface WatchedRow {
   readonly table: Table;
+  /** The values of the row's unique key, as `idSql` writes them. */
   readonly id: string;
-  /** The column with the end of the lease. */
+  /** The column with the end of the lease. Undefined if the lock has no expiry. */
   readonly column: string | undefined;
 }
 
-/** JSON has an infinite end as a string. */
+/** The row as `rowSql` reports it, or null if it is gone. JSON has an infinite end as a string. */
 type StoredRow = { readonly fields: StoredFields; readonly end: number | string | null } | null;
 
+/** The payload of a notification. `at` is the server's time of the write. */
 interface Commit {
   readonly mark: string;
   readonly pid: number;
@@ -29,8 +36,9 @@ interface Commit {
   readonly row: StoredRow;
 }
 
-/** A fault may hold back the notice that names the author. */
+/** How long a change waits for the notice that names its author. A fault may hold that back. */
 const MARK_LIMIT: Nanos = nanos(100);
+/** The server's clock is read at most this often, to notice when the lease expires. */
 const CLOCK_INTERVAL: Millis = 20;
 
 const isRowSql = ({ table, id }: WatchedRow, row: string): string =>
@@ -40,8 +48,9 @@ const rowSql = ({ table, column }: WatchedRow, row: string): string =>
   `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeColumnOf(table, column, row)?.sql ?? 'null')})`;
 
 /**
- * No error may reach the user's statement, such as that of a payload over 8,000 bytes. An empty
- * payload says that a change is missing.
+ * The SQL that installs the trigger. No error in it may reach the user's statement, such as that of
+ * a payload over 8,000 bytes. It sends an empty payload instead, which says that a change is
+ * missing.
  */
 const triggerSql = (row: WatchedRow, name: string): string => {
   const body = `declare its_mark text := gen_random_uuid(); is_there boolean;
@@ -61,7 +70,10 @@ end`;
 create or replace trigger ${name} after insert or update or delete on ${row.table.name} for each row execute function redlock_chaos.${name}()`;
 };
 
-/** Undefined while several statements can be the author, and its notice may still come. */
+/**
+ * Finds the statement behind a commit: by its mark, or else as the only one that is running.
+ * Undefined means "ask again": the author is unclear, and its notice may still come.
+ */
 const authorOf = (
   { mark, pid }: Commit,
   sessions: Sessions,
@@ -72,21 +84,23 @@ const authorOf = (
   const running = (session ? [session] : [...sessions.active]).flatMap(
     ({ unsettled }) => unsettled,
   );
-  const [sent, ...others] = marked
+  const [sent, ...otherCandidates] = marked
     ? [marked]
     : running.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
-  if (sent && others.length === 0 && (marked || session || !mayWait)) {
+  if (sent && otherCandidates.length === 0 && (marked || session || !mayWait)) {
     return { by: sent.by, request: sent.request, shape: sent.statement.shape };
   }
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };
 
+/** Installs the trigger, reads the row, and returns the function that reports its changes. */
 export const followRow = async (
   watched: WatchedRow,
   { client, name, sessions, clock, write }: FollowerContext,
 ): Promise<Look> => {
   const { table } = watched;
-  // TRUNCATE and DROP fire no row trigger, but they change the table's file.
+  // TRUNCATE and DROP fire no row trigger, but they change the table's file, so we watch that too.
+  // `file` is null if the trigger is missing or disabled.
   const status = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
 where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tgenabled = 'O') as file`;
   const readStatus = async (): Promise<{ now: number; file: number | null; at: Nanos }> => ({
@@ -110,19 +124,19 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
           end: Number(row.end),
         }
       : undefined;
-  const listing = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
-  let listed: RowVersion | undefined;
-  let last: Awaited<ReturnType<typeof readStatus>>;
-  // A commit during the listing may be older or newer than the listed row.
+  const readRowSql = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
+  let initialRow: RowVersion | undefined;
+  let lastStatus: Awaited<ReturnType<typeof readStatus>>;
+  // A commit during the read may be older or newer than the row that was read, so we read again.
   do {
     notifications.length = 0;
-    listed = versionOf((await client.query(listing)).rows[0]?.row);
-    last = await readStatus();
+    initialRow = versionOf((await client.query(readRowSql)).rows[0]?.row);
+    lastStatus = await readStatus();
   } while (notifications.length > 0);
 
-  const { file } = last;
+  const { file } = lastStatus;
   const changes = new RowChanges(write);
-  /** @returns whether all commits so far are written */
+  /** Reports the commits that were notified. Returns false if one still waits for its author. */
   const writeCommits = (): boolean => {
     for (let [next] = notifications; next; [next] = notifications) {
       if (next.payload === '') throw new Error('the trigger could not report a change');
@@ -134,17 +148,17 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
         versionOf(commit.row),
         author,
         commit.at,
-        Math.max(commit.at, last.now + millis(clock.now() - last.at)),
+        Math.max(commit.at, lastStatus.now + millis(clock.now() - lastStatus.at)),
       );
     }
     return true;
   };
   return async () => {
-    if (listed) changes.committed(listed, {}, last.now, last.now);
-    listed = undefined;
-    if (!writeCommits() || millis(clock.now() - last.at) < CLOCK_INTERVAL) return;
-    last = await readStatus();
-    if (last.file !== file) throw new Error('the table was emptied or replaced');
-    if (writeCommits()) changes.passTo(last.now);
+    if (initialRow) changes.committed(initialRow, {}, lastStatus.now, lastStatus.now);
+    initialRow = undefined;
+    if (!writeCommits() || millis(clock.now() - lastStatus.at) < CLOCK_INTERVAL) return;
+    lastStatus = await readStatus();
+    if (lastStatus.file !== file) throw new Error('the table was emptied or replaced');
+    if (writeCommits()) changes.passTo(lastStatus.now);
   };
 };

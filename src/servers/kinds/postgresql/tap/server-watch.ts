@@ -1,6 +1,9 @@
 /**
- * Watches the locks of a run on one PostgreSQL, from the moment when it is a primary and has their
- * tables.
+ * Records how the locks of a run change on one PostgreSQL, as lines in the run's history. It
+ * connects directly, and waits until the server is a primary and has the locks' tables. Then it
+ * polls one follower for each lock: `row-lock.ts` for a row with an owner or a lease, and
+ * `session-lock.ts` for an advisory lock or a locked row. One such poll is called a look. If the
+ * connection is lost, the watch records that it is off, and attaches again.
  */
 import { createHash } from 'node:crypto';
 import type { Client } from 'pg';
@@ -19,13 +22,15 @@ import { followRow } from './row-lock.ts';
 import { followSessionLock } from './session-lock.ts';
 import type { Sessions } from './sessions.ts';
 
-/** A lease or a session ends without a statement. */
+/** The longest time between looks. A lease or a session can end without any statement. */
 const LOOK_INTERVAL: Millis = 40;
 
 export interface WatchOptions extends Pick<KindContext, 'clock' | 'write'> {
   readonly node: string;
+  /** The server's direct address, where no network fault acts. */
   readonly admin: Endpoint;
   readonly locks: readonly LockName[];
+  /** The clients' recent statements, among which the author of a change is found. */
   readonly sessions: Sessions;
 }
 
@@ -35,7 +40,7 @@ export class ServerWatch implements KeyWatch {
   readonly #closed = new AbortController();
   #client: Client | undefined;
   #watching: Promise<void> | undefined;
-  /** Called after the next look. Undefined while the watch is off. */
+  /** The callbacks to call after the next look. Undefined while the watch is off. */
   #onLooked: (() => void)[] | undefined;
 
   constructor(options: WatchOptions) {
@@ -50,7 +55,7 @@ export class ServerWatch implements KeyWatch {
     const { admin, locks } = this.#options;
     const client = await newClient(admin, 'redlock-chaos watch');
     this.#client = client;
-    // Each watched row listens to it. Node.js would warn of a leak at eleven.
+    // Each watched row adds a listener to the client. Node.js would warn of a leak at eleven.
     client.setMaxListeners(0);
     try {
       await client.connect();
@@ -58,12 +63,12 @@ export class ServerWatch implements KeyWatch {
       const tables = locks.flatMap((lock) =>
         'table' in lock ? ` and to_regclass(${quoted(lock.table)}) is not null` : [],
       );
-      const isReady = {
+      const readyQuery = {
         name: 'ready',
         text: `select where not pg_is_in_recovery()${tables.join('')}`,
       };
-      while ((await client.query(isReady)).rowCount === 0) {
-        // The contenders may be the ones that create the table.
+      while ((await client.query(readyQuery)).rowCount === 0) {
+        // Let the run begin, since the clients under test may be the ones that create the table.
         onAttached();
         await pause(LOOK_INTERVAL, this.#closed.signal);
       }
@@ -88,7 +93,7 @@ export class ServerWatch implements KeyWatch {
     };
     if (lock.form === 'advisory') return followSessionLock(lock.id, undefined, context);
     const table = (await readTables(async (text) => (await client.query(text)).rows)).find(
-      (one) => one.name === lock.table,
+      (candidate) => candidate.name === lock.table,
     );
     if (!table) throw new Error(`${lock.table} cannot be read now`);
     if (lock.form === 'locked-row') return followSessionLock(lock.id, table, context);
@@ -132,7 +137,7 @@ export class ServerWatch implements KeyWatch {
     });
   }
 
-  /** Resolves when its last line is written. */
+  /** Stops the watch, and resolves when its last line is written. */
   async close(): Promise<void> {
     this.#closed.abort();
     this.#client?.connection.stream.destroy();

@@ -1,6 +1,10 @@
 /**
- * Follows an advisory lock or a locked row. No trigger sees these, so it reads `pg_locks` between
- * the statements of each session.
+ * Records who takes and releases a PostgreSQL lock that belongs to a session: an advisory lock, or
+ * a row that a transaction has locked. No trigger sees these, so it polls `pg_locks`.
+ *
+ * Each client's next statement waits for the next poll (see `sessions.ts`), so even a short hold is
+ * seen. A change is attributed to one of the holder's unsettled statements: those whose effects no
+ * earlier poll has seen.
  */
 import { ADVISORY_ID, IS_ADVISORY, IS_TRANSACTION } from '../foreign-locks.ts';
 import { idSql, type Table } from '../tables.ts';
@@ -9,7 +13,7 @@ import type { SentStatement, TappedSession } from './sessions.ts';
 
 interface Holder {
   readonly pid: number;
-  /** Null for an advisory lock. */
+  /** The id of the transaction that has locked the row. Null for an advisory lock. */
   readonly transaction: string | null;
 }
 
@@ -17,8 +21,8 @@ const ADVISORY_HOLDER = `select pid, $2::text as transaction from pg_locks where
 and database = (select oid from pg_database where datname = current_database())`;
 
 /**
- * A transaction keeps a row until it ends, even if `xmax` stops naming it because a foreign key
- * shares the row. `$2` is the last known one.
+ * The query for the holder of a row. A transaction keeps a row until it ends, even if `xmax` stops
+ * naming it because a foreign key shares the row. So `$2` is the last known transaction.
  */
 const rowHolder = (
   table: Table,
@@ -29,6 +33,7 @@ order by transactionid::text = $2 desc limit 1`;
 const mayHaveLocked = ({ statement, reply }: SentStatement): boolean =>
   statement.kind === 'work' && !statement.unlocks && !reply?.refused;
 
+/** The change for a session that has got the lock. It is undefined if the tap does not know it. */
 const grantTo = (session: TappedSession | undefined): LockChange => {
   const sent = session?.unsettled.findLast(mayHaveLocked);
   return {
@@ -40,10 +45,10 @@ const grantTo = (session: TappedSession | undefined): LockChange => {
 };
 
 /**
- * Without a statement that can have released it, the server has ended the session or aborted the
- * transaction.
+ * The change for a session that has lost the lock. If no statement can have released it, the server
+ * has ended the session or aborted the transaction, which is recorded as `expired`.
  */
-const endIn = (session: TappedSession | undefined): LockChange => {
+const releaseBy = (session: TappedSession | undefined): LockChange => {
   const statements = session?.unsettled.some(({ reply }) => reply?.error)
     ? []
     : (session?.unsettled ?? []);
@@ -56,7 +61,7 @@ const endIn = (session: TappedSession | undefined): LockChange => {
   };
 };
 
-/** `table`: undefined for an advisory lock. */
+/** Returns the function that polls the lock. `table` is undefined for an advisory lock. */
 export const followSessionLock = (
   id: string,
   table: Table | undefined,
@@ -64,18 +69,20 @@ export const followSessionLock = (
 ): Look => {
   const text = table ? rowHolder(table) : ADVISORY_HOLDER;
   let holder: Holder | undefined;
-  const change = ({ pid }: Holder, isHolder: boolean): void => {
+  const report = ({ pid }: Holder, isHolder: boolean): void => {
     const session = sessions.byBackend.get(pid);
     if (session) session.isHolder = isHolder;
-    write(isHolder ? grantTo(session) : endIn(session));
+    write(isHolder ? grantTo(session) : releaseBy(session));
   };
   return async () => {
-    const [now] = (
+    const [current] = (
       await client.query<Holder>({ name, text, values: [id, holder?.transaction ?? null] })
     ).rows;
-    if (now && now.pid === holder?.pid && now.transaction === holder.transaction) return;
-    if (holder) change(holder, false);
-    if (now) change(now, true);
-    holder = now;
+    if (current && current.pid === holder?.pid && current.transaction === holder.transaction) {
+      return;
+    }
+    if (holder) report(holder, false);
+    if (current) report(current, true);
+    holder = current;
   };
 };

@@ -1,12 +1,16 @@
 /**
- * What the connections of one server tell its watch, so that a change can be traced to its
- * statement.
+ * The state that the two halves of the PostgreSQL tap share for one server. The protocol parser
+ * sees the clients' statements and replies. The watch polls the server and sees the lock change.
+ * Through this class, the watch traces a change to its statement.
+ *
+ * A statement is unsettled from when it is sent until a poll of the watch (a look) has seen its
+ * effects. Only unsettled statements can be the cause of a change that a look finds.
  */
 import type { Reply } from '../../../links/tap/protocol.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 import type { SqlStatement } from './statement.ts';
 
-/** A statement that has left the tap. */
+/** A statement that was forwarded to the server. `by` names the client, `request` is its id. */
 export interface SentStatement {
   readonly by: string;
   readonly request: number;
@@ -14,11 +18,12 @@ export interface SentStatement {
   reply?: Reply;
 }
 
+/** One client connection. */
 export interface TappedSession {
   readonly by: string;
   /** Its statements whose effects the watch may not have seen yet, the oldest first. */
   unsettled: SentStatement[];
-  /** It has the lock, as far as the watch knows. */
+  /** Whether it has the lock, as far as the watch knows. */
   isHolder: boolean;
   isClosed: boolean;
   /** Passes on the requests that waited for the watch. */
@@ -26,32 +31,34 @@ export interface TappedSession {
 }
 
 /**
- * The SQLSTATE of the notice by which the trigger marks the statement that changes the lock's row.
- * The tap removes the notice.
+ * The SQLSTATE of the notice by which our trigger marks the statement that changes the lock's row.
+ * The client never sees that notice.
  */
 export const MARK = 'RC000';
 
 const REMEMBERED = 1_000;
 
 export class Sessions {
-  /** By the process id of their backends. PgBouncer invents these ids. */
+  /** The sessions by the process id of their backends. PgBouncer invents these ids. */
   readonly byBackend = new RecentMap<number, TappedSession>(REMEMBERED);
+  /** The statements by the mark in the trigger's notice. */
   readonly byMark = new RecentMap<string, SentStatement>(REMEMBERED);
   /** The sessions with unsettled statements. */
   readonly active = new Set<TappedSession>();
-  /** Called when there is something new to look at. */
+  /** Wakes the watch, which sets this callback, when there is something new to look at. */
   onNews: () => void = () => {};
   #awaitsLooks = false;
 
   /**
    * While this is on, a session's next request waits until the watch has looked at what its last
-   * one did. So no hold is too short to be seen.
+   * one did. So no lock is held too briefly to be seen.
    */
   awaitLooks(isOn: boolean): void {
     this.#awaitsLooks = isOn;
     if (!isOn) this.settle(this.answered());
   }
 
+  /** Whether the session has an answered statement that the watch has yet to look at. */
   mustWait({ unsettled }: TappedSession): boolean {
     return unsettled.some(({ reply }) => reply);
   }
@@ -64,7 +71,7 @@ export class Sessions {
   replied(session: TappedSession, sent: SentStatement, reply: Reply): void {
     sent.reply = reply;
     if (this.#awaitsLooks && (session.isHolder || sent.statement.kind === 'work')) this.onNews();
-    else this.#forget(session, (other) => other === sent);
+    else this.#forget(session, (candidate) => candidate === sent);
   }
 
   marked(mark: string, sent: SentStatement): void {
@@ -72,7 +79,7 @@ export class Sessions {
     this.onNews();
   }
 
-  /** A statement without a reply may still run. */
+  /** Notes that a connection has closed. Its statements without a reply may still be running. */
   closed(session: TappedSession): void {
     session.isClosed = true;
     if (session.isHolder) this.onNews();
@@ -81,17 +88,19 @@ export class Sessions {
     }
   }
 
-  /** A look that begins now sees the effects of these statements. */
+  /** The unsettled statements that have their reply. A look that begins now sees their effects. */
   answered(): ReadonlySet<SentStatement> {
     return new Set(
       [...this.active].flatMap(({ unsettled }) => unsettled.filter(({ reply }) => reply)),
     );
   }
 
+  /** Forgets the statements whose effects a look has seen, and lets their sessions go on. */
   settle(seen: ReadonlySet<SentStatement>): void {
-    for (const session of [...this.active].filter(({ unsettled }) =>
+    const affected = [...this.active].filter(({ unsettled }) =>
       unsettled.some((sent) => seen.has(sent)),
-    )) {
+    );
+    for (const session of affected) {
       this.#forget(session, (sent) => seen.has(sent));
       session.resume();
     }

@@ -1,18 +1,26 @@
 /**
- * Describes SQL without its values. Its traits choose the faults that fit it, and no verdict rests
- * on them alone.
+ * Describes an SQL statement for the run's history, without any of its values:
+ * `UPDATE leases SET owner = 'c1'` becomes `UPDATE leases SET owner = ?`.
+ *
+ * It also guesses traits of the statement with regular expressions, such as whether it writes or
+ * may wait for a lock. The test uses them to choose faults that fit the statement. They are
+ * heuristics, so no verdict rests on them alone.
  */
 import { createHash } from 'node:crypto';
 
 export interface SqlStatement {
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
-  /** `UPDATE leases 3f2a1b`. */
+  /**
+   * What all repetitions have in common: the verb, the subject and a hash, as in
+   * `UPDATE leases 3f2a1b`.
+   */
   readonly shape: string;
   /**
    * - `control`: it begins or ends a transaction or a savepoint.
    * - `setup`: a setting, DDL, or a step of the protocol.
    * - `ping`: it only shows that the connection works.
+   * - `work`: anything else.
    */
   readonly kind: 'control' | 'setup' | 'ping' | 'work';
   readonly namesTable: boolean;
@@ -28,8 +36,9 @@ export interface SqlStatement {
 }
 
 /**
- * A text may have been cut, so each literal also ends with the text. Names are matched so that
- * their digits and quotes start no literal.
+ * Matches, in this order: a comment, a quoted string, a dollar-quoted string, a name or parameter,
+ * and a number. A text may have been cut, so each literal also ends with the text. Names are
+ * matched so that their digits and quotes do not start a literal.
  */
 const TOKEN = new RegExp(
   [
@@ -44,7 +53,7 @@ const TOKEN = new RegExp(
   'gsu',
 );
 
-/** Comments nest. */
+/** The index after the block comment whose content begins at `from`. Block comments can nest. */
 const endOfComment = (sql: string, from: number): number => {
   let depth = 1;
   for (const { 0: mark, index } of sql.slice(from).matchAll(/\/\*|\*\//g)) {
@@ -55,12 +64,16 @@ const endOfComment = (sql: string, from: number): number => {
 };
 
 /**
- * In a plain string, `\'` usually ends it. It does not with `standard_conforming_strings=off`, or
- * in the continuation of an `E'…'`. So the text after it may be a value.
+ * Matches a plain string whose end is uncertain. `\'` usually ends such a string, but not with
+ * `standard_conforming_strings=off`, or in the continuation of an `E'…'`. So the text after it may
+ * still be a value.
  */
 const UNCERTAIN_END = /^[nN]?'.*\\'/s;
 
-/** `hidesUncertain`: the text ends at a string whose end is uncertain. */
+/**
+ * Replaces each literal by `?`, and removes comments. With `hidesUncertain`, everything after a
+ * string whose end is uncertain is replaced by `…`.
+ */
 export const withoutValues = (sql: string, hidesUncertain = true): string => {
   let text = '';
   let at = 0;
@@ -82,6 +95,7 @@ const CONTROL = /^(?:begin|start|commit|end|rollback|abort|savepoint|release)\b/
 const SETUP =
   /^(?:set|reset|show|create|alter|drop|comment|grant|prepare|deallocate)\b|^select (?:pg_catalog\.)?(?:version|current_schema|current_setting|set_config)\([^()]*\)$/;
 const PING = /^(?:select \?(?: as \S+)?)?$/;
+/** Captures the first table that a statement names. `FOR UPDATE` and `FROM f(...)` name none. */
 const TABLE =
   /\b(?:into|(?<!for |key |do )update|lock table|from(?! [\w."]+ ?\()) (?:only )?((?:"[^"]*"|[\w.])+)/;
 const WRITE = /\b(?:insert|update|delete|merge|for (?:key )?share)\b/;
@@ -92,7 +106,7 @@ const kindOf = (part: string): SqlStatement['kind'] => {
   return PING.test(part) ? 'ping' : 'work';
 };
 
-/** Neither the sign of a value nor the length of a list makes another statement. */
+/** A short hash of a statement, which ignores the signs of values and the lengths of lists. */
 const digestOf = (sql: string): string =>
   createHash('sha256')
     .update(sql.replaceAll(/[ -]/g, '').replaceAll(/(?:\?|\$\d+)(?:,(?:\?|\$\d+))*/g, '?'))
@@ -102,17 +116,16 @@ const digestOf = (sql: string): string =>
 /** A simple query may have several statements. It is named after the first that does work. */
 export const describeStatement = (source: string): SqlStatement => {
   const sql = withoutValues(source);
-  // The traits show no text, so they may come from the hidden part too.
+  // The traits reveal no text, so they may come from a part that `withoutValues` has hidden. The
+  // shape may use only words that are shown.
   const isShown = (word: string | undefined): boolean =>
     word !== undefined && sql.toLowerCase().includes(word.toLowerCase());
   const parts = (sql.endsWith('…') ? withoutValues(source, false) : sql)
     .toLowerCase()
     .split(/ ?; ?/);
   const working = parts.filter((part) => kindOf(part) === 'work');
-  const [work, main = ''] = [
-    working.join('; '),
-    working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0],
-  ];
+  const work = working.join('; ');
+  const main = working[0] ?? parts.find((part) => CONTROL.test(part)) ?? parts[0] ?? '';
   const verb = /\w+/.exec(main)?.[0].toUpperCase() ?? 'empty query';
   const table = TABLE.exec(work)?.[1];
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
@@ -134,7 +147,7 @@ export const describeStatement = (source: string): SqlStatement => {
   };
 };
 
-/** A step of the protocol that runs no SQL. */
+/** Describes a step of the protocol that runs no SQL, such as `connect`. */
 export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
   ...describeStatement(''),
   kind: 'setup',
@@ -142,11 +155,11 @@ export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
   sql,
 });
 
-const HEAD = 56;
-const TAIL = 100;
+const KEPT_HEAD = 56;
+const KEPT_TAIL = 100;
 
-/** The condition of a statement is at its end, so a long one loses its middle. */
+/** Shortens a long statement in the middle, because its WHERE clause is at the end. */
 export const shortenedSql = (sql: string): string =>
-  sql.length > HEAD + TAIL + 3
-    ? `${sql.slice(0, HEAD).replace(/ \S*$/, '')} … ${sql.slice(-TAIL).replace(/^\S* /, '')}`
+  sql.length > KEPT_HEAD + KEPT_TAIL + 3
+    ? `${sql.slice(0, KEPT_HEAD).replace(/ \S*$/, '')} … ${sql.slice(-KEPT_TAIL).replace(/^\S* /, '')}`
     : sql;

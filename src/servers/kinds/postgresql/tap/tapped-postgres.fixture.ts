@@ -1,4 +1,8 @@
-/** A real PostgreSQL behind the tap, with the tap's lines. */
+/**
+ * Sets up end-to-end tests of the PostgreSQL tap, the relay that records clients' statements and
+ * the changes of a lock. It starts a real server with the tap in front, and gives the test an
+ * address for each of two clients, and the history lines that the tap has written.
+ */
 import assert from 'node:assert';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +29,9 @@ export interface TappedPostgres {
 interface Setting {
   readonly on?: TopologyKind;
   readonly compose?: string;
+  /** The key of the lock to watch. */
   readonly key: string;
+  /** The SQL that creates the test's tables. */
   readonly tables: string;
 }
 

@@ -1,12 +1,14 @@
 /**
- * The framing of PostgreSQL's protocol, version 3. `pg-protocol` does not serve here: it reads only
- * the server's side, and drops the bytes.
+ * Splits the bytes of a PostgreSQL connection into messages (protocol version 3), and reads a few
+ * of their fields, for the relay that records clients' statements. A message is a type character, a
+ * 32-bit length that includes itself, and a body. The package `pg-protocol` does not serve here: it
+ * reads only the server's side, and drops the bytes, which the relay must forward.
  */
 
-/** The server's own limit. */
+/** The server's own limit for the size of a message. */
 const LONGEST_MESSAGE = 2 ** 30;
-const LENGTH = 4;
-export const HEADER = 1 + LENGTH;
+const LENGTH_SIZE = 4;
+export const HEADER = 1 + LENGTH_SIZE;
 
 /** Collects one direction of a connection. A long message is copied once, when it is complete. */
 export class MessageBuffer {
@@ -18,7 +20,7 @@ export class MessageBuffer {
     this.#size += chunk.length;
   }
 
-  /** The next bytes, if so many have come. */
+  /** The next `count` bytes, without consuming them. Undefined if fewer have arrived. */
   peek(count: number): Buffer | undefined {
     if (this.#size < count) return undefined;
     if ((this.#chunks[0]?.length ?? 0) < count) this.#chunks = [Buffer.concat(this.#chunks)];
@@ -31,15 +33,15 @@ export class MessageBuffer {
    */
   peekMessage(hasType = true): Buffer | undefined {
     const offset = Number(hasType);
-    const length = this.peek(offset + LENGTH)?.readInt32BE(offset);
+    const length = this.peek(offset + LENGTH_SIZE)?.readInt32BE(offset);
     if (length === undefined) return undefined;
-    if (length < LENGTH || length > (hasType ? LONGEST_MESSAGE : 10_000)) {
+    if (length < LENGTH_SIZE || length > (hasType ? LONGEST_MESSAGE : 10_000)) {
       throw new Error('not a message of PostgreSQL');
     }
     return this.peek(offset + length);
   }
 
-  /** Drops what was peeked at. */
+  /** Consumes the bytes that `peek` or `peekMessage` has just returned. */
   skip({ length }: Buffer): void {
     const rest = this.#chunks.shift()?.subarray(length);
     if (rest?.length) this.#chunks.unshift(rest);
@@ -54,10 +56,10 @@ export class MessageBuffer {
 
 export const typeOf = (message: Buffer): string => String.fromCharCode(message[0] ?? 0);
 
-/** A statement with its values may have megabytes. */
+/** Strings are cut to this many bytes, since a statement with its values may have megabytes. */
 const LONGEST_STRING = 16_384;
 
-/** The first `count` strings of a message, from `offset` in its body. */
+/** The first `count` zero-terminated strings of a message, from `offset` in its body. */
 export const stringsOf = (message: Buffer, count: number, offset = 0): string[] => {
   const strings: string[] = [];
   for (let at = HEADER + offset; strings.length < count; ) {
@@ -73,17 +75,19 @@ export const stringsOf = (message: Buffer, count: number, offset = 0): string[] 
 export const reportIn = (message: Buffer): { readonly code: string; readonly text: string } => {
   const fields = stringsOf(message, Number.POSITIVE_INFINITY);
   const field = (letter: string): string =>
-    fields.find((one) => one.startsWith(letter))?.slice(1) ?? '';
+    fields.find((text) => text.startsWith(letter))?.slice(1) ?? '';
   return { code: field('C'), text: field('M') };
 };
 
 /** The value of a row whose first column is a boolean, in text or in binary. */
 export const booleanIn = (row: Buffer): boolean | undefined => {
-  const valueAt = HEADER + 2 + LENGTH;
-  if (row.length <= valueAt || row.readInt32BE(valueAt - LENGTH) !== 1) return undefined;
+  // A row has the number of its columns (two bytes), and then the length and value of each.
+  const valueAt = HEADER + 2 + LENGTH_SIZE;
+  if (row.length <= valueAt || row.readInt32BE(valueAt - LENGTH_SIZE) !== 1) return undefined;
   return { t: true, '\x01': true, f: false, '\0': false }[String.fromCharCode(row[valueAt] ?? 0)];
 };
 
+/** Builds a message from its type character and its body. */
 export const encode = (type: string, body: string): Buffer => {
   const message = Buffer.from(`${type}\0\0\0\0${body}`);
   message.writeInt32BE(message.length - 1, 1);

@@ -1,46 +1,55 @@
 /**
- * Connects to a Redis that requires AUTH or TLS, and authenticates. Clients of the relay then need
- * neither password nor certificate.
+ * Opens the server side of a relay (a small local proxy) to a Redis that may require AUTH or TLS,
+ * and logs in. The program under test connects to the relay, and so needs neither a password nor a
+ * certificate.
  */
 import { connect } from 'node:net';
-import { connect as connectSafely } from 'node:tls';
+import { connect as connectTls } from 'node:tls';
 import type { Endpoint } from '../../../../model/topology.ts';
 import type { ServerConnection } from '../../../relay.ts';
 
 /** Encodes a command in the protocol of Redis. */
-const inBytes = (words: readonly string[]): string =>
+const encodeCommand = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;
 
-const greetingsOf = ({ username, password, db }: Endpoint): readonly string[] => [
-  ...(password === undefined
-    ? []
-    : [inBytes(['AUTH', ...(username === undefined ? [] : [username]), password])]),
-  ...(db === undefined ? [] : [inBytes(['SELECT', String(db)])]),
-];
+/** The AUTH and SELECT commands that this endpoint needs, encoded. */
+const loginCommandsOf = ({ username, password, db }: Endpoint): readonly string[] => {
+  const commands: string[][] = [];
+  if (password !== undefined) {
+    commands.push(username === undefined ? ['AUTH', password] : ['AUTH', username, password]);
+  }
+  if (db !== undefined) commands.push(['SELECT', String(db)]);
+  return commands.map(encodeCommand);
+};
 
+/** Whether the endpoint has more than a host and a port: a login, a database number, or TLS. */
 export const needsAuthentication = ({ host: _, port: __, ...access }: Endpoint): boolean =>
   Object.keys(access).length > 0;
 
 /**
- * The client's data follows AUTH and SELECT, whose replies are filtered out. The connection closes
- * if one of them fails.
+ * Connects, and sends AUTH and SELECT ahead of the client's data. The returned `answers` removes
+ * their replies from the server's data, and closes the connection if one of them is an error.
  */
 export const connectAuthenticated = (endpoint: Endpoint): ServerConnection => {
   const { host, port, tls } = endpoint;
-  const socket = tls ? connectSafely({ host, port, ...tls }) : connect(port, host);
-  const greetings = greetingsOf(endpoint);
-  for (const greeting of greetings) socket.write(greeting);
-  let awaited = greetings.length;
+  const socket = tls ? connectTls({ host, port, ...tls }) : connect(port, host);
+  const loginCommands = loginCommandsOf(endpoint);
+  for (const command of loginCommands) socket.write(command);
+  let missingReplies = loginCommands.length;
   let rest = Buffer.alloc(0);
   const answers = (chunk: Buffer): Buffer => {
-    if (awaited === 0) return chunk;
+    if (missingReplies === 0) return chunk;
     rest = Buffer.concat([rest, chunk]);
-    for (let end = rest.indexOf('\r\n'); awaited > 0 && end >= 0; end = rest.indexOf('\r\n')) {
+    for (
+      let end = rest.indexOf('\r\n');
+      missingReplies > 0 && end >= 0;
+      end = rest.indexOf('\r\n')
+    ) {
       if (rest[0] === '-'.charCodeAt(0)) socket.destroy();
       rest = rest.subarray(end + 2);
-      awaited -= 1;
+      missingReplies -= 1;
     }
-    return awaited === 0 ? rest : Buffer.alloc(0);
+    return missingReplies === 0 ? rest : Buffer.alloc(0);
   };
   return { socket, answers };
 };

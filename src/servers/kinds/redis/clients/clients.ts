@@ -1,6 +1,10 @@
 /**
- * The addresses for clients of Redis. Clients that use Sentinel get relays whose answers lead
- * through the contender's links.
+ * Builds the Redis addresses that the user's program gets, such as `REDIS_URL`. They all lead
+ * through the program's links, the proxies where network faults act.
+ *
+ * Sentinel needs two kinds of relay (small local proxies) for that. A relay in front of each
+ * sentinel rewrites the server addresses in its replies to those of the links. Another relay
+ * forwards each connection to the current primary, for clients that know only a single URL.
  */
 import { isIP } from 'node:net';
 import { until } from '../../../../model/deadline.ts';
@@ -17,15 +21,15 @@ import { addressTranslator } from './translate.ts';
 
 /** During a failover, new connections wait for the primary, as with a load balancer. */
 const PRIMARY_LIMIT: Millis = 5_000;
-const ASK_AGAIN: Millis = 50;
+const POLL_INTERVAL: Millis = 50;
 
 const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
 
 /**
- * Servers that require AUTH are reached through an authenticating relay, since a program may print
- * its environment.
+ * Returns the address to hand out for a server. One that requires a login is reached through a
+ * relay that logs in, since a program may print its environment.
  */
-const openTo = async (address: Endpoint, open: Open): Promise<Address> =>
+const withoutCredentials = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address)
     ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
@@ -35,29 +39,32 @@ const addresses = async (
   open: Open,
   onDiscovery?: () => void,
 ): Promise<ClientAddresses> => {
-  const nodes = (await Promise.all(servers.nodes.map(({ address }) => openTo(address, open)))).map(
-    urlOf,
-  );
+  const nodes = (
+    await Promise.all(servers.nodes.map(({ address }) => withoutCredentials(address, open)))
+  ).map(urlOf);
   const [first] = nodes;
   if (first === undefined) throw new UsageError('there is no server for this lock');
   const { group, sentinels, sentinelPorts = [] } = servers;
-  const ofNodes = { REDIS_URL: first, REDIS_URLS: nodes.join() };
+  const nodeVariables = { REDIS_URL: first, REDIS_URLS: nodes.join() };
   if (group === undefined || sentinels.length === 0) {
-    return { nodes, url: first, sentinels: [], variables: ofNodes };
+    return { nodes, url: first, sentinels: [], variables: nodeVariables };
   }
-  const here: Address[] = [];
+  // The addresses of the sentinels' relays. Sentinels name each other by IP address and port.
+  const sentinelRelays: Address[] = [];
   const mapAddress = (host: string, port: string): Address | undefined =>
     servers.natMap[`${host}:${port}`] ??
-    (isIP(host) === 0 ? undefined : here[sentinelPorts.indexOf(Number(port))]);
+    (isIP(host) === 0 ? undefined : sentinelRelays[sentinelPorts.indexOf(Number(port))]);
   const answers = addressTranslator(mapAddress);
-  let isDiscovering = false;
+  let hasAskedSentinel = false;
   const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
-    if (!isDiscovering) onDiscovery?.();
-    isDiscovering = true;
+    if (!hasAskedSentinel) onDiscovery?.();
+    hasAskedSentinel = true;
     return connectAuthenticated(sentinel);
   };
   for (const sentinel of sentinels) {
-    here.push(await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening());
+    sentinelRelays.push(
+      await open(new Relay({ connect: () => connectTo(sentinel), answers })).listening(),
+    );
   }
   const connections = sentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
@@ -69,16 +76,16 @@ const addresses = async (
     }),
   );
   const url = urlOf(await balancer.listening());
-  const ofSentinels = {
-    REDIS_SENTINELS: here.map(({ host, port }) => `${host}:${port}`).join(),
+  const sentinelVariables = {
+    REDIS_SENTINELS: sentinelRelays.map(({ host, port }) => `${host}:${port}`).join(),
     REDIS_SENTINEL_NAME: group,
   };
   return {
     nodes,
     url,
-    sentinels: here,
+    sentinels: sentinelRelays,
     group,
-    variables: { ...ofNodes, REDIS_URL: url, ...ofSentinels },
+    variables: { ...nodeVariables, REDIS_URL: url, ...sentinelVariables },
   };
 };
 
@@ -105,11 +112,11 @@ const primaryOf = (
           sentinel.call('SENTINEL', 'get-master-addr-by-name', group).catch(() => undefined),
         ),
       );
-      const most = majorityOf(
+      const primary = majorityOf(
         answers.map((answer) => (Array.isArray(answer) ? answer.join(':') : undefined)),
       );
-      return most === undefined ? undefined : natMap[most];
+      return primary === undefined ? undefined : natMap[primary];
     },
     undefined,
-    ASK_AGAIN,
+    POLL_INTERVAL,
   );

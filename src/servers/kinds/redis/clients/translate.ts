@@ -1,39 +1,46 @@
 /**
- * Replaces addresses in replies of sentinels and cluster nodes by the contender's links, for
- * clients without an address map.
+ * Rewrites the server addresses in replies of sentinels and Redis Cluster nodes. These announce
+ * addresses such as `redis-7:6407`, but the program under test must connect through its links, the
+ * proxies where network faults act. Many clients have no option to map addresses, so a relay in
+ * front of the server applies this translation to every reply.
  */
 import type { Address } from '../../../../model/topology.ts';
 import { encodeValue, type RespPiece, RespReader, type RespValue } from '../tap/resp-reader.ts';
 
-/** The link to use for an announced `host:port`. */
+/** Returns the address to use for an announced `host:port`, or undefined to leave it as it is. */
 export type AddressMapper = (host: string, port: string) => Address | undefined;
 
-/** `redis-7 6407` in events, or `redis-7:6407`. */
-const PAIR = /(?<![\w.-])([\w.-]{1,253})([: ])(\d{1,5})(?![\d.])/g;
+/** A host and a port within one string: `redis-7 6407` in events, or `redis-7:6407`. */
+const HOST_AND_PORT = /(?<![\w.-])([\w.-]{1,253})([: ])(\d{1,5})(?![\d.])/g;
 /**
- * The port follows its host: `ip`, `127.0.0.1`, `port`, `26401`, or host and port without names.
- * CLUSTER SHARDS has it before: `port`, `6434`, `ip`, …, `endpoint`, `127.0.0.1`.
+ * Where host and port are separate strings of a reply, the port is at most this far after its host:
+ * `ip`, `127.0.0.1`, `port`, `26401`, or just host and port without field names.
  */
-const PORT_WITHIN = 2;
-const PORT_BEFORE = 4;
+const MAX_PORT_AFTER = 2;
+/**
+ * CLUSTER SHARDS has it up to this far before: `port`, `6434`, `ip`, …, `endpoint`, `127.0.0.1`.
+ */
+const MAX_PORT_BEFORE = 4;
 
 /**
- * The index of the port that belongs to this host; undefined if the text is no host, or has no
- * link.
+ * The index of the port that belongs to the host at index `at`. Undefined if that text is not a
+ * host with a known link.
  */
-const portOf = (
+const portIndexOf = (
   texts: readonly string[],
   at: number,
   mapAddress: AddressMapper,
 ): number | undefined => {
-  const leads = (place: number): boolean =>
+  const isMappedPort = (place: number): boolean =>
     /^\d{1,5}$/.test(texts[place] ?? '') &&
     mapAddress(texts[at] ?? '', texts[place] ?? '') !== undefined;
-  const after = Array.from({ length: PORT_WITHIN }, (_, step) => at + 1 + step).find(leads);
+  const after = Array.from({ length: MAX_PORT_AFTER }, (_, step) => at + 1 + step).find(
+    isMappedPort,
+  );
   return (
     after ??
-    Array.from({ length: PORT_BEFORE }, (_, step) => at - 1 - step).find(
-      (place) => texts[place - 1] === 'port' && leads(place),
+    Array.from({ length: MAX_PORT_BEFORE }, (_, step) => at - 1 - step).find(
+      (place) => texts[place - 1] === 'port' && isMappedPort(place),
     )
   );
 };
@@ -42,16 +49,19 @@ const portOf = (
 const translate = (texts: readonly string[], mapAddress: AddressMapper): readonly string[] => {
   const changed = [...texts];
   for (const [at, host] of texts.entries()) {
-    const port = portOf(texts, at, mapAddress);
+    const port = portIndexOf(texts, at, mapAddress);
     const address = port === undefined ? undefined : mapAddress(host, texts[port] ?? '');
     if (port !== undefined && address) {
       changed[at] = address.host;
       changed[port] = String(address.port);
     } else if (changed[at] === host) {
-      changed[at] = host.replace(PAIR, (all, name: string, mark: string, number: string) => {
-        const found = mapAddress(name, number);
-        return found ? `${found.host}${mark}${found.port}` : all;
-      });
+      changed[at] = host.replace(
+        HOST_AND_PORT,
+        (all, name: string, separator: string, number: string) => {
+          const found = mapAddress(name, number);
+          return found ? `${found.host}${separator}${found.port}` : all;
+        },
+      );
     }
   }
   return changed;
@@ -60,6 +70,7 @@ const translate = (texts: readonly string[], mapAddress: AddressMapper): readonl
 const allTextsOf = ({ text, items }: RespValue): string[] =>
   items?.flatMap(allTextsOf) ?? (text === undefined ? [] : [text]);
 
+/** Copies a value, and replaces its strings in the order of `allTextsOf`. */
 const withTexts = (value: RespValue, texts: Iterator<string>): RespValue => {
   if (value.items) return { ...value, items: value.items.map((item) => withTexts(item, texts)) };
   return value.text === undefined ? value : { ...value, text: texts.next().value };
@@ -73,8 +84,8 @@ const translateReply = ({ value, bytes }: RespPiece, mapAddress: AddressMapper):
 };
 
 /**
- * Creates a translator for each connection, which takes the server's data in pieces. Data that is
- * no RESP passes unchanged.
+ * Returns a factory that creates one translator for each connection. A translator takes the
+ * server's data chunk by chunk. Data that is not in Redis's protocol (RESP) passes unchanged.
  */
 export const addressTranslator = (mapAddress: AddressMapper) => (): ((chunk: Buffer) => Buffer) => {
   let reader: RespReader | undefined = new RespReader('server', { lossless: true });

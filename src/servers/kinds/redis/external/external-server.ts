@@ -1,4 +1,8 @@
-/** Reads `--own-redis`: the addresses and credentials of external servers. */
+/**
+ * Parses the URLs of `--own-redis`, such as `rediss://user:password@host:6380/2`. They name
+ * external servers: those that the user runs already, and that the test uses instead of starting
+ * its own. No error message repeats a URL, because it may contain a password.
+ */
 import { isIP } from 'node:net';
 import { UsageError } from '../../../../model/errors.ts';
 import type { Endpoint } from '../../../../model/topology.ts';
@@ -7,23 +11,24 @@ export interface ExternalServer {
   /** `host:port` as the user wrote it, for messages. */
   readonly label: string;
   readonly endpoint: Endpoint;
-  /** Only for a server that is no Redis: its name in the run. */
+  /** Set only for a server from `--server`, which need not be a Redis: its name in the run. */
   readonly other?: { readonly name: string };
 }
 
-const FORM =
+const FORMAT_HINT =
   'Write redis://user:password@host:port/db, or rediss:// for TLS; in a password, %40 for an @ and %2C for a comma.';
 
 const PROTOCOLS: readonly string[] = ['redis:', 'rediss:'];
 const DEFAULT_PORT = 6379;
 /** The number of independent servers for which docker-compose.yml has links. */
-const MOST = 5;
+const MAX_SERVERS = 5;
 
 /**
- * @throws UsageError with the number of the address, but not the address: it may contain a password
+ * Parses one URL.
+ * @throws UsageError that names the address by its position in the list
  */
-const readOne = (text: string, index: number): ExternalServer => {
-  const refuse = (what: string, hint = FORM): never => {
+const readAddress = (text: string, index: number): ExternalServer => {
+  const refuse = (what: string, hint = FORMAT_HINT): never => {
     throw new UsageError(`--own-redis, address ${index + 1}: ${what}`, { hint });
   };
   const url = URL.canParse(text) ? new URL(text) : refuse('not a valid URL');
@@ -39,6 +44,7 @@ const readOne = (text: string, index: number): ExternalServer => {
   const db =
     /^\/?(\d*)$/.exec(url.pathname)?.[1] ?? refuse('the path is not the number of a database');
   if (url.search !== '' || url.hash !== '') refuse('a query or fragment is not supported');
+  // An IPv6 address loses its brackets.
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const tls = url.protocol === 'rediss:';
   if (tls && isIP(host) !== 0) {
@@ -69,10 +75,10 @@ const readOne = (text: string, index: number): ExternalServer => {
 
 /** @throws UsageError */
 export const readExternalServers = (addresses: readonly string[]): ExternalServer[] => {
-  if (addresses.length > MOST) {
+  if (addresses.length > MAX_SERVERS) {
     throw new UsageError(
-      `--own-redis names ${addresses.length} servers, and a run has ${MOST} at most`,
+      `--own-redis names ${addresses.length} servers, and a run has ${MAX_SERVERS} at most`,
     );
   }
-  return addresses.map(readOne);
+  return addresses.map(readAddress);
 };

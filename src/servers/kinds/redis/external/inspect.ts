@@ -1,6 +1,7 @@
 /**
- * Inspects external servers before anything is written to them. Refuses those on which a run would
- * be meaningless.
+ * Inspects the Redis servers of `--own-redis`, which the user runs, before anything is written to
+ * them. It refuses those on which a run would be meaningless: a sentinel, a cluster node, a
+ * replica, a server that answers too slowly, or the same server under two addresses.
  */
 import { InfrastructureError, UsageError } from '../../../../model/errors.ts';
 import { type Clock, type Millis, millis } from '../../../../model/time.ts';
@@ -8,7 +9,10 @@ import { versionIn } from '../version.ts';
 import type { ExternalServer } from './external-server.ts';
 import { withClient } from './with-client.ts';
 
-/** Proofs take 150 ms without an answer for a cut link, so normal answers must be much faster. */
+/**
+ * The test takes 150 ms without an answer as proof that it has cut a connection, so normal answers
+ * must be much faster.
+ */
 const SLOWEST_ANSWER: Millis = 75;
 const PINGS = 5;
 
@@ -20,34 +24,36 @@ export interface InspectedServer extends ExternalServer {
 
 interface Inspection {
   readonly server: InspectedServer;
+  /** Redis's random id for its process, which reveals two addresses of the same server. */
   readonly runId: string;
-  /** Why it cannot be used, with advice. */
+  /** What kind of unusable server it is, and advice for the user. Undefined if it can be used. */
   readonly refusal?: readonly [why: string, advice: string];
 }
 
-const factIn =
+/** Returns a function that reads a field of this INFO output, or '' if it is missing. */
+const infoReader =
   (info: string) =>
   (name: string): string =>
     new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1] ?? '';
 
-/** Judges a server by its INFO. */
+/** Tells from a server's INFO why it cannot be used. Undefined if it can. */
 export const refusalOf = (info: string): Inspection['refusal'] => {
-  const fact = factIn(info);
-  // Valkey's name and Redis' name.
-  if ([fact('server_mode'), fact('redis_mode')].includes('sentinel')) {
+  const field = infoReader(info);
+  // The field is `server_mode` in Valkey, and `redis_mode` in Redis.
+  if ([field('server_mode'), field('redis_mode')].includes('sentinel')) {
     return ['a Sentinel', 'Give the address of the primary that it watches over.'];
   }
-  if (fact('cluster_enabled') === '1') {
+  if (field('cluster_enabled') === '1') {
     return ['a node of a Redis Cluster', 'These locks are for servers that stand alone.'];
   }
-  if (fact('role') === 'slave') {
-    return [`a replica of ${fact('master_host')}`, 'Give the address of its primary.'];
+  if (field('role') === 'slave') {
+    return [`a replica of ${field('master_host')}`, 'Give the address of its primary.'];
   }
   return undefined;
 };
 
 const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<Inspection> => {
-  const { address, info, took } = await withClient(externalServer, async (redis) => {
+  const { address, info, fastestPing } = await withClient(externalServer, async (redis) => {
     const times: Millis[] = [];
     for (let ping = 0; ping < PINGS; ping += 1) {
       const sent = clock.now();
@@ -57,12 +63,12 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
     return {
       address: redis.stream.remoteAddress,
       info: await redis.info(),
-      took: Math.min(...times),
+      fastestPing: Math.min(...times),
     };
   });
-  if (took > SLOWEST_ANSWER) {
+  if (fastestPing > SLOWEST_ANSWER) {
     throw new InfrastructureError(
-      `${externalServer.label}: its answers take ${took.toFixed(0)} ms`,
+      `${externalServer.label}: its answers take ${fastestPing.toFixed(0)} ms`,
       {
         hint: `Faults can be proved only below ${SLOWEST_ANSWER} ms: run this on a machine closer to the server.`,
       },
@@ -73,33 +79,35 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
     0,
   );
   const refusal = refusalOf(info);
-  // Later connections use this IP address, in case the host name changes its meaning.
+  // Later connections use this IP address, in case the host name resolves differently by then.
   const endpoint = { ...externalServer.endpoint, host: address ?? externalServer.endpoint.host };
   return {
     server: { ...externalServer, endpoint, version: versionIn(info), keys },
-    runId: factIn(info)('run_id'),
+    runId: infoReader(info)('run_id'),
     ...(refusal && { refusal }),
   };
 };
 
 /**
- * Writes nothing.
+ * Inspects all servers, and writes nothing to them.
  * @throws UsageError for a server that cannot be used, InfrastructureError for one that does not
  *   answer, or too slowly
  */
 export const inspectServers = async (
-  externalServer: readonly ExternalServer[],
+  servers: readonly ExternalServer[],
   clock: Clock,
 ): Promise<InspectedServer[]> => {
-  const looks = await Promise.all(externalServer.map((server) => inspect(server, clock)));
-  for (const [index, { server, runId, refusal }] of looks.entries()) {
+  const inspections = await Promise.all(servers.map((server) => inspect(server, clock)));
+  for (const [index, { server, runId, refusal }] of inspections.entries()) {
     if (refusal) throw new UsageError(`${server.label} is ${refusal[0]}`, { hint: refusal[1] });
-    const twin = looks.slice(0, index).find((other) => runId !== '' && other.runId === runId);
-    if (twin) {
-      throw new UsageError(`${twin.server.label} and ${server.label} are the same server`, {
+    const duplicate = inspections
+      .slice(0, index)
+      .find((earlier) => runId !== '' && earlier.runId === runId);
+    if (duplicate) {
+      throw new UsageError(`${duplicate.server.label} and ${server.label} are the same server`, {
         hint: 'Redlock needs independent servers.',
       });
     }
   }
-  return looks.map(({ server }) => server);
+  return inspections.map(({ server }) => server);
 };

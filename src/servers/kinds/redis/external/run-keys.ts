@@ -1,6 +1,7 @@
 /**
- * The run's own keys on external servers: permissions are checked before the run, and the keys are
- * removed by name after it.
+ * Takes care of the test's own keys on the Redis servers of `--own-redis`, which the user runs.
+ * Before a run, it tries every command that the run needs, so that a missing permission is reported
+ * early. After the run, it deletes the run's keys by name, and touches nothing else.
  */
 import { InfrastructureError, messageOf } from '../../../../model/errors.ts';
 import type { ExternalServer } from './external-server.ts';
@@ -43,7 +44,10 @@ export const tryCommands = async (
   await Promise.all(servers.map(tryAll));
 };
 
-/** @throws InfrastructureError that names the servers where keys may be left */
+/**
+ * Deletes these keys on every server.
+ * @throws InfrastructureError that names the servers where keys may be left
+ */
 export const removeKeys = async (
   servers: readonly ExternalServer[],
   keys: readonly string[],

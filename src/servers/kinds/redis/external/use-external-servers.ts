@@ -1,6 +1,8 @@
 /**
- * Replaces the plan's independent servers by external ones: links lead to those, and the replaced
- * servers are not started.
+ * Rewrites a cluster plan (the servers and proxies that a run starts) for external servers, which
+ * the user runs already. They replace the plan's standalone Redis servers (role `independent`),
+ * which are then not started. The links, the proxies where network faults act, lead to the external
+ * servers instead.
  */
 import { isIPv6 } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
@@ -10,13 +12,13 @@ import type { Runtime } from '../../../runtime/runtime.ts';
 import type { ExternalServer } from './external-server.ts';
 
 /**
- * The host name by which containers reach the machine of the engine, whose loopback interface they
- * do not share.
+ * The host name by which a container reaches its host machine, whose loopback it does not share.
  */
 const THIS_MACHINE = 'host.docker.internal';
 
 const isLoopback = (host: string): boolean => host.startsWith('127.') || host === '::1';
 
+/** The `host:port` at which Toxiproxy, which may run in a container, reaches this address. */
 const seenFromNamespace = ({ host, port }: Address, mode: Runtime['mode']): string => {
   if (mode === 'docker' && isLoopback(host)) return `${THIS_MACHINE}:${port}`;
   return `${isIPv6(host) ? `[${host}]` : host}:${port}`;
@@ -29,9 +31,9 @@ export const useExternalServers = (
   mode: Runtime['mode'],
 ): ClusterPlan => {
   if (servers.length === 0) return plan;
-  const ours = plan.nodes.filter(({ role }) => role === 'independent');
+  const ownServers = plan.nodes.filter(({ role }) => role === 'independent');
   const externalNodes = servers.map(({ endpoint, other }, place): ExternalNode => {
-    const name = other?.name ?? ours[place]?.name ?? '';
+    const name = other?.name ?? ownServers[place]?.name ?? '';
     return { name, role: other ? 'other' : 'independent', endpoint };
   });
   const replaced = replaceServers(
@@ -43,9 +45,10 @@ export const useExternalServers = (
     },
   );
   const links = plan.namespaces.flatMap((namespace) => namespace.links);
-  const surplus = ours.slice(servers.length).map(({ name }) => name);
-  const unused = new Set(
-    [...ours, ...links.filter(({ to }) => surplus.includes(to))].map(({ port }) => port),
+  const surplus = ownServers.slice(servers.length).map(({ name }) => name);
+  // The ports of the replaced servers and of the removed links need not be published.
+  const unusedPorts = new Set(
+    [...ownServers, ...links.filter(({ to }) => surplus.includes(to))].map(({ port }) => port),
   );
   const namespaces = replaced.namespaces.map(
     (namespace): NamespacePlan => ({
@@ -54,7 +57,7 @@ export const useExternalServers = (
         mode === 'docker'
           ? { ...namespace.hosts, [THIS_MACHINE]: 'host-gateway' }
           : namespace.hosts,
-      ports: namespace.ports.filter((port) => !unused.has(port)),
+      ports: namespace.ports.filter((port) => !unusedPorts.has(port)),
     }),
   );
   return { ...plan, namespaces, nodes: replaced.nodes, externalNodes };

@@ -1,4 +1,7 @@
-/** A redis-server that a test starts as an external server. */
+/**
+ * Starts a password-protected redis-server for end-to-end tests of `--own-redis`. It plays the
+ * server that a user runs already, and lets a test check what a run has sent to it or left on it.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -67,8 +70,8 @@ export class UserRedis implements AsyncDisposable {
   }
 
   /**
-   * `settings`: options for the command line of redis-server. With a certificate it accepts TLS
-   * only.
+   * `settings` are further command-line options of redis-server. With a certificate, the server
+   * accepts only TLS.
    */
   static async start(
     settings: readonly string[] = [],

@@ -1,5 +1,7 @@
 /**
- * Opens a short connection to an external server. An error has the server's message, and advice.
+ * Opens a short-lived connection to a Redis that the user runs (`--own-redis`), for the checks
+ * before a run and the cleanup after it. Any failure becomes an error with the server's message and
+ * advice on what to do about it.
  */
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
@@ -10,6 +12,7 @@ import type { ExternalServer } from './external-server.ts';
 
 const LIMIT: Millis = 5_000;
 
+/** The first pattern that matches the error message chooses the advice. */
 const ADVICE: readonly (readonly [when: RegExp, advice: string])[] = [
   [
     /^NOPERM/,
@@ -25,8 +28,8 @@ const ADVICE: readonly (readonly [when: RegExp, advice: string])[] = [
 ];
 
 /**
- * Sends AUTH and SELECT ourselves, so that each error is reported: if SELECT fails, ioredis would
- * continue with database 0.
+ * Waits for the connection, and sends AUTH and SELECT itself, so that each error is reported. Left
+ * to itself, ioredis would continue with database 0 if SELECT fails.
  */
 const authenticate = async (
   redis: Redis,
@@ -41,14 +44,17 @@ const authenticate = async (
   if (db !== undefined) await redis.select(db);
 };
 
-/** @throws InfrastructureError without a `cause`, since errors of ioredis contain the password */
+/**
+ * Connects, calls `use`, and disconnects.
+ * @throws InfrastructureError without a `cause`, since errors of ioredis contain the password
+ */
 export const withClient = async <T>(
   { label, endpoint }: ExternalServer,
   use: (redis: Redis) => Promise<T>,
 ): Promise<T> => {
-  const { username: _, password: __, db: ___, ...where } = endpoint;
+  const { username: _, password: __, db: ___, ...withoutLogin } = endpoint;
   const redis = new Redis({
-    ...where,
+    ...withoutLogin,
     family: 0,
     connectTimeout: LIMIT,
     retryStrategy: () => null,

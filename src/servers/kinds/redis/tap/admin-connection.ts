@@ -1,6 +1,8 @@
 /**
- * A connection of the watch to one Redis. Unlike a client library, it hands over replies, MONITOR's
- * lines and messages in the order of their arrival.
+ * A minimal Redis client for the watch, the part of the test that records how the lock's keys
+ * change on a server. Unlike a client library, it hands over replies, MONITOR's lines and pub/sub
+ * messages in the exact order of their arrival. The watch needs that order to match each keyspace
+ * event to the command that caused it.
  */
 import { connect, type Socket } from 'node:net';
 import type { Address } from '../../../../model/topology.ts';
@@ -10,16 +12,17 @@ import { encodeCommand, RespReader, type RespValue } from './resp-reader.ts';
 
 export interface AdminConnectionOptions {
   /**
-   * Sees everything that arrives.
-   * @returns true if it is no reply
+   * Called first with everything that arrives.
+   * @returns true if it has consumed the value, which is then not treated as a reply
    */
   readonly takes?: (value: RespValue) => boolean;
-  /** Not called after `close`. */
+  /** Called when the connection is lost, but not after `close`. */
   readonly onEnd: () => void;
 }
 
 export class AdminConnection {
   readonly #socket: Socket;
+  /** One callback for each reply that is still due, oldest first. */
   readonly #awaited: ((reply: RespValue) => void)[] = [];
   #isClosed = false;
 
@@ -40,7 +43,9 @@ export class AdminConnection {
         }
       })
       .on('error', () => {}) // `close` follows
-      .on('close', () => this.#isClosed || onEnd());
+      .on('close', () => {
+        if (!this.#isClosed) onEnd();
+      });
     this.send([encodeCommand('CLIENT', 'SETNAME', WATCH_CLIENT)], () => {});
   }
 

@@ -1,33 +1,48 @@
-/** Follows the commands of one Redis connection: its transaction, and whether it gets replies. */
+/**
+ * Tracks the state of one Redis connection for the tap, the relay that records clients' requests:
+ * the open transaction, and whether replies are switched off (CLIENT REPLY).
+ *
+ * A command's meaning depends on that state. For example, MULTI, EXEC and WAIT name no key, but
+ * they count as requests of the lock when the commands around them use the lock's key.
+ */
 import type { Command, Disclosure } from './describe-command.ts';
 
-/** They have no key, and belong to the commands before them. */
+/** These commands have no key, and belong to the commands before them. */
 const FOLLOWERS = ['WAIT', 'WAITAOF', 'UNWATCH'];
 const TRANSACTION_ENDS = ['EXEC', 'DISCARD', 'RESET'];
-/** They apply to the next command only. */
+/** These commands apply to the next command only, so nothing may be inserted after them. */
 const PREFIXES = ['ASKING', 'CLIENT CACHING'];
 
 /** What a command means at its place in the connection. */
 export interface PlacedCommand extends Command {
   readonly getsReply: boolean;
   readonly isInTransaction: boolean;
-  /** Only for EXEC: the disclosures of its commands. */
+  /** Only for EXEC: for each queued command, how much of its result may be recorded. */
   readonly results: readonly Disclosure[] | undefined;
 }
+
+/** The reply mode that a command asks for. Undefined for commands that do not change it. */
+const replyModeSetBy = (name: string, words: readonly string[]): string | undefined => {
+  if (name === 'RESET') return 'ON';
+  return name === 'CLIENT REPLY' ? words[2]?.toUpperCase() : undefined;
+};
 
 export class ConnectionState {
   #transaction: Command[] | undefined;
   #replies: 'ON' | 'OFF' | 'SKIP' = 'ON';
-  /** The latest command with keys concerned the lock. */
+  /** Whether the latest command with keys concerned the lock. */
   #isAboutLock = false;
   #isAfterPrefix = false;
 
-  /** Whether a command of the tap may come next, and would get its reply. */
+  /** Whether the tap may insert a command of its own at this point, and would get its reply. */
   get allowsInsertion(): boolean {
     return !this.#transaction && this.#replies === 'ON' && !this.#isAfterPrefix;
   }
 
-  /** `following`: the commands that have come with it, which show what a MULTI is about. */
+  /**
+   * Advances the state by one command, and returns the command with what its context adds.
+   * `following` returns the later commands of the same chunk, which show what a MULTI is about.
+   */
   place(
     command: Command,
     words: readonly string[],
@@ -42,7 +57,7 @@ export class ConnectionState {
     else if (name === 'MULTI') this.#transaction ??= [];
     else queued?.push(command);
     const joinsLock = isAboutLock && command.topic !== 'lock';
-    // Every request comes here, and spreading `command` is slow.
+    // The fields are listed one by one, because this runs for every request and a spread is slow.
     return {
       name,
       shape: command.shape,
@@ -71,15 +86,16 @@ export class ConnectionState {
     return this.#anyLock(end < 0 ? next : next.slice(0, end));
   }
 
+  /** Whether a transaction concerns the lock. If it is empty, the commands before it decide. */
   #anyLock(commands: readonly Command[]): boolean {
     return commands.length === 0
       ? this.#isAboutLock
       : commands.some((command) => command.topic === 'lock');
   }
 
+  /** Applies CLIENT REPLY and RESET, and returns whether the server will answer this command. */
   #getsReply(name: string, words: readonly string[]): boolean {
-    const mode =
-      name === 'RESET' ? 'ON' : name === 'CLIENT REPLY' ? words[2]?.toUpperCase() : undefined;
+    const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
       if (mode !== 'SKIP' || this.#replies !== 'OFF') this.#replies = mode;
       return mode === 'ON';

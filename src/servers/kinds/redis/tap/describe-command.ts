@@ -1,6 +1,10 @@
 /**
- * Describes a Redis command for the history. No password, and no value of a key that is not the
- * lock's, gets into the description.
+ * Describes a Redis command for the history, the file in which a run records its requests. No
+ * password, and no value of a key that is not the lock's, gets into the description.
+ *
+ * For `SET orders c1-7f3a NX PX 3000` on the lock's key, the topic is `lock`, the text is the whole
+ * command, and the shape (what all repetitions have in common) is `SET NX`. The same command on an
+ * unrelated key has the topic `other`, and just `SET` as its text.
  */
 import { createHash } from 'node:crypto';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
@@ -21,6 +25,7 @@ export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
   readonly hasKeys: boolean;
   /** The keys and channels that concern the lock. */
   readonly keys: readonly string[];
+  /** Whether it waits for a change: a subscription, a blocking read, or client tracking. */
   readonly listens: boolean;
   readonly disclosure: Disclosure;
 }
@@ -37,6 +42,7 @@ export const READS = setOf(`
 const WITH_SUBCOMMAND = setOf(
   'ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL',
 );
+// These sets group commands by where their keys stand among the arguments: see `keysOf`.
 const WITHOUT_KEYS = setOf('AUTH HELLO PING ECHO INFO SELECT MIGRATE');
 const ONLY_KEYS = setOf(
   'DEL UNLINK EXISTS TOUCH MGET WATCH SINTER SUNION SDIFF SINTERSTORE SUNIONSTORE SDIFFSTORE',
@@ -55,7 +61,7 @@ const ONE_KEY = setOf(`
   ZADD ZREM ZINCRBY ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE ZREMRANGEBYSCORE ZREMRANGEBYRANK ZPOPMIN ZPOPMAX`);
 /** Options that change what a command does, and so belong to its shape. */
 const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
-/** The options of these commands begin at this word. */
+/** For each of these commands, the index of the word at which its options begin. */
 const OPTIONS_FROM: Readonly<Record<string, number>> = {
   SET: 3,
   EXPIRE: 3,
@@ -65,9 +71,10 @@ const OPTIONS_FROM: Readonly<Record<string, number>> = {
   DELEX: 2,
   GETEX: 2,
 };
+/** A plausible command name. Anything else could be data, and is recorded as UNKNOWN. */
 const NAME = /^[A-Z][\w.-]{0,31}$/;
 const LONGEST_WORD = 64;
-const MOST_WORDS = 12;
+const MAX_WORDS = 12;
 
 const nameOf = ([first = '', second = '']: readonly string[]): string => {
   const name = first.toUpperCase();
@@ -77,7 +84,7 @@ const nameOf = ([first = '', second = '']: readonly string[]): string => {
     : name;
 };
 
-/** Its keys and channels. Undefined if their places are not known. */
+/** The keys and channels that a command names. Undefined if we do not know where they stand. */
 const keysOf = (name: string, words: readonly string[]): readonly string[] | undefined => {
   if (ONE_KEY.has(name)) return words.slice(1, 2);
   if (SCRIPTS.has(name)) return words.slice(3, 3 + Math.max(0, Number(words[2])));
@@ -91,20 +98,24 @@ const keysOf = (name: string, words: readonly string[]): readonly string[] | und
   return WITHOUT_KEYS.has(name) || name.includes(' ') ? [] : undefined;
 };
 
-/** In upper case. The options of a command for the fields of a hash end where its fields begin. */
+const firstOptionIndex = (name: string, words: readonly string[]): number => {
+  if (name === 'MSETEX') return 2 + 2 * Number(words[1]);
+  if (name === 'HSETEX' || name === 'HGETEX') return 2;
+  return OPTIONS_FROM[name] ?? words.length;
+};
+
+/** A command's options in upper case. Those of a command for hash fields end at `FIELDS`. */
 export const optionsOf = (name: string, words: readonly string[]): string[] => {
-  const isForFields = name === 'HSETEX' || name === 'HGETEX';
-  const from =
-    name === 'MSETEX'
-      ? 2 + 2 * Number(words[1])
-      : isForFields
-        ? 2
-        : (OPTIONS_FROM[name] ?? words.length);
+  const from = firstOptionIndex(name, words);
   if (from >= words.length) return [];
   const options = words.slice(from).map((word) => word.toUpperCase());
+  const isForFields = name === 'HSETEX' || name === 'HGETEX';
   return isForFields ? options.slice(0, options.indexOf('FIELDS')) : options;
 };
 
+/**
+ * The SHA-1 by which Redis knows the script of an EVAL or EVALSHA. Undefined for other commands.
+ */
 export const scriptHashOf = (
   name: string,
   [, script = '']: readonly string[],
@@ -124,8 +135,10 @@ const isListening = (name: string, words: readonly string[]): boolean =>
   (name === 'CLIENT TRACKING' && words[2]?.toUpperCase() === 'ON') ||
   (name.startsWith('XREAD') && words.some((word) => word.toUpperCase() === 'BLOCK'));
 
+/** What a command is for: it sets a time to live, or it is a release that only deletes. */
 export type Purpose = 'sets-expiry' | 'unlocks';
 
+/** Guesses a Lua script's purpose from the commands that its source calls. */
 const purposeOfScript = (source: string): Purpose | undefined => {
   if (/["']h?p?expire(at)?["']/i.test(source)) return 'sets-expiry';
   const commands = [...source.matchAll(/\.p?call\s*\(\s*["']?(\w+)/g)].map(([, name = '']) =>
@@ -137,9 +150,15 @@ const purposeOfScript = (source: string): Purpose | undefined => {
     : undefined;
 };
 
+/** The Lua source that a command carries, or '' if it has none. */
+const scriptSourceIn = (name: string, words: readonly string[]): string => {
+  if (name === 'EVAL') return words[1] ?? '';
+  return name === 'SCRIPT LOAD' ? (words[2] ?? '') : '';
+};
+
 /**
- * What requests of a shape are for, if this one shows it: by its name, or by the source of the
- * script that it runs or loads.
+ * Returns a shape with its purpose, if this command reveals one: by its name, or by the source of
+ * the script that it runs or loads.
  */
 export const purposeIn = (
   { name, shape }: Command,
@@ -147,7 +166,7 @@ export const purposeIn = (
 ): readonly [shape: string, Purpose] | undefined => {
   if (/^H?P?EXPIRE(AT)?$/.test(name)) return [shape, 'sets-expiry'];
   if (name === 'DELEX' || name === 'DELIFEQ') return [shape, 'unlocks'];
-  const source = (name === 'EVAL' ? words[1] : name === 'SCRIPT LOAD' ? words[2] : undefined) ?? '';
+  const source = scriptSourceIn(name, words);
   const purpose = source === '' ? undefined : purposeOfScript(source);
   return purpose && [name === 'EVAL' ? shape : shapeOf('EVAL', ['EVAL', source]), purpose];
 };
@@ -155,11 +174,12 @@ export const purposeIn = (
 export const shortened = (word: string): string =>
   word.length > LONGEST_WORD ? `${word.slice(0, LONGEST_WORD - 1)}…` : word;
 
-const sentence = (head: string, words: readonly string[]): string =>
+/** Joins a command's name and its first arguments, which are shortened and quoted as needed. */
+const commandText = (head: string, words: readonly string[]): string =>
   [
     head,
     ...words
-      .slice(0, MOST_WORDS)
+      .slice(0, MAX_WORDS)
       .map((word) => (/^[^\s"]+$/.test(word) ? shortened(word) : JSON.stringify(shortened(word)))),
   ].join(' ');
 
@@ -172,7 +192,16 @@ export const parseCommand = (words: readonly string[]): ParsedCommand => {
   return { name, keys: keysOf(name, words), shape: shapeOf(name, words) };
 };
 
-/** Without `lockKeys`, it is described as a command that does not concern the lock. */
+/**
+ * What may be recorded of the reply if values may not. `named` has the keys that concern the lock.
+ */
+const limitedDisclosure = (named: readonly string[], lockKeys: LockKeys): Disclosure =>
+  named.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
+
+/**
+ * Describes a command. Without `lockKeys`, it is described as a command that does not concern the
+ * lock.
+ */
 export const describeCommand = (
   words: readonly string[],
   lockKeys: LockKeys | undefined,
@@ -200,11 +229,7 @@ export const describeCommand = (
     };
   }
   const showsValues = keys && !isScript && keys.every((key) => lockKeys.showsValueOf(key));
-  const disclosure = showsValues
-    ? 'values'
-    : named.some((key) => lockKeys.isNamedAfterLock(key))
-      ? 'numbers'
-      : 'nothing';
+  const disclosure = showsValues ? 'values' : limitedDisclosure(named, lockKeys);
   return {
     name,
     shape,
@@ -212,7 +237,7 @@ export const describeCommand = (
     keys: named,
     listens,
     topic: 'lock',
-    text: sentence(head, showsValues ? words.slice(1) : named),
+    text: commandText(head, showsValues ? words.slice(1) : named),
     disclosure,
   };
 };

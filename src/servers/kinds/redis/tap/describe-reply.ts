@@ -1,5 +1,8 @@
 /**
- * Describes a reply of Redis for the history, and leaves out what its command does not disclose.
+ * Describes a Redis reply for the history, the file in which a run records its requests. The user's
+ * data must stay out of that file, so each command has a `Disclosure` that says how much of its
+ * reply may be shown. The same reply reads `"c1-7f3a"` with the disclosure `values`, and `a string`
+ * with `numbers` or `nothing`.
  */
 import type { ErrorKind } from '../../../../model/conversation.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
@@ -8,13 +11,18 @@ import { type Command, type Disclosure, shortened } from './describe-command.ts'
 import { isError, type RespValue, textsOf } from './resp-reader.ts';
 
 const USUAL_STATUS = ['OK', 'QUEUED', 'PONG', 'RESET'];
-const NUMBERS = ':,(#';
-const MOST_ITEMS = 8;
+/** The type characters of integers, doubles, big numbers and booleans in Redis's protocol. */
+const NUMBER_KINDS = ':,(#';
+const MAX_ITEMS = 8;
 
-/** `READONLY`, `NOSCRIPT`. A script may begin its own error with any text. */
+/**
+ * The code of an error, such as `READONLY` or `NOSCRIPT`. A script may begin its own error with any
+ * text, which is reported as `ERR`.
+ */
 export const errorCodeOf = ({ text = '' }: RespValue): string =>
   /^[A-Z]{2,20}(?= |$)/.exec(text)?.[0] ?? 'ERR';
 
+/** The errors of a server that cannot grant a lock to anybody at the moment. */
 const UNREADY = [
   'LOADING',
   'MASTERDOWN',
@@ -26,16 +34,20 @@ const UNREADY = [
   'BUSY',
 ];
 
+const errorKindOf = (code: string): ErrorKind | undefined => {
+  if (UNREADY.includes(code)) return 'unready';
+  return code === 'NOSCRIPT' ? 'unknown-script' : undefined;
+};
+
 export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => {
-  const errorKind: ErrorKind | undefined = UNREADY.includes(code)
-    ? 'unready'
-    : code === 'NOSCRIPT'
-      ? 'unknown-script'
-      : undefined;
+  const errorKind = errorKindOf(code);
   return { error: true, ...(errorKind && { errorKind }) };
 };
 
-/** A number counts only if its command discloses it. */
+/**
+ * The fields of a reply that the judge of the history reads. `refused` means nil or 0, which is how
+ * a conditional command says that it did nothing. A number counts only if it may be disclosed.
+ */
 export const replyFacts = (
   value: RespValue,
   { name, disclosure }: Pick<Command, 'name' | 'disclosure'>,
@@ -52,7 +64,7 @@ const listOf = (
   items: readonly RespValue[],
   describe: (item: RespValue, index: number) => string,
 ): string =>
-  `[${[...items.slice(0, MOST_ITEMS).map(describe), ...(items.length > MOST_ITEMS ? ['…'] : [])].join(', ')}]`;
+  `[${[...items.slice(0, MAX_ITEMS).map(describe), ...(items.length > MAX_ITEMS ? ['…'] : [])].join(', ')}]`;
 
 export const describeReply = (value: RespValue, disclosure: Disclosure): string => {
   const { kind, text, items } = value;
@@ -63,20 +75,20 @@ export const describeReply = (value: RespValue, disclosure: Disclosure): string 
   }
   if (text === undefined) return 'nil';
   if (isError(value)) return disclosure === 'values' ? text : errorCodeOf(value);
-  if (NUMBERS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
+  if (NUMBER_KINDS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
   if (kind === '+' && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
   return disclosure === 'values' ? JSON.stringify(shortened(text)) : 'a string';
 };
 
-/** The reply to EXEC. `disclosures`: those of the transaction's commands. */
+/** Describes the reply to EXEC. `disclosures` are those of the transaction's commands. */
 export const describeResults = (value: RespValue, disclosures: readonly Disclosure[]): string =>
   value.items
     ? listOf(value.items, (item, index) => describeReply(item, disclosures[index] ?? 'nothing'))
     : describeReply(value, 'nothing');
 
 /**
- * A message of a channel, the confirmation of a subscription, or an invalidation: its type, and the
- * names that concern the lock.
+ * Describes what the server pushes by itself: a message of a channel, the confirmation of a
+ * subscription, or an invalidation. The text has its type, and the names that concern the lock.
  */
 export const describePush = (value: RespValue, keys: LockKeys): string => {
   const [type = '', first = '', second = ''] = textsOf(value);
@@ -86,5 +98,5 @@ export const describePush = (value: RespValue, keys: LockKeys): string => {
   const names = [type === 'pmessage' ? second : first, ...invalidated].filter(
     (name) => name !== '' && keys.concerns(name),
   );
-  return [type, ...names.slice(0, MOST_ITEMS).map(shortened)].join(' ');
+  return [type, ...names.slice(0, MAX_ITEMS).map(shortened)].join(' ');
 };

@@ -1,6 +1,11 @@
 /**
- * Turns what one attachment of the watch sees (a snapshot, then commands and keyspace events in the
- * server's order) into `change` lines.
+ * Works out how the lock's keys change on one Redis, and who changed them, for the `change` lines
+ * of the run's history.
+ *
+ * It starts from a snapshot of the keys, and then gets two streams in the server's order. Keyspace
+ * events say what happened (`del` on `orders`), and MONITOR's lines say by which command and from
+ * which client. It pairs each event with its command, applies both to its own copy of the key
+ * (`TrackedKey`), and reports what changed for each entry: the whole value, a field, or a member.
  */
 import { createHash } from 'node:crypto';
 import type { ChangeLine } from '../../../../model/conversation.ts';
@@ -9,7 +14,7 @@ import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import { describeCommand } from './describe-command.ts';
 import type { MonitorLine } from './monitor-line.ts';
 import type { SentCommand } from './senders.ts';
-import type { KeySample } from './snapshot.ts';
+import type { KeySnapshot } from './snapshot.ts';
 import { type EntryChange, scoreOf, TrackedKey } from './stored-key.ts';
 
 export interface KeyspaceEvent {
@@ -18,6 +23,7 @@ export interface KeyspaceEvent {
   readonly event: string;
 }
 
+/** A command that MONITOR has shown, and the client's request behind it, if that is known. */
 interface Cause {
   readonly line: MonitorLine;
   readonly sent: SentCommand | undefined;
@@ -30,28 +36,32 @@ export interface KeyChangesOptions {
    * commands.
    */
   readonly eventsComeFirst: boolean;
+  /** Finds the client's request behind a line of MONITOR. */
   readonly identify: (line: MonitorLine) => SentCommand | undefined;
   readonly onChange: (
     change: Omit<ChangeLine, 'node' | 'replicated'>,
     sent: SentCommand | undefined,
   ) => void;
-  /** The copy of a key could not follow an event, so a new snapshot is needed. */
+  /** Called when our copy of a key could not follow an event, so that a new snapshot is needed. */
   readonly onLost: () => void;
 }
 
+/** The events that the server causes by itself, without a command. */
 const BY_SERVER = ['expired', 'hexpired', 'evicted'];
+/** Writes that Redis allows even when it is out of memory, and those that it then refuses. */
 const WRITE_WITHOUT_MEMORY =
   /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
 const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
 
-const writeOf = (name = ''): SentCommand['firstWrite'] =>
-  WRITE_WITHOUT_MEMORY.test(name)
-    ? 'needs none'
-    : WRITE_WITH_MEMORY.test(name)
-      ? 'needs memory'
-      : undefined;
+const memoryNeedOf = (name = ''): SentCommand['firstWrite'] => {
+  if (WRITE_WITHOUT_MEMORY.test(name)) return 'needs none';
+  return WRITE_WITH_MEMORY.test(name) ? 'needs memory' : undefined;
+};
 
-/** A push may wake a blocked client, whose pop has events and no line. */
+/**
+ * Whether this command can have caused the event. A push does not explain a pop: it may wake a
+ * blocked client, whose pop has events but no line in MONITOR.
+ */
 const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
   !BY_SERVER.includes(event) &&
   words.includes(key, 1) &&
@@ -59,18 +69,19 @@ const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolea
 
 export class KeyChanges {
   readonly #options: KeyChangesOptions;
-  /** By database and key. */
+  /** Our copies of the keys, by database and key. */
   readonly #stored = new Map<string, Map<string, TrackedKey>>();
   /**
-   * The keys that the history has, and whether it has their values. An entry keeps its name there
-   * until its key is gone.
+   * The keys that the history has, and whether it shows their values. That choice stays until the
+   * key is gone, so that an entry keeps the same name (plain or hashed) in the history.
    */
   readonly #reported = new WeakMap<TrackedKey, boolean>();
-  #waiting: KeyspaceEvent[] = [];
-  #latest: Cause | undefined;
+  /** The events whose command MONITOR has yet to show. */
+  #waitingEvents: KeyspaceEvent[] = [];
+  #latestCommand: Cause | undefined;
   #now: Millis;
 
-  constructor({ at, keys }: KeySample, options: KeyChangesOptions) {
+  constructor({ at, keys }: KeySnapshot, options: KeyChangesOptions) {
     this.#options = options;
     this.#now = at;
     for (const { db, key, type, ttl, entries } of keys) {
@@ -87,7 +98,7 @@ export class KeyChanges {
     }
   }
 
-  /** The key is followed from now on. What it has already is reported as a snapshot would. */
+  /** Called when the tap begins to follow a key. Its present entries are reported as created. */
   reveal(key: string): void {
     for (const [db, keys] of this.#stored) {
       const stored = keys.get(key);
@@ -107,11 +118,12 @@ export class KeyChanges {
   onCommand(line: MonitorLine): void {
     const cause = {
       line,
-      sent: line.client === 'lua' ? this.#latest?.sent : this.#options.identify(line),
+      sent: line.client === 'lua' ? this.#latestCommand?.sent : this.#options.identify(line),
     };
-    [this.#latest, this.#now] = [cause, line.at];
-    if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= writeOf(line.words[0]);
-    for (const event of this.#waiting.splice(0)) this.#apply(event, cause);
+    this.#latestCommand = cause;
+    this.#now = line.at;
+    if (cause.sent && line.client === 'lua') cause.sent.firstWrite ??= memoryNeedOf(line.words[0]);
+    for (const event of this.#waitingEvents.splice(0)) this.#apply(event, cause);
     const name = line.words[0]?.toUpperCase();
     if (name === 'SWAPDB') this.#options.onLost();
     if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
@@ -126,9 +138,9 @@ export class KeyChanges {
     if (!this.#options.keys.has(event.key)) return;
     const waits =
       this.#options.eventsComeFirst &&
-      (this.#waiting.length > 0 || !BY_SERVER.includes(event.event));
-    if (waits) this.#waiting.push(event);
-    else this.#apply(event, this.#latest);
+      (this.#waitingEvents.length > 0 || !BY_SERVER.includes(event.event));
+    if (waits) this.#waitingEvents.push(event);
+    else this.#apply(event, this.#latestCommand);
   }
 
   #apply(event: KeyspaceEvent, candidate: Cause | undefined): void {
@@ -142,6 +154,29 @@ export class KeyChanges {
     else this.#stored.get(db)?.delete(key);
   }
 
+  /**
+   * The fields that describe a changed entry. Unless `isShown`, its name is hashed and its value
+   * omitted.
+   */
+  #contentOf(
+    { entry, value, score, adds }: EntryChange,
+    deadline: Millis | undefined,
+    isShown: boolean,
+  ) {
+    return {
+      ...(entry !== undefined && {
+        entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
+      }),
+      ...(value !== undefined && isShown && { value }),
+      ...(adds && { adds }),
+      ...(score !== undefined && {
+        scored: true as const,
+        ...(isShown && Number.isFinite(score) && { score }),
+      }),
+      ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
+    };
+  }
+
   #report(
     db: string,
     key: string,
@@ -152,10 +187,10 @@ export class KeyChanges {
     const stored = this.#storedKey(db, key);
     const { entries } = stored;
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
+    // The preflight does not know the lock yet, so it reports the effects of all sampled requests.
     const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
-    if (!keys.follows(key) && !isSampled && !(entries.size === 0 && this.#reported.has(stored))) {
-      return;
-    }
+    const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
+    if (!keys.follows(key) && !isSampled && !endsReportedKey) return;
     const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
     this.#reported.set(stored, isShown);
     const origin = {
@@ -165,20 +200,9 @@ export class KeyChanges {
         command: describeCommand(cause.line.words, keys).text,
       }),
     };
-    for (const { entry, what, value, score, adds } of changes) {
-      const deadline = stored.deadlineOf(entry);
-      const content = {
-        ...(entry !== undefined && {
-          entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
-        }),
-        ...(value !== undefined && isShown && { value }),
-        ...(adds && { adds }),
-        ...(score !== undefined && {
-          scored: true as const,
-          ...(isShown && Number.isFinite(score) && { score }),
-        }),
-        ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
-      };
+    for (const change of changes) {
+      const { what } = change;
+      const content = this.#contentOf(change, stored.deadlineOf(change.entry), isShown);
       onChange(
         { type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content },
         cause?.sent,

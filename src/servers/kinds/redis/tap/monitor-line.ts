@@ -1,5 +1,7 @@
 /**
- * Reads the lines of MONITOR, such as `1700000000.123456 [0 127.0.0.1:50412] "SET" "orders" "c1"`.
+ * Parses the output of Redis's MONITOR, which shows each command that the server runs, such as
+ * `1700000000.123456 [0 127.0.0.1:50412] "SET" "orders" "c1"`. The test compares the words with the
+ * requests that it has relayed, to find out which client changed the lock's key.
  */
 import type { Millis } from '../../../../model/time.ts';
 import {
@@ -15,28 +17,33 @@ export interface MonitorLine {
   /** The server's wall clock. */
   readonly at: Millis;
   readonly db: string;
-  /** `lua` for a command of a script. */
+  /** The client's `host:port`, or `lua` for a command of a script. */
   readonly client: string;
   readonly words: readonly string[];
 }
 
+/** The head of a line: the time, the database and the client. */
 const HEAD = /^(\d+\.\d+) \[(\d+) (\S+)\] /;
 const [QUOTE, BACKSLASH, X] = Buffer.from('"\\x');
+/** The byte for each letter that may follow a backslash, as in `\n`. */
 const ESCAPES = new Map(
   [...Buffer.from('nrtab')].map((letter, index) => [letter, '\n\r\t\x07\b'.charCodeAt(index)]),
 );
 
+/** The value of a hexadecimal digit, from its ASCII code. */
 const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 
 /**
- * Gives a line's head as `text`, and its words as `items`. It cuts a long word where `RespReader`
- * does, so that the line equals its request.
+ * Reads a line byte by byte, since it may be very long, and undoes its quoting. The result has the
+ * line's head as `text`, and its words as `items`. It cuts a long word where `RespReader` does, so
+ * that the line equals its request.
  */
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
   #length = 0;
+  /** How many bytes of the current word are kept. */
   #room = LONGEST_SCRIPT;
-  #place: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
+  #state: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
   #firstDigit = 0;
   #head = '';
   #words: RespValue[] = [];
@@ -48,34 +55,37 @@ export class MonitorReader implements StatusReader {
     }
   }
 
-  /** @returns the next byte of the head or the word, if this one completes it */
+  /**
+   * Advances by one input byte.
+   * @returns the next byte of the head or the word, if this one completes it
+   */
   #decode(byte: number): number | undefined {
-    const place = this.#place;
-    if (place === 'escape' && byte === X) {
-      this.#place = 'first digit';
-    } else if (place === 'first digit') {
-      this.#place = 'second digit';
+    const state = this.#state;
+    if (state === 'escape' && byte === X) {
+      this.#state = 'first digit';
+    } else if (state === 'first digit') {
+      this.#state = 'second digit';
       this.#firstDigit = digitOf(byte);
-    } else if (place === 'escape' || place === 'second digit') {
-      this.#place = 'word';
-      return place === 'escape'
+    } else if (state === 'escape' || state === 'second digit') {
+      this.#state = 'word';
+      return state === 'escape'
         ? (ESCAPES.get(byte) ?? byte)
         : 16 * this.#firstDigit + digitOf(byte);
     } else if (byte === QUOTE) {
       this.#quote();
-    } else if (place === 'word' && byte === BACKSLASH) {
-      this.#place = 'escape';
-    } else if (place !== 'between words') {
+    } else if (state === 'word' && byte === BACKSLASH) {
+      this.#state = 'escape';
+    } else if (state !== 'between words') {
       return byte;
     }
     return undefined;
   }
 
   #quote(): void {
-    if (this.#place === 'head') this.#head = this.#takeText();
-    if (this.#place === 'word') this.#words.push({ kind: '$', text: this.#takeText() });
+    if (this.#state === 'head') this.#head = this.#takeText();
+    if (this.#state === 'word') this.#words.push({ kind: '$', text: this.#takeText() });
     else this.#room = roomAfter(this.#words);
-    this.#place = this.#place === 'word' ? 'between words' : 'word';
+    this.#state = this.#state === 'word' ? 'between words' : 'word';
   }
 
   #takeText(): string {
@@ -87,16 +97,16 @@ export class MonitorReader implements StatusReader {
   take(): RespValue {
     const value = {
       kind: '+',
-      text: this.#place === 'head' ? this.#takeText().trimEnd() : this.#head,
+      text: this.#state === 'head' ? this.#takeText().trimEnd() : this.#head,
       items: this.#words,
     };
-    this.#place = 'head';
+    this.#state = 'head';
     this.#words = [];
     return value;
   }
 }
 
-/** `value`: a status that a `MonitorReader` has read. */
+/** Converts what a `MonitorReader` has read. Undefined for another status reply, such as `OK`. */
 export const monitorLineOf = (value: RespValue): MonitorLine | undefined => {
   const [, seconds, db, client] = HEAD.exec(value.text ?? '') ?? [];
   return db === undefined || client === undefined

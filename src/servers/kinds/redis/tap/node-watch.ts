@@ -1,7 +1,11 @@
 /**
- * Watches the lock's keys on one Redis of our own. One connection gets both MONITOR and the
- * keyspace events, so each command arrives next to its real effects. The watch attaches again
- * whenever it loses that connection.
+ * Records every change of the lock's keys on one Redis that the test has started, as lines in the
+ * run's history.
+ *
+ * To attach, the watch takes a snapshot of the keys, and turns on MONITOR and keyspace events on
+ * the same connection, so that each command arrives next to its real effects. `KeyChanges`
+ * interprets them. When the connection is lost, for example because a fault has killed the server,
+ * the watch records that it is off, and attaches again.
  */
 import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -14,7 +18,7 @@ import { encodeCommand, isError, type RespValue, textsOf } from './resp-reader.t
 import { Senders, type SentCommand } from './senders.ts';
 import { parseSnapshot, snapshotCommand } from './snapshot.ts';
 
-const RETRY: Millis = 25;
+const RETRY_DELAY: Millis = 25;
 const ROLE_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
 /**
@@ -28,12 +32,13 @@ export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
   readonly node: string;
   readonly address: Address;
   readonly mayReplicate: boolean;
+  /** Called when a client's request is seen to change a key. */
   readonly onEffect: (sent: SentCommand, change: Pick<ChangeLine, 'what'>) => void;
 }
 
 /**
- * The primary's stream that a replica follows. Undefined for a primary, and while the replica's
- * link is down.
+ * Reads from `INFO replication` the id of the replication stream that a replica follows. Undefined
+ * for a primary, and while the replica is cut off from its primary.
  */
 const streamIn = (replication: string): string | undefined =>
   replication.includes('master_link_status:up')
@@ -41,16 +46,17 @@ const streamIn = (replication: string): string | undefined =>
     : undefined;
 
 export class NodeWatch implements KeyWatch {
+  /** Matches MONITOR's lines to the clients' requests. */
   readonly senders = new Senders();
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
   #onAttempt = (): void => {};
   #connection: AdminConnection | undefined;
-  /** A subscribed connection may not ask for INFO. */
+  /** A second connection for INFO, which a subscribed connection may not send. */
   #roleConnection: AdminConnection | undefined;
   /** Present while the watch is on. */
   #changes: KeyChanges | undefined;
-  /** What has come since MONITOR began, until the subscription is confirmed. */
+  /** The lines that MONITOR has sent before the subscription was confirmed. */
   #earlyLines: MonitorLine[] = [];
   #isReplica = false;
   #timer: NodeJS.Timeout | undefined;
@@ -84,8 +90,8 @@ export class NodeWatch implements KeyWatch {
         encodeCommand('MONITOR'),
         encodeCommand('PSUBSCRIBE', '__keyevent@*__:*'),
       ];
-      connection.send(commands, ([, snapshot, ...others]) => {
-        if (!snapshot || [snapshot, ...others].some(isError)) this.attachAgain();
+      connection.send(commands, ([, snapshot, ...laterReplies]) => {
+        if (!snapshot || [snapshot, ...laterReplies].some(isError)) this.attachAgain();
         else this.#begin(snapshot);
       });
     });
@@ -100,13 +106,14 @@ export class NodeWatch implements KeyWatch {
     const connection = this.#connection;
     this.#changes = new KeyChanges(snapshot, {
       keys,
-      // The reply to a command stands where its events would.
+      // A command's reply stands where its events would. So if MONITOR showed our PSUBSCRIBE before
+      // its reply, this version of Redis shows commands before their events.
       eventsComeFirst: !this.#earlyLines.some(({ words }) => words[0] === 'PSUBSCRIBE'),
       identify: ({ client, words }) => this.senders.identify(client, words),
       onChange: ({ type, ...change }, sent) => {
         if (connection !== this.#connection) return;
         if (sent) onEffect(sent, change);
-        // Only a primary lets a contender write.
+        // Only a primary accepts a client's write, so this server has been promoted.
         this.#isReplica &&= !sent;
         write({ type, node, ...change, ...(this.#isReplica && { replicated: true }) });
       },
@@ -116,6 +123,7 @@ export class NodeWatch implements KeyWatch {
     this.#onAttempt();
   }
 
+  /** Handles a line of MONITOR or a keyspace event. Returns false for an ordinary reply. */
   #take(value: RespValue): boolean {
     if (value.kind === '+') {
       const line = monitorLineOf(value);
@@ -132,8 +140,9 @@ export class NodeWatch implements KeyWatch {
   }
 
   /**
-   * MONITOR shows no change of role. A replica that begins to follow a stream may have replaced all
-   * its keys, without any event.
+   * Polls the server's role, because MONITOR does not show when it changes. A replica that begins
+   * to follow a new stream may have replaced all its keys without any event, so the watch then
+   * restarts.
    */
   #followRole(stream: string | undefined): void {
     this.#roleConnection ??= new AdminConnection(this.#options.address, {
@@ -141,12 +150,12 @@ export class NodeWatch implements KeyWatch {
     });
     const onInfo = ([info]: readonly RespValue[]): void => {
       const replication = info?.text ?? '';
-      const now = streamIn(replication);
-      if (now !== undefined && now !== stream) {
+      const currentStream = streamIn(replication);
+      if (currentStream !== undefined && currentStream !== stream) {
         this.attachAgain();
       } else {
         this.#isReplica = replication.includes('role:slave');
-        this.#followRole(now);
+        this.#followRole(currentStream);
       }
     };
     this.#timer = setTimeout(
@@ -161,7 +170,7 @@ export class NodeWatch implements KeyWatch {
     const wasOn = this.#changes !== undefined;
     this.#detach();
     if (wasOn) this.#options.write({ type: 'watch', node: this.#options.node, state: 'off' });
-    this.#timer = setTimeout(() => this.#attach(), wasOn ? 0 : RETRY);
+    this.#timer = setTimeout(() => this.#attach(), wasOn ? 0 : RETRY_DELAY);
     this.#onAttempt();
   }
 
@@ -169,14 +178,13 @@ export class NodeWatch implements KeyWatch {
     clearTimeout(this.#timer);
     this.#connection?.close();
     this.#roleConnection?.close();
-    [this.#connection, this.#roleConnection, this.#changes, this.#earlyLines] = [
-      undefined,
-      undefined,
-      undefined,
-      [],
-    ];
+    this.#connection = undefined;
+    this.#roleConnection = undefined;
+    this.#changes = undefined;
+    this.#earlyLines = [];
   }
 
+  /** Resolves when all changes so far are written: the reply to a PING comes after their events. */
   caughtUp(): Promise<void> {
     return new Promise((resolve) =>
       this.#changes ? this.#connection?.send([encodeCommand('PING')], () => resolve()) : resolve(),

@@ -1,6 +1,12 @@
 /**
- * Reads one connection to Redis for the tap: it pairs requests with replies, marks the connection
- * for the watch, and injects errors.
+ * Parses one Redis connection for the tap, the relay that records the traffic of the contenders
+ * (the processes that compete for the lock). It has three jobs:
+ * - It describes each request, and pairs it with its reply. Unrelated traffic is only sampled.
+ * - It inserts a marker, an ECHO with the connection's number. The watch, which reads the server's
+ *   MONITOR output, learns from it which contender is behind a client address.
+ * - It injects errors such as READONLY, in place of the reply to a request that a fault has held.
+ *
+ * A request's shape is its command without key and values, such as `SET NX`.
  */
 import type { RedisError } from '../../../../model/trap.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
@@ -45,11 +51,11 @@ const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
  * The parser keeps this many items of a reply. The history shows only the first, and the lock's
  * keys in an invalidation.
  */
-const MOST_ITEMS = 1_000;
+const MAX_ITEMS = 1_000;
 
 /**
- * What was seen of all requests of one shape. `creates`: it has created an entry, and its first
- * write needs memory.
+ * What requests of one shape were seen to do. `creates` means that one has created an entry, and
+ * that its first write needs memory, so that Redis could refuse it with OOM.
  */
 export type ShapeEffect = 'writes' | 'creates';
 
@@ -58,14 +64,16 @@ export interface RedisProtocolOptions {
   readonly sampler: Pick<Sampler, 'admit'>;
   /** What each shape was seen to do to the lock's keys. */
   readonly effects: ReadonlyMap<string, ShapeEffect>;
-  /** What each shape is for. The source of a script passes only once, on any connection. */
+  /**
+   * What each shape is for. All connections share this, as a script's source may pass only once.
+   */
   readonly purposes: Map<string, Purpose>;
   /** A node of a cluster redirects a write, and never says READONLY. */
   readonly isInCluster: boolean;
-  /** Only for a server of our own. On another, the tap inserts no command. */
+  /** Set only for a server that the test has started. On any other, the tap inserts no command. */
   readonly watched?: {
     readonly senders: Senders;
-    /** A contender has set `notify-keyspace-events`. */
+    /** Called when a contender has set `notify-keyspace-events`, on which the watch depends. */
     onNotificationsSet(): void;
   };
 }
@@ -73,10 +81,13 @@ export interface RedisProtocolOptions {
 interface AwaitedReply {
   readonly command: PlacedCommand;
   readonly sent: SentCommand;
-  /** A subscription gets one reply for each channel. */
+  /** How many replies a subscription still awaits. It gets one for each channel. */
   confirmations: number;
-  /** The server has its beginning already, so no error can take its place. */
+  /**
+   * True if the server has the beginning of this long request already, so no error can replace it.
+   */
   readonly isUnderWay: boolean;
+  /** The error that the tap gives in place of the server's reply. */
   injected?: keyof typeof ERROR_TEXTS;
 }
 
@@ -91,15 +102,16 @@ export class RedisProtocol implements Protocol {
   readonly #options: RedisProtocolOptions;
   readonly #readers = {
     client: new RespReader('client'),
-    server: new RespReader('server', { mostItems: MOST_ITEMS }),
+    server: new RespReader('server', { mostItems: MAX_ITEMS }),
   };
-  /** The beginning of a long message has been passed on, so the tap can insert nothing. */
+  /** For each side: a long message is partly forwarded, so the tap can insert nothing now. */
   readonly #isMidway = { client: false, server: false };
   readonly #state = new ConnectionState();
   readonly #subscriptions = new Subscriptions();
+  /** The replies that are due, in the order in which Redis sends them. */
   readonly #awaited: (AwaitedReply | OwnReply)[] = [];
   readonly #sender: Sender | undefined;
-  /** The attachment of the watch at which the last marker was sent. */
+  /** How often the watch had attached when the last marker was sent. */
   #markedAt: number | undefined;
   #isStream = false;
 
@@ -115,7 +127,7 @@ export class RedisProtocol implements Protocol {
       .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
     const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
     for (const [index, { words, bytes }] of pieces.entries()) {
-      if (words?.length !== 0 && !this.#isMidway.client) this.#mark();
+      if (words?.length !== 0 && !this.#isMidway.client) this.#insertMarker();
       // Redis ignores an empty command.
       if (!words?.length) {
         this.#connection.toServer(bytes);
@@ -143,17 +155,18 @@ export class RedisProtocol implements Protocol {
     );
     // A job queue's script may make up the keys of its locks itself. Then only its effects show
     // that it concerns them.
-    const makesUpKeys =
+    const computesLockKeys =
       command.topic === 'other' &&
       keys.patterns.length > 0 &&
       SCRIPTS.has(name) &&
       (effects.has(shape) || keys.isAcquire(shape));
-    return makesUpKeys ? { ...command, topic: 'lock' } : command;
+    return computesLockKeys ? { ...command, topic: 'lock' } : command;
   }
 
   /**
-   * In a preflight any key may be the lock. A sample is enough of reads, and of writes to keys that
-   * no request may have locked.
+   * Whether to treat a request as unrelated, to keep the history small. In the preflight (the first
+   * run, which looks for the lock) any key may be the lock. But a sample is enough of reads, and of
+   * writes to keys that no request may have locked.
    */
   #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
@@ -162,17 +175,12 @@ export class RedisProtocol implements Protocol {
     return sampler.admit(`${this.#connection.by} ${shape} ${isFollowed}`) === undefined;
   }
 
-  #mark(): void {
+  /** Inserts the marker, unless the watch knows this connection or has a marker on its way. */
+  #insertMarker(): void {
     const sender = this.#sender;
     const attachments = this.#options.watched?.senders.attachments;
-    if (
-      !sender ||
-      sender.address !== undefined ||
-      this.#markedAt === attachments ||
-      !this.#state.allowsInsertion
-    ) {
-      return;
-    }
+    const needsMarker = sender && sender.address === undefined && this.#markedAt !== attachments;
+    if (!needsMarker || !this.#state.allowsInsertion) return;
     this.#markedAt = attachments;
     this.#awaited.push('marker');
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
@@ -182,9 +190,10 @@ export class RedisProtocol implements Protocol {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, keys, listens } = command;
     const { purposes, sampler } = this.#options;
-    const shown = purposeIn(command, words);
-    if (shown) purposes.set(...shown);
+    const revealedPurpose = purposeIn(command, words);
+    if (revealedPurpose) purposes.set(...revealedPurpose);
     const purpose = topic === 'lock' && purposes.get(shape);
+    // Undefined if this request is not recorded. Otherwise the number of skipped ones before it.
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
     const request: Request = {
@@ -231,8 +240,8 @@ export class RedisProtocol implements Protocol {
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
       const request = this.#confirm(value, awaited);
       const text = describePush(value, keys);
-      // Its text names only the channels and keys that concern the lock, which in a preflight are
-      // all.
+      // The text has a space if it names a channel or key that concerns the lock. In a preflight
+      // all of them do, so pushes are sampled there.
       const isRecorded =
         request !== undefined ||
         (text.includes(' ') && !keys.isPreflight) ||
@@ -276,10 +285,10 @@ export class RedisProtocol implements Protocol {
 
   #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
     const { name, isInTransaction } = command;
-    // A queued command runs later.
+    // A command in a transaction is only queued, and runs later.
     sent.isAnswered = !isInTransaction;
     if (isError(value) && REJECTIONS.test(errorCodeOf(value))) {
-      this.#sender?.forget((other) => other === sent);
+      this.#sender?.forget((candidate) => candidate === sent);
     }
     if (name === 'RESET') this.#subscriptions.reset();
     if (
@@ -292,10 +301,13 @@ export class RedisProtocol implements Protocol {
 
   #awaitedOf(request: Request): AwaitedReply | undefined {
     return this.#awaited.findLast(
-      (one): one is AwaitedReply => typeof one === 'object' && one.sent.request === request,
+      (entry): entry is AwaitedReply => typeof entry === 'object' && entry.sent.request === request,
     );
   }
 
+  /**
+   * The errors that a real Redis could give to this request, and that a fault may therefore inject.
+   */
   errorsFor(request: Request): readonly RedisError[] {
     const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
     if (isUnderWay) return [];
@@ -309,18 +321,19 @@ export class RedisProtocol implements Protocol {
     }
     const { effects, isInCluster, watched } = this.#options;
     const effect = effects.get(request.shape);
-    return [
-      ...(watched && command.name.startsWith('EVALSHA') ? (['NOSCRIPT'] as const) : []),
-      ...(effect && !isInCluster ? (['READONLY'] as const) : []),
-      ...(command.name === 'WATCH' ? [] : (['LOADING'] as const)),
-      ...(effect === 'creates' ? (['OOM'] as const) : []),
-    ];
+    const errors: RedisError[] = [];
+    if (watched && command.name.startsWith('EVALSHA')) errors.push('NOSCRIPT');
+    if (effect && !isInCluster) errors.push('READONLY');
+    if (command.name !== 'WATCH') errors.push('LOADING');
+    if (effect === 'creates') errors.push('OOM');
+    return errors;
   }
 
   fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
     const awaited = this.#awaitedOf(request);
     if (!awaited) return bytes;
     if (error === 'NOSCRIPT') {
+      // This error is real: the server forgets its scripts just before it gets the request.
       this.#awaited.splice(this.#awaited.indexOf(awaited), 0, 'script flush');
       return Buffer.concat([encodeCommand('SCRIPT', 'FLUSH'), bytes]);
     }
@@ -330,7 +343,7 @@ export class RedisProtocol implements Protocol {
     return Buffer.alloc(0);
   }
 
-  /** An injected error waits for the replies to all earlier requests. */
+  /** Sends the injected errors that are due. Each waits for the replies to all earlier requests. */
   #emitInjected(): void {
     if (this.#isMidway.server) return;
     for (
@@ -357,7 +370,7 @@ export class RedisProtocol implements Protocol {
   }
 
   awaitsOwnReply(): boolean {
-    return this.#awaited.some((one) => typeof one === 'string');
+    return this.#awaited.some((entry) => typeof entry === 'string');
   }
 
   unread(side: 'client' | 'server'): Buffer {

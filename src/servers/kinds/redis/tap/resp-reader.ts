@@ -1,10 +1,18 @@
 /**
- * Splits one direction of a Redis connection into messages (RESP2, RESP3 and inline commands). It
- * reads each byte once, and keeps only the beginning of a long string.
+ * An incremental parser for RESP, the protocol of Redis (RESP2, RESP3 and inline commands). It
+ * splits one direction of a connection into messages, and returns each with its original bytes, so
+ * that the tap (the relay that records clients' requests) can forward or hold it.
+ *
+ * For example, `*2\r\n$3\r\nGET\r\n$1\r\na\r\n` is a list (`*`) of two strings (`$`). All traffic
+ * passes through here, so the parser reads each byte once, and keeps only the start of a long
+ * string.
  */
 import { textOf } from '../../../../history/encoding.ts';
 
-/** `kind` is its first character, such as `$` or `*`. A null has neither `text` nor `items`. */
+/**
+ * A parsed value. `kind` is its type character, such as `$` or `*`. A null has neither `text` nor
+ * `items`.
+ */
 export interface RespValue {
   readonly kind: string;
   readonly text?: string;
@@ -17,7 +25,7 @@ export interface RespPiece {
   readonly bytes: Buffer;
 }
 
-/** Reads a status line that may be of any length. */
+/** Reads a status line (`+...`) of any length, such as a line of MONITOR. */
 export interface StatusReader {
   add(bytes: Buffer): void;
   /** Ends the line. */
@@ -25,24 +33,25 @@ export interface StatusReader {
 }
 
 export interface RespReaderOptions {
-  /** Later items of a list are left out. */
+  /** How many items of a list are kept. Later ones are left out. */
   readonly mostItems?: number;
   readonly status?: StatusReader;
   /**
-   * For messages that are written again: nothing is cut short or handed over early, and each
+   * For messages that will be encoded again: nothing is cut short or handed over early, and each
    * character of a text is one byte.
    */
   readonly lossless?: true;
 }
 
+/** A list whose items are still being read. */
 interface OpenList {
   readonly kind: string;
   readonly items: RespValue[];
   missing: number;
 }
 
-/** A longer message is handed over before its end has come. */
-const MOST_HELD = 256 * 1_024;
+/** A message with more bytes than this is handed over in pieces, before its end has come. */
+const MAX_HELD_BYTES = 256 * 1_024;
 const LONGEST_STRING = 4 * 1_024;
 export const LONGEST_SCRIPT = 1_024 * 1_024;
 /** Redis has the same limit for an inline command. */
@@ -54,11 +63,13 @@ const [CR, LF, ZERO, NINE, DOLLAR] = Buffer.from('\r\n09$') as unknown as [
   number,
   number,
 ];
+// The type characters, grouped by what follows: a line, a length and bytes, items, or pairs.
 const LINES = '+-:_#,(';
 const BULKS = '$=!';
 const LISTS = '*~>';
 const MAPS = '%|';
 const INLINE = 'inline';
+/** A word of an inline command: in double quotes, in single quotes, or bare. */
 const INLINE_WORD = /"((?:\\.|[^"\\])*)"|'([^']*)'|\S+/g;
 
 export const encodeCommand = (...words: readonly string[]): Buffer =>
@@ -81,8 +92,8 @@ export const textsOf = (value: RespValue | undefined): string[] =>
   (value?.items ?? []).map(({ text = '' }) => text);
 
 /**
- * How many bytes are kept of the word that follows these. A script is known by the hash of its
- * whole source.
+ * How many bytes to keep of the word that follows these. A script gets more room, because it is
+ * identified by the hash of its whole source.
  */
 export const roomAfter = (words: readonly RespValue[]): number =>
   words.length <= 2 && /^(?:eval(?:_ro)?|script)$/i.test(words[0]?.text ?? '')
@@ -92,7 +103,7 @@ export const roomAfter = (words: readonly RespValue[]): number =>
 const joined = (parts: readonly Buffer[]): Buffer =>
   parts.length === 1 ? (parts[0] as Buffer) : Buffer.concat(parts);
 
-/** Makes no view of the bytes, which costs more than decoding a short text. */
+/** Decodes a range of bytes. It avoids `subarray`, which costs more than decoding a short text. */
 export const textBetween = (bytes: Buffer, from: number, to: number): string => {
   const text = bytes.toString('utf8', from, to);
   return text.includes('\ufffd') ? textOf(bytes.subarray(from, to)) : text;
@@ -109,20 +120,20 @@ const inlineCommand = (line: string): RespValue => {
 export class RespReader {
   readonly #side: 'client' | 'server';
   readonly #options: RespReaderOptions;
-  /** The bytes that belong to no returned piece. */
+  /** The bytes that were read, but not yet returned in a piece. */
   #held: Buffer[] = [];
   #heldLength = 0;
   /** The lists around the current place, outermost first. */
   readonly #lists: OpenList[] = [];
-  /**
-   * The kind of the line or string that is being read, what is kept of it, and how much more may
-   * be.
-   */
+  /** The type character of the line or string that is being read. Undefined between values. */
   #kind: string | undefined;
+  /** What is kept of that line or string. */
   #kept: Buffer[] = [];
+  /** How many more of its bytes may be kept. */
   #room = 0;
-  /** The bytes that are missing of a string, with its CR LF. */
+  /** How many bytes of the current string are still to come, including its CR LF. */
   #missing = 0;
+  /** The position in the current chunk. */
   #at = 0;
 
   constructor(side: 'client' | 'server', options: RespReaderOptions = {}) {
@@ -130,7 +141,10 @@ export class RespReader {
     this.#options = options;
   }
 
-  /** @throws if the data is no RESP. Then `unread` has all bytes of this call. */
+  /**
+   * Parses the next chunk, and returns the messages that it completes.
+   * @throws if the data is not RESP. Then `unread` has all bytes of this call.
+   */
   push(chunk: Buffer): RespPiece[] {
     const pieces: RespPiece[] = [];
     const earlier = this.#held.length;
@@ -141,7 +155,7 @@ export class RespReader {
         this.#missing > 0
           ? this.#readString(chunk)
           : (this.#wholeString(chunk) ?? this.#readLine(chunk));
-      const value = item && this.#place(item);
+      const value = item && this.#addToList(item);
       if (!value) continue;
       const bytes = chunk.subarray(from, this.#at);
       pieces.push({
@@ -151,22 +165,26 @@ export class RespReader {
       from = this.#at;
     }
     if (from > 0) {
-      [this.#held, this.#heldLength] = [from < chunk.length ? [chunk.subarray(from)] : [], 0];
+      this.#held = from < chunk.length ? [chunk.subarray(from)] : [];
+      this.#heldLength = 0;
     }
-    // It goes on counting after a piece, so the rest of a long message is not held.
+    // The count is not reset after a partial piece, so the rest of a long message is not held.
     this.#heldLength += chunk.length - from;
-    if (this.#heldLength > MOST_HELD && !this.#options.lossless) {
+    if (this.#heldLength > MAX_HELD_BYTES && !this.#options.lossless) {
       pieces.push({ bytes: this.unread() });
     }
     return pieces;
   }
 
-  /** Hands over the bytes that belong to no returned piece. */
+  /** Hands over the bytes that were not yet returned in a piece. */
   unread(): Buffer {
     return joined(this.#held.splice(0));
   }
 
-  /** The usual case: a short string that this chunk has from its beginning to its end. */
+  /**
+   * The fast path: reads a short string that lies wholly in this chunk. Returns undefined, and
+   * consumes nothing, in any other case.
+   */
   #wholeString(chunk: Buffer): RespValue | undefined {
     if (
       this.#kind !== undefined ||
@@ -210,6 +228,7 @@ export class RespReader {
     return text;
   }
 
+  /** Reads the type character of the next value. A client may also send a bare inline command. */
   #beginLine(chunk: Buffer): string {
     const kind = String.fromCharCode(chunk[this.#at] ?? 0);
     const isInList = this.#lists.length > 0;
@@ -249,23 +268,28 @@ export class RespReader {
     return this.#valueOf(kind, line.slice(0, -1));
   }
 
+  /** Returns the value if this line is all of it. Otherwise it begins a string or a list. */
   #valueOf(kind: string, line: string): RespValue | undefined {
     if (LINES.includes(kind)) return kind === '_' ? { kind } : { kind, text: line };
     if (line === '-1' && (this.#side === 'server' || kind === '*')) return { kind };
     if (!/^\d+$/.test(line)) throw new Error('a length must be a number');
     const size = Number(line);
     if (BULKS.includes(kind)) {
-      const room =
-        size > LONGEST_STRING && !this.#options.lossless
-          ? roomAfter(this.#lists[0]?.items ?? [])
-          : size;
-      [this.#kind, this.#missing, this.#room] = [kind, size + 2, Math.min(size, room)];
+      this.#beginString(kind, size);
     } else if (size === 0) {
       return { kind, items: [] };
     } else {
       this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
     }
     return undefined;
+  }
+
+  #beginString(kind: string, size: number): void {
+    const mayBeCut = size > LONGEST_STRING && !this.#options.lossless;
+    const room = mayBeCut ? roomAfter(this.#lists[0]?.items ?? []) : size;
+    this.#kind = kind;
+    this.#missing = size + 2;
+    this.#room = Math.min(size, room);
   }
 
   #readString(chunk: Buffer): RespValue | undefined {
@@ -282,8 +306,8 @@ export class RespReader {
    * Adds a value to its list.
    * @returns the message that is now complete, if any
    */
-  #place(item: RespValue): RespValue | undefined {
-    // Attributes precede the value that they belong to.
+  #addToList(item: RespValue): RespValue | undefined {
+    // Attributes (`|`) precede the value that they belong to, and are dropped.
     for (let value = item; value.kind !== '|'; this.#lists.pop()) {
       const list = this.#lists.at(-1);
       if (!list) return value;

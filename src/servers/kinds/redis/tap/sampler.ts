@@ -1,19 +1,23 @@
 /**
- * Thins out the traffic that does not concern the lock. A sample still shows the judge that a
- * contender was active, and that its server answered.
+ * Limits how many Redis messages that do not concern the lock are recorded, since a busy cache
+ * would flood the run's history. It is a rate limiter for each kind of message, such as one
+ * client's GETs. The sample still shows that the client was active, and that its server answered.
  */
 
 import { type Clock, type Nanos, nanos } from '../../../../model/time.ts';
 import { RecentMap } from '../../../links/tap/recent-map.ts';
 
-/** Each kind gets this many lines at once, and then one in each interval. */
+/** Each kind may have this many messages recorded at once, and then one in each interval. */
 const BURST = 50;
 const INTERVAL: Nanos = nanos(100);
 const KINDS_REMEMBERED = 1_000;
 
 export class Sampler {
   readonly #clock: Pick<Clock, 'now'>;
-  /** `paidUntil`: when the lines so far would have been written at the steady rate. */
+  /**
+   * For each kind: when its recorded messages would have been through at the steady rate
+   * (`paidUntil`), and how many were left out since the last one.
+   */
   readonly #kinds = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(KINDS_REMEMBERED);
 
   constructor(clock: Pick<Clock, 'now'>) {

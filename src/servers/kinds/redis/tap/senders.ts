@@ -1,34 +1,40 @@
 /**
- * Finds the contender and the request behind a line of MONITOR. Redis sees only Toxiproxy's
- * address, so each connection first sends a marker with its number.
+ * Finds the client process and the request behind a line of Redis's MONITOR output.
+ *
+ * MONITOR names a client by its address, but Redis sees only addresses of Toxiproxy, the proxy in
+ * front of it. So the tap (the relay that records clients' requests) first sends a marker on each
+ * connection: `ECHO redlock-chaos:connection:7`. When MONITOR shows it, we know the address of
+ * connection 7, and can match later lines from there to the requests that the tap has relayed.
  */
 import type { Request } from '../../../links/tap/protocol.ts';
 
 const MARKER = 'redlock-chaos:connection:';
-const MOST_UNSEEN_REQUESTS = 10_000;
+const MAX_UNSEEN_REQUESTS = 10_000;
 /**
- * The requests of a closed connection may still be under way, for example in a link that is down.
+ * How many closed connections are remembered. Their requests may still be under way, for example
+ * when a network fault delays them.
  */
-const MOST_CLOSED_CONNECTIONS = 1_000;
+const MAX_CLOSED_CONNECTIONS = 1_000;
 
 export interface SentCommand {
+  /** The name of the client process, such as `c1`. */
   readonly by: string;
   readonly request: Request;
   readonly words: readonly string[];
-  /** It has a line in the history. */
+  /** Whether the request has a line in the run's history. */
   readonly isRecorded: boolean;
   isAnswered: boolean;
   /**
-   * The first write of a script. Once it has written anything, Redis no longer refuses it for lack
-   * of memory.
+   * Whether the first write of a script needs memory. Once a script has written anything, Redis no
+   * longer refuses it for lack of memory.
    */
   firstWrite?: 'needs memory' | 'needs none' | undefined;
 }
 
-/** One connection. */
+/** One client connection, with the requests that it has sent. */
 export class Sender {
   readonly marker: string;
-  /** As the server sees it. */
+  /** The connection's address as the server sees it. Undefined until MONITOR shows the marker. */
   address: string | undefined;
   /** The requests that MONITOR has not shown, oldest first. */
   #unseen: SentCommand[] = [];
@@ -38,7 +44,7 @@ export class Sender {
   }
 
   add(sent: SentCommand): void {
-    if (this.#unseen.push(sent) > MOST_UNSEEN_REQUESTS) this.#unseen.shift();
+    if (this.#unseen.push(sent) > MAX_UNSEEN_REQUESTS) this.#unseen.shift();
   }
 
   /**
@@ -48,7 +54,10 @@ export class Sender {
     this.#unseen = this.#unseen.filter((sent) => !isGone(sent));
   }
 
-  /** Redis runs a connection's commands in order, so MONITOR has skipped all before this one. */
+  /**
+   * Removes and returns the oldest request with these words, if any. Earlier requests are dropped:
+   * Redis runs a connection's commands in order, so MONITOR has skipped them.
+   */
   take(words: readonly string[]): SentCommand | undefined {
     const at = this.#unseen.findIndex(
       (sent) =>
@@ -62,8 +71,8 @@ export class Sender {
 /** The connections to one server. */
 export class Senders {
   /**
-   * Counts the attachments of the watch. A marker that was sent before the latest one may have been
-   * missed.
+   * How often the watch (the connection that runs MONITOR) has attached. A marker that was sent
+   * before the latest time may have been missed.
    */
   attachments = 0;
   readonly #byMarker = new Map<string, Sender>();
@@ -78,7 +87,7 @@ export class Senders {
 
   close(sender: Sender): void {
     const oldest =
-      this.#closed.push(sender) > MOST_CLOSED_CONNECTIONS ? this.#closed.shift() : undefined;
+      this.#closed.push(sender) > MAX_CLOSED_CONNECTIONS ? this.#closed.shift() : undefined;
     if (!oldest) return;
     this.#byMarker.delete(oldest.marker);
     if (oldest.address !== undefined && this.#byAddress.get(oldest.address) === oldest) {
@@ -86,14 +95,14 @@ export class Senders {
     }
   }
 
-  /** Must be called just before the watch attaches. */
+  /** Forgets the requests that have run already. Must be called just before MONITOR starts. */
   forgetAnswered(): void {
     for (const sender of this.#byMarker.values()) sender.forget(({ isAnswered }) => isAnswered);
   }
 
   /**
-   * Must see every line of MONITOR that is not a script's. Undefined if no contender is known to
-   * have sent it.
+   * Returns the request behind a line of MONITOR, or undefined if no known client sent it. It must
+   * be called for every line that does not come from a script.
    */
   identify(address: string, words: readonly string[]): SentCommand | undefined {
     const marked = words[0] === 'ECHO' ? this.#byMarker.get(words[1] ?? '') : undefined;

@@ -1,4 +1,8 @@
-/** Reads the lock's keys on one Redis at one moment, with a script. */
+/**
+ * Takes an atomic snapshot of the lock's keys on one Redis, with a Lua script. The watch that
+ * records changes of those keys starts from it, and then follows the server's events. This file
+ * builds the command and parses its reply.
+ */
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/tap/lock-keys.ts';
 import { encodeCommand, type RespValue, textsOf } from './resp-reader.ts';
@@ -9,7 +13,10 @@ interface SnapshotKey {
   readonly key: string;
   readonly type: string;
   readonly ttl: Millis | undefined;
-  /** Each with its value or score. A field of a hash may have its own time to live. */
+  /**
+   * The parts of the key: the fields of a hash, the members of a set, or else one without a name.
+   * Each has its value or score. A field of a hash may have its own time to live.
+   */
   readonly entries: readonly (readonly [
     name: EntryName,
     content: string | undefined,
@@ -17,7 +24,7 @@ interface SnapshotKey {
   ])[];
 }
 
-export interface KeySample {
+export interface KeySnapshot {
   /** The server's wall clock. */
   readonly at: Millis;
   /** The section `replication` of INFO. */
@@ -25,6 +32,11 @@ export interface KeySample {
   readonly keys: readonly SnapshotKey[];
 }
 
+/**
+ * Reads the keys that match the patterns in ARGV, in every database. It returns the time, the
+ * replication info, and for each key `{db, key, type, ttl, ttls of its fields, content}`. HPTTL is
+ * called with `pcall`, because older versions lack it.
+ */
 const SCRIPT = `
 local found, seen = {}, {}
 for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
@@ -49,6 +61,7 @@ for db in string.gmatch(redis.call('INFO', 'keyspace'), 'db(%d+):') do
 end
 return {redis.call('TIME'), redis.call('INFO', 'replication'), found}`;
 
+/** Escapes the special characters of KEYS in the names. Only a pattern keeps its `*`. */
 export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
   encodeCommand(
     ...['EVAL', SCRIPT, '0'],
@@ -56,6 +69,7 @@ export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
     ...patterns.map((pattern) => pattern.replace(/[\\[\]?]/g, '\\$&')),
   );
 
+/** PTTL answers with a negative number if there is no expiry. */
 const ttlOf = (text: string | undefined): Millis | undefined =>
   Number(text) >= 0 ? Number(text) : undefined;
 
@@ -71,7 +85,9 @@ const entriesOf = (
   );
 };
 
-export const parseSnapshot = ({ items: [time, replication, found] = [] }: RespValue): KeySample => {
+export const parseSnapshot = ({
+  items: [time, replication, found] = [],
+}: RespValue): KeySnapshot => {
   const [seconds, micros] = textsOf(time);
   const keys = (found?.items ?? []).map((item): SnapshotKey => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);

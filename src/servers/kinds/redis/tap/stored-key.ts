@@ -1,6 +1,10 @@
 /**
- * A copy of one key of Redis. It is kept up to date from keyspace events and their commands, and
- * says how each entry changes.
+ * Keeps a local copy of one Redis key, so that the test can record how a lock changes without
+ * reading the key again. A keyspace event says only that something happened, such as `hset`. So
+ * this file replays the command behind the event on the copy, and returns the resulting changes.
+ *
+ * A key consists of entries: the fields of a hash, the members of a set or sorted set, or a single
+ * entry for other types. `HSET orders c1 1` on a missing key yields "entry c1 was created".
  */
 import type { ChangeKind } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
@@ -15,12 +19,12 @@ export interface EntryChange {
   readonly what: ChangeKind;
   readonly value?: string | undefined;
   readonly score?: number | undefined;
-  /** The write builds on the value, and does not replace it. */
+  /** True if the write builds on the value, as INCR does, instead of replacing it. */
   readonly adds?: true;
 }
 
 interface Entry {
-  /** Absent for a member, and where the value is not followed. */
+  /** Undefined for a member of a set, and where the copy does not track the value. */
   readonly value?: string | undefined;
   readonly score?: number;
   /** The expiry of a field that has its own, by the server's wall clock. */
@@ -28,13 +32,14 @@ interface Entry {
 }
 
 /**
- * Events of lists, streams and parts of strings. They change the value in a way that is not
- * followed.
+ * Events of lists, streams and parts of strings. The copy notes that they change the value, but
+ * does not track the value itself.
  */
 const OPAQUE_WRITES =
   /^(?:[lr]push|[lr]pop|linsert|lset|lrem|ltrim|x\w+|xgroup-\w+|append|setrange|setbit|pfadd|incrbyfloat)$/;
+/** The milliseconds in one unit of each expiry option. Those that end in AT are absolute times. */
 const TIME_UNITS: Readonly<Record<string, Millis>> = { EX: 1_000, PX: 1, EXAT: 1_000, PXAT: 1 };
-/** For these commands, the time is the word after the key. */
+/** Commands whose time is the word after the key, each with the option that it implies. */
 const TIME_OPTIONS: Readonly<Record<string, string>> = {
   SETEX: 'EX',
   PSETEX: 'PX',
@@ -47,11 +52,13 @@ const ZADD_OPTION = /^(?:NX|XX|GT|LT|CH|INCR)$/;
 
 const upper = (word = ''): string => word.toUpperCase();
 
+/** Turns `[a, 1, b, 2]` into `[[a, 1], [b, 2]]`. */
 const pairsOf = (words: readonly string[]): (readonly [string, string])[] =>
   words.flatMap((word, index) =>
     index % 2 === 0 ? [[word, words[index + 1] ?? ''] as const] : [],
   );
 
+/** Parses a score or a bound of a range, such as `1.5`, `(10` or `-inf`. */
 export const scoreOf = (word: string): number =>
   Number(word.replace(/^\(/, '').replace(/inf(inity)?$/i, 'Infinity'));
 
@@ -59,6 +66,7 @@ export const scoreOf = (word: string): number =>
 const fieldsOf = (words: readonly string[]): readonly string[] =>
   words.slice(words.map(upper).indexOf('FIELDS', 2) + 2);
 
+/** The expiry that a command sets, by the server's wall clock. Undefined if it sets none. */
 const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
   const name = upper(words[0]);
   const implied = TIME_OPTIONS[name.replace(/^H(?=P?EXPIRE)/, '')];
@@ -71,10 +79,12 @@ const deadlineIn = ({ words, at }: MonitorLine): Millis | undefined => {
 
 export class TrackedKey {
   readonly entries = new Map<EntryName, Entry>();
-  /** By the server's wall clock. */
+  /** When the whole key expires, by the server's wall clock. */
   deadline: Millis | undefined;
 
-  /** Undefined if the entry is gone, or does not expire. */
+  /**
+   * When an entry expires, by itself or with the key. Undefined if it is gone, or does not expire.
+   */
   deadlineOf(name: EntryName): Millis | undefined {
     const entry = this.entries.get(name);
     const deadlines = entry
@@ -83,6 +93,7 @@ export class TrackedKey {
     return deadlines.length > 0 ? Math.min(...deadlines) : undefined;
   }
 
+  /** All present entries, as if they had just been created. */
   asCreated(): EntryChange[] {
     return [...this.entries].map(([entry, { value, score }]) => ({
       entry,
@@ -98,8 +109,8 @@ export class TrackedKey {
   }
 
   /**
-   * `command`: the one that has caused the event, if it is known.
-   * @returns undefined if the copy cannot follow
+   * Applies a keyspace event. `command` is the one that caused it, if that is known.
+   * @returns the changes, or undefined if they cannot be worked out, so that the copy is stale
    */
   apply(key: string, event: string, command: MonitorLine | undefined): EntryChange[] | undefined {
     if (event === 'del' || event === 'rename_from' || event === 'move_from') {
@@ -121,6 +132,9 @@ export class TrackedKey {
       : this.#applyToValues(event, command.words);
   }
 
+  /**
+   * Stores an entry. `ifExists` names the change to an existing one, instead of comparing values.
+   */
   #put(entry: EntryName, next: Entry, ifExists?: ChangeKind): EntryChange {
     const before = this.entries.get(entry);
     this.entries.set(entry, next);
@@ -143,7 +157,7 @@ export class TrackedKey {
   }
 
   #expire(command: MonitorLine): EntryChange[] {
-    // Its `set` has had the time already.
+    // SET with an expiry also raises `expire`, but its `set` event has applied the time already.
     if (/^[MP]?SET/.test(upper(command.words[0]))) return [];
     this.deadline = deadlineIn(command);
     return [...this.entries].map(([entry, { value, score }]) => ({
@@ -155,17 +169,17 @@ export class TrackedKey {
   }
 
   #setFields(command: MonitorLine): EntryChange[] {
-    const keeps = optionsOf('HSETEX', command.words).includes('KEEPTTL');
+    const keepsTtl = optionsOf('HSETEX', command.words).includes('KEEPTTL');
     return pairsOf(fieldsOf(command.words)).map(([field, value]) =>
       this.#put(field, {
         value,
-        deadline: keeps ? this.entries.get(field)?.deadline : deadlineIn(command),
+        deadline: keepsTtl ? this.entries.get(field)?.deadline : deadlineIn(command),
       }),
     );
   }
 
   #expireFields(command: MonitorLine): EntryChange[] | undefined {
-    // Its `hset` has had the time already.
+    // The `hset` event of this command has applied the time already.
     if (upper(command.words[0]) === 'HSETEX') return [];
     const fields = fieldsOf(command.words).filter((field) => this.entries.has(field));
     // With a condition such as GT, the event does not tell which fields have changed.
@@ -189,6 +203,7 @@ export class TrackedKey {
     return { ...this.#put(entry, next, by === 0 ? 'renewed' : 'overwritten'), adds: true };
   }
 
+  /** Applies an event of a counter, a hash or a set. */
   #applyToValues(event: string, words: readonly string[]): EntryChange[] | undefined {
     const [name, , ...rest] = words;
     // SMOVE names two keys before its member.
@@ -222,6 +237,7 @@ export class TrackedKey {
     }
   }
 
+  /** Applies an event of a sorted set. */
   #applyToScores(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
     const [first = '', second = ''] = rest;
     if (event === 'zadd' || event === 'zincr') {
@@ -230,11 +246,11 @@ export class TrackedKey {
     if (event === 'zrem') return this.remove('deleted', rest);
     const ranked = [...this.entries]
       .map(([member = '', { score = 0 }]) => ({ member, score }))
-      .sort((one, other) => one.score - other.score || (one.member < other.member ? -1 : 1));
-    const remove = (what: ChangeKind, some: typeof ranked): EntryChange[] =>
+      .sort((left, right) => left.score - right.score || (left.member < right.member ? -1 : 1));
+    const remove = (what: ChangeKind, members: typeof ranked): EntryChange[] =>
       this.remove(
         what,
-        some.map(({ member }) => member),
+        members.map(({ member }) => member),
       );
     const count = /^ZPOP/.test(upper(name)) ? Number(first || 1) : 1;
     const isAbove = (score: number): boolean =>
@@ -244,6 +260,7 @@ export class TrackedKey {
     switch (event) {
       case 'zremrangebyscore':
       case 'zrembyscore':
+        // Locks use times as scores, so a removal by score counts as an expiry.
         return remove(
           'expired',
           ranked.filter(({ score }) => isAbove(score) && isBelow(score)),
@@ -261,6 +278,7 @@ export class TrackedKey {
     }
   }
 
+  /** Replays ZADD. `words` are its options, followed by pairs of a score and a member. */
   #addScores(words: readonly string[]): EntryChange[] {
     const firstScore = words.findIndex((word) => !ZADD_OPTION.test(upper(word)));
     const has = (option: string): boolean =>
