@@ -2,6 +2,7 @@
  * The schema `redlock_chaos`, which the built-in PostgreSQL locks use, and the fragments of SQL
  * that these locks share with the code that inspects them.
  */
+
 /**
  * `fence` issues fencing tokens, and `lease` has one row for each lock with an expiry. `resource`
  * is the protected data of those locks that keep it in the same database.

@@ -1,7 +1,7 @@
 /**
  * Decodes the bodies of requests and replies in ZooKeeper's client protocol, for the relay that
  * records clients' requests. It keeps operations, paths and result codes, and skips data and
- * credentials. A `ZookeeperReply` is a cursor over the fields of any message, so a call such as
+ * credentials. `fields` is a cursor over the fields of any message, so a call such as
  * `fields.int()` whose result is unused skips a field.
  */
 import type { ZookeeperReply } from './wire-client.ts';

@@ -7,10 +7,11 @@
  * command's tag, such as `UPDATE 1`, or the error's code. Parameters and rows pass unread, except
  * for the boolean result of an advisory lock function.
  *
- * Messages have a type character. From the client: P Parse, B Bind, D Describe, E Execute, C Close,
- * S Sync, H Flush, Q Query, F FunctionCall, X Terminate. From the server: Z ReadyForQuery, E error,
- * N notice, K BackendKeyData, A notification, 1 ParseComplete, D row, G CopyInResponse, C
- * CommandComplete, I empty query, s PortalSuspended.
+ * Each message has a type character:
+ * - From the client: P Parse, B Bind, D Describe, E Execute, C Close, S Sync, H Flush, Q Query,
+ *   F FunctionCall, X Terminate.
+ * - From the server: Z ReadyForQuery, E error, N notice, K BackendKeyData, A notification, D row,
+ *   1 ParseComplete, G CopyInResponse, C CommandComplete, I empty query, s PortalSuspended.
  */
 import type { Topic } from '../../../../model/conversation.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
