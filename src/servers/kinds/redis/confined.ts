@@ -1,4 +1,9 @@
-/** Creates a Redis ACL user that may access only one key. Before the user's lock may run on the user's own Redis (`--own-redis`), a first run tries it on one of ours, logged in as this user. Redis then refuses and logs any access to other keys, which shows whether the lock keeps to the one key that it was given. */
+/**
+ * Creates a Redis ACL user that may access only one key. Before the user's lock may run on the
+ * user's own Redis (`--own-redis`), a first run tries it on one of ours, logged in as this user.
+ * Redis then refuses and logs any access to other keys, which shows whether the lock keeps to the
+ * one key that it was given.
+ */
 import type { Credentials } from '../../../model/topology.ts';
 import type { RedisServer } from './server.ts';
 
