@@ -39,11 +39,8 @@ const loggedIn = (file: string): string[] => {
     .filter(({ pid }) => pid === session)
     .flatMap(({ message, error_severity: severity, state_code: code = '' }) => {
       const sql = /^(?:statement|execute [^:]+): (.*)/s.exec(message)?.[1];
-      return severity === 'ERROR'
-        ? code
-        : sql === undefined
-          ? []
-          : shortenedSql(withoutValues(sql));
+      if (severity === 'ERROR') return code;
+      return sql === undefined ? [] : shortenedSql(withoutValues(sql));
     });
 };
 

@@ -122,7 +122,8 @@ const grantsPerSecond = async (
 
 const compareGrants = async (loop: Loop, seconds: number): Promise<void> => {
   for (const hold of HOLDS) {
-    const [bare, tapped]: [number[], number[]] = [[], []];
+    const bare: number[] = [];
+    const tapped: number[] = [];
     for (let round = 0; round < ROUNDS; round += 1) {
       bare.push(await grantsPerSecond(loop, false, seconds, hold));
       tapped.push(await grantsPerSecond(loop, true, seconds, hold));

@@ -57,8 +57,10 @@ const library = (name: string): string[] =>
     ['--on', on, '--', buildWorker(worker, library.version).path, variant].flat(),
   );
 
-const wordsOf = (name: string): string[] =>
-  name === 'readme' ? readmeWorker() : name === 'python' ? pythonStarter() : library(name);
+const wordsOf = (name: string): string[] => {
+  if (name === 'readme') return readmeWorker();
+  return name === 'python' ? pythonStarter() : library(name);
+};
 
 /**
  * Of the whole machine, which must be idle: no parent is told the CPU time of a program that was

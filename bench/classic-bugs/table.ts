@@ -17,7 +17,8 @@ interface Row {
   readonly needsWorkAddress?: true;
 }
 
-const [REDIS, POSTGRES] = ['single', 'postgresql-single'] as const;
+const REDIS = 'single';
+const POSTGRES = 'postgresql-single';
 
 const ROWS: readonly Row[] = [
   { lock: 'token', on: REDIS, exitCode: 0, onOwnServers: true },

@@ -49,6 +49,11 @@ export interface Row extends Omit<z.output<typeof rowSchema>, 'program'> {
 
 export const subjectOf = ({ name, library }: Row): string => `${name}@${library.version}`;
 
+const groupOf = (variant: string | undefined) => {
+  if (variant === undefined) return 'readme';
+  return variant === 'threads' ? 'threads' : 'recommended';
+};
+
 export const readRows = (): Row[] =>
   z
     .array(librarySchema)
@@ -57,12 +62,7 @@ export const readRows = (): Row[] =>
       rows.map(({ program, ...row }) => ({
         ...row,
         name: [library.name, row.on, row.variant].filter(Boolean).join('-'),
-        group:
-          row.variant === undefined
-            ? 'readme'
-            : row.variant === 'threads'
-              ? 'threads'
-              : 'recommended',
+        group: groupOf(row.variant),
         library,
         worker:
           program === undefined ? worker : { ...worker, sources: [program, ...worker.sources] },

@@ -158,7 +158,10 @@ export class Check {
       if (!result.ok) this.#summary.note('FAILED', job.script);
       return this.#unfinished?.update(job, result.ok ? undefined : job);
     }
-    const results = await this.#runTests(job);
+    this.#recordTests(job, await this.#runTests(job));
+  }
+
+  #recordTests(job: TestJob, results: TestResults): void {
     const failures = results.outcomes.filter(hasFailed);
     this.#report(`${titleOf(job)}  ${tally(countsOf(results.outcomes))}`, {
       ...results,
@@ -203,16 +206,21 @@ export class Check {
             ? ({ state: 'failed', why: 'too many failures to rerun' } as const)
             : await this.#rerun(job, outcome);
         const line = `${nameOf(outcome) || titleOf(job)}: ${why}`;
-        if (state === 'failed' || (state === 'flaky' && this.#options.strict)) {
-          this.#summary.note('FAILED', line);
-          rest.push(outcome);
-        } else {
-          this.#summary.note(state === 'flaky' ? 'FLAKY' : 'REPEATED', line);
-          this.#summary.pass();
-        }
+        if (!this.#noteRerun(state, line)) rest.push(outcome);
       }
       this.#recordRest(job, rest);
     }
+  }
+
+  /** @returns whether the test counts as passed */
+  #noteRerun(state: Rerun['state'], line: string): boolean {
+    if (state === 'failed' || (state === 'flaky' && this.#options.strict)) {
+      this.#summary.note('FAILED', line);
+      return false;
+    }
+    this.#summary.note(state === 'flaky' ? 'FLAKY' : 'REPEATED', line);
+    this.#summary.pass();
+    return true;
   }
 
   #rerun({ quick = false }: TestJob, outcome: Outcome): Promise<Rerun> {

@@ -31,7 +31,8 @@ const colored = (text: string, shade: Shade): string => {
   let open = 0;
   let page = html(first);
   for (let index = 0; index < rest.length; index += 2) {
-    const [code = '', words = ''] = [rest[index], rest[index + 1]];
+    const code = rest[index] ?? '';
+    const words = rest[index + 1] ?? '';
     const style =
       { 1: 'font-weight:bold', 2: 'opacity:.65' }[code] ??
       (code in SHADES[shade] ? `color:${SHADES[shade][code as '31']}` : '');

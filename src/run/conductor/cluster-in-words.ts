@@ -1,6 +1,7 @@
 /**
- * `1 primary, 2 replicas, 3 sentinels, 14 links`, and what Redis keeps on its disk where a run
- * depends on that.
+ * Describes the servers of a run for its report, as in
+ * `1 primary, 2 replicas, 3 sentinels, 14 links`. If the story restarts a Redis, it also says
+ * whether that keeps its data on disk.
  */
 
 import { plural } from '../../model/phrases.ts';

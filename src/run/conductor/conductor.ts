@@ -1,6 +1,11 @@
 /**
- * Conducts one run, from its plan to a finished history: starts servers and contenders, and runs
- * the story.
+ * Conducts one run, from its plan to a finished history, which is the log of all its events.
+ *
+ * The conductor opens a test bed: the servers, the contenders that compete for the lock, and the
+ * tap, a proxy that records their requests. It lets the workload (the lock, application or data
+ * under test) get ready, plays the scenario's story, stops the contenders, and ends the history.
+ * Meanwhile it watches the test's own infrastructure, and aborts the run if that fails. Judging the
+ * history is left to execute.ts.
  */
 
 import { setMaxListeners } from 'node:events';

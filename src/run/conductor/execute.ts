@@ -1,6 +1,10 @@
 /**
- * Makes one run: conducts it, judges its history from the file alone, removes the servers, and
- * writes the result.
+ * Makes one run from start to end. Every command gets its runs through here.
+ *
+ * It creates the run's folder, lets the conductor play the story on real servers, and judges the
+ * history from its file alone. Then it removes the servers and writes `result.json`. An error on
+ * the way does not lose the run: the history so far is still judged, and the error becomes part of
+ * the result.
  */
 
 import { checkHistory } from '../../judge/check-history.ts';
@@ -55,7 +59,10 @@ export interface ExecuteOptions {
   readonly pool?: TestbedPool;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
-  /** Its permission to start. Default: it waits for one. */
+  /**
+   * Only a few runs may start their servers at once. This is the run's permission, if the caller
+   * already has it. Default: the run waits for one.
+   */
   readonly slot?: Disposable;
 }
 
@@ -83,7 +90,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) },
   } = options;
   using slot = options.slot ?? (await pool?.testbedStarts.take());
-  using _ = startWatchdog();
+  using _watchdog = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story), options.signal);
   const { signal } = deadline;
   const origin = newOrigin();
@@ -96,7 +103,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const infra = infraOf(deployment);
   const recipe = { seed, infra, version: packageVersion(), compose };
   writeRecipe(folder, plan, recipe);
-  const wanted = new Set<string>();
+  const wantedSteps = new Set<string>();
   const project = newProject();
   const keyPrefix = keyPrefixOf(deployment, project);
   using conductor = new Conductor({
@@ -115,8 +122,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     isWanted:
       isWanted &&
       (async (step) => {
-        if (await isWanted(step, folder.history)) wanted.add(step);
-        return wanted.has(step);
+        if (await isWanted(step, folder.history)) wantedSteps.add(step);
+        return wantedSteps.has(step);
       }),
     onStarted: () => slot?.[Symbol.dispose](),
   });
@@ -145,28 +152,22 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
   const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
 
-  const keepsServers =
-    keep === 'always' || (keep === 'on-failure' && (runErrors.length > 0 || !judged.asExpected));
+  const hasFailed = runErrors.length > 0 || !judged.asExpected;
+  const keepsServers = keep === 'always' || (keep === 'on-failure' && hasFailed);
   const removing = clock.now();
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
   else if (runtime) await removeServers(runtime, progress).catch(addTo(removalErrors));
-  // Last: until its Toxiproxy has ended, a delayed request of a contender may still write a key.
+  // The keys go last, because a delayed request may still write one until Toxiproxy has ended.
   await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
   const isRemoved = removalErrors.length === 0;
-  const removal = phase(
-    'removal',
-    isRemoved,
-    keepsServers ? 'kept' : isRemoved ? 'nothing left' : 'something is left',
-    removing,
-    clock,
-  );
+  const summary = keepsServers ? 'kept' : removalInWords(isRemoved);
+  const removal = phase('removal', isRemoved, summary, removing, clock);
 
-  // A replay must make the same steps.
-  if (wanted.size > 0) writeRecipe(folder, withOnly(wanted, plan), recipe);
+  // If steps were skipped, a replay must skip them too.
+  if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
   const { phases, versions, images } = conductor.details;
-  // The scenario's own story: adapting it to a lock may remove what shows its question.
   const result: RunResult = {
     scenario: plan.scenario.name,
     lock: plan.workload.name,
@@ -183,22 +184,30 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     folder: folder.path,
   };
   writeResult(result);
-  for (const error of [...runErrors, ...removalErrors]) {
-    if (error instanceof InternalError) options.onInternalError?.(error);
-  }
-  const bypass = [...runErrors, ...removalErrors].find((error) => error instanceof BypassError);
-  if (bypass) throw bypass;
+  reportErrors([...runErrors, ...removalErrors], options.onInternalError);
   return result;
 };
 
-const withOnly = (steps: ReadonlySet<string>, { story, ...plan }: RunPlan): RunPlan => ({
+/** @throws BypassError, because no later run of a client that bypasses its links could count */
+const reportErrors = (errors: readonly unknown[], onInternalError?: OnInternalError): void => {
+  for (const error of errors) {
+    if (error instanceof InternalError) onInternalError?.(error);
+  }
+  const bypass = errors.find((error) => error instanceof BypassError);
+  if (bypass) throw bypass;
+};
+
+const removalInWords = (isRemoved: boolean): string =>
+  isRemoved ? 'nothing left' : 'something is left';
+
+const withOnlySteps = (steps: ReadonlySet<string>, { story, ...plan }: RunPlan): RunPlan => ({
   ...plan,
   story: { ...story, steps: story.steps.filter(({ name }) => steps.has(name)) },
 });
 
 /**
- * Any other error may come from a socket, a file or a server. So may a TypeError with a cause,
- * which `fetch` throws.
+ * Whether the error is a mistake in our own code. Any other kind may come from a socket, a file or
+ * a server, and so may a TypeError with a cause, which `fetch` throws.
  */
 const isProgrammingError = (error: unknown): boolean =>
   [TypeError, RangeError, ReferenceError].some(
@@ -207,8 +216,9 @@ const isProgrammingError = (error: unknown): boolean =>
 
 const addTo =
   (errors: unknown[]) =>
-  (error: unknown): void =>
-    void errors.push(isProgrammingError(error) ? new InternalError(error) : error);
+  (error: unknown): void => {
+    errors.push(isProgrammingError(error) ? new InternalError(error) : error);
+  };
 
 /** The command of a custom lock may be long. */
 const inFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);

@@ -1,7 +1,10 @@
 /**
- * At the end of a run a semaphore must still have all its permits. So holders stay for a while,
- * until it is full and keeps another contender out.
+ * Checks that a semaphore has lost no permit during a run. After the faults, each holder is kept in
+ * its critical section for a while, by closing its exit gate. All permits should then be taken at
+ * once, and a further contender should be kept out. The outcome goes into the history as a
+ * milestone, which the judge reads.
  */
+
 import { ALL_PERMITS } from '../../history/recovery.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
@@ -13,7 +16,7 @@ import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 
 const LONGEST_STAY: Millis = 2_000;
-/** A holder leaves well before its lease ends. */
+/** A holder stays for at most this share of its lease, so that the lease does not run out. */
 const STAY_SHARE = 0.4;
 /**
  * The permit of a dead holder may outlast it by two sessions. After that, programs get this time to
@@ -62,6 +65,7 @@ export const fillPermits = async ({
     log.milestone(ALL_PERMITS, 'recovered', `${contract.permits} holders were inside at once`);
     watch.mark();
     if (contenders && contenders.askers.length > (contract.permits ?? 1)) {
+      // A contender that is left over shows that the full semaphore refuses it.
       await next(
         (event) =>
           'f' in event &&

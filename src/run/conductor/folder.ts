@@ -1,4 +1,8 @@
-/** The folder of a run, and the files in it. */
+/**
+ * Creates the folder in which a run keeps its history, its result and the logs of its servers and
+ * programs, such as `.redlock-chaos/1201-0412-failover-sentinel-a1b2`.
+ */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
@@ -9,7 +13,7 @@ export interface RunFolder {
   readonly path: string;
   readonly history: string;
   readonly logs: string;
-  /** The absolute path of the work log of custom programs. */
+  /** The absolute path of the file in which a self-driven program reports its holds. */
   readonly workLog: string;
   write(name: string, content: string): void;
 }

@@ -1,6 +1,7 @@
 /**
- * Whether a contender has asked for the lock while another was inside. Without that, a run proves
- * nothing.
+ * Tells, while a run is still going, whether its contenders have really competed for the lock. If
+ * nobody has asked while another was inside, the run proves nothing. So the run waits a little
+ * longer at its end while contention is missing. The judge makes its own, final decision later.
  */
 
 import { RunPeriods } from '../../history/run-periods.ts';
@@ -12,11 +13,14 @@ import type { Begin, HistoryEvent } from '../../model/event.ts';
 export class LiveContention {
   #hasAsked = false;
   #hasEntered = false;
-  #seen = false;
-  /** Set for self-driven programs that choose their own keys. */
+  #hasSeenWaiter = false;
+  /**
+   * Counts the times that a key passed between contenders. It is set only for programs that choose
+   * their own keys.
+   */
   readonly #handovers: Handovers | undefined;
 
-  /** Set if the work is due once in each period. */
+  /** Counts the periods in which a second contender asked. It is set only for periodic work. */
   readonly #lateCopies: LateCopies | undefined;
 
   /** The modes of a read-write lock that have not been granted yet. */
@@ -30,7 +34,7 @@ export class LiveContention {
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
-  /** `turns` must have this line already. */
+  /** @param turns the run's attempts and holds, which must already include this event */
   observe(event: HistoryEvent, turns: Turns): void {
     this.#lateCopies?.see(event);
     if (event.type === 'exit') this.#handovers?.exited(event);
@@ -43,16 +47,19 @@ export class LiveContention {
     } else {
       return;
     }
-    this.#seen ||= turns.inside.some(({ key }) =>
+    this.#hasSeenWaiter ||= turns.inside.some(({ key }) =>
       turns.open.some((turn) => turn.key === key && !turn.entered),
     );
   }
 
-  /** Never true for a job queue, nor for an optimistic lock, which has no holder. */
+  /**
+   * Whether it is worth waiting for contention. That is never so for a job queue, which reports no
+   * attempts, nor for an optimistic lock, which has no holder.
+   */
   get isMissing(): boolean {
     if (this.#unusedModes.size > 0) return true;
     if (this.#lateCopies) return this.#lateCopies.contendedPeriods === 0;
     if (this.#handovers) return this.#handovers.contended === 0;
-    return this.#hasAsked && this.#hasEntered && !this.#seen;
+    return this.#hasAsked && this.#hasEntered && !this.#hasSeenWaiter;
   }
 }

@@ -1,7 +1,10 @@
 /**
- * Reads the lock's keys on every server after each event that matters, and writes them into the
- * history.
+ * Reads the lock's keys directly from every server, and writes what it finds into the history as
+ * `observed` lines. It does so when a contender enters, when a fault begins or ends, shortly after
+ * a release, and at the end of the run. With these lines the judge can say where a key was, even
+ * for a lock that reports nothing about itself.
  */
+
 import type { HistoryWriter } from '../../history/writer.ts';
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -11,7 +14,7 @@ import { CLEANUP_TIME, CLOCK_ERROR } from '../../model/tolerances.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { QueueEntries } from './queue-entries.ts';
 
-/** A little longer than the check `residue` allows. */
+/** How long a key may remain after its release. It is a little more than the judge allows. */
 const RESIDUE_GRACE: Millis = millis(CLEANUP_TIME + CLOCK_ERROR);
 
 interface ObserverOptions {
@@ -73,6 +76,7 @@ export class Observer implements Disposable {
     return this.#last;
   }
 
+  /** Queues an observation. `on` names its occasion in the history, such as `release`. */
   look(on: string): void {
     this.#last = this.#last
       .then(() => this.#observe(on))

@@ -1,4 +1,9 @@
-/** Combines the judgement of a run's history with the errors that the run met. */
+/**
+ * Builds the verdict and the exit code of a run's result. The judge has looked only at the history.
+ * This adds the errors that the run met, such as a server that did not start, and makes sure that a
+ * run which was cut short never counts as a pass.
+ */
+
 import type { Judged } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';

@@ -1,4 +1,7 @@
-/** How long servers may take to answer. On a busy machine, a server may run and still be slow. */
+/**
+ * Checks that servers still answer, without mistaking a busy machine for a failure. A server that
+ * is slow, but whose process still runs, gets a second and longer chance.
+ */
 
 import type { Millis } from '../../model/time.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';

@@ -1,13 +1,18 @@
 /**
- * A trial that gets stuck has already waited for the lock. If a broken duty explains that, the run
- * need not wait for a recovery too.
+ * Saves a pointless wait at the end of a run. Normally a run waits for the lock to work again. But
+ * a trial that got stuck has already waited for it. If the history so far proves a bug that blocks
+ * the lock, such as a key that never expires, more waiting would show nothing new.
  */
+
 import type { HistorySource } from '../../history/read-history.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import type { Nanos } from '../../model/time.ts';
 
-/** `since`: the start of that trial. An earlier breach may be another bug. */
+/**
+ * @param since the start of the trial that got stuck. A violation whose proof is older may be
+ *   another bug, and does not count.
+ */
 export const hasProvedStandstill = async (
   history: HistorySource,
   since: Nanos,

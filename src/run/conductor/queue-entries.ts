@@ -1,7 +1,10 @@
 /**
- * Finds the entry of each contender in a lock's queue, so that the one that a dead contender has
- * left behind can be named.
+ * Works out which entry in a lock's queue belongs to which waiting contender. A fair lock stores an
+ * entry for each waiter on its server, such as a sequential znode in ZooKeeper. If a waiter is
+ * killed, its entry may stay and block everybody behind it. Knowing the owners lets the report name
+ * that entry.
  */
+
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent, QueueEntry } from '../../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../../model/life.ts';

@@ -1,4 +1,11 @@
-/** `run.json`: everything that a replay needs, including what was drawn from the seed. */
+/**
+ * Writes and reads the recipe of a run, the file `run.json` in its folder. It has everything that
+ * `--replay` needs: the story as it was played, the seed, the lock with its options, and what the
+ * preflight found out about the user's code.
+ *
+ * Folders of every released version must stay readable. So the stored names differ from today's in
+ * places: `brought` is the user's own lock or service, and `manners` are its traits.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

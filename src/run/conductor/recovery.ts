@@ -1,4 +1,9 @@
-/** After the faults the lock must be seen to work again. */
+/**
+ * Waits for the lock to work again at the end of a run. Surviving a fault is not enough: once it is
+ * healed, contenders must be granted the lock again, as often and as soon as the story's `recovery`
+ * says. The outcome goes into the history as a milestone, which the judge reads.
+ */
+
 import { isGrant } from '../../history/is-grant.ts';
 import { lockModelOf } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
@@ -14,7 +19,7 @@ import type { LiveContention } from './live-contention.ts';
 /** Long enough for a program to be started again, and to ask for the lock. */
 const CONTENTION_LIMIT: Millis = 10_000;
 
-/** For an election, and for a waiter that backs off. */
+/** Extra time after a session has ended, for an election and for a waiter that backs off. */
 const HANDOVER_LIMIT: Millis = 8_000;
 
 /**
@@ -59,8 +64,11 @@ export const awaitRecovery = async ({
   const awaitGrants = async (from: Millis, until: Millis): Promise<boolean> => {
     // Each wait sees all events since the mark.
     let grantCount = 0;
-    const granted = (event: HistoryEvent): boolean =>
-      isGrant(event, begin) && ++grantCount === grants;
+    const granted = (event: HistoryEvent): boolean => {
+      if (!isGrant(event, begin)) return false;
+      grantCount += 1;
+      return grantCount === grants;
+    };
     const last = await unlessLate(watch.next(granted, until - from, signal), undefined, signal);
     if (last) {
       log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);

@@ -1,42 +1,50 @@
 /**
- * The overall deadline of a run: the sum of all limits of its story, plus time to start and stop.
+ * Computes the overall deadline of a run, which ends it if anything hangs. Every wait in a story
+ * has its own limit, so the deadline is the sum of those, plus time to start and to stop.
  */
+
 import { LONGEST_SETTLE } from '../../model/data.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
+import type { Trigger } from '../../model/scenario.ts';
 import { DEFAULT_LIMIT, inMillis, type Step, type Story } from '../../model/scenario.ts';
 import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
+import type { Trial } from '../../model/trial.ts';
 
 /** For starting, healing and stopping. Each has a shorter limit of its own. */
 const START_AND_STOP_LIMIT: Millis = 120_000;
 
-/** Each wait of a trial has a limit of its own, and the first that is missed ends the story. */
+/**
+ * A trial is a step that plays a whole experiment. Each of its waits has a limit, and the first one
+ * that is missed ends the story, so it cannot use them all.
+ */
 const TRIAL_LIMIT: Millis = 90_000;
-/** It may start copies, make several calls, and wait for the invariants after each. */
+/** A trial of the data may start instances, make several calls, and check after each. */
 const DATA_TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
+/** How many leases a trial may wait for, in addition to its limit. */
 const TRIAL_LEASES = 20;
+/** A trial that probes the lock's behaviour repeats its experiment up to this often. */
 const PROBE_ROUNDS = 4;
 
-/** The trigger and the proof may each take the limit, in addition to a fixed delay. */
+/** How long a trigger waits on purpose. */
+const delayOf = (when: Trigger, ttl: Millis): Millis => {
+  if (when.on === 'time') return when.at;
+  if (when.on === 'chance') return when.between[1];
+  return when.on === 'previous' ? inMillis(when.plus ?? 0, ttl) : 0;
+};
+
+const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
+  const round = TRIAL_LIMIT + TRIAL_LEASES * ttl + (typeof lasts === 'number' ? lasts : 0);
+  return probe ? PROBE_ROUNDS * round : round;
+};
+
+/** The wait for the trigger and the proof of the fault may each take the step's limit. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
-  const { when, limit = DEFAULT_LIMIT } = step;
-  const plus = when.on === 'previous' ? inMillis(when.plus ?? 0, ttl) : 0;
-  const triggerDelay = when.on === 'time' ? when.at : when.on === 'chance' ? when.between[1] : plus;
-  const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
-  const trialTime =
-    'trial' in step
-      ? TRIAL_LIMIT +
-        TRIAL_LEASES * ttl +
-        (typeof step.trial.lasts === 'number' ? step.trial.lasts : 0)
-      : 0;
   if ('trial' in step && step.trial.data) return DATA_TRIAL_LIMIT + (step.trial.data.patience ?? 0);
-  return (
-    (step.atLatest ?? limit) +
-    limit +
-    triggerDelay +
-    faultTime +
-    trialTime * ('trial' in step && step.trial.probe ? PROBE_ROUNDS : 1)
-  );
+  const { when, limit = DEFAULT_LIMIT, atLatest = limit } = step;
+  const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
+  const trialTime = 'trial' in step ? longestTrial(step.trial, ttl) : 0;
+  return atLatest + limit + delayOf(when, ttl) + faultTime + trialTime;
 };
 
 /** The recovery may also wait for an orphaned session, which lasts twice its length. */

@@ -1,4 +1,9 @@
-/** The history of one run, with its first and last line and a running count. */
+/**
+ * The history file of one run, as the conductor writes it. It adds the first line, which describes
+ * the run, and the last, which says how many lines each writer wrote. With those counts the judge
+ * can tell a complete history from a damaged one.
+ */
+
 import type { HistoryWriter } from '../../history/writer.ts';
 import { TAP } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';

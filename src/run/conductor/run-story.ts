@@ -1,6 +1,8 @@
 /**
- * Runs a story while contenders compete: the nemesis goes through its steps, every fault is healed,
- * and the lock must work again.
+ * Plays a story, which is what a scenario does on one kind of servers, while the contenders compete
+ * for the lock. The nemesis goes through the story's steps and injects their faults. Then every
+ * fault is healed, even after an error, and the lock must be seen to work again. That last part is
+ * called the recovery.
  */
 
 import { MUTEX } from '../../model/contract.ts';
@@ -80,6 +82,7 @@ export const runStory = async ({
   const { permits } = begin.contract ?? MUTEX;
   const contention = new LiveContention(begin);
   watch.onEvent((event) => contention.observe(event, watch.run.turns));
+  // A trial that is stuck for a proved reason makes the wait for a recovery needless.
   const isStuckByBug = async (): Promise<boolean> => {
     const since = history.schedule.entries.find(({ at }) => 'stuck' in at)?.at['triggered'];
     if (since === undefined) return false;
@@ -108,7 +111,7 @@ export const runStory = async ({
       signal,
     });
   };
-  using _ = new BypassDetector({
+  using _bypassDetector = new BypassDetector({
     cluster: context.cluster,
     connections: () => contenders.connections(),
     injectedFaults,

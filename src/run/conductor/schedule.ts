@@ -1,7 +1,9 @@
 /**
- * `schedule.json`: when each step was triggered, injected, proved and healed. run.json has the
- * plan; this is how it went.
+ * Collects the content of `schedule.json` in a run's folder: when each step of the story was
+ * triggered, and when its fault was injected, proved and healed. While `run.json` has the plan,
+ * this shows how it went.
  */
+
 import type { HistoryEvent } from '../../model/event.ts';
 import { type Millis, millis } from '../../model/time.ts';
 

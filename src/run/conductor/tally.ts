@@ -1,7 +1,8 @@
 /**
- * Counts lines, grants and faults while a history is written: for the progress, the report's phases
- * and the `end` line.
+ * Counts lines, grants and faults while a run's history is being written. The counts feed the live
+ * progress display, the summary of the report, and the last line of the history.
  */
+
 import { isGrant } from '../../history/is-grant.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/life.ts';

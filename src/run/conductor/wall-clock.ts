@@ -1,7 +1,9 @@
 /**
- * Notices when the host's wall clock moves against its monotonic one: a suspended laptop, a stepped
- * clock.
+ * Notices when this machine's wall clock jumps against its monotonic clock, as it does when a
+ * laptop is suspended or NTP steps the time. Servers expire keys by the wall clock, so an overlap
+ * after such a jump is not the lock's fault, and the history must record it.
  */
+
 import { every } from '../../model/ticks.ts';
 import { type Clock, type Millis, millis, type Nanos, nanos } from '../../model/time.ts';
 

@@ -1,7 +1,9 @@
 /**
- * Notices when Toxiproxy or the ledger fails during a run: from then on, the run says nothing about
+ * Checks every second that the test's own infrastructure still works: Toxiproxy, and the ledger,
+ * which is the resource that holders write to. Once either has failed, the run says nothing about
  * the lock.
  */
+
 import type { Millis } from '../../model/time.ts';
 
 const LOOK_EVERY: Millis = 1_000;

@@ -1,6 +1,8 @@
 /**
- * The contenders' acquire gates: which contenders wait there, and which gates the scenario keeps
- * closed (steps `let` and `keep`).
+ * Decides which contenders may ask for the lock. Each contender passes an acquire gate before every
+ * attempt, and waits there while the gate is closed. A scenario closes gates with the step `keep`,
+ * and opens them with `let`. This class remembers those choices, and follows the history to know
+ * who is waiting at a gate.
  */
 
 import type { HistoryEvent } from '../../model/event.ts';
@@ -11,7 +13,7 @@ export class AcquireGates {
   readonly #closed: Set<string>;
   readonly #waiting = new Set<string>();
 
-  /** `initiallyClosed`: contenders that begin behind a closed gate. */
+  /** @param initiallyClosed the contenders that begin behind a closed gate */
   constructor(contenders: ContenderControl, initiallyClosed: readonly string[]) {
     this.#contenders = contenders;
     this.#closed = new Set(initiallyClosed);

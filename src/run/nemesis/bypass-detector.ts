@@ -1,6 +1,11 @@
 /**
- * Finds contenders whose client bypasses a link with a fault on it. The fault does not hit them, so
- * no verdict can be trusted.
+ * Finds contenders that escape a network fault. Contenders are meant to reach each server through a
+ * link, which is a Toxiproxy proxy, and network faults act on those links. But some clients ask a
+ * cluster for its members, and then connect to them directly. The fault does not hit such a client,
+ * so no verdict of the run could be trusted.
+ *
+ * While a fault on a link is active, this looks at the contenders' open connections. If one leads
+ * directly to a server, it records the fault as unproved and ends the run.
  */
 
 import { BypassError } from '../../model/errors.ts';
@@ -32,7 +37,7 @@ export class BypassDetector implements Disposable {
    */
   readonly #timer = every(LOOK_EVERY, () => this.#lookUnlessBusy());
   readonly #options: BypassDetectorOptions;
-  /** Each fault is reported once. */
+  /** The faults whose bypass has been reported, so that each is reported only once. */
   readonly #reported = new Set<InjectedFault>();
   /** Listing the connections may take longer than the interval between two looks. */
   #isLooking = false;
@@ -53,24 +58,24 @@ export class BypassDetector implements Disposable {
   async #look(): Promise<void> {
     const { injectedFaults, connections, log, onBypass } = this.#options;
     const faults = injectedFaults.active.filter(
-      (named) => !this.#reported.has(named) && this.#linksOf(named).length > 0,
+      (injected) => !this.#reported.has(injected) && this.#linksOf(injected).length > 0,
     );
     if (faults.length === 0) return;
     const connected = [...((await connections()) ?? [])];
     if (this.#isDisposed) return;
-    for (const named of faults) {
-      const [first] = connected.flatMap(([contender, addresses]) => {
-        const reached = this.#bypassed(named, contender, addresses);
+    for (const injected of faults) {
+      const [bypass] = connected.flatMap(([contender, addresses]) => {
+        const reached = this.#bypassed(injected, contender, addresses);
         return reached.length === 0
           ? []
           : [`${contender} is connected to ${list(reached)} past its link`];
       });
-      if (first === undefined) continue;
-      this.#reported.add(named);
-      const error = new BypassError(`${first}, and no fault reaches it there`, {
+      if (bypass === undefined) continue;
+      this.#reported.add(injected);
+      const error = new BypassError(`${bypass}, and no fault reaches it there`, {
         hint: 'Let its client use only the addresses in its environment.',
       });
-      log.proof(named, { proved: false, detail: error.message });
+      log.proof(injected, { proved: false, detail: error.message });
       onBypass(error);
     }
   }
@@ -83,14 +88,14 @@ export class BypassDetector implements Disposable {
 
   /** Servers behind the fault's links to which this contender has a direct connection. */
   #bypassed(
-    named: InjectedFault,
+    injected: InjectedFault,
     contender: string,
     connected: ReadonlySet<string>,
   ): readonly string[] {
-    const own = this.#linksOf(named).filter(
+    const ownLinks = this.#linksOf(injected).filter(
       ({ from }) => from === contender || from === 'contenders',
     );
-    return [...new Set(own.map(({ to }) => to))].filter((node) =>
+    return [...new Set(ownLinks.map(({ to }) => to))].filter((node) =>
       this.#options.cluster.directAddresses(node).some((address) => connected.has(address)),
     );
   }

@@ -1,7 +1,12 @@
 /**
- * Fills a semaphore around one holder. The companions take the other permits, and keep them until
- * that holder has left. So the story's own contenders compete for one permit, as for a mutex.
+ * Lets a scenario that was written for a mutex test a semaphore. When a holder triggers a step,
+ * extra contenders, the companions, take all other permits, and keep them until that holder has
+ * left. The scenario's own contenders then compete for a single permit, as they would for a mutex.
+ *
+ * For example, with three permits, c1 enters, and two companions fill the semaphore. If c2 then
+ * enters too, there are four holders, and the semaphore has failed.
  */
+
 import type { HistoryEvent } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -27,6 +32,7 @@ export class Companions {
   readonly #options: CompanionsOptions;
   readonly #acquireGates: AcquireGates;
   readonly #names: readonly string[];
+  /** The holder around which the semaphore is filled. It is undefined between two such holds. */
   #holder: string | undefined;
 
   constructor(options: CompanionsOptions, acquireGates: AcquireGates) {
@@ -38,12 +44,12 @@ export class Companions {
   /** Call with every event. */
   see(event: HistoryEvent): void {
     const hasLeft = event.type === 'exit' && event.writer === this.#holder;
-    // A dead holder keeps its permit until its lease ends, so they stay until that has gone to
-    // another contender.
-    const isSucceeded =
+    // A dead holder keeps its permit until its lease ends, so the companions stay until that
+    // permit has gone to another contender.
+    const hasSuccessor =
       event.type === 'enter' && this.#isHolderDead && !this.#names.includes(event.writer);
-    // They may have died since, and then need no gates.
-    if (hasLeft || isSucceeded) this.#dismiss().catch(() => {});
+    // Dismissing fails for a companion that has died, which needs no gate anyway.
+    if (hasLeft || hasSuccessor) this.#dismiss().catch(() => {});
   }
 
   #isInside(name: string): boolean {
@@ -54,7 +60,10 @@ export class Companions {
     return this.#holder !== undefined && !this.#isInside(this.#holder);
   }
 
-  /** Call after the last step. Lets another contender meet the permit of a dead holder first. */
+  /**
+   * Call it after the last step. If the holder has died, another contender first gets a moment to
+   * ask for its permit.
+   */
   async finish(): Promise<void> {
     const { watch, signal } = this.#options;
     const isAnswer = (event: HistoryEvent): boolean =>
@@ -67,8 +76,8 @@ export class Companions {
   }
 
   /**
-   * Resolves when all are inside, or the holder has left. If neither happens in time, the step is
-   * recorded as missed.
+   * Lets the companions in beside this holder. Resolves when all are inside, or the holder has
+   * left. If neither happens in time, the step is recorded as missed.
    */
   async join(step: string, holder: string): Promise<void> {
     const { watch, log, signal } = this.#options;
@@ -91,7 +100,7 @@ export class Companions {
     }
   }
 
-  /** Lets them leave, and keeps them out until the next holder. */
+  /** Lets the companions leave, and keeps them out until the next holder triggers a step. */
   async #dismiss(): Promise<void> {
     if (this.#holder === undefined) return;
     this.#holder = undefined;

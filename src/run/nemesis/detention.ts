@@ -1,10 +1,14 @@
 /**
- * Keeps one holder in the critical section, so that a fault meets a lock in use. The exit gates of
- * all candidates close before the step's event, so that the contender that causes it cannot leave.
- * Then the gates of all others open again.
+ * Detains a holder, which means keeping it in its critical section, so that a fault hits a lock
+ * that is in use. Every holder passes an exit gate before it leaves, and waits while that gate is
+ * closed.
  *
- * The calls for one step: `prepare`, then `stopClosingGates` once the trigger is decided, then
- * `detain` if its event came.
+ * A hold may last only milliseconds, so it would be too late to close the gate once the holder has
+ * entered. Instead, the exit gates of all candidates close in advance. When one of them has
+ * triggered the step, the gates of the others open again.
+ *
+ * For each step the nemesis calls `prepare`, then `stopClosingGates` once the trigger has come or
+ * was missed, and then `detain` if it came.
  */
 
 import { within } from '../../model/deadline.ts';
@@ -16,7 +20,7 @@ import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import { HoldObserver } from './hold-observer.ts';
 
-/** An observation takes a few milliseconds, and longer on a busy machine. */
+/** The longest wait for a reading of the lock's keys, which usually takes a few milliseconds. */
 const OBSERVATION_LIMIT: Millis = 1_000;
 
 export interface DetentionOptions {
@@ -29,7 +33,10 @@ export interface DetentionOptions {
   readonly reportUntested: (step: string, why: string) => void;
 }
 
-/** Keeps holders inside for the nemesis. Only a detainer with gates needs the optional calls. */
+/**
+ * A way to keep holders in their critical section. An application has its own, which needs no
+ * gates, and so lacks the optional methods.
+ */
 export interface Detainer
   extends Pick<Detention, 'detain' | 'release' | 'releaseAll' | 'ended'>,
     Partial<Pick<Detention, 'see' | 'prepare' | 'cancel' | 'stopClosingGates' | 'watchHolder'>> {
@@ -40,7 +47,7 @@ export interface Detainer
 export class Detention {
   readonly #options: DetentionOptions;
   readonly #holdObserver: HoldObserver;
-  /** Their exit gates belong to `Companions`. */
+  /** Contenders that only fill a semaphore. The class `Companions` controls their exit gates. */
   readonly #companions: readonly string[];
   /**
    * Contenders that held the lock already when a step for an `enter` was armed. Their exit gates
@@ -64,7 +71,7 @@ export class Detention {
 
   #exited(contender: string): void {
     if (!this.#previousHolders?.names.delete(contender)) return;
-    // It may have died since, and then needs no gate.
+    // Closing fails if the contender has died, and then it needs no gate.
     this.#close([contender], this.#previousHolders.atMost).catch(() => {});
   }
 
@@ -104,8 +111,9 @@ export class Detention {
   }
 
   /**
-   * Opens the exit gates of all others. The holder is released when `until` has come; with `done`,
-   * when `release` is called. Its gate opens by itself after `atMost`.
+   * Keeps this holder inside, and opens the exit gates of all others. The holder is released when
+   * the exit that `until` names has happened. With `until: 'done'` it stays until `release` is
+   * called. Either way, its gate opens by itself after `atMost`.
    */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { watch, signal, observationsWritten } = this.#options;
@@ -116,8 +124,8 @@ export class Detention {
     const release = async (): Promise<void> => {
       if (!isOver()) await unlessLate(watch.next(isOver, atMost, signal), undefined, signal);
       this.#report(step, this.#holdObserver.whyUntested(holder, until));
-      // After its exit no observation could show whether its key was still there when another
-      // contender entered.
+      // The servers must be read before the holder leaves. Afterwards nothing could show whether
+      // its key was still there when another contender entered.
       await within(OBSERVATION_LIMIT, 'observing the servers', observationsWritten()).catch(
         () => {},
       );

@@ -1,9 +1,13 @@
 /**
- * Decides how long a detained holder stays, and whether that tested the lock. It did if, since the
- * holder entered and the fault landed, another contender entered too, or a server answered one. If
- * its exit gate opens before that, the hold has tested nothing. A holder that leaves by itself or
- * dies is not reported here: the checks judge it.
+ * Decides when a detained holder may leave, and whether its stay has tested the lock. The test
+ * detains a holder by closing the gate at the exit of its critical section.
+ *
+ * A stay has tested the lock if, after the fault, another contender either entered too or got a
+ * server's answer to its acquire. If the holder's gate opens before that, nobody has challenged it,
+ * and the step has tested nothing. A holder that leaves by itself or dies is not reported here,
+ * because the judge deals with those cases.
  */
+
 import type { Turns } from '../../history/turns.ts';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -17,7 +21,10 @@ import {
 type DetainedUntil = Detain['until'];
 
 interface ObservedHold {
-  /** `released`: its exit gate opened. `left`: it left or died. Later events do not count. */
+  /**
+   * How the hold has ended: `released` if its exit gate opened, and `left` if the holder left by
+   * itself or died. Events after the end do not count for this hold.
+   */
   end: 'released' | 'left' | undefined;
   /** Contenders that held the lock at the same time. */
   readonly overlapped: Set<string>;
@@ -28,7 +35,7 @@ interface ObservedHold {
 }
 
 export class HoldObserver {
-  readonly #workload: ContenderSettings;
+  readonly #settings: ContenderSettings;
   readonly #holds = new Map<string, ObservedHold>();
   readonly #detained = new Map<string, ObservedHold | undefined>();
   /**
@@ -43,15 +50,15 @@ export class HoldObserver {
 
   readonly #contract: Contract;
   /**
-   * The contract allows others beside a holder. Their grants and exits test nothing, unless they
-   * entered without room.
+   * The lock is a semaphore or a read-write lock, so others may rightly be inside beside a holder.
+   * Their grants and exits then test nothing, unless the lock had no room for them.
    */
   readonly #allowsCompany: boolean;
 
-  constructor(workload: ContenderSettings) {
-    this.#workload = workload;
-    this.#contract = workload.contract ?? MUTEX;
-    this.#allowsCompany = Boolean(workload.contract?.permits ?? workload.contract?.readWrite);
+  constructor(settings: ContenderSettings) {
+    this.#settings = settings;
+    this.#contract = settings.contract ?? MUTEX;
+    this.#allowsCompany = Boolean(settings.contract?.permits ?? settings.contract?.readWrite);
   }
 
   /**
@@ -120,8 +127,8 @@ export class HoldObserver {
       if (state === 'passed') this.#end(writer, early ? 'left' : 'released');
       return;
     }
-    const most = this.#workload.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
-    if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= most) {
+    const maxAttempts = this.#settings.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
+    if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= maxAttempts) {
       this.#outOfAttempts.add(writer);
     } else {
       this.#outOfAttempts.delete(writer);
@@ -151,7 +158,8 @@ export class HoldObserver {
   #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
     if (f !== 'acquire' || this.#askedSinceFault?.has(writer) === false) return;
     if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
-    // No list of answers: the lock does not report them, but some server must have answered.
+    // An acquire that only timed out does not count. An empty list means that the lock does not
+    // report its servers' answers, and then one is assumed.
     if (
       answers.length > 0 &&
       !answers.some(({ said }) => said === 'granted' || said === 'refused')
@@ -186,7 +194,7 @@ export class HoldObserver {
   get #allOthersFinished(): boolean {
     return (
       this.#outOfAttempts.size ===
-      askerNames(this.#workload).length - (this.#workload.companions?.length ?? 0) - 1
+      askerNames(this.#settings).length - (this.#settings.companions?.length ?? 0) - 1
     );
   }
 

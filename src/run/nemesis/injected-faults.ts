@@ -1,11 +1,16 @@
-/** The faults that are in force. Heals them, last first, each with a deadline of its own. */
+/**
+ * Keeps the list of faults that a run has injected and not yet healed. It heals them in reverse
+ * order, proves each healing, and writes both into the history. Each healing has a deadline of its
+ * own, so that it still happens after the run was interrupted.
+ */
+
 import { within } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
 import type { InjectedFault, NemesisLog } from './nemesis-log.ts';
 
-/** A fault may need more (`healLimit`). */
-const LIMIT: Millis = 15_000;
+/** The time for a healing, and again for its proof. A fault may ask for more with `healLimit`. */
+const HEAL_LIMIT: Millis = 15_000;
 
 export class InjectedFaults {
   readonly #log: NemesisLog;
@@ -29,7 +34,7 @@ export class InjectedFaults {
 
   /** Faults whose healing has not begun. */
   get active(): readonly InjectedFault[] {
-    return this.#faults.filter((named) => !this.#underWay.has(named));
+    return this.#faults.filter((injected) => !this.#underWay.has(injected));
   }
 
   /** Must be called before the injection, so that an incomplete one is healed too. */
@@ -47,41 +52,47 @@ export class InjectedFaults {
       .filter(({ step }) => steps === undefined || steps.includes(step))
       .reverse();
     let allHealed = true;
-    for (const named of selected) {
-      if (this.#faults.includes(named)) allHealed = (await this.#once(named)) && allHealed;
+    for (const injected of selected) {
+      if (this.#faults.includes(injected)) {
+        allHealed = (await this.#healOnce(injected)) && allHealed;
+      }
     }
     return allHealed;
   }
 
-  #once(named: InjectedFault): Promise<boolean> {
-    const already = this.#underWay.get(named);
+  #healOnce(injected: InjectedFault): Promise<boolean> {
+    const already = this.#underWay.get(injected);
     if (already) return already;
-    const healing = this.#heal(named).finally(() => this.#underWay.delete(named));
-    this.#underWay.set(named, healing);
+    const healing = this.#heal(injected).finally(() => this.#underWay.delete(injected));
+    this.#underWay.set(injected, healing);
     return healing;
   }
 
-  async #heal(named: InjectedFault): Promise<boolean> {
-    const { fault } = named;
-    this.#log.fault(named, 'heal');
+  async #heal(injected: InjectedFault): Promise<boolean> {
+    const { fault } = injected;
+    this.#log.fault(injected, 'heal');
     try {
-      await within(Math.max(LIMIT, fault.healLimit ?? 0), `healing ${fault.words}`, fault.heal());
+      await within(
+        Math.max(HEAL_LIMIT, fault.healLimit ?? 0),
+        `healing ${fault.words}`,
+        fault.heal(),
+      );
     } catch (error) {
-      if (!this.#failures.has(named)) this.#failures.set(named, error);
-      this.#log.fault(named, 'unhealed', messageOf(error));
+      if (!this.#failures.has(injected)) this.#failures.set(injected, error);
+      this.#log.fault(injected, 'unhealed', messageOf(error));
       return false;
     }
-    this.#faults.splice(this.#faults.indexOf(named), 1);
-    this.#failures.delete(named);
+    this.#faults.splice(this.#faults.indexOf(injected), 1);
+    this.#failures.delete(injected);
     const proof = await within(
-      LIMIT,
+      HEAL_LIMIT,
       `proving that ${fault.words} is healed`,
       fault.proveHealed(),
     ).catch((error: unknown) => ({
       proved: false,
       detail: messageOf(error),
     }));
-    this.#log.fault(named, proof.proved ? 'healed' : 'unhealed', proof.detail);
+    this.#log.fault(injected, proof.proved ? 'healed' : 'unhealed', proof.detail);
     return proof.proved;
   }
 }

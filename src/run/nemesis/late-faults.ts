@@ -1,4 +1,9 @@
-/** Finds faults that have landed later than their step's `landsWithin` allows. */
+/**
+ * Checks that a fault came soon enough. Some weaknesses pass quickly: a key that Redis has not yet
+ * written to disk is lost only if the server is killed within a second. Such a step sets
+ * `landsWithin`. If its fault comes later, the run proves nothing, and must not count as a pass.
+ */
+
 import type { Turns } from '../../history/turns.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import { duration } from '../../model/phrases.ts';
@@ -6,8 +11,10 @@ import type { Step } from '../../model/scenario.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 
 /**
- * Undefined if the fault was in time. A server may grant the lock long before the `enter`, so the
- * time counts from the request.
+ * If the step was triggered by an `enter`, the time counts from the holder's request, because a
+ * server may have granted the lock long before.
+ * @param turns every attempt of the run, from its request to its release
+ * @returns the explanation for the user, or undefined if the fault was in time
  */
 export const whyLate = (
   { landsWithin }: Step,

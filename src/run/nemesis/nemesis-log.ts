@@ -1,4 +1,8 @@
-/** Writes the nemesis' events to the history: each phase of a fault, and the milestones. */
+/**
+ * Writes the lines of the nemesis, which injects a run's faults, into the history. A fault gets a
+ * line for each of its phases: inject, proved, heal and healed. A milestone records the progress of
+ * a step, for example that it was triggered, or that its trigger never came.
+ */
 
 import type { AimedFault, Proof } from '../../faults/fault.ts';
 import type { HistoryWriter } from '../../history/writer.ts';
@@ -38,30 +42,31 @@ export class NemesisLog {
     this.#onWrite = onWrite;
   }
 
-  fault(named: InjectedFault, phase: FaultPhase, detail?: string): void {
-    this.#write(faultLine(named, phase, detail));
+  fault(injected: InjectedFault, phase: FaultPhase, detail?: string): void {
+    this.#write(faultLine(injected, phase, detail));
   }
 
   /**
    * To be written before the fault acts. `meantFor`: how long it is to last, if the story says so.
    */
-  injection(named: InjectedFault, meantFor: Millis | undefined): void {
-    const { direction } = named.fault;
+  injection(injected: InjectedFault, meantFor: Millis | undefined): void {
+    const { direction } = injected.fault;
     this.#write({
-      ...faultLine(named, 'inject'),
+      ...faultLine(injected, 'inject'),
       ...(meantFor !== undefined && { meantFor }),
       ...(direction && { direction }),
     });
   }
 
-  proof(named: InjectedFault, proof: Proof): void {
-    this.fault(named, proof.proved ? 'proved' : 'unproved', proof.detail);
+  proof(injected: InjectedFault, proof: Proof): void {
+    this.fault(injected, proof.proved ? 'proved' : 'unproved', proof.detail);
   }
 
   milestone(step: string, what: Milestone['what'], detail: string, node?: string): void {
     this.#write({ type: 'milestone', step, what, ...(node !== undefined && { node }), detail });
   }
 
+  /** Marks the start of one round of an experiment on the lock, such as a timed takeover. */
   round(step: string, round: RoundKind): void {
     this.#write({
       type: 'milestone',

@@ -1,10 +1,15 @@
 /**
- * Runs the steps of a story, one after the other. Each step waits for its trigger, then acts: it
- * injects a fault, heals some, waits for a promotion, or opens and closes the contenders' gates. A
- * fault must be proved before the next step begins.
+ * The nemesis runs the steps of a story, one after the other. A story is what a scenario does on
+ * one kind of servers. Each step waits for its trigger, and then acts: it injects a fault, heals
+ * some, waits for a promotion, plays a trial, or opens and closes the gates at which contenders
+ * wait. A fault must be proved before the next step begins.
  *
- * A step may detain a holder: that contender stays in the critical section, so that the fault hits
- * a lock in use.
+ * For example, a step of `failover` waits until a contender enters, and kills the primary. It also
+ * detains that holder, which means keeping it in its critical section, so that the fault hits a
+ * lock that is in use.
+ *
+ * A step is armed before it begins. From then on events count towards its trigger, so that none is
+ * missed between two steps.
  */
 
 import { ActiveEffects } from '../../faults/active-effects.ts';
@@ -108,6 +113,7 @@ export class Nemesis {
   #triggeredBy: string | undefined;
   /** The key of that event. */
   #heldKey: string | undefined;
+  /** The exits of contenders that have left by themselves, and have no further attempt. */
   readonly #earlyExits: HistoryEvent[] = [];
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
@@ -181,16 +187,22 @@ export class Nemesis {
     this.#detention.see?.(event);
     this.#companions.see(event);
     this.#trials?.see?.(event);
-    // A service does not enter before its reply has come, so its key counts too.
+    this.#countAttempts(event);
+    const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
+    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) {
+      this.#earlyExits.push(event);
+    }
+  }
+
+  /** Counts grants and refusals, which explain why a trigger may not have come. */
+  #countAttempts(event: HistoryEvent): void {
+    // Where holds are inferred, no `enter` shows while the reply to an acquire is held back. So
+    // the creation of a key counts as a grant too.
     if (
       event.type === 'enter' ||
       (this.#options.begin.witness && event.type === 'change' && event.what === 'created')
     ) {
       this.#enters += 1;
-    }
-    const hasOneAttempt = this.#options.story.workload.roles?.[event.writer]?.attempts === 1;
-    if (event.type === 'exit' && (event.lost || event.left) && hasOneAttempt) {
-      this.#earlyExits.push(event);
     }
     // A program may end when its lock refuses it.
     if (
@@ -232,12 +244,7 @@ export class Nemesis {
     const outcome = await this.#awaitTrigger(step, start);
     if (outcome.kind === 'missed') return false;
     const trigger = outcome.event;
-    if (trigger) {
-      this.#triggeredBy = processOf(trigger.writer);
-      this.#heldKey = 'key' in trigger ? trigger.key : undefined;
-      if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
-      if (trigger.type === 'enter') await this.#companions.join(step.name, trigger.writer);
-    }
+    if (trigger) await this.#takeHolder(step, trigger);
     // The next step's event may follow a `let` or a `heal` at once, so that step is armed before
     // the action.
     const armsNextFirst = 'let' in step || 'heal' in step;
@@ -250,6 +257,14 @@ export class Nemesis {
     if (next && !armsNextFirst) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
     return done;
+  }
+
+  /** Makes the writer of the trigger `the holder`, and keeps it inside if the step says so. */
+  async #takeHolder(step: Step, trigger: HistoryEvent): Promise<void> {
+    this.#triggeredBy = processOf(trigger.writer);
+    this.#heldKey = 'key' in trigger ? trigger.key : undefined;
+    if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
+    if (trigger.type === 'enter') await this.#companions.join(step.name, trigger.writer);
   }
 
   async #awaitTrigger(step: Step, start: Nanos): Promise<StepStart> {

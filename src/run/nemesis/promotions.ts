@@ -1,4 +1,9 @@
-/** Waits until a replica has been promoted, or the old primary demoted. */
+/**
+ * Plays the steps `await: promotion` and `await: demotion`. A promotion means that another server
+ * has become the primary or leader. A demotion means that the old one now follows it. The servers
+ * are asked through `cluster.succession`, and the outcome is written into the history.
+ */
+
 import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
@@ -15,7 +20,7 @@ export interface PromotionsOptions {
 
 export class Promotions {
   readonly #options: PromotionsOptions;
-  /** The primary at the start, then the last one promoted: any other is a new promotion. */
+  /** The last known primary. If the servers name another, it has been promoted. */
   #primary: string | undefined;
   /** The primary before the last promotion. */
   #formerPrimary: string | undefined;

@@ -1,4 +1,8 @@
-/** Waits for the trigger of a step. */
+/**
+ * Waits for the trigger of a step, which is the `when` of a scenario. A trigger is an event in the
+ * history (`{ on: 'event', type: 'enter' }`), a state of the lock's key on the servers, a time, or
+ * the moment when all contenders are idle.
+ */
 
 import type { FaultContext } from '../../faults/fault.ts';
 import { findNodes } from '../../faults/target.ts';
@@ -19,7 +23,7 @@ export interface TriggerContext extends FaultContext {
   readonly key: string;
   /** The key of the event that last triggered a step. */
   readonly heldKey: string | undefined;
-  /** All askers of the story, dead ones included. */
+  /** Everybody that asks for the lock: contenders, and their threads such as `c1/2`. */
   readonly askers?: readonly string[];
   /** When the workload started. */
   readonly start: Nanos;
@@ -28,8 +32,8 @@ export interface TriggerContext extends FaultContext {
   /** Contenders that wait at their acquire gate. */
   readonly atGate: ReadonlySet<string>;
   /**
-   * The `exit` of each contender that has one attempt, and has ended that hold by itself. No later
-   * one will come.
+   * The `exit` lines of contenders that have only one attempt, and have already left by themselves.
+   * A step that waits for such an exit would otherwise wait in vain.
    */
   readonly earlyExits?: readonly HistoryEvent[];
 }
@@ -37,7 +41,7 @@ export interface TriggerContext extends FaultContext {
 const pauseUntil = (moment: Nanos, { clock, signal }: TriggerContext): Promise<void> =>
   pause(Math.max(0, millis(moment - clock.now())), signal);
 
-/** A predicate that is true for the `count`-th matching event only. */
+/** A predicate that is true for the `count`-th matcherOf event only. */
 const nth = (
   count: number,
   matches: (event: HistoryEvent) => boolean,
@@ -52,22 +56,33 @@ const nth = (
 
 const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 
-const matching =
-  (
-    { type, by, key, held, f = 'acquire' }: Extract<Trigger, { on: 'event' }>,
-    { holder, heldKey, askers }: TriggerContext,
-  ) =>
-  (event: HistoryEvent): boolean => {
-    const wanted = type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
-    if (!wanted || event.writer === TAP || (event.type === 'gap' && event.program)) return false;
-    const name = event.type === 'death' ? event.contender : event.writer;
-    // A job's lines count as its contender's.
-    const who = askers?.includes(name) ? name : processOf(name);
-    if (held && !(who !== holder && 'key' in event && event.key === heldKey)) return false;
-    if (by !== undefined && who !== by) return false;
-    if (key !== undefined && !('key' in event && event.key === key)) return false;
-    return !('f' in event) || event.f === f;
-  };
+type EventTrigger = Extract<Trigger, { on: 'event' }>;
+
+/** Lines of the tap, and pauses of a contender's program, never trigger a step. */
+const hasType = (event: HistoryEvent, type: EventTrigger['type']): boolean => {
+  if (event.writer === TAP || (event.type === 'gap' && event.program)) return false;
+  return type === 'done' ? OUTCOMES.includes(event.type) : event.type === type;
+};
+
+const hasKey = (event: HistoryEvent, key: string | undefined): boolean =>
+  'key' in event && event.key === key;
+
+/** The lines of a job, such as `c1/job-7`, count as those of its contender. */
+const askerOf = (event: HistoryEvent, { askers }: TriggerContext): string => {
+  const name = event.type === 'death' ? event.contender : event.writer;
+  return askers?.includes(name) ? name : processOf(name);
+};
+
+/** Whether the event is one of those that the trigger describes. */
+const isMatch = (event: HistoryEvent, trigger: EventTrigger, context: TriggerContext): boolean => {
+  const { type, by, key, held, f = 'acquire' } = trigger;
+  if (!hasType(event, type)) return false;
+  const asker = askerOf(event, context);
+  if (held && (asker === context.holder || !hasKey(event, context.heldKey))) return false;
+  if (by !== undefined && asker !== by) return false;
+  if (key !== undefined && !hasKey(event, key)) return false;
+  return !('f' in event) || event.f === f;
+};
 
 /**
  * Closes all acquire gates, and resolves when every contender waits there: then nobody holds the
@@ -79,13 +94,16 @@ const gatherAtAcquireGate = async (
 ): Promise<void> => {
   await Promise.all(contenders.askers.map((name) => contenders.gate(name, 'acquire', 'closed')));
   watch.look();
-  const all = (): boolean => contenders.askers.every((name) => atGate.has(name));
-  if (all()) return;
+  const areAllWaiting = (): boolean => contenders.askers.every((name) => atGate.has(name));
+  if (areAllWaiting()) return;
   watch.mark();
-  if (!all()) await watch.next(all, limit, signal);
+  if (!areAllWaiting()) await watch.next(areAllWaiting, limit, signal);
 };
 
-/** A key may come and go within milliseconds. Waiting for its end takes up to a lease. */
+/**
+ * How often the servers are read. A key may come and go within milliseconds, whereas waiting for
+ * its end takes up to a lease.
+ */
 const KEY_INTERVAL = { present: 2, absent: 25 } as const satisfies Record<string, Millis>;
 
 /**
@@ -100,15 +118,39 @@ const waitForKey = async (
   const nodes = await findNodes(context, selector);
   const seen = async (): Promise<true | undefined> => {
     const observed = await cluster.observe(key);
-    const is = ({ name }: { readonly name: string }): boolean => {
+    const hasState = ({ name }: { readonly name: string }): boolean => {
       const there = observed[name];
       return state === 'absent'
         ? there === null
         : there !== null && there !== undefined && 'value' in there;
     };
-    return nodes.every(is) || undefined;
+    return nodes.every(hasState) || undefined;
   };
   await until(limit, `${key} ${state} on ${String(selector)}`, seen, signal, KEY_INTERVAL[state]);
+};
+
+/** Resolves shortly before the next period of periodic work begins. */
+const waitForPeriod = async (
+  trigger: Extract<Trigger, { on: 'period' }>,
+  context: TriggerContext,
+): Promise<void> => {
+  const { periods, clock } = context;
+  const lead = nanos(trigger.before);
+  if (periods) {
+    await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
+  }
+};
+
+const waitForEvent = (
+  trigger: EventTrigger,
+  limit: Millis,
+  context: TriggerContext,
+): HistoryEvent | Promise<HistoryEvent> => {
+  const { watch, signal } = context;
+  const { by, count = 1 } = trigger;
+  const matches = (event: HistoryEvent): boolean => isMatch(event, trigger, context);
+  const earlyExit = by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
+  return earlyExit ?? watch.next(nth(count, matches), limit, signal);
 };
 
 /**
@@ -130,24 +172,14 @@ export const waitFor = async (
     case 'time':
       await pauseUntil(context.start + nanos(trigger.at), context);
       return undefined;
-    case 'period': {
-      const { periods } = context;
-      const lead = nanos(trigger.before);
-      if (periods) {
-        await pauseUntil(periods.startOf(periods.numberAt(clock.now() + lead) + 1) - lead, context);
-      }
+    case 'period':
+      await waitForPeriod(trigger, context);
       return undefined;
-    }
     case 'chance':
       await pauseUntil(clock.now() + nanos(draw(random, trigger.between)), context);
       return undefined;
-    case 'event': {
-      const { by, count = 1 } = trigger;
-      const matches = matching(trigger, context);
-      const earlyExit =
-        by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
-      return earlyExit ?? watch.next(nth(count, matches), limit, signal);
-    }
+    case 'event':
+      return waitForEvent(trigger, limit, context);
     case 'key':
       await waitForKey(trigger, limit, context);
       return undefined;

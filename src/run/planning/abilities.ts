@@ -1,6 +1,8 @@
 /**
- * Whether the servers can do what the faults of a scenario need. If not, the first missing ability
- * is named.
+ * Checks that a story's servers can do what its faults need, and explains it to the user if they
+ * cannot. For example, cutting replication needs the ability `replication`, which a single Redis
+ * lacks. Each fault lists the abilities that it needs, and model/topology.ts says which servers
+ * have them.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';

@@ -1,5 +1,7 @@
 /**
- * The servers that a run needs from the compose file, and a check that its story names only these.
+ * Derives from the plan of a run which servers and which links it needs from the compose file. A
+ * link is a Toxiproxy proxy in front of a server. Contenders share their links, unless a fault must
+ * hit only one of them. This file also checks that the story names only servers that exist.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -12,7 +14,10 @@ import {
 import type { RunPlan } from './plan-run.ts';
 import { wrongServers } from './scenario-file/wrong-names.ts';
 
-/** Links to external servers replace the links to independent Redis. */
+/**
+ * The compose file has no entry for the user's own servers (`other`). They are planned like
+ * independent Redis servers, and then take over the links of those.
+ */
 export const serversToPlan = (topology: TopologyKind): TopologyKind =>
   topology === 'other' ? 'independent' : topology;
 

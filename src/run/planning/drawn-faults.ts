@@ -1,6 +1,9 @@
 /**
- * Turns random faults into ordinary steps, so that the plan can be printed, stored and replayed.
+ * Turns the `random` section of a story into ordinary steps, by drawing from the run's seed. Each
+ * drawn fault becomes three steps: a wait, the fault while a holder is inside, and its healing. The
+ * plan can then be printed, stored and replayed like any other.
  */
+
 import { draw, drawOne, randomFrom } from '../../model/random.ts';
 import type { Step, Story } from '../../model/scenario.ts';
 

@@ -1,7 +1,10 @@
 /**
- * Turns a story with `inTurn` into ordinary steps, so that the plan can be printed, stored and
- * replayed. The step `crash` becomes `crash-a`, `crash-b`, …
+ * Expands a story that has `inTurn: true`, which repeats its steps for each of the user's servers.
+ * With the servers a and b, the step `crash` becomes `crash-a` and `crash-b`. In a fault's `nodes`,
+ * the words "this server" and "the others" are replaced by names. The result has only ordinary
+ * steps, so it can be printed, stored and replayed.
  */
+
 import type { NodeSelector, Step, Story } from '../../model/scenario.ts';
 
 const THIS_SERVER = 'this server';

@@ -1,4 +1,8 @@
-/** What command-line options change in a story, and the checks of their values. */
+/**
+ * Options on the command line, such as `--contenders 5` or `--ttl 3000`, override what a scenario's
+ * story says. This file has their type, applies some of them, and refuses values with which the
+ * story cannot run.
+ */
 
 import type { Contract } from '../../model/contract.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -25,7 +29,10 @@ export interface Overrides {
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;
-  /** From a replayed run; `null` if that has none. */
+  /**
+   * What a replayed run expected of the built-in lock, or `null` if it stored nothing. It is
+   * undefined unless the run is a replay.
+   */
   readonly reference?: Reference | null;
   /** Added to the thresholds of the story. */
   readonly thresholds?: readonly string[];
@@ -76,7 +83,7 @@ export const withContenders = (story: Story, contenders = story.workload.contend
 };
 
 /**
- * `usual`: the lease of the scenario.
+ * @param usual the lease that the scenario itself has, for the hint
  * @throws UsageError if the lock cannot grant this lease
  */
 export const checkLease = (

@@ -1,4 +1,8 @@
-/** Questions about the steps of a story, and a way to change them. */
+/**
+ * Small functions that inspect or rewrite the steps of a story, which is what a scenario does on
+ * one kind of servers. The planners use them to decide whether a story fits a lock, and to adapt
+ * it.
+ */
 
 import { isAboutVotes } from '../../faults/target.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
@@ -33,13 +37,15 @@ export const withoutExtensions = (story: Story): Story => {
 export const faultsOfSteps = ({ steps }: Story): FaultSpec[] =>
   steps.flatMap((step) => ('inject' in step ? [step.inject] : []));
 
-/** The fault aims at the servers that granted a lock. */
+/** Whether the fault aims at the servers that have granted a lock, as `votes of c1` does. */
 export const aimsAtVotes = (fault: FaultSpec): boolean =>
   [(fault['nodes'] ?? []) as NodeSelector].flat().some(isAboutVotes);
 
+/** Whether the step lets waiting contenders ask for the lock. */
 export const letsIn = (step: Step | undefined): boolean =>
   step !== undefined && 'let' in step && step.let.length > 0;
 
+/** The contenders that the step keeps from asking for the lock. */
 export const keptBy = (step: Step): readonly string[] => ('keep' in step ? step.keep : []);
 
 export const awaitsPromotion = (step: Step): boolean =>
@@ -51,7 +57,7 @@ export const injects = (step: Step, effect: keyof FaultEffects): boolean =>
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
-/** The lock is granted while replication is cut, and a replica without it is then promoted. */
+/** Whether the lock is granted while replication is cut, and a replica without it is promoted. */
 export const losesLockInFailover = (story: Story): boolean =>
   story.coverage.faultsMeetLiveLock !== false &&
   hasFault(story, 'cutsReplication') &&
@@ -60,25 +66,25 @@ export const losesLockInFailover = (story: Story): boolean =>
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean =>
   when.on === 'event' && when.type === type;
 
-/** It waits until a contender has been answered several times. */
+/** Whether the trigger waits until a contender has been answered several times. */
 export const countsAnswers = (when: Trigger): boolean =>
   when.on === 'event' && when.type === 'done' && when.count !== undefined;
 
-/** Its steps depend on which contender holds the lock. */
+/** Whether the story depends on which contender holds the lock. */
 export const namesContenders = ({ steps, workload }: Story): boolean =>
   workload.roles !== undefined ||
   steps.some(({ when }) => when.on === 'event' && when.by !== undefined);
 
-/** Its holders extend their leases on demand. */
+/** Whether the story's holders extend their leases on demand. */
 export const isExtended = ({ workload: { extend, roles = {} } }: Story): boolean =>
   extend !== undefined || Object.values(roles).some((role) => role.extend !== undefined);
 
-/** Its holder is to work for longer than its lease. */
+/** Whether the story's holder is meant to work for longer than its lease. */
 export const expectsOverrun = ({ expect }: Story): boolean =>
   expect.kind === 'violations' &&
   expect.required.some((violation) => violation.class === 'overrun');
 
-/** How many leases it waits for, one after the other. */
+/** How many leases the story waits for, one after the other. */
 export const leasesAwaited = (story: Story): number => {
   const waits = story.steps.filter(
     ({ when }) =>
@@ -88,7 +94,7 @@ export const leasesAwaited = (story: Story): number => {
   return waits.length + Number(expectsOverrun(story));
 };
 
-/** All names and words for servers in its steps. */
+/** Everything by which the steps refer to servers: names, and words such as `primary`. */
 export const nodesNamedIn = ({ steps }: Pick<Story, 'steps'>): string[] =>
   steps.flatMap((step) => [
     ...('inject' in step && step.inject['nodes'] !== undefined

@@ -1,4 +1,10 @@
-/** Checks a scenario from a user's file or from a replayed run, and fills in its defaults. */
+/**
+ * Validates a scenario that comes from a user's file or from a stored run, and fills in its
+ * defaults. A scenario has one story for each kind of servers, and a story has steps that inject
+ * faults. All mistakes are collected, each with its path in the file, so that the user can mend
+ * them in one go.
+ */
+
 import { z } from 'zod';
 import { FAULTS } from '../../../faults/catalogue.ts';
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
@@ -9,11 +15,11 @@ import { parseThreshold } from '../../../model/threshold.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can, TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
 import { type FileMistake, findMistakes } from './mistakes.ts';
-import { below, entriesOf, storiesIn } from './raw-scenario.ts';
+import { at, below, entriesOf, storiesIn } from './raw-scenario.ts';
 import { defaultStepName, impossiblePromotions, unknownReferences } from './references.ts';
 import { keyLocationOf, type ParsedScenario, type ParsedStory, scenarioSchema } from './schema.ts';
 
-/** Each fault with its own parameters. */
+/** The schema of a fault, which is chosen by its `kind`. */
 export const faultSchema = z.discriminatedUnion(
   'kind',
   FAULTS.map(({ parameters }) => parameters) as unknown as [
@@ -21,25 +27,20 @@ export const faultSchema = z.discriminatedUnion(
   ],
 );
 
-const mistakesOfFaults = ({ steps, random }: Readonly<Record<string, unknown>>): FileMistake[] => {
-  const drawn = isRecord(random) ? entriesOf(random.faults) : [];
-  const faults = [
-    ...entriesOf(steps).map(
-      ([index, step]) =>
-        [['steps', index, 'inject'], isRecord(step) ? step.inject : undefined] as const,
+/** Checks the faults in all three places where a story can have them. */
+const mistakesOfFaults = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
+  const check = (path: FileMistake['path'], fault: unknown): FileMistake[] =>
+    isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : [];
+  const steps = entriesOf(story.steps);
+  return [
+    ...steps.flatMap(([index, step]) => check(['steps', index, 'inject'], at(step, 'inject'))),
+    ...steps.flatMap(([index, step]) =>
+      check(['steps', index, 'trial', 'fault'], at(at(step, 'trial'), 'fault')),
     ),
-    ...entriesOf(steps).map(
-      ([index, step]) =>
-        [
-          ['steps', index, 'trial', 'fault'],
-          isRecord(step) && isRecord(step.trial) ? step.trial.fault : undefined,
-        ] as const,
+    ...entriesOf(at(story.random, 'faults')).flatMap(([index, fault]) =>
+      check(['random', 'faults', index], fault),
     ),
-    ...drawn.map(([index, fault]) => [['random', 'faults', index], fault] as const),
   ];
-  return faults.flatMap(([path, fault]) =>
-    isRecord(fault) ? below(path, findMistakes(faultSchema, fault, keyLocationOf)) : [],
-  );
 };
 
 const mistakesOfThresholds = ({ thresholds }: Readonly<Record<string, unknown>>): FileMistake[] =>
@@ -73,15 +74,19 @@ export const mistakesIn = (value: unknown): FileMistake[] => [
   ),
 ];
 
-/** A failover takes several seconds. A lease that ends before it would show nothing. */
+/** The default lease. A failover takes seconds, and a lease that ends sooner would show nothing. */
 const ttlFor = (topology: TopologyKind): Millis => (can(topology, 'succession') ? 10_000 : 2_000);
 
 /** By default the first step waits for a holder, unless all contenders wait for a step. */
-const firstMoment = ({ contenders, roles = {}, waiting = [] }: ParsedStory['workload']): Trigger =>
-  new Set(waiting).size <
-  Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, contenders)
-    ? { on: 'event', type: 'enter' }
-    : { on: 'previous' };
+const firstMoment = ({
+  contenders,
+  roles = {},
+  waiting = [],
+}: ParsedStory['workload']): Trigger => {
+  const extraThreads = Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, 0);
+  const doAllWait = new Set(waiting).size >= contenders + extraThreads;
+  return doAllWait ? { on: 'previous' } : { on: 'event', type: 'enter' };
+};
 
 /** Adds the defaults that depend on the topology, the lease and the order of steps. */
 const completeStory = (
@@ -123,7 +128,7 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
       present.map(([topology, story]) => [topology, completeStory(topology, story)]),
     ),
   };
-  // A module may write an absent field as `undefined`, which it never is here.
+  // A module may set a field to `undefined`. The round trip through JSON removes such fields.
   return JSON.parse(JSON.stringify(completed)) as Scenario;
 };
 

@@ -1,14 +1,16 @@
 /**
- * Built-in stories declare what they need. A user's story may leave that out, so one need is
- * inferred from its shape.
+ * A story's `needs` list the features that a lock must have, and the story is skipped for a lock
+ * that lacks one. Built-in stories state their needs. A user's story may leave them out, so the
+ * most common one, `renewal`, is inferred from its steps.
  */
+
 import type { Scenario, Story } from '../../../model/scenario.ts';
 import { expectsOverrun, injects, isExtended, waitsFor } from '../story-steps.ts';
 
 /**
- * Cutting off a holder until its lease has ended tests something only if the lock renews that
- * lease. And a lock that renews by itself can stand in for one that the test extends during a
- * fault.
+ * Two kinds of story need a lock that renews its lease. One cuts a holder off until its lease has
+ * ended, which tests nothing unless the lock would have renewed it. The other extends the lease
+ * during a fault, which a custom lock can do only by its own renewal.
  */
 const withRenewal = (story: Story): Story => {
   const { needs = [], steps } = story;

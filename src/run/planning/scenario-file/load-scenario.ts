@@ -1,7 +1,9 @@
 /**
- * Reads scenarios from a user's own file: YAML, or a module whose default export is a scenario or
- * several.
+ * Loads the scenarios of a user's file, as in `redlock-chaos run ./mine.yaml`. The file is YAML, or
+ * a module whose default export is one scenario or a list. If it has mistakes, all are reported in
+ * one error, each with its line and column where those are known.
  */
+
 import { existsSync, readFileSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -20,7 +22,7 @@ import { type Position, readYamlSource } from './yaml-source.ts';
 const YAML = ['.yaml', '.yml'];
 const MODULES = ['.ts', '.mts', '.js', '.mjs'];
 
-/** Windows ignores case. */
+/** The extension in lower case, since a file from Windows may end in `.YAML`. */
 const endingOf = (path: string): string => extname(path).toLowerCase();
 
 /** `./mine.ts` and `mine.yaml` are files; `failover` is a name. */
@@ -41,18 +43,18 @@ const exportOf = async (path: string): Promise<unknown> => {
   return inner?.__esModule ? inner.default : exported.default;
 };
 
-interface Content {
+interface LoadedFile {
   readonly value: unknown;
-  /** A mistake with its position in the file. */
+  /** Words a mistake for the user, with its position in the file. */
   readonly describe: (mistake: FileMistake) => string;
   /** Compares mistakes by their position. */
   readonly order: (one: FileMistake, other: FileMistake) => number;
 }
 
-/** More would hide the first ones, which often cause the others. */
+/** How many mistakes are listed. More would hide the first ones, which often cause the others. */
 const MOST_MISTAKES = 20;
 
-/** One line for each mistake. */
+/** The error for a file with these mistakes, which prints one line for each. */
 const refusal = (path: string, mistakes: readonly string[]): UsageError => {
   const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;
@@ -64,13 +66,16 @@ const refusal = (path: string, mistakes: readonly string[]): UsageError => {
   });
 };
 
-/** `type: "entered": not known.` The position says the rest. */
+/**
+ * Names only the last key of the path, as in `type: "entered": not known`. The position in the file
+ * says the rest.
+ */
 const withLastKey = ({ path, message }: FileMistake): string => {
   const key = path.findLast((one) => typeof one === 'string');
   return key === undefined ? message : `${String(key)}: ${message}`;
 };
 
-const readYaml = (path: string): Content => {
+const readYaml = (path: string): LoadedFile => {
   const { value, errors, positionOf } = readYamlSource(decodeText(readFileSync(path)));
   const at = ({ line, col }: Position, message: string): string =>
     `${path}:${line}:${col}: ${message}`;
@@ -88,14 +93,14 @@ const readYaml = (path: string): Content => {
   };
 };
 
-const readModule = async (path: string): Promise<Content> => ({
+const readModule = async (path: string): Promise<LoadedFile> => ({
   value: await exportOf(path),
   describe: ({ path: keys, message }) =>
     `${path}: ${keys.length === 0 ? '' : `${keys.join('.')}: `}${message}`,
   order: () => 0,
 });
 
-const read = async (path: string): Promise<Content> => {
+const read = async (path: string): Promise<LoadedFile> => {
   try {
     return YAML.includes(endingOf(path)) ? readYaml(path) : await readModule(path);
   } catch (cause) {

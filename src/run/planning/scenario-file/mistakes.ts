@@ -1,9 +1,14 @@
-/** Finds all mistakes in a hand-written value, and suggests corrections. */
+/**
+ * Validates a hand-written value against a zod schema, and turns zod's issues into messages that
+ * help. For example, a wrong value becomes `"entered": not known. Did you mean enter?`, and a key
+ * in the wrong place is told where it belongs.
+ */
+
 import { z } from 'zod';
 import { plural } from '../../../model/phrases.ts';
 import { similarName } from '../find-by-name.ts';
 
-/** `path`: the keys that lead to it. */
+/** One mistake in a file. `path` has the keys that lead to it, such as `['steps', 0, 'when']`. */
 export interface FileMistake {
   readonly path: readonly PropertyKey[];
   readonly message: string;
@@ -80,11 +85,12 @@ const keysOf = (schema: unknown): string[] => {
     : [];
 };
 
-const ofSize = (issue: { readonly origin: string }, size: number | bigint): string =>
+const sizeInWords = (issue: { readonly origin: string }, size: number | bigint): string =>
   issue.origin === 'array' ? plural(Number(size), 'entry', 'entries') : String(size);
 
 /**
- * Which keys an object may have is known only while it is checked: one line for each unknown key.
+ * Words some issues while zod checks, since only then are the allowed keys of an object known. The
+ * message for unknown keys has one line for each, and `toMistakes` splits it again.
  */
 const explain =
   (placeOf: (key: string) => string | undefined): z.core.$ZodErrorMap =>
@@ -93,31 +99,31 @@ const explain =
       case 'unrecognized_keys':
         return issue.keys.map((key) => unknownKey(key, keysOf(issue.inst), placeOf)).join('\n');
       case 'too_small':
-        return `must be ${issue.inclusive === false ? 'more than' : 'at least'} ${ofSize(issue, issue.minimum)}`;
+        return `must be ${issue.inclusive === false ? 'more than' : 'at least'} ${sizeInWords(issue, issue.minimum)}`;
       case 'too_big':
-        return `must be ${issue.inclusive === false ? 'less than' : 'at most'} ${ofSize(issue, issue.maximum)}`;
+        return `must be ${issue.inclusive === false ? 'less than' : 'at most'} ${sizeInWords(issue, issue.maximum)}`;
       default:
         return undefined;
     }
   };
 
 /** An issue of the value itself, and not of something in it, such as a key. */
-const isOfWhole = ({ path, code }: Issue): boolean =>
+const isAboutWholeValue = ({ path, code }: Issue): boolean =>
   path.length === 0 && code !== 'unrecognized_keys';
 
 /**
  * None of several forms fits. If the value has one of them, only the mistakes within that form are
  * reported.
  */
-const ofUnion = ({
+const mistakesOfUnion = ({
   errors,
   input,
 }: Extract<Issue, { readonly code: 'invalid_union' }>): FileMistake[] => {
-  const inside = errors.find((issues) => !issues.some(isOfWhole));
+  const inside = errors.find((issues) => !issues.some(isAboutWholeValue));
   if (inside) return inside.flatMap(toMistakes);
   const issues = errors
     .flat()
-    .filter(isOfWhole)
+    .filter(isAboutWholeValue)
     .flatMap((issue) =>
       issue.code === 'invalid_union' ? [issue, ...issue.errors.flat()] : [issue],
     );
@@ -127,11 +133,13 @@ const ofUnion = ({
   const types = issues.flatMap((issue) =>
     issue.code === 'invalid_type' ? [TYPES[issue.expected] ?? issue.expected] : [],
   );
-  const other =
+  const limitIssue =
     similarValue(input, known) === undefined
       ? issues.find(({ code }) => !code.startsWith('invalid_') || code === 'invalid_format')
       : undefined;
-  return [{ path: [], message: other?.message ?? unknownValue(input, known, [...new Set(types)]) }];
+  return [
+    { path: [], message: limitIssue?.message ?? unknownValue(input, known, [...new Set(types)]) },
+  ];
 };
 
 const toMistakes = (issue: Issue): FileMistake[] => {
@@ -152,7 +160,7 @@ const toMistakes = (issue: Issue): FileMistake[] => {
     case 'invalid_value':
       return here(unknownValue(issue.input, issue.values.map(String)));
     case 'invalid_union': {
-      if (issue.discriminator === undefined) return ofUnion(issue).map(at);
+      if (issue.discriminator === undefined) return mistakesOfUnion(issue).map(at);
       const value = (issue.input as Readonly<Record<string, unknown>>)[issue.discriminator];
       return here(
         unknownValue(value, ('options' in issue ? (issue.options ?? []) : []).map(String)),

@@ -1,4 +1,8 @@
-/** Walks through a scenario as it was written, which may have any form. */
+/**
+ * Reads parts of a scenario that has not been validated yet. A user's file may hold anything, so
+ * these functions accept any value, and return nothing where it has an unexpected shape. That lets
+ * the checks report every mistake, and not only the first.
+ */
 
 import { isRecord } from '../../../model/is-record.ts';
 import { TOPOLOGY_KINDS, type TopologyKind } from '../../../model/topology.ts';
@@ -6,16 +10,17 @@ import type { FileMistake } from './mistakes.ts';
 
 type Path = FileMistake['path'];
 
+/** The value under this key, or undefined if `value` is no map. */
 export const at = (value: unknown, key: string): unknown =>
   isRecord(value) ? value[key] : undefined;
+
+/** The entries of a list or of a map. Any other value has none. */
 export const entriesOf = (
   value: unknown,
-): readonly (readonly [key: string | number, value: unknown])[] =>
-  Array.isArray(value)
-    ? value.map((one, index) => [index, one] as const)
-    : isRecord(value)
-      ? Object.entries(value)
-      : [];
+): readonly (readonly [key: string | number, value: unknown])[] => {
+  if (Array.isArray(value)) return value.map((entry, index) => [index, entry] as const);
+  return isRecord(value) ? Object.entries(value) : [];
+};
 
 /** Every text in a value, with the keys that lead to it. */
 export const textsIn = (
@@ -36,6 +41,6 @@ export const storiesIn = (
   ]);
 };
 
-/** Mistakes of a part, with their paths in the whole. */
+/** Prefixes the paths of mistakes that were found in the part of the file at `path`. */
 export const below = (path: Path, mistakes: readonly FileMistake[]): FileMistake[] =>
   mistakes.map((mistake) => ({ ...mistake, path: [...path, ...mistake.path] }));

@@ -1,6 +1,7 @@
 /**
- * Finds names in a story that refer to nothing: contenders and steps that do not exist, and keys of
- * lines that have none. The story may have other mistakes, so its shape is not assumed.
+ * Finds references in a user's story that lead nowhere: a contender `c4` where there are only
+ * three, or a `heal` of a step that does not exist. The story has not been validated yet, so
+ * nothing is assumed about its shape.
  */
 
 import { isRecord } from '../../../model/is-record.ts';
@@ -8,7 +9,7 @@ import { ASKER_NAME } from '../../../model/scenario.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { FileMistake } from './mistakes.ts';
-import { entriesOf, textsIn } from './raw-scenario.ts';
+import { below, entriesOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
 const NAMING_CONTENDERS: readonly PropertyKey[] = [
@@ -62,7 +63,7 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
 /** Events that have no key. */
 const WITHOUT_KEY: readonly unknown[] = ['gap', 'started', 'death'];
 
-const noStep = (name: string, known: readonly string[]): string => {
+const suggestionFor = (name: string, known: readonly string[]): string => {
   const similar = known.length === 0 ? undefined : similarName(name, known);
   return similar === undefined ? '' : `. Did you mean ${similar}?`;
 };
@@ -70,52 +71,56 @@ const noStep = (name: string, known: readonly string[]): string => {
 /** The default name of a step. */
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
+/** `earlier`: the names of the steps before this one. */
+const mistakesOfStep = (
+  step: Readonly<Record<string, unknown>>,
+  name: unknown,
+  earlier: readonly string[],
+): FileMistake[] => {
+  const { when, heal } = step;
+  const mistakes: FileMistake[] = textsIn(heal)
+    .filter(([, healed]) => !earlier.includes(healed))
+    .map(([path, healed]) => ({
+      path: ['heal', ...path],
+      message: `no earlier step is called ${healed}${suggestionFor(healed, earlier)}`,
+    }));
+  const asksForKey = isRecord(when) && when.on === 'event' && when.key !== undefined;
+  if (asksForKey && WITHOUT_KEY.includes(when.type)) {
+    mistakes.push({ path: ['when', 'key'], message: `a line "${when.type}" has no key` });
+  }
+  if (typeof name === 'string' && earlier.includes(name)) {
+    mistakes.push({ path: ['name'], message: `two steps are called ${name}` });
+  }
+  return mistakes;
+};
+
+/** The names that the steps of randomly drawn faults will have. */
+const randomStepNames = (random: unknown): string[] => {
+  const times = isRecord(random) && typeof random.times === 'number' ? random.times : 0;
+  return Array.from({ length: Math.min(times, 1_000) }, (_, index) => `random-${index + 1}`);
+};
+
 const unknownStepNames = ({
   steps,
   random,
   coverage,
 }: Readonly<Record<string, unknown>>): FileMistake[] => {
   const earlier: string[] = [];
-  const times = isRecord(random) && typeof random.times === 'number' ? random.times : 0;
-  const faults = Array.from(
-    { length: Math.min(times, 1_000) },
-    (_, index) => `random-${index + 1}`,
-  );
+  const faultSteps = randomStepNames(random);
   const mistakes: FileMistake[] = [];
   for (const [index, step] of entriesOf(steps)) {
     if (!isRecord(step)) continue;
-    const { name = defaultStepName(Number(index)), when, heal } = step;
-    for (const [path, text] of textsIn(heal)) {
-      if (!earlier.includes(text)) {
-        mistakes.push({
-          path: ['steps', index, 'heal', ...path],
-          message: `no earlier step is called ${text}${noStep(text, earlier)}`,
-        });
-      }
-    }
-    if (
-      isRecord(when) &&
-      when.on === 'event' &&
-      when.key !== undefined &&
-      WITHOUT_KEY.includes(when.type)
-    ) {
-      mistakes.push({
-        path: ['steps', index, 'when', 'key'],
-        message: `a line "${when.type}" has no key`,
-      });
-    }
+    const { name = defaultStepName(Number(index)) } = step;
+    mistakes.push(...below(['steps', index], mistakesOfStep(step, name, earlier)));
     if (typeof name !== 'string') continue;
-    if (earlier.includes(name)) {
-      mistakes.push({ path: ['steps', index, 'name'], message: `two steps are called ${name}` });
-    }
     earlier.push(name);
-    if ('inject' in step) faults.push(name);
+    if ('inject' in step) faultSteps.push(name);
   }
   for (const [path, text] of textsIn(coverage)) {
-    if (!faults.includes(text)) {
+    if (!faultSteps.includes(text)) {
       mistakes.push({
         path: ['coverage', ...path],
-        message: `no step called ${text} injects a fault${noStep(text, faults)}`,
+        message: `no step called ${text} injects a fault${suggestionFor(text, faultSteps)}`,
       });
     }
   }

@@ -1,6 +1,8 @@
 /**
- * The form of a scenario file. Editors show its descriptions: docs/scenario.schema.json is
- * generated from it.
+ * The zod schema of a scenario file. A scenario has one story for each kind of servers. A story has
+ * the settings of its contenders (`workload`), the steps that inject faults, and the expected
+ * result. The descriptions here are what editors show to users, because docs/scenario.schema.json
+ * is generated from this file.
  */
 
 import { z } from 'zod';
@@ -37,9 +39,10 @@ const lockOptions = z.record(z.string(), setting.transform(String));
 /** redis.conf knows `yes` and `no`, and neither `true` nor `false`. */
 const redisSettings = z.record(
   z.string(),
-  setting.transform((value) =>
-    typeof value === 'boolean' ? (value ? 'yes' : 'no') : String(value),
-  ),
+  setting.transform((value) => {
+    if (typeof value !== 'boolean') return String(value);
+    return value ? 'yes' : 'no';
+  }),
 );
 
 const EXPECTATIONS = [
@@ -256,8 +259,9 @@ const servers = z.strictObject({
 });
 
 /**
- * The JSON Schema describes these parts in full. Here, check-scenario.ts checks them, with better
- * messages.
+ * The parts that are described differently for two uses. The JSON Schema for editors has them in
+ * full. When a file is loaded they accept anything, since check-scenario.ts and wrong-names.ts give
+ * better messages.
  */
 interface OpenForms {
   readonly fault: z.ZodType<object>;

@@ -1,4 +1,9 @@
-/** The form of a trial in a scenario file. */
+/**
+ * The zod schema of a `trial` step in a scenario file. A trial injects a fault at one request of
+ * one contender, the victim, while another, the rival, asks for the lock. The tap, a proxy in front
+ * of the servers, holds that request back. Afterwards the trial checks that the lock still works.
+ * Editors show these descriptions to users.
+ */
 
 import { z } from 'zod';
 import { dataTrialSchema } from '../../../model/data-schema.ts';

@@ -1,6 +1,7 @@
 /**
- * Finds faults that cannot act on the servers of their story. The story may have other mistakes, so
- * its shape is not assumed.
+ * Finds faults in a user's story that cannot act on its servers, such as a replication fault on a
+ * single Redis, or a clock step aimed at a sentinel. The story has not been validated yet, so
+ * nothing is assumed about its shape.
  */
 
 import { checkFault } from '../../../faults/catalogue.ts';
@@ -55,7 +56,10 @@ export const unsupportedFaults = (topology: TopologyKind, story: unknown): FileM
       : [];
   });
 
-/** `sentinels`: their names, and the word for all of them. */
+/**
+ * Finds faults that need a server with keys, but name a sentinel.
+ * @param sentinels the names of the sentinels, and the word that stands for all of them
+ */
 export const misplacedSentinels = (story: unknown, sentinels: readonly string[]): FileMistake[] =>
   faultsIn(story)
     .filter(({ needs }) => needs.keyServers)

@@ -1,6 +1,8 @@
 /**
- * Finds names of locks and servers that do not exist, and of faults that do not fit these servers.
- * The scenario may have other mistakes, so its shape is not assumed.
+ * Finds names in a user's scenario that this command does not know: a lock that is not built in, a
+ * server that the compose file lacks, or a fault that these servers do not support. They are kept
+ * apart from other mistakes, because they do no harm in a story that is not run. The scenario has
+ * not been validated yet, so nothing is assumed about its shape.
  */
 
 import { isAvailable, nodeNamesIn, nodeWordsFor } from '../../../faults/target.ts';
@@ -25,6 +27,7 @@ export interface KnownNames {
   readonly compose?: ComposeFile;
 }
 
+/** Names, each with its path in the file. */
 type Named = ReturnType<typeof textsIn>;
 
 const keysOf = (value: unknown, ...path: readonly string[]): Named =>
@@ -72,7 +75,7 @@ export const wrongServers = (
     name,
     role: labels['redlock-chaos.role'] as NodeRole,
   }));
-  // The mistake is in the compose file then.
+  // If the compose file lacks a role, the mistake is there, and is reported elsewhere.
   if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) {
     return [];
   }

@@ -1,7 +1,8 @@
 /**
- * A YAML file as plain data, with the line and column of everything in it, as an editor counts
- * them.
+ * Parses a YAML file into plain data, and remembers the line and column of everything in it. So a
+ * mistake that is found later can be reported as `mine.yaml:12:7`.
  */
+
 import {
   type Document,
   isAlias,
@@ -61,8 +62,8 @@ const offsetAt = (document: Document, path: Path): number => {
 const NO_BREAK_SPACE = 'a no-break space, which YAML takes for a letter. Write a plain space';
 
 /**
- * The first one on the same line, outside a comment. It looks like a space, and the parser's
- * message would not reveal it.
+ * Finds the first no-break space on the line of an error, outside a comment. It looks like a plain
+ * space, and the parser's message would not reveal it.
  */
 const noBreakSpaceNear = (text: string, offset: number): number | undefined => {
   const start = text.lastIndexOf('\n', offset - 1) + 1;
@@ -79,7 +80,10 @@ interface Problem {
   readonly message: string;
 }
 
-/** The parser finds them only when it builds the value, and then without a position. */
+/**
+ * Finds aliases such as `*x` that lack an anchor. The parser would report them only when it builds
+ * the value, and then without a position.
+ */
 const aliasesWithoutAnchor = (document: Document): Problem[] => {
   const anchors = new Set<string | undefined>();
   const problems: Problem[] = [];
