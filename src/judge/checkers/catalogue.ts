@@ -1,6 +1,9 @@
 /**
- * The checks of a run, in the order of the reports. Each check gets the results of the checks
- * before it.
+ * Lists the checks that judge a run of a lock, in the order in which reports show them. Each
+ * checker follows the run's history (its event log) and gives one result, such as "no two holders
+ * at once". check-history.ts creates them here for each run.
+ *
+ * The order matters, because each check can read the results of the checks before it.
  */
 
 import type { RunState } from '../../history/run-state.ts';
@@ -20,13 +23,15 @@ import { OncePer } from './safety/once-per.ts';
 import { ReleaseCheck } from './safety/release.ts';
 import { callTokensCheck } from './safety/safeguards.ts';
 
+/** `jobCheckers`: further checks for an application that processes a queue of jobs. */
 export const createCheckers = (
   run: RunState,
-  ofJobs: readonly Checker[] = [],
+  jobCheckers: readonly Checker[] = [],
 ): readonly Checker[] => [
   new MutualExclusion(run),
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
-  ...ofJobs,
+  ...jobCheckers,
+  // Holders of a semaphore may write at the same time, so they are counted instead.
   run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
   run.begin.witness === 'work' ? callTokensCheck(run) : new FencingCheck(),
   new GrantCheck(run),

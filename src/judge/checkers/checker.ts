@@ -1,6 +1,9 @@
 /**
- * The interface of all checkers: handlers for lines and for the changes they cause, and one result
- * at the end. Checkers are pure: no clock, no I/O.
+ * The interface of all checkers. A checker judges one property of a run, such as mutual exclusion,
+ * from the run's history: a file with one event on each line. It subscribes to the events that it
+ * needs, as in `on = { 'ok acquire': …, closed: … }`, and gives its result after the last line.
+ *
+ * Checkers are pure, with no clock and no I/O, so the same history always gets the same verdict.
  */
 import type { Grant, Hold, InvokedOperation } from '../../history/holds.ts';
 import type { AcquireWait } from '../../history/pending-acquires.ts';
@@ -8,7 +11,10 @@ import type { EventOf, HistoryEvent, OperationKind } from '../../model/event.ts'
 import type { Nanos } from '../../model/time.ts';
 import type { CheckResult, CompleteCheckResult } from '../../model/verdict.ts';
 
-/** The types of an operation's lines: its start, and its possible outcomes. */
+/**
+ * The lines of an operation such as an acquire: its start (`invoke`), and then its success, its
+ * failure, or `info` if the outcome is unknown.
+ */
 export type OperationStage = 'invoke' | 'ok' | 'fail' | 'info';
 
 /** The type of a line; for lines of operations also the operation, such as `ok release`. */
@@ -26,12 +32,16 @@ type LineOf<K extends LineKind> = K extends `${infer T extends OperationStage} $
 type Handler<T> = (subject: T, line: number) => void;
 
 /**
- * Handlers of changes are called before the handler of the line itself; `closed` comes before
- * `opened`.
+ * The subscriptions of a checker. Besides kinds of line, it can subscribe to what a line changes,
+ * such as the start of a hold (a stay in the critical section). Handlers of changes are called
+ * before the handler of the line itself, and `closed` is called before `opened`.
  */
 export type Handlers = { readonly [K in LineKind]?: Handler<LineOf<K>> } & {
+  /** A hold has ended. */
   readonly closed?: Handler<Hold>;
+  /** A hold has begun. */
   readonly opened?: Handler<Hold>;
+  /** An acquire has succeeded. */
   readonly granted?: Handler<Grant>;
   /**
    * A contender stopped waiting for a lock. Waits that the file leaves open are dispatched after
@@ -60,7 +70,7 @@ export const inOrder = (...parts: readonly Handlers[]): Handlers => {
 
 export interface Checker {
   readonly name: CheckResult['name'];
-  /** Called in file order. */
+  /** The handlers are called in the order of the history's lines. */
   readonly on: Handlers;
   /**
    * Called once, after the last line. `lastAt`: the time of that line. `before`: the results of the

@@ -1,6 +1,7 @@
 /**
- * Applies each line of a history to the run's state, and then dispatches it to the handlers that
- * subscribed to it.
+ * Feeds the history of a run (its event log) to the checkers. For each line, it first updates the
+ * shared `RunState`, and then calls the handlers that subscribed to that kind of line, or to what
+ * the line changed, such as the start of a hold. checker.ts lists the possible subscriptions.
  */
 import type { RunState, StateChange } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -18,6 +19,7 @@ const rethrow = (error: unknown): never => {
 
 export class EventDispatcher {
   readonly #run: RunState;
+  /** By kind of line or change, such as `ok acquire` or `closed`. */
   readonly #subscriptions = new Map<string, Subscription[]>();
   /** The time of the last line. */
   lastAt: Nanos = 0;
@@ -46,10 +48,12 @@ export class EventDispatcher {
     }
   }
 
+  /** `line`: the number of the event's line, from 1. */
   dispatch(event: HistoryEvent, line: number): void {
     this.lastAt = event.at;
     const change = this.#run.observe(event, line);
     if (change) this.#dispatchChange(change, line);
+    // `f` names the operation of a line: acquire, extend or release.
     this.#call('f' in event ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
@@ -60,7 +64,9 @@ export class EventDispatcher {
     if (waited) this.#call('waited', waited, line);
   }
 
-  /** Call it after the last line: it closes open holds, operations and waits. */
+  /**
+   * Call it after the last line. It dispatches the holds, operations and waits that are still open.
+   */
   end(line: number): void {
     this.#run.finish(this.lastAt);
     const { holds, operations } = this.#run.holds.unfinished();

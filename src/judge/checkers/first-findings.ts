@@ -1,5 +1,6 @@
 /**
- * Keeps the first hundred findings of a check and drops the rest. The check itself counts them all.
+ * A list that keeps the first hundred findings of a check and drops the rest, so that a badly
+ * broken lock does not produce a huge result. The check itself still counts all its findings.
  */
 import type { Finding } from '../../model/verdict.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Has the dispatcher call a checker for each line, and turns its exceptions into the verdict
- * `unknown`.
+ * Keeps a bug in one checker from ending the whole judgement of a run. `GuardedChecker` subscribes
+ * a checker to the events of the history. If the checker throws, there or in its conclusion, its
+ * verdict is `unknown` and the other checkers go on.
  */
 import { messageOf } from '../../model/errors.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -8,6 +9,7 @@ import type { CheckResult } from '../../model/verdict.ts';
 import type { Checker } from './checker.ts';
 import type { EventDispatcher } from './event-dispatcher.ts';
 
+/** The `measured.what` of a result that stands for an exception. */
 const CRASHED = 'the check itself failed';
 
 /** The exceptions that checkers threw, in words. */
@@ -18,6 +20,7 @@ export const crashesIn = (checks: readonly CheckResult[]): string[] =>
 
 export class GuardedChecker {
   readonly #checker: Checker;
+  /** The message of the checker's exception, if it has thrown one. */
   #failure: string | undefined;
 
   constructor(checker: Checker, dispatcher: EventDispatcher) {
@@ -27,6 +30,7 @@ export class GuardedChecker {
     });
   }
 
+  /** `lastAt`: the time of the history's last line. `before`: the results of the earlier checks. */
   conclude(lastAt: Nanos, before: readonly CheckResult[]): CheckResult {
     const { name } = this.#checker;
     try {

@@ -1,6 +1,8 @@
 /**
- * Findings that carry the holds they are about. The holds stay inside the judge: a result has only
- * the fields of `Finding`.
+ * The kinds of finding that carry extra data from a checker to the later steps of the judge, which
+ * work out the cause and explain it. Mostly that data is the holds concerned, where a hold is one
+ * stay in the critical section. check-history.ts strips it, so a stored result has only the fields
+ * of `Finding`.
  */
 
 import type { Grant, Hold } from '../../history/holds.ts';
@@ -10,9 +12,10 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import type { Crowd, HoldPair } from './overlap/overlapping-holds.ts';
 
 /**
- * Two overlapping holds, each under two names. `inside` and `entering` follow the order of entries,
- * which proves the overlap. `earlier` and `later` follow the order of grants, which explains it.
- * The orders differ if a contender is delayed between its grant and its entry.
+ * Two overlapping holds, each under two names. `inside` and `entering` follow the order in which
+ * the holders entered, which proves the overlap. `earlier` and `later` follow the order in which
+ * they were granted the lock, which explains it. The orders differ if a contender is delayed
+ * between its grant and entering.
  */
 export interface Overlap extends HoldPair {
   readonly earlier: Hold;
@@ -25,11 +28,11 @@ export interface OverlapFinding extends Finding {
   readonly overlap: Overlap;
 }
 
-/** A lock that was lost without an overlap. */
+/** A holder lost its lock, but no rival happened to enter, so there is no overlap. */
 export interface UnmetLoss extends Loss {
   readonly hold: Hold;
   readonly grant: Grant;
-  /** With the extensions confirmed by then. */
+  /** The end of its lease, with the extensions that were confirmed by the time of the loss. */
   readonly leaseEnd: Nanos;
 }
 
@@ -37,12 +40,13 @@ export interface LossFinding extends Finding {
   readonly loss: UnmetLoss;
 }
 
-/** A stall that lasted until the test gave up. */
+/** A finding about a time in which nobody got the lock. */
 export interface StallFinding extends Finding {
+  /** The stall lasted until the test gave up. */
   readonly lasts?: boolean;
   /**
-   * An application has stopped with work left, before any fault. Its story could not begin, and
-   * what that expects does not matter.
+   * An application stopped with work left, before any fault. The scenario could not begin, so its
+   * expected outcome does not matter.
    */
   readonly hasWorkLeft?: true;
 }
@@ -53,7 +57,10 @@ export const isLasting = ({ lasts }: StallFinding): boolean => lasts === true;
 
 export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overlap' in finding;
 
-/** `before`: the results of earlier checks. */
+/**
+ * Whether the earlier checks (`before`) found an overlap that counts against the lock, or one whose
+ * harm the application absorbed.
+ */
 export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
   before.some(
     ({ name, findings, values }) =>

@@ -1,4 +1,9 @@
-/** The faults that can keep a holder from renewing its lease or from leaving in time. */
+/**
+ * Finds the injected faults that can keep a lock's holder from renewing its lease or from leaving
+ * in time. The judge uses them to tell a holder that the test held up from one that outlived its
+ * lease by itself. A contender is a process that competes for the lock, and its links are its
+ * network paths to the servers.
+ */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -18,12 +23,13 @@ export const serverFreezes = ({ faults, servers }: RunState): readonly FaultSpan
     return stopsNode && !losesKeys && servers.nodes.every((node) => nodes.includes(node));
   });
 
-/** Whether a fault hit the contender during its attempt or its hold. */
+/** Whether a fault hit the contender during its attempt at the lock or during its hold. */
 export const metFault = (
   { contender, grant, keylessSince, enterAt, certainAt }: Hold,
   { faults }: RunState,
 ): boolean => {
-  // A fault of a link may have delayed the answer that granted the lock.
+  // It entered without a running lease. A fault of a link may have delayed the reply with the
+  // grant.
   if (keylessSince !== undefined) {
     return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
   }

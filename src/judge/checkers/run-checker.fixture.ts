@@ -1,4 +1,7 @@
-/** Runs one checker on a history, as a real run does. */
+/**
+ * A test helper that feeds a list of events to one checker, as the judge does with a real run's
+ * history, and returns the checker's result.
+ */
 import { RunState } from '../../history/run-state.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import type { CheckResult } from '../../model/verdict.ts';

@@ -1,5 +1,10 @@
 /**
- * Judges the six duties of a lock, and adds each broken one to the check that it is named after.
+ * The entry point of this folder. A duty is a rule that every correct lock keeps under any fault,
+ * such as "do not delete another holder's key". A breach is a broken duty, and so always a bug.
+ *
+ * `breachesIn` runs all the rules over the record of a finished run. `withBreaches` then adds each
+ * breach to the check that its name begins with: `release:foreign-delete` fails the check
+ * `release`.
  */
 
 import type { RunState } from '../../history/run-state.ts';
@@ -23,7 +28,10 @@ import { stallsIn } from './stalls.ts';
 import { touchOnlyYourOwn } from './touch-own.ts';
 import { wakeUp } from './wake-up.ts';
 
-/** A contender whose clock was stepped may take any lease for expired, or write one that is. */
+/**
+ * Whether a fault had stepped the clock of the accused contender. It may then take any lease for
+ * expired, or write one that is, so its breach is not reported.
+ */
 const hasWrongClock = (
   { contenders: [accused = ''], to = NEVER }: Finding,
   { faults }: RunState,
@@ -32,28 +40,33 @@ const hasWrongClock = (
     .disturbing(accused, 'process', 0, to)
     .some(({ kind }) => effectsOf(kind).movesContenderClock);
 
-type Duty = Iterable<Accusation | undefined>;
+/** The results of one duty's rules. A rule that found nothing gives undefined. */
+type DutyResults = Iterable<Accusation | undefined>;
 
-/** These rest on a watch of the servers, and name the request at fault. */
-const recordedDuties = (run: RunState): Duty[] => {
+/**
+ * The six duties that need a record of the changes on the servers. Their breaches name the request
+ * at fault.
+ */
+const recordedDuties = (run: RunState): DutyResults[] => {
   if (!run.entries.wereWatched) return [];
   const losses = lossesIn(run);
   const stalls = stallsIn(run);
-  const kept = keptByConnection(run);
+  const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),
     touchOnlyYourOwn(run),
     heedRefusal(run, losses),
     keepIt(run, losses.watched),
-    kept ? [kept] : letGo(run, stalls),
+    connectionLeak ? [connectionLeak] : letGo(run, stalls),
     wakeUp(run, stalls),
   ];
 };
 
 /**
- * Each bug is reported once, by the rule that comes closest to its cause. A mix-up of names also
- * looks like a theft, and a delayed takeover like a stall. What a healthy holder does counts only
- * where the record names no request.
+ * The breaches of a run. The rules are grouped in tiers, and only the first tier with a finding is
+ * reported, so that each bug is named by the rule closest to its cause. For example, a mix-up of
+ * lock names also looks like the deletion of a foreign key, and a delayed takeover like a stall.
+ * The last tier counts only where the record of the servers shows no request at fault.
  */
 export const breachesIn = (run: RunState): Finding[] => {
   const tiers = [
@@ -65,7 +78,7 @@ export const breachesIn = (run: RunState): Finding[] => {
 };
 
 /** The first finding of each kind of breach, the earliest first: it may have caused the others. */
-const findingsOf = (duties: readonly Duty[], run: RunState): Finding[] => {
+const findingsOf = (duties: readonly DutyResults[], run: RunState): Finding[] => {
   const findings = new Map<string, Finding>();
   for (const duty of duties) {
     for (const accusation of duty) {
@@ -79,10 +92,11 @@ const findingsOf = (duties: readonly Duty[], run: RunState): Finding[] => {
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 };
 
+/** Fails the check if any breach belongs to it, and puts those breaches before its own findings. */
 export const withBreaches = <C extends CheckResult>(check: C, breaches: readonly Finding[]): C => {
-  const own = breaches.filter((finding) => finding.check === check.name);
-  const name = own[0]?.breach?.name;
+  const ownBreaches = breaches.filter((finding) => finding.check === check.name);
+  const name = ownBreaches[0]?.breach?.name;
   if (name === undefined) return check;
   const measured = { what: `the duty "${BREACHES[name].duty}"`, value: 'broken' };
-  return { ...check, verdict: 'fail', measured, findings: [...own, ...check.findings] };
+  return { ...check, verdict: 'fail', measured, findings: [...ownBreaches, ...check.findings] };
 };

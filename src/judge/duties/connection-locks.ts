@@ -1,6 +1,12 @@
 /**
- * The duties of a lock that belongs to a connection to PostgreSQL. Only that connection can release
- * it, and a pool keeps it open or lends it to others.
+ * Finds the bugs of locks that belong to a PostgreSQL connection, such as advisory locks. Only the
+ * connection that took such a lock can release it, and connection pools get in the way:
+ * - `keptByConnection`: the program has finished its release, but an open connection keeps the
+ *   lock.
+ * - `sharedSession`: PgBouncer lends one session to two clients, and both are granted the lock.
+ *
+ * A turn is one attempt at the lock with its hold and release. An entry is the lock as it was seen
+ * on the server. An `Accusation` is a bug with the history lines that prove it.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -16,7 +22,8 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
 
 const STATEMENTS_SHOWN = 3;
 
-const keptAfter = (turn: Turn, entry: Entry, run: RunState): Accusation | undefined => {
+/** Accuses the turn's holder if its entry stayed on the server well after its release. */
+const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation | undefined => {
   const { asker, process, key, exited } = turn;
   const grant = entry.created.exchange;
   if (
@@ -43,34 +50,37 @@ const keptAfter = (turn: Turn, entry: Entry, run: RunState): Accusation | undefi
   const sent = run.traffic
     .lockRequestsOf(process, grant.at, idleUntil)
     .filter(({ id }) => id > grant.id);
-  if (
-    sent.some(
-      ({ connection, reply }) =>
-        connection === grant.connection && (reply?.at ?? NEVER) > idleUntil,
-    )
-  ) {
-    return undefined;
-  }
+  // A statement that is still running on the lock's connection may be the release.
+  const isStillBusy = sent.some(
+    ({ connection, reply }) => connection === grant.connection && (reply?.at ?? NEVER) > idleUntil,
+  );
+  if (isStillBusy) return undefined;
   const calmSince = Math.max(
     turn.to,
     ...run.faults
       .disturbing(process, 'servers', exited.at, idleUntil + BUSY_DELAY)
       .map(({ healedAt }) => healedAt),
   );
-  const kept = until - calmSince - run.pauses.withTap(process, turn.to, until);
-  const stray = sent.find(
+  const keptFor = until - calmSince - run.pauses.withTap(process, turn.to, until);
+  const releaseOnOtherConnection = sent.find(
     ({ at, unlocks, connection, reply }) =>
       at >= exited.at && unlocks && reply?.refused && connection !== grant.connection,
   );
-  if (kept < (stray ? CLEANUP_TIME : BUSY_DELAY)) return undefined;
+  if (keptFor < (releaseOnOtherConnection ? CLEANUP_TIME : BUSY_DELAY)) return undefined;
   const proof = [changeLine(entry.created, `on connection ${grant.connection}`), ...endLine(turn)];
-  if (stray) {
+  if (releaseOnOtherConnection) {
     return {
       name: 'residue:wrong-connection',
       contenders: [asker],
       key,
-      text: `${asker} took the lock on one connection, and sent its release on another. The first kept the lock for ${span(stray.at, until)} more.`,
-      proof: [...proof, exchangeLine(stray, `on connection ${stray.connection}`)],
+      text: `${asker} took the lock on one connection, and sent its release on another. The first kept the lock for ${span(releaseOnOtherConnection.at, until)} more.`,
+      proof: [
+        ...proof,
+        exchangeLine(
+          releaseOnOtherConnection,
+          `on connection ${releaseOnOtherConnection.connection}`,
+        ),
+      ],
     };
   }
   // A lock may be kept on purpose until a rival asks for it.
@@ -91,29 +101,37 @@ const keptAfter = (turn: Turn, entry: Entry, run: RunState): Accusation | undefi
       ...proof,
       ...sent
         .slice(-STATEMENTS_SHOWN)
-        .map((one) => exchangeLine(one, `on connection ${one.connection}, and the lock stays`)),
+        .map((request) =>
+          exchangeLine(request, `on connection ${request.connection}, and the lock stays`),
+        ),
     ],
   };
 };
 
-/** The first such breach. All later holds of its process rest on the lock that it left. */
+/**
+ * The first lock that a connection kept after its release. Later ones are not judged, because all
+ * later holds of that process rest on the lock that it left behind.
+ */
 export const keptByConnection = (run: RunState): Accusation | undefined => {
   if (!isPostgres(run.begin) || run.contract.leader || run.contract.oncePer) return undefined;
   for (const entry of run.entries.all.filter(({ created }) => created.ephemeral)) {
     for (const turn of run.turns.ofOwner(entry, entry.created.earliestAt, entry.to)) {
       const accusation =
-        entry.created.earliestAt <= (turn.entered?.at ?? 0) && keptAfter(turn, entry, run);
+        entry.created.earliestAt <= (turn.entered?.at ?? 0) && keptAfterRelease(turn, entry, run);
       if (accusation) return accusation;
     }
   }
   return undefined;
 };
 
+/**
+ * Matches the shape (the text without values) of a statement that takes a session's advisory lock.
+ */
 const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
 
 /**
- * PostgreSQL grants a session its own lock again. So two holders that were both granted it through
- * PgBouncer, without a fault, had shared a session.
+ * PostgreSQL grants a lock again to the session that already has it. So if two overlapping holders
+ * were both granted the lock through PgBouncer, without a fault, they had shared a session.
  */
 export function* sharedSession(run: RunState): Generator<Accusation> {
   if (run.begin.topology !== 'postgresql-pooled' || !hasOneHolder(run.contract)) return;

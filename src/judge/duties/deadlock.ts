@@ -1,6 +1,10 @@
 /**
- * Finds a cycle of waiters: each keeps an entry for which another one waits, and nobody holds the
- * lock.
+ * Finds a deadlock during a stall, which is a time in which a contender waits although nobody holds
+ * the lock and no fault is active. wake-up.ts calls it for each stall.
+ *
+ * An entry is what a contender has put on a server: a key, or a place in a queue. In a deadlock,
+ * each waiter keeps an entry that another waiter needs. For example, c1 has the key on one server
+ * and c2 on another, and each waits for the rest of a majority without giving its key back.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -13,23 +17,27 @@ import { type Accusation, changeLine, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 
 interface Waiter {
+  /** Its pending attempt at the lock. */
   readonly turn: Turn;
   /** What its present attempt has put on the servers, and kept throughout the stall. */
   readonly entries: readonly Entry[];
-  /** Its last request to be notified. */
+  /** Its last request to be notified of a change, such as a watch on the entry ahead of it. */
   readonly watch: Exchange | undefined;
 }
 
-const placeOf = ({ node, created }: Entry): string => `${node} ${created.key}`;
+/** The server and key of an entry. Entries with the same location compete with each other. */
+const locationOf = ({ node, created }: Entry): string => `${node} ${created.key}`;
 
+/** The deadlock with the history lines that prove it, or undefined if the waiters form no cycle. */
 export const deadlockIn = (
   { from, to, turns: [{ key, process }] }: Stall,
   run: RunState,
 ): Accusation | undefined => {
+  // Look only at the end of the stall, for as long as a correct waiter may leave a free lock alone.
   const since = to - run.lock.longestWait - run.pauses.withTap(process, from, to);
   const until = to - RECORDING_LAG;
   if (since < from) return undefined;
-  const lasting = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
+  const lastingEntries = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
   const waiters = run.turns.all
     .filter(
       (turn) => turn.key === key && turn.from <= since && (turn.entered?.at ?? turn.to) >= until,
@@ -37,7 +45,7 @@ export const deadlockIn = (
     .map(
       (turn): Waiter => ({
         turn,
-        entries: lasting.filter(
+        entries: lastingEntries.filter(
           ({ owner, created }) => owner === turn.process && created.earliestAt >= turn.from,
         ),
         watch: run.traffic
@@ -45,10 +53,10 @@ export const deadlockIn = (
           .findLast(({ listens }) => listens),
       }),
     );
-  // An inner hold may wait for the outer one.
+  // With a reentrant lock, the inner acquire may be waiting for the contender's own outer hold.
   const mayWaitForItself = run.contract.reentrant && run.faults.all.length === 0;
   const isFirst = (entry: Entry): boolean =>
-    lasting.find((other) => placeOf(other) === placeOf(entry)) === entry;
+    lastingEntries.find((other) => locationOf(other) === locationOf(entry)) === entry;
   const waitsFor = ({ turn, entries, watch }: Waiter, entry: Entry): boolean => {
     const { queued, entry: name } = entry.created;
     if (entry.owner === turn.process && !(mayWaitForItself && entries.includes(entry))) {
@@ -57,21 +65,22 @@ export const deadlockIn = (
     if (queued) {
       return name !== undefined && watch?.keys?.some((watched) => watched.endsWith(name)) === true;
     }
-    // Each has a part of the lock, on another server or in another key.
+    // Without a queue, both must own a part of the lock, on another server or in another key.
     return isFirst(entry) && entries.some(isFirst);
   };
-  // A waiter that waits for no remaining waiter is in no cycle, and neither is one for which none
-  // waits.
-  const blocks = (one: Waiter, other: Waiter): boolean =>
-    one.entries.some((entry) => waitsFor(other, entry));
-  const cycle = waiters.reduce(
-    (left) =>
-      left.filter(
-        (one) =>
-          left.some((other) => blocks(one, other)) && left.some((other) => blocks(other, one)),
-      ),
-    waiters,
-  );
+  const blocks = (blocker: Waiter, waiter: Waiter): boolean =>
+    blocker.entries.some((entry) => waitsFor(waiter, entry));
+  // A waiter in a cycle both blocks a waiter and is blocked by one. Removing any other waiter can
+  // expose more of them, so there is one pass for each waiter.
+  let cycle = waiters;
+  for (let pass = 0; pass < waiters.length; pass += 1) {
+    const remaining = cycle;
+    cycle = remaining.filter(
+      (waiter) =>
+        remaining.some((other) => blocks(waiter, other)) &&
+        remaining.some((other) => blocks(other, waiter)),
+    );
+  }
   const [first, ...others] = cycle.map(({ turn }) => turn.asker);
   if (first === undefined) return undefined;
   return {

@@ -1,6 +1,11 @@
 /**
- * Deliver as promised: counts an application's jobs, and compares what became of them with its
- * promise. Without a promise, a loss or a repeat is only a caveat.
+ * The check `delivery`, for applications that process a queue of jobs. It finds jobs that were
+ * lost, late or done twice, and compares that with the promise that the user stated with
+ * `--delivery`. For example, a job that ran twice breaks `at-most-once`, but not `at-least-once`.
+ *
+ * If the user stated no promise, or a server's loss of data explains the violation, it is reported
+ * as a caveat, which fails nothing. A "copy" is one instance of the application, and a job's
+ * `tries` are the attempts of copies to do its work.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -18,18 +23,20 @@ import type { Finding } from '../../model/verdict.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
 import { type Accusation, faultLine, findingOf } from './proof.ts';
 
-interface Mishap extends Accusation {
+/** A job that was lost or repeated, with the history lines that prove it. */
+interface DeliveryViolation extends Accusation {
   readonly harm: keyof typeof HARMS;
-  /** The servers' loss of data that explains it. */
-  readonly excuse?: FaultSpan | undefined;
+  /** A restart or failover in which the servers may have lost data. It excuses the violation. */
+  readonly dataLoss?: FaultSpan | undefined;
 }
 
+/** For each kind of harm: its label as a caveat, and the weakest promise that forbids it. */
 const HARMS = {
   loss: { caveat: 'job overdue', isForbiddenBy: forbidsLoss, promise: 'at-least-once' },
   repeat: { caveat: 'job repeated', isForbiddenBy: forbidsRepeat, promise: 'at-most-once' },
 } as const;
 
-const ENDINGS = {
+const OUTCOME_VERBS = {
   open: 'works on',
   done: 'finishes',
   failed: 'fails',
@@ -37,43 +44,47 @@ const ENDINGS = {
   interrupted: 'abandons',
 } as const;
 
+/** The beginning and the end of one attempt at a job, as lines of a proof. */
 const linesOf = ({ copy: actor, key, began, ended, outcome }: Piece): ProofLine[] => [
   { ...began, actor, text: `begins job ${key}` },
-  ...(ended ? [{ ...ended, actor, text: `${ENDINGS[outcome]} job ${key}` }] : []),
+  ...(ended ? [{ ...ended, actor, text: `${OUTCOME_VERBS[outcome]} job ${key}` }] : []),
 ];
 
-const overdue = (job: QueuedJob, run: RunState): Mishap[] => {
+/** One violation if the job waited for an attempt beyond its deadline; otherwise none. */
+const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] => {
   const { work, faults, begin } = run;
   const { key, tries, known } = job;
   const wait = work.drained && waitOf(job, work.drained.at, run);
   if (!wait || !work.drained || !begin.jobs) return [];
-  const excuse = dataLossIn(known.at, wait.to, run);
+  const dataLoss = dataLossIn(known.at, wait.to, run);
   const isLostWithServer =
-    excuse !== undefined && wait.to === work.drained.at && wait.to - wait.from >= BACKOFF;
+    dataLoss !== undefined && wait.to === work.drained.at && wait.to - wait.from >= BACKOFF;
   if (wait.to - wait.from < nanos(begin.jobs.deadline) && !isLostWithServer) return [];
-  const last = tries.findLast(({ began }) => began.at < wait.to);
-  const fault = faults.all.findLast(({ injectAt }) => injectAt <= (last?.ended?.at ?? wait.from));
-  const others = work.pieces.filter(
-    ({ outcome, began }) =>
-      outcome === 'done' && began.at > (last?.ended ?? known).at && began.at < wait.to,
+  const lastTry = tries.findLast(({ began }) => began.at < wait.to);
+  const fault = faults.all.findLast(
+    ({ injectAt }) => injectAt <= (lastTry?.ended?.at ?? wait.from),
   );
-  const fate = last
-    ? `${last.copy} broke off job ${key}${fault ? ` after "${fault.words}"` : ''}. The job did not run again`
+  const jobsDoneMeanwhile = work.pieces.filter(
+    ({ outcome, began }) =>
+      outcome === 'done' && began.at > (lastTry?.ended ?? known).at && began.at < wait.to,
+  );
+  const fate = lastTry
+    ? `${lastTry.copy} broke off job ${key}${fault ? ` after "${fault.words}"` : ''}. The job did not run again`
     : `Job ${key} was accepted, and did not begin`;
-  const limit = excuse
+  const limit = dataLoss
     ? span(wait.from, wait.to)
     : `${duration(begin.jobs.deadline)} (--job-deadline)`;
   return [
     {
       name: 'delivery:overdue',
       harm: 'loss',
-      excuse,
+      dataLoss,
       key,
-      contenders: [last?.copy ?? begin.contenders[0] ?? ''],
-      text: `${fate} within ${limit}, while ${plural(others.length, 'other')} ran.`,
+      contenders: [lastTry?.copy ?? begin.contenders[0] ?? ''],
+      text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
       proof: [
-        ...(last
-          ? linesOf(last)
+        ...(lastTry
+          ? linesOf(lastTry)
           : [{ at: known.at, line: known.line, actor: 'test', text: `submits job ${key}` }]),
         ...(fault ? [faultLine(fault)] : []),
         { ...work.drained, actor: 'test', text: 'stops waiting' },
@@ -82,7 +93,8 @@ const overdue = (job: QueuedJob, run: RunState): Mishap[] => {
   ];
 };
 
-const repeated = ({ key, tries }: QueuedJob, run: RunState): Mishap[] => {
+/** One violation if two attempts at the job both took effect; otherwise none. */
+const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryViolation[] => {
   const [first, second] = withEffect(tries);
   if (!first || !second) return [];
   const hasKeys = first.idempotency !== undefined && second.idempotency !== undefined;
@@ -92,7 +104,7 @@ const repeated = ({ key, tries }: QueuedJob, run: RunState): Mishap[] => {
       name: hasKeys ? 'delivery:changing-key' : 'delivery:repeated',
       harm: 'repeat',
       key,
-      excuse: dataLossIn(first.began.at, second.began.at, run),
+      dataLoss: dataLossIn(first.began.at, second.began.at, run),
       contenders: [first.copy, second.copy],
       text: `Job ${key} was done by ${first.copy}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.`,
       proof: [...slowness.map(faultLine), ...linesOf(first), ...linesOf(second)],
@@ -100,7 +112,10 @@ const repeated = ({ key, tries }: QueuedJob, run: RunState): Mishap[] => {
   ];
 };
 
-const sharedKeys = ({ work }: RunState): Mishap[] => {
+/**
+ * A violation for each job that took no effect because an earlier job had used its idempotency key.
+ */
+const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
   const keyed = work.pieces.filter(
     ({ outcome, idempotency }) => outcome === 'done' && idempotency !== undefined,
   );
@@ -109,7 +124,7 @@ const sharedKeys = ({ work }: RunState): Mishap[] => {
       later
         .filter(({ key }) => key !== first.key)
         .map(
-          (other): Mishap => ({
+          (other): DeliveryViolation => ({
             name: 'delivery:shared-key',
             harm: 'loss',
             key: other.key,
@@ -122,42 +137,55 @@ const sharedKeys = ({ work }: RunState): Mishap[] => {
 };
 
 /**
- * Empty if the promise allows the mishap. A useless idempotency key is named even then, and so is a
- * run that finished no job.
+ * Turns a violation that happened to `count` jobs into a failure or a caveat. The result is empty
+ * if the stated promise allows the violation. Two cases are a caveat even then: a useless
+ * idempotency key, and a run that finished no job.
  */
-const judged = (mishap: Mishap, count: number, run: RunState): Finding[] => {
-  const { name, harm, excuse } = mishap;
-  const { caveat, isForbiddenBy, promise: fitting } = HARMS[harm];
+const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
+  const { name, harm, dataLoss } = violation;
+  const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];
   const promise = run.begin.jobs?.promise;
-  const isOfKey = name.endsWith('-key');
+  const isAboutIdempotencyKey = name.endsWith('-key');
   const finding = findingOf(
-    { ...mishap, text: `${mishap.text}${count > 1 ? ` That happened to ${count} jobs.` : ''}` },
+    {
+      ...violation,
+      text: `${violation.text}${count > 1 ? ` That happened to ${count} jobs.` : ''}`,
+    },
     run,
   );
-  if (isForbiddenBy(promise) && !excuse) return [finding];
-  if (promise && !isForbiddenBy(promise) && !isOfKey && withEffect(run.work.pieces).length > 0) {
+  if (isForbiddenBy(promise) && !dataLoss) return [finding];
+  if (
+    promise &&
+    !isForbiddenBy(promise) &&
+    !isAboutIdempotencyKey &&
+    withEffect(run.work.pieces).length > 0
+  ) {
     return [];
   }
-  const { breach: _, class: __, ...plain } = finding;
-  const why = excuse
-    ? 'the servers may have lost data in a restart or failover'
-    : `only --delivery ${fitting} or exactly-once forbids it`;
+  // A caveat is no bug, so it loses the bug's name and proof.
+  const { breach: _breach, class: _class, ...plainFinding } = finding;
+  if (dataLoss) {
+    const why = 'the servers may have lost data in a restart or failover';
+    return [{ ...plainFinding, counts: false, why, caveat: 'limit' }];
+  }
   return [
     {
-      ...plain,
+      ...plainFinding,
       counts: false,
-      why,
-      caveat: excuse ? 'limit' : isOfKey ? 'wrong idempotency key' : caveat,
+      why: `only --delivery ${forbiddingPromise} or exactly-once forbids it`,
+      caveat: isAboutIdempotencyKey ? 'wrong idempotency key' : caveat,
     },
   ];
 };
 
 /**
- * The run waits for at least two deadlines, and may stop while the backlog still moves. A job that
- * has not begun by then may be lost.
+ * A finding that makes the check inconclusive, if a job had still not begun when the test stopped
+ * waiting. The run waits for at least two deadlines, but may stop while the backlog still moves.
+ * Nobody can then tell whether that job is lost.
  */
-const undrained = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
-  const [{ drained }, { promise, deadline = 0 } = {}] = [run.work, run.begin.jobs];
+const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
+  const { drained } = run.work;
+  const { promise, deadline = 0 } = run.begin.jobs ?? {};
   if (!drained || !forbidsLoss(promise)) return [];
   const job = jobs.find(
     ({ tries, known: { at } }) =>
@@ -178,6 +206,13 @@ const undrained = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
   ];
 };
 
+const verdictOf = (findings: readonly Finding[], doubts: readonly Finding[], run: RunState) => {
+  if (findings.some(({ counts }) => counts)) return 'fail';
+  if (doubts.length > 0) return 'inconclusive';
+  return findings.length === 0 && run.begin.jobs?.promise ? 'pass' : 'info';
+};
+
+/** It needs no event handlers, because it reads the complete record of the jobs at the end. */
 export class DeliveryCheck implements Checker {
   readonly name = 'delivery';
   readonly on: Handlers = {};
@@ -190,35 +225,32 @@ export class DeliveryCheck implements Checker {
   conclude() {
     const run = this.#run;
     const jobs = jobsOf(run);
-    const late = jobs.flatMap((job) => overdue(job, run));
-    const repeats = jobs.flatMap((job) => repeated(job, run));
-    const kinds = grouped(
-      [...late, ...repeats, ...sharedKeys(run)],
-      ({ name, excuse }) => `${name} ${excuse !== undefined}`,
+    const late = jobs.flatMap((job) => overdueViolations(job, run));
+    const repeats = jobs.flatMap((job) => repeatViolations(job, run));
+    const violationsByKind = grouped(
+      [...late, ...repeats, ...sharedKeyViolations(run)],
+      ({ name, dataLoss }) => `${name} ${dataLoss !== undefined}`,
     );
-    const findings = [...kinds.values()].flatMap((same) => judged(same[0], same.length, run));
-    const doubts = late.length > 0 ? [] : undrained(jobs, run);
-    const unbroken =
-      doubts.length > 0
-        ? 'inconclusive'
-        : findings.length === 0 && run.begin.jobs?.promise
-          ? 'pass'
-          : 'info';
+    const findings = [...violationsByKind.values()].flatMap((same) =>
+      findingsFor(same[0], same.length, run),
+    );
+    const doubts = late.length > 0 ? [] : undrainedQueueFindings(jobs, run);
     const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
     const effective = new Set(withEffect(run.work.pieces));
-    const once = jobs.filter(
+    const doneOnce = jobs.filter(
       (job) =>
         job.tries.filter((piece) => effective.has(piece)).length === 1 && !failed.includes(job),
     );
     const values = {
       jobs: jobs.length,
       submitted: run.work.submissions.length,
-      once: once.length,
+      once: doneOnce.length,
       repeated: repeats.length,
       overdue: late.length,
       failed: failed.length,
       retried: failed.filter(({ tries }) => tries.length > 1).length,
-      absorbed: once.filter(
+      // These jobs were done again, but their idempotency key kept the repeat from taking effect.
+      absorbed: doneOnce.filter(
         ({ tries }) => tries.filter(({ outcome }) => outcome === 'done').length > 1,
       ).length,
     };
@@ -233,7 +265,7 @@ export class DeliveryCheck implements Checker {
     );
     return {
       name: this.name,
-      verdict: findings.some(({ counts }) => counts) ? 'fail' : unbroken,
+      verdict: verdictOf(findings, doubts, run),
       measured: { what: plural(jobs.length, 'job'), value: value.join(', ') || 'none finished' },
       values,
       findings: [...findings, ...doubts],

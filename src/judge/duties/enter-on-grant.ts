@@ -1,6 +1,12 @@
 /**
- * Enter only on a grant: at some moment of the attempt, the deciding servers had the contender's
- * entry, and no other was ahead of it.
+ * Checks the duty "enter only on a grant": a contender may enter the critical section only if the
+ * servers have given it the lock. At some moment of its attempt, enough servers must have had its
+ * entry (its key, or its place in a queue), with no other entry ahead of it. A typical bug is a
+ * lock that takes a timeout for a success.
+ *
+ * A turn is one attempt with its hold. Its `asker` is a contender, or one thread of its `process`.
+ * A store is one server, or a cluster that replicates by consensus. Each rule returns an
+ * `Accusation` (a bug with the history lines that prove it), or undefined if nothing is proved.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -8,7 +14,7 @@ import { endedWithoutRequest, lastWrite, STORE, storesOf } from '../../history/e
 import { arrangementOf, isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Change } from '../../history/traffic.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
@@ -29,15 +35,17 @@ import {
 import { orphanLifetimeOf } from './stalls.ts';
 
 /**
- * A release may write the next holder's entry. So an entry belongs to its writer only if that had
- * not yet left.
+ * Whether the entry can only be a grant to the process that wrote it. A release may write the next
+ * holder's entry, so that is certain only if the writer had not yet left the critical section.
  */
 const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
   const sentAt = lastWrite(entry, at).earliestAt;
   return run.turns.ofOwner(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));
 };
 
-/** The older entry that stayed longest, if the entry is a place in a queue. */
+/**
+ * If the entry is a place in a queue: among the entries ahead of it, the one that stayed longest.
+ */
 const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
   run.entries
     .ofKey(entry.key, entry.from)
@@ -51,8 +59,9 @@ const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
     );
 
 /**
- * The entry was first for a while. But the servers answered no request of the waiter in that time,
- * only when the entry was gone.
+ * Whether the waiter cannot have seen its entry at the head of the queue. `freed` made the entry
+ * first, but every request that was answered since then reached the servers after the entry was
+ * gone.
  */
 const missedItsTurn = (
   entry: Entry,
@@ -60,7 +69,7 @@ const missedItsTurn = (
   { process, from, entered }: HeldTurn,
   run: RunState,
 ): boolean => {
-  const looks = run.traffic
+  const answeredRequests = run.traffic
     .lockRequestsOf(process, from, entered.at)
     .filter(
       ({ reply }) =>
@@ -68,11 +77,12 @@ const missedItsTurn = (
     );
   return (
     entry.ended !== undefined &&
-    looks.length > 0 &&
-    looks.every((look) => earliestArrival(look, run) > entry.to)
+    answeredRequests.length > 0 &&
+    answeredRequests.every((request) => earliestArrival(request, run) > entry.to)
   );
 };
 
+/** Whether no other entry was ahead of this one at some time before the contender entered. */
 const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
   const ahead = predecessorOf(entry, run);
   if (!ahead) return true;
@@ -82,34 +92,53 @@ const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
   return wasInTime && !missedItsTurn(entry, ahead.ended, turn, run);
 };
 
-const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
+/**
+ * Whether the contender may have had a grant that the record does not show, because some stores
+ * were not watched or the record ends too early. `exchanges` are the requests of its attempt.
+ */
+const mayHaveUnrecordedGrant = (
+  { key, from, entered }: HeldTurn,
+  exchanges: readonly Exchange[],
+  grantingStores: ReadonlySet<string>,
+  run: RunState,
+): boolean => {
+  const { stores } = run.entries;
+  if (exchanges.slice(-1).some((last) => mayHideGrant(last, key, run))) return true;
+  const hasAnswered = (store: string): boolean =>
+    store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
+  const unwatched = stores.filter(
+    (store) => run.entries.watchedSince(store, entered.at + RECORDING_LAG) > from,
+  );
+  const mayHaveGranted = unwatched.filter(
+    (store) => !grantingStores.has(store) && hasAnswered(store),
+  );
+  return (
+    grantingStores.size + mayHaveGranted.length >= run.servers.grantsNeeded ||
+    unwatched.length === stores.length ||
+    !isRecordedUntil(entered.at, run)
+  );
+};
+
+/**
+ * Too few stores had granted the lock when the contender entered. The bug is named by what it had
+ * instead: a minority, a place in the queue that was gone, a place behind another, or nothing.
+ */
+const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered } = turn;
   const { stores } = run.entries;
   const quorum = run.servers.grantsNeeded;
   const entries = run.entries
     .ofKey(key, from, entered.at + 2 * RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= entered.at);
-  const own = entries.filter(
+  const ownEntries = entries.filter(
     (entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, run),
   );
-  const granting = storesOf(own.filter((entry) => wasFirst(entry, turn, run)));
-  if (granting.size >= quorum) return undefined;
+  const grantingStores = storesOf(ownEntries.filter((entry) => wasFirst(entry, turn, run)));
+  if (grantingStores.size >= quorum) return undefined;
   const exchanges = run.traffic.lockRequestsOf(process, from, entered.at);
-  if (exchanges.slice(-1).some((last) => mayHideGrant(last, key, run))) return undefined;
-  const hasAnswered = (store: string): boolean =>
-    store === STORE || exchanges.some(({ node, reply }) => node === store && reply);
-  const unwatched = stores.filter(
-    (store) => run.entries.watchedSince(store, entered.at + RECORDING_LAG) > from,
-  );
-  const mayHaveGranted = unwatched.filter((store) => !granting.has(store) && hasAnswered(store));
-  if (
-    granting.size + mayHaveGranted.length >= quorum ||
-    unwatched.length === stores.length ||
-    !isRecordedUntil(entered.at, run)
-  ) {
-    return undefined;
-  }
+  if (mayHaveUnrecordedGrant(turn, exchanges, grantingStores, run)) return undefined;
 
+  // A successful COMMIT or ROLLBACK says nothing about the lock, so show the request before it.
   const lastAnswer =
     exchanges.findLast(
       ({ reply, shape }) => reply && (reply.error || !/^(?:COMMIT|ROLLBACK)$/.test(shape)),
@@ -120,15 +149,15 @@ const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => 
     ...enterLine(turn),
   ];
   const accused = { contenders: [asker], key } as const;
-  if (granting.size > 0) {
+  if (grantingStores.size > 0) {
     return {
       ...accused,
       name: 'grant:minority',
-      text: `${asker} entered with its key on ${granting.size} of ${plural(stores.length, 'server')}.`,
-      proof: [...lines, ...own.map(({ created }) => changeLine(created))],
+      text: `${asker} entered with its key on ${grantingStores.size} of ${plural(stores.length, 'server')}.`,
+      proof: [...lines, ...ownEntries.map(({ created }) => changeLine(created))],
     };
   }
-  const place = own.at(-1);
+  const place = ownEntries.at(-1);
   const ahead = place && predecessorOf(place, run);
   if (place?.ended && place.to < entered.at) {
     return { ...accused, ...lostPlace(turn, place.created, place.ended, lines) };
@@ -159,8 +188,8 @@ const withoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => 
 };
 
 /**
- * The process got a further grant while these two asked, which expired before any of its askers
- * entered. Its reply may have come late.
+ * Whether the process got a further grant while these two threads asked, which expired before any
+ * of its threads entered. The reply to that grant may have come late, and would explain this entry.
  */
 const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolean => {
   const since = Math.min(turn.from, sibling.from);
@@ -170,7 +199,7 @@ const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolea
       .some(
         ({ entered }) => entered && entered.at >= entry.created.earliestAt && entered.at < entry.to,
       );
-  const spare = run.entries
+  const spareEntries = run.entries
     .ofTurn(turn, since, turn.entered.at)
     .filter(
       (entry) =>
@@ -179,12 +208,12 @@ const hasSpareGrant = (turn: HeldTurn, sibling: HeldTurn, run: RunState): boolea
         entry.to < turn.entered.at &&
         !wasUsed(entry),
     );
-  return storesOf(spare).size >= run.servers.grantsNeeded;
+  return storesOf(spareEntries).size >= run.servers.grantsNeeded;
 };
 
 /**
- * The servers do not tell the askers of a process apart. But an entry on which one of them is
- * inside is no grant for another.
+ * A thread entered on the entry of a sibling (another thread of its process) that was still in the
+ * critical section. The servers cannot tell the two apart, so the rule above sees a grant here.
  */
 const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
@@ -222,8 +251,9 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
 };
 
 /**
- * A lock may ask for all replicas and be content with some. That is a breach only where it has cost
- * the lock.
+ * The contender entered although Redis' WAIT answered that too few replicas had its key. A lock may
+ * ask for all replicas and be content with some. So this is a bug only if no replica had the key,
+ * or if a rival then got the lock from a promoted replica that lacked it.
  */
 const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
@@ -271,8 +301,8 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
 };
 
 /**
- * The preflight infers which row or number is the lock on PostgreSQL. Some grant of the run must
- * confirm that.
+ * Whether we are sure to watch the right key. On PostgreSQL the preflight only infers which row or
+ * number is the lock, so some grant of this run must confirm that.
  */
 const isKeyConfirmed = ({ begin, entries, turns }: RunState): boolean =>
   !isPostgres(begin) ||
@@ -283,7 +313,9 @@ export function* enterOnlyOnGrant(run: RunState): Generator<Accusation | undefin
   if (run.contract.permits || run.contract.readWrite) yield* enterOnlyWithRoom(run);
   const hasReplicas = arrangementOf(run.begin.topology)?.abilities.includes('replication');
   for (const turn of run.turns.held.filter(({ asked, key }) => asked && isWatched(key, run))) {
-    if (hasOneHolder(run.contract)) yield withoutGrant(turn, run) ?? onSiblingsGrant(turn, run);
+    if (hasOneHolder(run.contract)) {
+      yield enteredWithoutGrant(turn, run) ?? onSiblingsGrant(turn, run);
+    }
     if (hasReplicas) yield despiteTooFewReplicas(turn, run);
   }
 }

@@ -1,6 +1,10 @@
 /**
- * Enter only on a grant, for a semaphore or a read-write lock: names the request with which a
- * contender entered beside too many holders.
+ * Checks the duty "enter only on a grant" for a semaphore or a read-write lock, where several
+ * contenders may hold the lock at once. It finds a contender that entered although the present
+ * holders (its `blockers`) left no room for it, and names the request at fault.
+ *
+ * A turn is one attempt at the lock with its hold, and an entry is what a contender has stored on
+ * the server. Each rule returns an `Accusation` (a bug with its proof), or undefined.
  */
 
 import { storesOf } from '../../history/entries.ts';
@@ -16,8 +20,9 @@ import { isRecordedUntil, isWatched } from './allowances.ts';
 import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from './proof.ts';
 
 /**
- * A holder may have no entry of its own, only a share of a count. So it lacks a grant only if its
- * attempt changed nothing, unlike the earlier ones of the same asker.
+ * The contender entered although the server had granted it nothing. A holder may have no entry of
+ * its own, only a share of a counter. So the proof is that its attempt changed nothing on the
+ * server, while each of its earlier successful attempts did.
  */
 const withoutShare = (
   turn: HeldTurn,
@@ -25,10 +30,10 @@ const withoutShare = (
   run: RunState,
 ): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
-  const attemptOf = (one: HeldTurn): Exchange[] =>
-    run.traffic.lockRequestsOf(process, one.from, one.entered.at);
-  const hasWritten = (one: HeldTurn): boolean =>
-    attemptOf(one).some(({ changes }) => changes.length > 0);
+  const attemptOf = (heldTurn: HeldTurn): Exchange[] =>
+    run.traffic.lockRequestsOf(process, heldTurn.from, heldTurn.entered.at);
+  const hasWritten = (heldTurn: HeldTurn): boolean =>
+    attemptOf(heldTurn).some(({ changes }) => changes.length > 0);
   if (
     hasWritten(turn) ||
     run.entries.ofKey(key, entered.at).some(({ owner = process }) => owner === process)
@@ -44,7 +49,7 @@ const withoutShare = (
     name: 'grant:no-grant',
     contenders: [asker],
     key,
-    text: `${asker} entered beside ${list(blockers.map((one) => one.asker))}, and no server had granted it the lock.`,
+    text: `${asker} entered beside ${list(blockers.map((blocker) => blocker.asker))}, and no server had granted it the lock.`,
     proof: [
       ...blockers.flatMap(enterLine),
       ...askLine(turn),
@@ -54,7 +59,10 @@ const withoutShare = (
   };
 };
 
-/** One server had an entry for each of them, too young to have expired by the lock's own rule. */
+/**
+ * The contender added its entry to a lock that was full. One server had an entry for it and for
+ * each blocker, and all were too young to have expired by the lock's own rule.
+ */
 const withoutRoom = (
   turn: HeldTurn,
   blockers: readonly HeldTurn[],
@@ -63,10 +71,10 @@ const withoutRoom = (
   const { asker, key, entered } = turn;
   const holders = [...blockers, turn];
   const entries = holders.flatMap(
-    (one) =>
+    (holder) =>
       run.entries
-        .ofTurn(one, entered.at)
-        .findLast(({ created }) => created.earliestAt >= one.from) ?? [],
+        .ofTurn(holder, entered.at)
+        .findLast(({ created }) => created.earliestAt >= holder.from) ?? [],
   );
   const isYoung = ({ from }: HeldTurn): boolean =>
     entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
@@ -89,11 +97,12 @@ const withoutRoom = (
     name: 'grant:no-room',
     contenders: [asker],
     key,
-    text: `${asker} added its entry and entered, although the server had ${blockers.length > 1 ? 'those' : 'that'} of ${list(blockers.map((one) => one.asker))}, which left no room.`,
+    text: `${asker} added its entry and entered, although the server had ${blockers.length > 1 ? 'those' : 'that'} of ${list(blockers.map((blocker) => blocker.asker))}, which left no room.`,
     proof: [...entries.map(({ created }) => changeLine(created)), ...holders.flatMap(enterLine)],
   };
 };
 
+/** The accusation of a contender that entered after its place in the queue had `ended`. */
 export const lostPlace = (
   { asker, key }: HeldTurn,
   created: Change,
@@ -108,8 +117,8 @@ export const lostPlace = (
 });
 
 /**
- * Its entry ended with its session, and holders had left no room for as long as it existed. So no
- * late grant explains the entry.
+ * The contender entered after its place in the queue had ended with its session. Other holders left
+ * no room for as long as that place existed, so a late reply to a real grant cannot explain it.
  */
 const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { from, entered } = turn;
@@ -117,14 +126,18 @@ const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined =
   if (!place?.ended || !place.created.ephemeral || place.from < from || place.to >= entered.at) {
     return undefined;
   }
-  const stayed = (one: HeldTurn): boolean =>
-    one.entered.at < place.from &&
-    run.entries.ofTurn(one, one.entered.at).some(({ to }) => to > place.to);
-  const holders = run.turns.held.filter((one) => one.to > place.to && stayed(one));
+  const heldThroughout = (holder: HeldTurn): boolean =>
+    holder.entered.at < place.from &&
+    run.entries.ofTurn(holder, holder.entered.at).some(({ to }) => to > place.to);
+  const holders = run.turns.held.filter((holder) => holder.to > place.to && heldThroughout(holder));
   if (blockersOf(run.contract, turn, holders).length === 0) return undefined;
   return lostPlace(turn, place.created, place.ended, [...askLine(turn), ...enterLine(turn)]);
 };
 
+/**
+ * Goes through the holds in order, and applies the rules to each that began while the lock was
+ * full.
+ */
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
   let inside: HeldTurn[] = [];
   for (const turn of run.turns.held.filter(
@@ -135,12 +148,12 @@ export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefi
     const blockers = blockersOf(
       run.contract,
       turn,
-      inside.filter((one) => run.entries.ofTurn(one, entered.at).length > 0),
+      inside.filter((holder) => run.entries.ofTurn(holder, entered.at).length > 0),
     );
-    const isSeen = run.entries.stores.every(
+    const wasAttemptWatched = run.entries.stores.every(
       (store) => run.entries.watchedSince(store, entered.at) <= from,
     );
-    if (blockers.length > 0 && isSeen && isRecordedUntil(entered.at, run)) {
+    if (blockers.length > 0 && wasAttemptWatched && isRecordedUntil(entered.at, run)) {
       yield afterLostPlace(turn, run) ??
         withoutShare(turn, blockers, run) ??
         withoutRoom(turn, blockers, run);

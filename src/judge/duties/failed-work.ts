@@ -1,6 +1,10 @@
 /**
- * The duty "let go" after failed work. A copy may keep its lock while it waits to try again, so
- * only a long wait without a try proves a leak.
+ * Finds an application that keeps its lock after its work has failed, as when a `finally` is
+ * missing. The test makes the work of one copy (one instance of the application) fail, and this
+ * file checks that the lock is given up. That is part of the duty "let go".
+ *
+ * A copy may keep its lock while it waits to retry the work, so only a long wait without a retry
+ * proves a leak.
  */
 
 import { expiryOf, renewalsOf, storedEndOf } from '../../history/entries.ts';
@@ -23,8 +27,9 @@ const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
 });
 
 /**
- * The watch shows an entry that no lease is about to end. A leader may keep it, but must then go on
- * working.
+ * Proves the leak from the record of the server: the copy's entry (its key or row) stayed, and no
+ * expiry was about to end it. A copy that does not lock each piece of work separately, such as a
+ * leader, may keep its entry, but must then go on working.
  */
 const keptEntry = (
   failure: WorkFailure,
@@ -34,10 +39,10 @@ const keptEntry = (
   const entry = entryUnder(failure, run);
   if (!entry || entry.to - at < LONGEST_RETRY_WAIT) return undefined;
   const renewal = renewalsOf(entry).findLast((change) => change.at > at + BACKOFF);
-  const isTended = renewal !== undefined || entry.created.ephemeral === true;
+  const isKeptAlive = renewal !== undefined || entry.created.ephemeral === true;
   const isKept = hasPhases(run.begin.foundLock)
-    ? isTended || (expiryOf(entry) === NEVER && storedEndOf(entry) === undefined)
-    : isTended && run.work.pieces.every(({ began }) => began.at < at);
+    ? isKeptAlive || (expiryOf(entry) === NEVER && storedEndOf(entry) === undefined)
+    : isKeptAlive && run.work.pieces.every(({ began }) => began.at < at);
   if (!isKept) return undefined;
   return {
     text: `The work of ${copy} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other copy had entered.`,
@@ -50,9 +55,9 @@ const keptEntry = (
 };
 
 /**
- * Without a watch, the test kills the copy in the end. If that lets a rival in, the copy had the
- * lock. But one that has worked again may have released it and won it back each time, since its
- * timer fires first.
+ * Proves the leak without a record of the server. The test kills the copy in the end, and if only
+ * that lets a rival in, the copy had the lock. This proves nothing if the copy has worked again
+ * meanwhile: it may have released the lock and won it back each time, since its timer fires first.
  */
 const keptUntilKilled = (
   failure: WorkFailure,
@@ -79,15 +84,16 @@ const keptUntilKilled = (
   };
 };
 
+/** Judges the last failure of the run, unless another fault may have hindered the release. */
 export function* letGoAfterFailure(run: RunState): Generator<Accusation> {
   const failure = run.work.failures.at(-1);
   if (!failure || run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock)) return;
-  const kept =
+  const evidence =
     (run.work.successorOf(failure) ? undefined : keptEntry(failure, run)) ??
     keptUntilKilled(failure, run);
-  if (kept) {
+  if (evidence) {
     yield {
-      ...kept,
+      ...evidence,
       name: 'residue:kept-after-failure',
       contenders: [failure.copy],
       key: failure.key ?? '',

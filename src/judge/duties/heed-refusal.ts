@@ -1,6 +1,11 @@
 /**
- * Heed a refusal: a lock whose key is gone must not set it again in silence, or go on as if its
- * renewals had succeeded.
+ * Checks the duty "heed a refusal": a lock whose key is gone must tell its holder. It must not
+ * silently set the key again (`silentRetake`), or go on as if its refused renewals had succeeded
+ * (`ignoredRefusal`).
+ *
+ * A turn is one attempt at the lock with its hold, an entry is the holder's key on one server, and
+ * an exchange is a request with its reply. Each rule returns an `Accusation` (a bug with the
+ * history lines that prove it), or undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -24,7 +29,10 @@ import { workedOnAfter } from './allowances.ts';
 import type { Losses, WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
-/** `loss`: the line of the proof that shows the key gone. */
+/**
+ * The holder lost its key, set it again, and worked on. `loss` is the line of the proof that shows
+ * the key gone.
+ */
 const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusation | undefined => {
   const { asker, key, exited } = turn;
   const own = run.entries.ofTurn(turn, loss.at, exited?.at ?? run.entries.end);
@@ -38,8 +46,8 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
     const hasQuorum =
       storesOf(own.filter((other) => other.from <= from + ROUND_TRIP && other.to > from)).size >=
       run.servers.grantsNeeded;
-    // A lease that was seen extended after a rival's hold fails the run anyway, however soon the
-    // holder leaves.
+    // If the lease was extended after a rival's hold, the run fails anyway. So the holder gets no
+    // time to react.
     const followsRival =
       (turn.extendedAt ?? 0) > loss.at &&
       exited?.how === 'done' &&
@@ -52,7 +60,7 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
       workedOnAfter(turn, created.exchange?.reply?.at ?? run.entries.end, run) > reaction
     );
   });
-  // Another asker of the process may have taken the free lock.
+  // Another thread of the process may have taken the free lock, which is legitimate.
   const mayHaveAsked = (other: Turn): boolean =>
     other !== turn && (other.asker !== asker || !other.asked || other.isInferred === true);
   if (
@@ -78,10 +86,11 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
 };
 
 /**
- * The first two renewals on one server that the holder has heard of and outlasted. It hears nothing
- * during a pause.
+ * The first two renewals on one server, if the holder saw both replies and still worked on. The
+ * second must be sent well after the first reply, not counting pauses, in which the holder sees
+ * nothing.
  */
-const twoRounds = (
+const twoOutlastedRenewals = (
   exchanges: readonly Exchange[],
   { turn }: WatchedLoss,
   run: RunState,
@@ -101,21 +110,32 @@ const twoRounds = (
 type IsRenewal = (exchange: Exchange) => boolean;
 
 /**
- * A renewal is known by its effect. If none has succeeded in the run, it is the request that sets
- * an expiry, and does not acquire.
+ * Returns a function that recognises renewals by their shape (their text without the values). The
+ * shapes are learnt from renewals that succeeded. If none did in this run, a renewal is a refused
+ * request that sets an expiry, and whose shape never created or removed an entry.
  */
-const renewalTest = ({ entries, begin }: RunState): IsRenewal => {
+const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
   // Another thread of an application may be asking, with a script that also sets an expiry.
-  const renewals = shapesOf(entries.all.flatMap(renewalsOf), begin.foundLock?.acquires);
-  if (renewals.size > 0) return ({ shape }) => renewals.has(shape);
-  const others = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
+  const renewalShapes = shapesOf(entries.all.flatMap(renewalsOf), begin.foundLock?.acquires);
+  if (renewalShapes.size > 0) return ({ shape }) => renewalShapes.has(shape);
+  const otherShapes = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) =>
-    setsExpiry === true && !others.has(shape) && reply?.refused === true;
+    setsExpiry === true && !otherShapes.has(shape) && reply?.refused === true;
 };
 
 const isLeader = ({ begin, contract }: RunState): boolean =>
   begin.foundLock?.tenure === 'term' && (begin.application?.leads ?? contract.leader) === true;
 
+/** How long a leader on a single store went on leading after this reply. 0 for any other lock. */
+const timeLedAfter = (refusal: Exchange | undefined, turn: HeldTurn, run: RunState): Nanos =>
+  refusal?.reply && run.servers.grantsNeeded === 1 && isLeader(run)
+    ? workedOnAfter(turn, refusal.reply.at, run)
+    : 0;
+
+/**
+ * The holder had lost its key, and worked on although its renewals changed nothing, or succeeded on
+ * only a minority of the servers.
+ */
 const ignoredRefusal = (
   loss: WatchedLoss,
   isRenewal: IsRenewal,
@@ -145,19 +165,19 @@ const ignoredRefusal = (
         isRenewal(exchange) &&
         (hasOneLock || namesKey(exchange, key)),
     );
-  const roundsOf = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
+  const pairsByServer = (exchanges: readonly Exchange[]): (readonly Exchange[])[] =>
     [...grouped(exchanges, ({ node }) => node).values()]
-      .flatMap((ofNode) => [twoRounds(ofNode, loss, run) ?? []])
+      .flatMap((ofNode) => [twoOutlastedRenewals(ofNode, loss, run) ?? []])
       .filter(({ length }) => length > 0);
-  const refusals = roundsOf(answered.filter(({ changes }) => changes.length === 0));
-  const renewals = roundsOf(answered.filter(({ changes }) => changes.length > 0));
-  const accusation = (rounds: readonly Exchange[], remark: string) => ({
+  const refusals = pairsByServer(answered.filter(({ changes }) => changes.length === 0));
+  const renewals = pairsByServer(answered.filter(({ changes }) => changes.length > 0));
+  const accusation = (shownRequests: readonly Exchange[], remark: string) => ({
     contenders: [asker] as const,
     key,
     proof: [
       ...enterLine(turn),
       changeLine(change),
-      ...rounds.map((one) => exchangeLine(one, remark)),
+      ...shownRequests.map((exchange) => exchangeLine(exchange, remark)),
       ...endLine(turn),
     ],
   });
@@ -169,26 +189,22 @@ const ignoredRefusal = (
       text: `${asker} had its key on only ${renewals.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
     };
   }
-  // A job ends by itself, but a leader that outlasts a refusal leads for good.
+  // A job ends by itself, but a leader that ignores one refusal leads forever. So one is enough.
   const [refusal] = answered;
-  const ledOn =
-    refusal?.reply && quorum === 1 && isLeader(run)
-      ? workedOnAfter(turn, refusal.reply.at, run)
-      : 0;
+  const ledOnFor = timeLedAfter(refusal, turn, run);
   if (
     !refusals[0] &&
     refusal?.changes.length === 0 &&
-    ledOn > timeToStepDown(run.lock.session ?? ASSUMED_LEASE)
+    ledOnFor > timeToStepDown(run.lock.session ?? ASSUMED_LEASE)
   ) {
     return {
       ...accusation([refusal], 'nothing was renewed'),
       name: 'continuity:ignored-refusal',
-      text: `${asker} had lost its key. Its renewal was refused, and it stayed the leader for ${span(0, ledOn)} more.`,
+      text: `${asker} had lost its key. Its renewal was refused, and it stayed the leader for ${span(0, ledOnFor)} more.`,
     };
   }
-  if (!refusals[0] || refusals.length <= (quorum === 1 ? 0 : stores.length - quorum)) {
-    return undefined;
-  }
+  const tolerableRefusals = quorum === 1 ? 0 : stores.length - quorum;
+  if (!refusals[0] || refusals.length <= tolerableRefusals) return undefined;
   return {
     ...accusation(refusals[0], 'nothing was renewed'),
     name: 'continuity:ignored-refusal',
@@ -196,11 +212,12 @@ const ignoredRefusal = (
   };
 };
 
+/** Judges each lost lock, unless the lock reported a failed extension or removed the key itself. */
 export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,
 ): Generator<Accusation | undefined> {
-  const isRenewal = renewalTest(run);
+  const isRenewal = renewalRecogniser(run);
   for (const loss of watched) {
     if (loss.turn.wasRefusedExtension || loss.change.by === loss.turn.process) continue;
     yield silentRetake(loss.turn, changeLine(loss.change), run) ??

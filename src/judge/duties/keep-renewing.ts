@@ -1,6 +1,10 @@
 /**
- * The part of the duty "keep it" that concerns renewals: they neither stop nor fall behind while
- * the holder works.
+ * The rules about renewals in the duty "keep it": while a holder works, the renewals of its lease
+ * must neither stop nor fall behind. keep.ts applies them to each `WatchedLoss`, which is the
+ * recorded end of a holder's entry (its key on a server) during its hold.
+ *
+ * A turn is one attempt at the lock with its hold, and an exchange is a request with its reply.
+ * Each rule returns an `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import { type Entry, renewalsOf } from '../../history/entries.ts';
@@ -16,7 +20,7 @@ import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
 /** The requests that kept an entry alive during a hold. */
-const keepAlives = (
+const keepAliveRequests = (
   entry: Entry,
   { process, entered, exited }: HeldTurn,
   run: RunState,
@@ -57,10 +61,41 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
     .find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
 };
 
-export const stoppedRenewing = (
-  { turn, entry, change }: WatchedLoss,
+/**
+ * Looks for an earlier hold of the same process in which the lock sent the renewal that is missing
+ * in this one. `renewalCount` is the number of renewals that this hold had. `isInTime` is false if
+ * the earlier renewal came after its key had expired.
+ */
+const renewalOfEarlierHold = (
+  { turn, change }: WatchedLoss,
+  renewalCount: number,
   run: RunState,
-): Accusation | undefined => {
+): { readonly renewal: Exchange; readonly isInTime: boolean } | undefined => {
+  const { process, entered, exited } = turn;
+  const earlierHolds = run.turns.held.filter(
+    (other) => other.entered.at < entered.at && other.process === process,
+  );
+  for (const earlier of earlierHolds) {
+    const [entry] = run.entries.ofTurn(earlier, earlier.entered.at);
+    if (!entry) continue;
+    const timelyRenewal = keepAliveRequests(entry, earlier, run)[renewalCount];
+    const isSilent =
+      run.traffic.lockRequestsOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
+    const renewal = timelyRenewal ?? (isSilent ? lateRenewal(entry, earlier, run) : undefined);
+    // A holder that was paused renews late, so this hold must have lasted for as long.
+    const timeToRenew = timelyRenewal
+      ? change.at - entered.at
+      : workedOnAfter(turn, entered.at, run);
+    if (renewal && renewal.at - earlier.entered.at <= timeToRenew) {
+      return { renewal, isInTime: timelyRenewal !== undefined };
+    }
+  }
+  return undefined;
+};
+
+/** The key expired during an undisturbed hold, because the lock stopped renewing it. */
+export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
+  const { turn, entry, change } = loss;
   const { asker, process, key, from, entered } = turn;
   if (
     change.what !== 'expired' ||
@@ -69,7 +104,7 @@ export const stoppedRenewing = (
   ) {
     return undefined;
   }
-  const renewals = keepAlives(entry, turn, run);
+  const renewals = keepAliveRequests(entry, turn, run);
   const since = renewals.at(-1)?.at ?? entered.at;
   const isUndisturbed =
     run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
@@ -80,35 +115,24 @@ export const stoppedRenewing = (
   }
   // A lock may limit its renewals on purpose. So another hold must show that it renews more often,
   // and sooner.
-  for (const earlier of run.turns.held.filter(
-    (other) => other.entered.at < entered.at && other.process === process,
-  )) {
-    const [kept] = run.entries.ofTurn(earlier, earlier.entered.at);
-    const inTime = kept && keepAlives(kept, earlier, run)[renewals.length];
-    const isSilent =
-      run.traffic.lockRequestsOf(process, entered.at, turn.exited?.at ?? run.entries.end).length ===
-      0;
-    const renewal = inTime ?? (kept && isSilent ? lateRenewal(kept, earlier, run) : undefined);
-    // A holder that was paused renews late, so this hold must have lasted for as long.
-    const timeToRenew = inTime ? change.at - entered.at : workedOnAfter(turn, entered.at, run);
-    if (!renewal || renewal.at - earlier.entered.at > timeToRenew) continue;
-    return {
-      name: 'continuity:stopped-renewing',
-      contenders: [asker],
-      key,
-      text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${inTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
-      proof: [
-        exchangeLine(
-          renewal,
-          inTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired',
-        ),
-        changeLine(entry.created),
-        ...enterLine(turn),
-        changeLine(change, 'no renewal was sent'),
-      ],
-    };
-  }
-  return undefined;
+  const comparison = renewalOfEarlierHold(loss, renewals.length, run);
+  if (!comparison) return undefined;
+  const { renewal, isInTime } = comparison;
+  return {
+    name: 'continuity:stopped-renewing',
+    contenders: [asker],
+    key,
+    text: `${asker} let its key expire during a hold without any fault. In an earlier hold it had ${isInTime ? 'renewed the key' : 'sent a request during its work, and found the key gone'}.`,
+    proof: [
+      exchangeLine(
+        renewal,
+        isInTime ? 'in an earlier hold' : 'in an earlier hold, whose key had expired',
+      ),
+      changeLine(entry.created),
+      ...enterLine(turn),
+      changeLine(change, 'no renewal was sent'),
+    ],
+  };
 };
 
 /**
@@ -129,31 +153,31 @@ const failedLastRenewal = (
     reply?.error === true ||
     run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
   const failed = attempt.findLast(hasFailed);
-  const isMadeUp = ({ node, line, topic, changes }: Exchange): boolean =>
+  const makesUpForFailure = ({ node, line, topic, changes }: Exchange): boolean =>
     node === failed?.node && line > failed.line && (topic === 'heartbeat' || changes.length > 0);
-  return attempt.some(isMadeUp) ? undefined : failed;
+  return attempt.some(makesUpForFailure) ? undefined : failed;
 };
 
 /**
- * A lock may limit its renewals on purpose. So another hold must show one more than this holder has
- * tried.
+ * Whether another hold had more renewals than this holder has tried. Without that evidence, the
+ * lock may be limiting its renewals on purpose.
  */
 const renewsMoreOften = (
   { turn, entry }: WatchedLoss,
   failed: Exchange,
   run: RunState,
 ): boolean => {
-  const tried = new Set([...keepAlives(entry, turn, run), failed]).size;
+  const triedCount = new Set([...keepAliveRequests(entry, turn, run), failed]).size;
   return run.turns.held.some((other) =>
     run.entries
       .ofTurn(other, other.entered.at)
-      .some((kept) => new Set(keepAlives(kept, other, run)).size > tried),
+      .some((kept) => new Set(keepAliveRequests(kept, other, run)).size > triedCount),
   );
 };
 
 /**
- * After a failed renewal, a lock may try again or tell its holder. It gets a lease and a back-off
- * for either.
+ * One renewal failed, and the lock neither tried again nor told its holder. It is allowed one lease
+ * and one backoff to do either.
  */
 export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, change } = loss;
@@ -189,12 +213,13 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
   };
 };
 
-/** So many renewals in a row show a trend. */
-const TREND = 3;
+/** The lease must shrink in this many renewals in a row. */
+const TREND_LENGTH = 3;
 
 /**
- * A delayed renewal shortens the lease once, and a lock that limits its holds stops moving the
- * expiry. Neither is this.
+ * Each renewal succeeded but left a shorter lease, until the lease ran out. Two harmless cases look
+ * similar: a delayed renewal shortens the lease only once, and a lock that limits its holds stops
+ * moving the expiry altogether.
  */
 export const shrinkingLease = (
   { turn, entry, change }: WatchedLoss,
@@ -209,12 +234,13 @@ export const shrinkingLease = (
   const hasRunOut =
     change.what === 'expired' ||
     (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
-  if (!first || !last || writes.length <= TREND || !hasRunOut) return undefined;
-  const steps = writes.slice(1).map(({ write, left }, index) => {
+  if (!first || !last || writes.length <= TREND_LENGTH || !hasRunOut) return undefined;
+  const steps = writes.slice(1).map(({ write, left: timeLeft }, index) => {
     const before = writes[index] ?? first;
-    return { passed: write.at - before.write.at, lost: before.left - left };
+    return { passed: write.at - before.write.at, lost: before.left - timeLeft };
   });
-  const trend = steps.slice(-TREND);
+  const trend = steps.slice(-TREND_LENGTH);
+  // The lease shrinks, but by much less than the time that passes, so the expiry still moves.
   const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
   // The key ran out before its next renewal was due.
   const wasDueLater =
@@ -232,8 +258,8 @@ export const shrinkingLease = (
     text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
     proof: [
       ...enterLine(turn),
-      ...[first, ...writes.slice(-2)].map(({ write, left }) =>
-        changeLine(write, `${span(0, left)} left`),
+      ...[first, ...writes.slice(-2)].map(({ write, left: timeLeft }) =>
+        changeLine(write, `${span(0, timeLeft)} left`),
       ),
       changeLine(change, 'the lock is lost'),
     ],

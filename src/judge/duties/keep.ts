@@ -1,6 +1,10 @@
 /**
- * Keep it: a holder does not lose its lock by its own doing, and a later hold is no weaker than an
- * earlier one.
+ * Checks the duty "keep it": a holder must not lose its lock by the lock's own doing. This file
+ * finds a lock that deletes its own key too early. keep-renewing.ts has the rules about renewals.
+ *
+ * A `WatchedLoss` is the recorded change that ended a holder's entry (its key on a server) during
+ * its hold. A turn is one attempt at the lock with its hold. Each rule returns an `Accusation` (a
+ * bug with the history lines that prove it), or undefined.
  */
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
@@ -8,6 +12,7 @@ import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/grant.ts';
 import { lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
+import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { isContenderName } from '../../model/scenario.ts';
 import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
@@ -15,6 +20,10 @@ import { workedOnAfter } from './allowances.ts';
 import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewing.ts';
 import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
+
+/** Whether the program reported the attempt itself. For an application it is only inferred. */
+const reportsItsAttempts = ({ asked, isInferred }: Turn): boolean =>
+  asked !== undefined && !isInferred;
 
 /**
  * Whether faults hit some servers during the hold, and spared the holder and a quorum. A server
@@ -31,7 +40,7 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
         exchange.at > healedAt &&
         exchange.reply.at < change.at,
     );
-  const hit = new Set(
+  const hitServers = new Set(
     faults.flatMap((fault) =>
       run.servers.hitBy(fault).filter((server) => !hasRecovered(server, fault)),
     ),
@@ -45,12 +54,30 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
     run.pauses.withTap(turn.process, turn.from, change.at) > (run.lock.lease ?? 0) / 10;
   return (
     run.servers.grantsNeeded > 1 &&
-    hit.size > 0 &&
-    run.entries.stores.length - hit.size >= run.servers.grantsNeeded &&
+    hitServers.size > 0 &&
+    run.entries.stores.length - hitServers.size >= run.servers.grantsNeeded &&
     !wasHeldUp
   );
 };
 
+/** Whether the holder worked on after its lock had deleted the key, and so was not told. */
+const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean => {
+  // A lock may give its key up when it cannot renew it, if it tells its holder at once. Without a
+  // fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder
+  // got no signal.
+  const isUnprovoked =
+    reportsItsAttempts(turn) &&
+    run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
+  const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
+  const timeToReact = isUnprovoked && turn.exited?.how === 'done' ? 0 : REACTION_TIME;
+  const allowedTime = isMisled ? OUTPUT_DELAY : RECORDING_LAG + timeToReact;
+  return workedOnAfter(turn, change.at, run) > allowedTime && !turn.wasRefusedExtension;
+};
+
+/**
+ * The lock deleted its own key during the hold. That is a bug if it did not tell its holder, or if
+ * it gave up although a majority of the servers was healthy.
+ */
 const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined => {
   const { turn, entry, change } = loss;
   const { asker, process, key, entered, exited } = turn;
@@ -62,18 +89,8 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   ) {
     return undefined;
   }
-  // A lock may give its key up when it cannot renew it, if it tells its holder at once. Without a
-  // fault it has no reason to. A later confirmed renewal, or finished work, shows that the holder
-  // got no signal.
-  const isReported = turn.asked && !turn.isInferred;
-  const isUnprovoked =
-    isReported && run.faults.disturbing(process, 'servers', turn.from, change.at).length === 0;
-  const isMisled = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
-  const reaction = isMisled
-    ? OUTPUT_DELAY
-    : RECORDING_LAG + (isUnprovoked && exited?.how === 'done' ? 0 : REACTION_TIME);
-  const isSilent = workedOnAfter(turn, change.at, run) > reaction && !turn.wasRefusedExtension;
-  if (!isSilent && !(isReported && metMinorityFault(loss, run))) return undefined;
+  const isSilent = workedOnUnaware(loss, run);
+  if (!isSilent && !(reportsItsAttempts(turn) && metMinorityFault(loss, run))) return undefined;
   return {
     name: 'continuity:early-release',
     contenders: [asker],
@@ -92,8 +109,9 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
 };
 
 /**
- * A holder takes a reentrant lock twice, and releases it once before it enters. If the outer lease
- * has expired by then, any lock is free.
+ * The inner release of a reentrant lock deleted the key. In such a run, each holder takes the lock
+ * twice and releases it once before it enters. An expired outer lease is no bug, since any lock is
+ * free then.
  */
 const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const turn = run.turns.of(hold);
@@ -129,7 +147,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const releases = run.traffic
     .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
-  const repeated = releases.filter((one) => one !== removal.exchange).slice(-1);
+  const repeated = releases.filter((release) => release !== removal.exchange).slice(-1);
   return {
     name: 'continuity:inner-release',
     contenders: [asker],
@@ -142,7 +160,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
     proof: [
       changeLine(entry.created),
       changeLine(lastWrite(entry, removal.at)),
-      ...repeated.map((one) => exchangeLine(one)),
+      ...repeated.map((release) => exchangeLine(release)),
       changeLine(removal, 'and the key is gone'),
       ...enterLine(turn),
     ],

@@ -1,6 +1,12 @@
 /**
- * Let go: after its release, refusal or death, nothing of a contender keeps the others out for
- * longer than the servers need.
+ * Checks the duty "let go": after a contender's release, refusal or death, nothing that it left on
+ * the servers may keep the others out for longer than the servers need to clean up. Typical bugs
+ * are a renewal timer that outlives the hold, and a key without an expiry.
+ *
+ * An entry is what a contender has stored on a server: a key, or a place in a queue. A turn is one
+ * attempt at the lock with its hold and release. For an application, turns are inferred from its
+ * requests (`isInferred`). A stall is a time in which a contender waits although the lock has room
+ * and no fault is active. Each rule returns an `Accusation` (a bug with its proof), or undefined.
  */
 
 import {
@@ -32,11 +38,11 @@ import { type Accusation, askLine, changeLine, endLine, exchangeLine } from './p
 import { orphanLifetimeOf, type Stall } from './stalls.ts';
 
 /** The turns of the entry's owner that were under way when it was created. */
-const makersOf = (entry: Entry, run: RunState): Turn[] =>
+const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
   run.turns.ofOwner(entry, entry.created.earliestAt);
 
-/** How the turn ended: its last request, and its exit or death. */
-const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
+/** The lines of a proof that show how the turn ended: its last request, and its exit or death. */
+const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
   const last = run.traffic
     .lockRequestsOf(turn.process, turn.from, Math.min(turn.to, before))
@@ -49,8 +55,22 @@ const endOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation
   ];
 };
 
+/** Advice that is more specific than the usual one, if the renewals began with a failed attempt. */
+const adviceOnStrayRenewal = (turn: Turn, wasReentered: boolean): string | undefined => {
+  if (wasReentered) {
+    return 'Undo an attempt that fails or is cancelled: it may have been granted. The next hold re-entered that grant, and released only its own.';
+  }
+  if (turn.entered) return undefined;
+  return 'Stop the renewal whenever an attempt ends, also with an error. The key then expires.';
+};
+
+/**
+ * The owner renewed its entry although it had neither asked for nor held the lock for a whole
+ * lease.
+ */
 const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
-  // An application goes on asking, and its own key refuses it.
+  // An application keeps asking and is refused by its own key, so such attempts do not use the
+  // entry.
   const mayUseEntry = (turn: Turn): boolean =>
     !turn.isInferred || wasHeld(turn) || turn.from <= entry.from;
   const renewal = renewalsOf(entry).find(({ exchange, ttl }) => {
@@ -63,29 +83,26 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
   });
   const turn =
     renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
-  // A self-driven program does not report an attempt, so it may still be about to enter.
+  // A program that runs by itself does not report its attempts, so near the end of the record it
+  // may be about to enter.
   if (!renewal || !turn || renewal.at + RECORDING_LAG > run.entries.end) return undefined;
-  // Its copy may be waiting to try the work again. failed-work.ts allows for that.
+  // After failed work, an application may be waiting to retry. failed-work.ts judges that case.
   if (turn.exited?.how === 'failed' || run.work.failures.length > 0) return undefined;
-  const [maker] = makersOf(entry, run);
+  const [creatingTurn] = creatingTurnsOf(entry, run);
   const wasReentered =
-    maker !== undefined &&
-    !maker.entered &&
-    maker.asker === turn.asker &&
+    creatingTurn !== undefined &&
+    !creatingTurn.entered &&
+    creatingTurn.asker === turn.asker &&
     turn.entered !== undefined;
   return {
     name: 'residue:still-renewed',
     contenders: [turn.asker],
     key: turn.key,
     text: `${turn.asker} still renewed its key ${span(turn.to, renewal.at)} after its ${turn.entered ? 'release' : 'attempt'} had ended.`,
-    advice: wasReentered
-      ? 'Undo an attempt that fails or is cancelled: it may have been granted. The next hold re-entered that grant, and released only its own.'
-      : turn.entered
-        ? undefined
-        : 'Stop the renewal whenever an attempt ends, also with an error. The key then expires.',
+    advice: adviceOnStrayRenewal(turn, wasReentered),
     proof: [
       changeLine(entry.created),
-      ...endOf(turn, renewal.at, run),
+      ...endLinesOf(turn, renewal.at, run),
       changeLine(renewal, 'and nobody holds the lock'),
     ],
   };
@@ -93,7 +110,7 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
 
 /** The entry was made for an attempt that is over, or its owner has queued again behind it. */
 const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean => {
-  const makers = makersOf(entry, run);
+  const creatingTurns = creatingTurnsOf(entry, run);
   const hasSuccessor = run.entries
     .ofKey(entry.key, to)
     .some(
@@ -105,20 +122,20 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
     );
   const isHeld =
     !hasOneHolder(run.contract) &&
-    makers.some(
+    creatingTurns.some(
       ({ entered, exited }) =>
         entered && entered.at < to && (exited?.at ?? NEVER) > from + BUSY_DELAY,
     );
   if (isHeld) return false;
   return (
-    makers.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) ||
+    creatingTurns.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) ||
     (entry.created.queued === true && hasSuccessor)
   );
 };
 
 /**
- * The stall ended with a session that got no heartbeat. That may take longer than its lease, since
- * a new leader starts every lease anew.
+ * Whether the stall ended because the entry's session got no heartbeat and timed out, as it should.
+ * That may take longer than one lease, since a newly elected server starts every lease anew.
  */
 const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
   lock.timeout !== undefined &&
@@ -126,52 +143,51 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
   entry.to <= to + RECORDING_LAG &&
   !traffic.sentBy(entry.owner ?? '', from, entry.to).some(({ topic }) => topic === 'heartbeat');
 
-const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
+/**
+ * The entry that kept the waiter out for the whole stall. Undefined if the stall was no longer than
+ * a dead owner's lock may last, or if too few servers had such an entry.
+ */
+const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  if (
-    to - from - run.pauses.withTap(waiter.process, from, to) <
-    orphanLifetimeOf(run) + BUSY_DELAY
-  ) {
-    return undefined;
-  }
+  const waitedFor = to - from - run.pauses.withTap(waiter.process, from, to);
+  if (waitedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
   const lasting = run.entries
     .ofKey(waiter.key, from + RECORDING_LAG)
     .filter((entry) => entry.to >= to - RECORDING_LAG);
-  if (
-    storesOf(lasting).size <=
-    (run.servers.grantsNeeded === 1 ? 0 : run.entries.stores.length - run.servers.grantsNeeded)
-  ) {
-    return undefined;
-  }
-  const isExclusive = hasOneHolder(run.contract);
+  const { grantsNeeded } = run.servers;
+  const dispensableStores = grantsNeeded === 1 ? 0 : run.entries.stores.length - grantsNeeded;
+  if (storesOf(lasting).size <= dispensableStores) return undefined;
+  if (hasOneHolder(run.contract)) return run.begin.staysWhenFree ? undefined : lasting[0];
   // A shared key also has the entries of holders, and may have counts that never expire.
-  const entry = isExclusive
-    ? lasting[0]
-    : lasting.find((one) => one.created.ephemeral && isAbandoned(one, stall, run));
-  if (
-    entry?.owner === undefined ||
-    (isExclusive && run.begin.staysWhenFree) ||
-    run.contract.oncePer
-  ) {
-    return undefined;
-  }
+  return lasting.find((entry) => entry.created.ephemeral && isAbandoned(entry, stall, run));
+};
+
+/**
+ * A stall was caused by an entry that never expires, or that a live session keeps although nobody
+ * uses it.
+ */
+const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined => {
+  const { from, to, turns } = stall;
+  const [waiter] = turns;
+  const entry = blockingEntryOf(stall, run);
+  if (entry?.owner === undefined || run.contract.oncePer) return undefined;
   const { owner, key, created } = entry;
-  const hasNoEnd = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
-  const [turn] = makersOf(entry, run);
+  const neverExpires = !created.ephemeral && lastWrite(entry, to).ttl === undefined;
+  const [turn] = creatingTurnsOf(entry, run);
   const isKeptAlive = created.ephemeral && !turn?.died && !hasTimedOut(entry, stall, run);
-  if (!(hasNoEnd || (isKeptAlive && isAbandoned(entry, stall, run)))) return undefined;
+  if (!(neverExpires || (isKeptAlive && isAbandoned(entry, stall, run)))) return undefined;
   const accused = {
     contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,
     key,
     proof: [
-      changeLine(created, hasNoEnd ? 'without an expiry' : undefined),
-      ...endOf(turn, from, run),
+      changeLine(created, neverExpires ? 'without an expiry' : undefined),
+      ...endLinesOf(turn, from, run),
       ...askLine(waiter).map((line) => ({ ...line, outcome: `waits for ${span(line.at, to)}` })),
     ],
   };
   const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while ${run.contract.permits ? 'a permit had no holder' : 'nobody held the lock'} and no fault was active.`;
-  return hasNoEnd
+  return neverExpires
     ? {
         ...accused,
         name: 'residue:no-expiry',
@@ -184,7 +200,10 @@ const blocking = (stall: Stall, run: RunState): Accusation | undefined => {
       };
 };
 
-/** Its copy worked on this key again before any release, or the record ends too soon to tell. */
+/**
+ * Whether an application may still release the lock: it worked on this key again before any
+ * release, or the record ends too soon to tell.
+ */
 const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean => {
   const next = turns
     .ofOwner({ owner: turn.process, key: turn.key }, turn.to, NEVER)
@@ -192,6 +211,10 @@ const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean 
   return next ? !next.asked : turn.to + BACKOFF > entries.end;
 };
 
+/**
+ * The holder left and sent no release, so its key stayed until it expired. `releaseShapes` are the
+ * forms of the requests that released the lock in other holds.
+ */
 const neverReleased = (
   turn: HeldTurn,
   releaseShapes: ReadonlySet<string>,
@@ -221,12 +244,8 @@ const neverReleased = (
   const write = lastWrite(entry, exited.at);
   const timeLeft = entry.to - exited.at;
   // A lock may skip its release when its lease is nearly over by its own clock.
-  if (
-    timeLeft - run.pauses.withTap(process, exited.at, entry.to) <
-    Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3)
-  ) {
-    return undefined;
-  }
+  const minTimeLeft = Math.max(REACTION_TIME, (entry.to - write.earliestAt) / 3);
+  if (timeLeft - run.pauses.withTap(process, exited.at, entry.to) < minTimeLeft) return undefined;
   const sent = run.traffic.lockRequestsOf(
     process,
     turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
@@ -264,8 +283,9 @@ const neverReleased = (
 };
 
 /**
- * A lock may leave the key of a failed attempt to expire. But a key to which each failed attempt
- * adds never does, and no release undoes it.
+ * A failed attempt left its count in the key, and the next attempt added to it and prolonged it. A
+ * lock may leave the key of a failed attempt to expire. But this key never expires while the
+ * contender retries, and no release undoes the count.
  */
 const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   const { created } = entry;
@@ -289,7 +309,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
     ({ earliestAt }) => earliestAt > created.earliestAt && earliestAt <= second.to,
   );
   const [addition, undoing] = writes.filter(({ adds }) => adds);
-  const hasHeard =
+  const gotReplies =
     run.faults.disturbing(first.process, 'links', first.from, second.to).length === 0 &&
     created.exchange?.reply;
   const isProlonged = writes.some(({ what }) => what === 'renewed');
@@ -297,7 +317,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
     !addition ||
     undoing ||
     addition.earliestAt < second.from ||
-    !hasHeard ||
+    !gotReplies ||
     !isProlonged ||
     entry.to < second.to + CLEANUP_TIME
   ) {
@@ -323,7 +343,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
 };
 
 /**
- * A request from the time of the hold or its release has set the key again, after the release had
+ * A renewal that was sent during the hold or its release set the key again, after the release had
  * deleted it.
  */
 const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
@@ -372,8 +392,8 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
 };
 
 /**
- * An application sent its release twice, and each time the server refused it and kept the key. A
- * program shows this in the probe `release`.
+ * In two holds of an application, the server refused the release and kept the key. For a lock that
+ * the test can direct, behaviour/healthy-holder.ts finds the same bug.
  */
 const refusedReleases = (run: RunState): Accusation | undefined => {
   const [first, second] = run.turns.held.flatMap((turn) => {
@@ -399,7 +419,7 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
     proof: [
       changeLine(entry.created),
       ...endLine(turn),
-      ...[first, second].map((one) => exchangeLine(one.release, 'and the key stays')),
+      ...[first, second].map((refusal) => exchangeLine(refusal.release, 'and the key stays')),
     ],
   };
 };
@@ -408,7 +428,7 @@ export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accus
   for (const entry of run.entries.all) yield stillRenewed(entry, run) ?? failedAttempt(entry, run);
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
-  for (const stall of stalls) yield blocking(stall, run);
+  for (const stall of stalls) yield blockingLeftover(stall, run);
   const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
   if (releaseShapes.size > 0) {
     for (const turn of run.turns.held) yield neverReleased(turn, releaseShapes, run);

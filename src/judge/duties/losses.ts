@@ -1,21 +1,30 @@
-/** The losses on which duties are judged. */
+/**
+ * Lists the holders that lost their key on the servers before they had left the critical section.
+ * The rules in this folder ask whether the lock caused such a loss, and whether it told its holder.
+ * history/loss.ts decides what counts as a loss; this file sorts the losses by their evidence.
+ */
 import type { Entry } from '../../history/entries.ts';
 import { type Loss, lossOf } from '../../history/loss.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 
-/** A watch saw the change that took the key from a holder that was inside. */
+/** A loss for which the test's watch on the server recorded the change that removed the key. */
 export interface WatchedLoss {
+  /** The holder's attempt and hold. */
   readonly turn: HeldTurn;
-  /** The entry whose end decided it. */
+  /** The holder's key on the server whose end decided the loss. */
   readonly entry: Entry;
+  /** The expiry, deletion or overwrite that ended the entry. */
   readonly change: Change;
 }
 
 export interface Losses {
   readonly watched: readonly WatchedLoss[];
-  /** A server that restarts without a key reports no change. */
+  /**
+   * The key was only found to be missing, as after a restart of its server, which reports no
+   * change. Losses in a failover are left out.
+   */
   readonly unreported: readonly (Loss & { readonly turn: HeldTurn })[];
 }
 

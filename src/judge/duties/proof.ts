@@ -1,4 +1,12 @@
-/** Makes the finding of a broken duty, with the lines that prove it. */
+/**
+ * Turns a bug that a rule in this folder has found into a finding for the report. The rule states
+ * an `Accusation` with a proof: the few events of the history that show the bug, such as "c1
+ * enters" or "orders expires". The `…Line` functions word those events, and `findingOf` adds the
+ * relevant faults and the advice.
+ *
+ * An exchange is a request with its reply, a change is what happened to a key on a server, and a
+ * turn is one contender's attempt at the lock with its hold.
+ */
 
 import type { Entry } from '../../history/entries.ts';
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -16,11 +24,15 @@ import { ROUND_TRIP } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { sqlAdvice } from './sql-advice.ts';
 
+/** A proof shows at most this many faults, the latest ones. */
 const FAULTS_SHOWN = 2;
 
 const nameOf = ({ key, entry }: Change): string =>
   entry === undefined ? keyInWords(key) : `${entry} in ${key}`;
 
+/**
+ * A request with its reply, and with its delay if it was slow. `remark` is appended to the outcome.
+ */
 export const exchangeLine = (
   { at, line, by, node, text, reply, changes: [change] }: Exchange,
   remark?: string,
@@ -48,13 +60,16 @@ export const exchangeLine = (
 /** The first word of the error that a request got. */
 export const errorInWords = ({ reply }: Exchange): string | undefined => reply?.text.split(' ')[0];
 
-/** The tap records only the type of a reply that may hold the user's data. */
+/**
+ * The test's proxy records only the type of a reply that may hold the user's data, such as "a
+ * string".
+ */
 const WITHHELD = /^a (?:number|string|list)$/;
 
 export const replyInWords = (reply: Exchange['reply']): string =>
   reply?.text.replace(WITHHELD, 'answered') ?? 'no reply';
 
-const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
+const CHANGES_IN_WORDS: Readonly<Record<Change['what'], string>> = {
   created: 'is created',
   overwritten: 'is overwritten',
   renewed: 'is renewed',
@@ -63,7 +78,9 @@ const HAPPENINGS: Readonly<Record<Change['what'], string>> = {
   dropped: 'is dropped by the server',
 };
 
-/** The request that made the change, or else the change itself. */
+/**
+ * The line of the request that made the change. If no request did, the line of the change itself.
+ */
 export const changeLine = (change: Change, remark?: string): ProofLine => {
   const { exchange, command, at, line, node = 'servers', what } = change;
   if (exchange) {
@@ -76,7 +93,7 @@ export const changeLine = (change: Change, remark?: string): ProofLine => {
     at,
     line,
     actor: node,
-    text: `${nameOf(change)} ${HAPPENINGS[what]}`,
+    text: `${nameOf(change)} ${CHANGES_IN_WORDS[what]}`,
     ...(remark !== undefined && { outcome: remark }),
   };
 };
@@ -88,13 +105,15 @@ export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine
   text: words,
 });
 
+/** Empty if the turn has no recorded request for the lock. */
 export const askLine = ({ asker, asked }: Turn): ProofLine[] =>
   asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : [];
 
+/** Empty if the turn never entered the critical section. */
 export const enterLine = ({ asker, entered }: Turn): ProofLine[] =>
   entered ? [{ ...entered, actor: asker, text: 'enters' }] : [];
 
-const EXITS = {
+const EXITS_IN_WORDS = {
   done: 'leaves',
   failed: 'gets an error from its work',
   left: 'has left',
@@ -102,7 +121,7 @@ const EXITS = {
   died: 'dies',
 } as const;
 
-/** How its hold ended, or its death. */
+/** How the turn's hold ended. For a turn without a hold: its death, if that came by `before`. */
 export const endLine = (
   { asker, exited, died, confirmedAt }: Turn,
   before: Nanos = Number.POSITIVE_INFINITY,
@@ -110,13 +129,16 @@ export const endLine = (
   if (exited?.how === 'left' && confirmedAt) {
     return [{ at: confirmedAt, line: exited.line, actor: asker, text: 'is still inside' }];
   }
-  if (exited) return [{ at: exited.at, line: exited.line, actor: asker, text: EXITS[exited.how] }];
-  return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS.died }] : [];
+  if (exited) {
+    return [{ at: exited.at, line: exited.line, actor: asker, text: EXITS_IN_WORDS[exited.how] }];
+  }
+  return died && died.at <= before ? [{ ...died, actor: asker, text: EXITS_IN_WORDS.died }] : [];
 };
 
 /**
- * A place in a queue is named after its owner's session. This process has asked for a place of the
- * same name.
+ * Whether this process shares a session with the owner of the entry. A place in a queue is named
+ * after its owner's session, so the sign is that this process has asked for a place of the same
+ * name.
  */
 export const sharesSession = (
   process: string,
@@ -133,9 +155,11 @@ export const sharesSession = (
   );
 };
 
+/** The advice for holders that the server cannot tell apart. */
 export const OWN_IDENTITY =
   'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.';
 
+/** A breach (a broken duty of the lock), as a rule states it. */
 export interface Accusation {
   readonly name: BreachName;
   /** The contender at fault, followed by its victims. */
@@ -147,18 +171,22 @@ export interface Accusation {
   readonly advice?: string | undefined;
   readonly proof: readonly ProofLine[];
   /**
-   * Faults of the culprit from this time on are part of the proof. Default: from its first line.
+   * Faults that disturbed the culprit from this time on are added to the proof. The default is the
+   * time of the proof's first line.
    */
   readonly faultsSince?: Nanos;
 }
 
-/** The results of a transaction's requests are in the reply to its commit. */
-const resultsOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
+/**
+ * If the line is a request in a transaction: the line of its commit, whose reply has the result.
+ */
+const commitLineOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
   const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
-  const request = sent.find((one) => one.line === line);
+  const request = sent.find((exchange) => exchange.line === line);
   if (!request?.reply?.deferred) return [];
   const commit = sent.find(
-    (one) => one.commits && one.connection === request.connection && one.line > line,
+    (exchange) =>
+      exchange.commits && exchange.connection === request.connection && exchange.line > line,
   );
   return commit ? [exchangeLine(commit)] : [];
 };
@@ -174,6 +202,7 @@ const usualAdvice = (name: BreachName, { servers, entries, begin }: RunState): s
       });
 };
 
+/** Completes the proof, sorts it by time without duplicate lines, and chooses the advice. */
 export const findingOf = (
   { name, contenders, key, text, advice, proof: lines, faultsSince }: Accusation,
   run: RunState,
@@ -185,7 +214,7 @@ export const findingOf = (
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(faultLine);
-  const all = [...faults, ...lines.flatMap((line) => resultsOf(line, run)), ...lines];
+  const all = [...faults, ...lines.flatMap((line) => commitLineOf(line, run)), ...lines];
   const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted(
     (one, other) => one.at - other.at,
   );

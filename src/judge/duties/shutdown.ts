@@ -1,6 +1,10 @@
 /**
- * The duty "keep it" after SIGTERM: a holder may die at once, or finish its work under its lock. It
- * must not work on without the lock.
+ * Finds an application that gives up its lock at SIGTERM while its work goes on, for example
+ * because its shutdown handler closes the lock's connection first. A holder may die at once, or
+ * finish its work under its lock, but it must not work on without the lock. That is part of the
+ * duty "keep it".
+ *
+ * A hold is one stay in the critical section, and its turn also covers the attempt before it.
  */
 
 import type { Hold } from '../../history/grant.ts';
@@ -27,15 +31,20 @@ import { type Accusation, changeLine, endLine, enterLine, faultLine } from './pr
 /** What shows that a holder's lock had ended. */
 interface LockEnd {
   readonly at: Nanos;
+  /** What the holder did, for the report, such as "released its lock". */
   readonly words: string;
   readonly line: ProofLine;
 }
 
 /**
- * Whether its lease cannot have run out by itself until then: it was young, or is known to be
- * renewed and the holder ran.
+ * Whether the lease cannot have run out by itself until `at`. Either it was still young, or the
+ * lock is known to renew it and the holder was not paused.
  */
-const wasSecure = ({ process, from }: HeldTurn, at: Nanos, { lock, pauses }: RunState): boolean => {
+const wasLeaseSecure = (
+  { process, from }: HeldTurn,
+  at: Nanos,
+  { lock, pauses }: RunState,
+): boolean => {
   const lease = lock.lease ?? lock.session;
   if (lease === undefined) return false;
   return (
@@ -44,6 +53,7 @@ const wasSecure = ({ process, from }: HeldTurn, at: Nanos, { lock, pauses }: Run
   );
 };
 
+/** The end of the lock as it was recorded on the server, if the holder itself caused it. */
 const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   const turn = run.turns.of(hold);
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
@@ -55,12 +65,12 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   if (entry.created.ephemeral && entry.ended.by === undefined && run.lock.timeout === undefined) {
     return { ...end, words: 'closed the connection of its lock' };
   }
-  return how !== 'removed' && wasSecure(turn, at, run)
+  return how !== 'removed' && wasLeaseSecure(turn, at, run)
     ? { ...end, words: 'let its lease run out' }
     : undefined;
 };
 
-/** Where no watch shows the lock, a rival's entry does. */
+/** Where the lock cannot be seen on the servers, a rival that enters shows that it has ended. */
 const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { holds, turns, lock } = run;
   const rival = holds.all.find(
@@ -68,7 +78,7 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   );
   const isSecure =
     rival &&
-    (lock.timeout === undefined ? lock.renews : wasSecure(turns.of(hold), rival.enterAt, run));
+    (lock.timeout === undefined ? lock.renews : wasLeaseSecure(turns.of(hold), rival.enterAt, run));
   if (!rival || !isSecure || lock.evidence === 'grants' || grantedEntriesOf(hold, run).length > 0) {
     return undefined;
   }
@@ -80,6 +90,10 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
   };
 };
 
+/**
+ * Yields each holder that was in the critical section at SIGTERM, and worked on after its lock had
+ * ended.
+ */
 export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
   const { faults, holds, turns, begin, contract } = run;
   if (!faults.all.some(({ kind }) => effectsOf(kind).terminates) || !hasOneHolder(contract)) return;
@@ -96,8 +110,8 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     ) {
       continue;
     }
-    // Work that SIGTERM has stopped may never report its end. Only an open call shows that it went
-    // on until the death.
+    // Work that SIGTERM has stopped may never report its end. Only an open request to the test's
+    // work address shows that unfinished work went on until the process died.
     if (exited?.how !== 'done' && begin.witness !== 'work') continue;
     const workedOn = workedOnAfter(turn, end.at, run);
     if (workedOn <= RECORDING_LAG + REACTION_TIME) continue;

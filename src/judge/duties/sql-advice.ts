@@ -1,14 +1,19 @@
-/** The advice for a broken duty on PostgreSQL, in SQL, with the lock's own table and column. */
+/**
+ * Words the advice for a bug of a lock on PostgreSQL as SQL, with the lock's own table and column.
+ * It replaces the general advice of model/failures.ts in the bug's report. The keys of the tables
+ * below are the names of the bugs.
+ */
 import type { BreachName } from '../../model/failures.ts';
 import { type LockName, lockNameOf } from '../../model/postgres-lock.ts';
 
-/** `acquire`: an attempt wrote over a lock that was held. */
+/** The name of a bug, or `acquire` for an attempt that wrote over a lock that was held. */
 type Mistake = BreachName | 'acquire';
 type Advice = Partial<Record<Mistake, string>>;
 
-const forRow = (table: string, end = 'expires'): Advice => {
-  const renew = `UPDATE ${table} SET ${end} = now() + $3 WHERE name = $1 AND owner = $2`;
-  const take = `UPDATE ${table} SET owner = $2, ${end} = now() + $3 WHERE name = $1 AND ${end} < now()`;
+/** For a lock that is a row with an owner. `endColumn` holds the end of its lease. */
+const forRow = (table: string, endColumn = 'expires'): Advice => {
+  const renew = `UPDATE ${table} SET ${endColumn} = now() + $3 WHERE name = $1 AND owner = $2`;
+  const take = `UPDATE ${table} SET owner = $2, ${endColumn} = now() + $3 WHERE name = $1 AND ${endColumn} < now()`;
   const owner = 'The owner must be unique to each holder, which a host name is not.';
   const stop =
     'If it changes no row, the lock is lost: stop the work. If your program reports to the test on stdout, print `lost KEY`.';
@@ -21,11 +26,12 @@ const forRow = (table: string, end = 'expires'): Advice => {
     'release:foreign-renewal': `Name the owner in the heartbeat: ${renew}. ${owner}`,
     'continuity:silent-retake': `Renew only your own row, and never with an upsert: ${renew}. ${stop}`,
     'continuity:ignored-refusal': `Read the row count of each heartbeat's UPDATE. ${stop}`,
-    'continuity:shrinking-lease': `Count each new end from the present: SET ${end} = clock_timestamp() + $3.`,
+    'continuity:shrinking-lease': `Count each new end from the present: SET ${endColumn} = clock_timestamp() + $3.`,
     'residue:no-expiry': `Store the end of a lease in the row, and take over a row whose end has passed: ${take}.`,
   };
 };
 
+/** For a lock that belongs to a connection: an advisory lock, or a row locked by a transaction. */
 const forSession = ({ form }: LockName): Advice => {
   const isAdvisory = form === 'advisory';
   const release = isAdvisory ? 'SELECT pg_advisory_unlock_all() and ROLLBACK' : 'ROLLBACK';

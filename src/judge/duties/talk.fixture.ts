@@ -1,4 +1,10 @@
-/** Builds a history with the tap's lines, and names the duties that it breaks. */
+/**
+ * A test helper that builds a history with the requests, replies and key changes that the tap (the
+ * test's recording proxy) would write, and then names the duties that the lock broke in it.
+ *
+ * For example, `new Talk().take('c1').give('c1').breaches` is empty: c1 sets its key, enters,
+ * leaves and deletes its key. The `writer` or `by` of a method is the contender that acts.
+ */
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { upgradeOfLines } from '../../history/older-lines.ts';
 import { RunState } from '../../history/run-state.ts';
@@ -15,7 +21,7 @@ export const RENEWED: Effect = { what: 'renewed', ttl: 1_000 };
 export const DELETED: Effect = { what: 'deleted' };
 
 export class Talk extends HistoryBuilder {
-  /** Undefined where the servers keep one store. */
+  /** Undefined with `isStore`, where the servers form one store by consensus, as etcd's do. */
   readonly #node: string | undefined;
   #requests = 0;
 
@@ -29,11 +35,15 @@ export class Talk extends HistoryBuilder {
     }
   }
 
+  /** Starts or stops the recording of changes on a server. */
   watch(state: 'on' | 'off', node = this.#node): this {
     return this.line(TAP, { type: 'watch', state, ...(node && { node }) });
   }
 
-  /** A request, what it does, and its reply. */
+  /**
+   * A request, its effect on the key, and its reply. A reply in capitals, such as `NOSCRIPT`, is an
+   * error.
+   */
   send(
     by: string,
     text: string,
@@ -81,12 +91,12 @@ export class Talk extends HistoryBuilder {
     return this;
   }
 
-  /** It asks, creates its entry, and enters. */
+  /** The contender asks for the lock, creates its key, and enters. */
   take(writer: string, effect = CREATED): this {
     return this.ask(writer).send(writer, 'SET', 'OK', effect).enter(writer);
   }
 
-  /** It leaves, and its release does this. */
+  /** The contender leaves and releases the lock. By default, the release deletes its key. */
   give(
     writer: string,
     release: (talk: this) => unknown = (talk) => talk.send(writer, 'DEL', '1', DELETED),
@@ -104,11 +114,12 @@ export class Talk extends HistoryBuilder {
     return this.during(`${by}>redis-1`, close, 'close-after');
   }
 
+  /** The contender leaves because its lock reports that it is lost. */
   lose(writer: string): this {
     return this.line(writer, { type: 'exit', op: 0, key: KEY, lost: true });
   }
 
-  /** A fault of the contender's link, while this happens. */
+  /** Wraps the events that `happen` adds in a fault of `target`, a link such as `c1>redis-1`. */
   during(target: string, happen: (talk: this) => unknown, kind = 'cut'): this {
     const fault = {
       type: 'fault',
@@ -123,6 +134,7 @@ export class Talk extends HistoryBuilder {
     return this.line('nemesis', { ...fault, phase: 'healed' });
   }
 
+  /** Ends the history, and reads it into the record that the rules use. */
   get run(): RunState {
     const run = new RunState(this.events[0] as Begin);
     const dispatcher = new EventDispatcher(run);

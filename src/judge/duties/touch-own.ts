@@ -1,6 +1,11 @@
 /**
- * Touch only your own: no request deletes, overwrites or prolongs the entry of another holder.
- * Taking over an expired record is no breach.
+ * Checks the duty "touch only your own": no request may delete, overwrite or prolong the entry (the
+ * key, field or row) of another holder. In the classic bug, c1's lease expires, c2 takes the lock,
+ * and c1's release deletes c2's key without comparing the token.
+ *
+ * `accuse` judges each recorded change of an entry. Most helpers rule out legitimate changes, such
+ * as the takeover of an expired record. A turn is one attempt at the lock with its hold, and an
+ * exchange is a request with its reply.
  */
 
 import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';
@@ -13,6 +18,7 @@ import type { HeldTurn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { namesKey } from '../../model/conversation.ts';
+import type { ProofLine } from '../../model/duty.ts';
 import type { BreachName } from '../../model/failures.ts';
 import { keyInWords, lockNameOf } from '../../model/postgres-lock.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -27,16 +33,16 @@ import {
 } from './proof.ts';
 import { sqlAdvice } from './sql-advice.ts';
 
-const WRONGS = {
+const BREACH_BY_CHANGE = {
   deleted: { name: 'release:foreign-delete', verb: 'deleted' },
   overwritten: { name: 'release:foreign-overwrite', verb: 'overwrote' },
   renewed: { name: 'release:foreign-renewal', verb: 'prolonged' },
 } as const satisfies Partial<Record<Change['what'], { name: BreachName; verb: string }>>;
 
-const OWN_SHARE =
+const READER_ADVICE =
   'Let a reader remove only its own entry, and free the lock only when no reader is left. A renewal must prolong every key that counts the reader.';
 
-/** The hold that rested on this entry at that time. */
+/** The turn whose hold depended on this entry at that time, if any. */
 const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
   run.turns
     .ofOwner(entry, at)
@@ -51,12 +57,12 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
       );
     });
 
-/** A row that states no end. Its lease counts from its last write. */
+/** Whether the entry is a table row without an end time. Its lease counts from its last write. */
 const isRecord = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
 
 /**
- * The age from which a record may count as expired. If its value has a time, its time to live may
- * be a mere clean-up.
+ * The age from which a lock may take this entry for expired. If the entry's value contains a time,
+ * its time to live on the server may be only a clean-up.
  */
 const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
   if (!stored?.isDated) {
@@ -69,8 +75,8 @@ const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): 
 };
 
 /**
- * A contender that acquires may find a record that has expired by the lock's own rule, which the
- * servers do not know.
+ * Whether the change may be a legitimate takeover. A contender that acquires may find a record that
+ * has expired by the lock's own rule, which the servers do not know.
  */
 const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
@@ -92,6 +98,7 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   );
 };
 
+/** Whether the change made the entry last longer than its owner had set it to. */
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   if (isRecord(entry)) return true;
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
@@ -114,11 +121,12 @@ const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
 };
 
 /**
- * Several holders may share a count or a time to live. A separate key for the writer, or for a
- * period, has one holder. A contender may swap the value of a period's key to see whether it is the
- * first, so that counts only if it enters.
+ * For a lock with several holders: whether this entry is the victim's alone. Holders may share a
+ * count or a time to live, but a separate key for the writer, or for a period, has one holder. A
+ * contender may swap the value of a period's key to see whether it is the first, so that counts
+ * only if it then enters.
  */
-const isKeyOfOne = (
+const belongsToOneHolder = (
   { created, key }: Entry,
   victim: HeldTurn | undefined,
   { by, earliestAt }: Change,
@@ -131,8 +139,8 @@ const isKeyOfOne = (
 };
 
 /**
- * A record that outlasts the work may get the work's result. If that comes late, the key stays
- * taken for no shorter, so it lets nobody in.
+ * Whether the change only stores the result of finished work, in a record that outlasts the work.
+ * Even if that write comes late, it does not shorten the key's life, so it lets nobody in.
  */
 const storesResult = (
   change: Change,
@@ -153,45 +161,71 @@ const storesResult = (
   if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
   // Only the first write after the work ends that turn. After a write or an attempt, the copy has
   // begun its next one.
-  const beginsAnew = (request: Exchange): boolean =>
+  const beginsNextTurn = (request: Exchange): boolean =>
     request.changes.some(({ key }) => key === entry.key)
       ? request.reply !== undefined
       : begin.foundLock?.acquires.includes(request.shape) === true && namesKey(request, entry.key);
   return !traffic
     .lockRequestsOf(by, exited.at, earliestAt)
-    .some((request) => request !== change.exchange && beginsAnew(request));
+    .some((request) => request !== change.exchange && beginsNextTurn(request));
 };
 
-const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
-  const { by: culprit, what, exchange } = change;
-  if (
-    culprit === undefined ||
-    culprit === entry.owner ||
-    !(what === 'deleted' || what === 'overwritten' || what === 'renewed')
-  ) {
-    return undefined;
-  }
+/**
+ * The holder that a change by another contender has wronged. Undefined if the change is legitimate.
+ */
+const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undefined => {
+  const { what } = change;
   const victim = holdOn(entry, change.at, run);
-  if (
+  const mayBeSharedWrite =
     what !== 'deleted' &&
     !hasOneHolder(run.contract) &&
-    !isKeyOfOne(entry, victim, change, run)
-  ) {
-    return undefined;
-  }
-  if (
-    !victim ||
-    (what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run))
-  ) {
-    return undefined;
-  }
-  if (storesResult(change, entry, run)) return undefined;
-  const { name, verb } = WRONGS[what];
+    !belongsToOneHolder(entry, victim, change, run);
+  if (!victim || mayBeSharedWrite) return undefined;
+  const isHarmless =
+    what === 'renewed' ? !prolongs(change, entry, run) : mayTakeOver(change, entry, run);
+  return isHarmless || storesResult(change, entry, run) ? undefined : victim;
+};
+
+/** The advice for a lock whose acquire has written over a lock that was held. */
+const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
+  const means = isRedis(begin) ? 'SET … NX PX, or a script' : 'a conditional request';
+  return (
+    sqlAdvice('acquire', key) ??
+    `Check the key, take it and set its expiry in one request: ${means}.`
+  );
+};
+
+/** The line of the proof that shows the change at fault. */
+const offendingLine = (change: Change, entry: Entry, victim: HeldTurn): ProofLine => {
+  const { exchange } = change;
+  // A proof lists requests in the order in which they were sent. Requests of the same moment are
+  // listed in the order in which the server ran them.
+  const wasOvertaken =
+    exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
+  const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
+  return {
+    ...changeLine(
+      change,
+      `and ${wasOvertaken && !isRace ? 'by then ' : ''}the key was ${victim.asker}'s`,
+    ),
+    ...(isRace && { at: change.at }),
+  };
+};
+
+/** The bug with its proof, if the change wronged another holder; otherwise undefined. */
+const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
+  const { by: culprit, what, exchange } = change;
+  if (culprit === undefined || culprit === entry.owner) return undefined;
+  if (what !== 'deleted' && what !== 'overwritten' && what !== 'renewed') return undefined;
+  const victim = victimOf(change, entry, run);
+  if (!victim) return undefined;
+  const { name, verb } = BREACH_BY_CHANGE[what];
   const turn = run.turns.ofOwner({ owner: culprit, key: entry.key }, change.earliestAt).at(-1);
+  // The start of the phase in which the culprit made the change: its release, hold or attempt.
   const since = [turn?.exited?.at, turn?.entered?.at, turn?.from].find(
     (at) => at !== undefined && at <= change.earliestAt,
   );
-  // It may have checked whose key it is, in a request of its own.
+  // The culprit may have checked whose key it is in a separate request, which the proof then shows.
   const check = run.traffic
     .lockRequestsOf(culprit, since ?? change.at, change.earliestAt)
     .findLast(
@@ -199,36 +233,22 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
         shape !== 'BEGIN' && id !== exchange?.id && node === exchange?.node && changes.length === 0,
     );
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && since === turn.from;
-  const means = isRedis(run.begin) ? 'SET … NX PX, or a script' : 'a conditional request';
-  const onAcquire =
-    sqlAdvice('acquire', entry.key) ??
-    `Check the key, take it and set its expiry in one request: ${means}.`;
-  const onRelease = victim.shared && turn?.shared ? OWN_SHARE : undefined;
-  // A proof lists requests as they were sent, and those of one moment as the server ran them.
-  const wasOvertaken =
-    exchange !== undefined && exchange.line < (entry.created.exchange?.line ?? 0);
-  const isRace = wasOvertaken && change.at - exchange.at < CLOCK_ERROR;
+  const specificAdvice = (): string | undefined => {
+    if (sharesSession(culprit, entry, change.at, run)) return OWN_IDENTITY;
+    if (isAcquire) return adviceOnAcquire(entry, run);
+    return victim.shared && turn?.shared ? READER_ADVICE : undefined;
+  };
   return {
     name,
     contenders: [culprit, victim.asker],
     key: victim.key,
     text: `${culprit} ${verb} ${keyInWords(entry.created.key)}${change.node ? ` on ${change.node}` : ''}, and the key was ${victim.asker}'s.`,
-    advice: sharesSession(culprit, entry, change.at, run)
-      ? OWN_IDENTITY
-      : isAcquire
-        ? onAcquire
-        : onRelease,
+    advice: specificAdvice(),
     proof: [
       ...(check ? [exchangeLine(check)] : []),
       changeLine(entry.created),
       ...(victim.entered.at < change.at ? enterLine(victim) : []),
-      {
-        ...changeLine(
-          change,
-          `and ${wasOvertaken && !isRace ? 'by then ' : ''}the key was ${victim.asker}'s`,
-        ),
-        ...(isRace && { at: change.at }),
-      },
+      offendingLine(change, entry, victim),
     ],
   };
 };

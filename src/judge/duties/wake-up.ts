@@ -1,6 +1,12 @@
 /**
- * Wake up: a waiter that runs and is connected gets a lock that is free. Backoff, lock delays and
- * fair queues are no breach.
+ * Checks the duty "wake up": a waiter that is running and connected must get a lock that is free.
+ * The rules look at each stall, a time in which a contender waited although the lock had room and
+ * no fault was active. They find a deadlock, an endless error, a missing reconnect, or a missed
+ * notification. Backoff, lock delays and fair queues are legitimate reasons to wait.
+ *
+ * An entry is a contender's key or place in a queue on the server, and a turn is one attempt at the
+ * lock. Each rule returns an `Accusation` (a bug with the history lines that prove it), or
+ * undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -27,18 +33,22 @@ import {
 } from './proof.ts';
 import type { Stall } from './stalls.ts';
 
-/** Any waiter may take so many times as long as its slowest handover without a fault. */
-const SLOWDOWN = 3;
+/** A waiter may take this many times as long as the slowest handover that met no fault. */
+const ALLOWED_SLOWDOWN = 3;
 
-/** The lock was the waiter's to take from `from` to the end of the stall. */
+/**
+ * The part of a stall in which the waiter could have taken the lock: from `from` to the stall's
+ * end.
+ */
 interface Opening {
   readonly from: Nanos;
-  /** The entry that was in its way last. */
-  readonly last: Entry | undefined;
-  /** Its own place in a queue. */
+  /** The last entry that kept the waiter out. */
+  readonly lastBlocker: Entry | undefined;
+  /** The waiter's own place, if the lock has a queue. */
   readonly place: Entry | undefined;
 }
 
+/** Undefined if an entry kept the waiter out until the end, or the servers were not watched. */
 const openingOf = (
   { from: stalledAt, to, turns: [{ key, process }] }: Stall,
   run: RunState,
@@ -48,7 +58,8 @@ const openingOf = (
     Math.max(...run.entries.stores.map((store) => run.entries.watchedSince(store, to))),
   );
   if (from >= to) return undefined;
-  // The grant that ends the stall is in nobody's way.
+  // The holders of a semaphore's other permits are not in the waiter's way, nor is the grant that
+  // ends the stall.
   const isOfOtherPermit = (entry: Entry): boolean =>
     run.contract.permits !== undefined &&
     run.turns
@@ -81,10 +92,14 @@ const openingOf = (
   ) {
     return undefined;
   }
-  const last = entries
+  const lastBlocker = entries
     .filter((entry) => entry.from < (first?.from ?? to) && entry !== first)
     .toSorted((one, other) => other.to - one.to)[0];
-  return { from: Math.max(from, last?.to ?? from, first?.from ?? from), last, place: first };
+  return {
+    from: Math.max(from, lastBlocker?.to ?? from, first?.from ?? from),
+    lastBlocker,
+    place: first,
+  };
 };
 
 /** How long waiters took to enter after a release, where no fault met them. */
@@ -100,43 +115,48 @@ const handoversIn = (run: RunState): Nanos[] =>
     return isCalm ? [entered.at - released.to] : [];
   });
 
-const boundOf = (
+/** How long this waiter may leave the free lock alone. */
+const allowedWaitOf = (
   stall: Stall,
-  { last }: Opening,
+  { lastBlocker }: Opening,
   handovers: readonly Nanos[],
   run: RunState,
 ): Nanos => {
   const { process, from } = stall.turns[0];
   const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
-  // Its notification cannot have been lost on the way, or have gone to another waiter. After an
-  // error, it may back off.
+  // A waiter that was certainly notified gets less time. Its notification must not have been lost
+  // on the way or gone to another waiter, and it must have had no error, after which it may back
+  // off.
   const wasNotified =
-    last?.ended?.what === 'deleted' &&
-    last.ended.by !== undefined &&
-    last.owner !== process &&
+    lastBlocker?.ended?.what === 'deleted' &&
+    lastBlocker.ended.by !== undefined &&
+    lastBlocker.owner !== process &&
     run.traffic.sentBy(process, from, stall.to).some(({ listens }) => listens) &&
     run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
     !run.traffic
       .lockRequestsOf(process, from, stall.to)
-      .some(({ reply }) => reply?.error && reply.at > last.to) &&
+      .some(({ reply }) => reply?.error && reply.at > lastBlocker.to) &&
     run.turns.all.every(
       (turn) =>
-        turn.process === process || turn.from > last.to || (turn.entered?.at ?? turn.to) < last.to,
+        turn.process === process ||
+        turn.from > lastBlocker.to ||
+        (turn.entered?.at ?? turn.to) < lastBlocker.to,
     );
   return Math.max(
-    SLOWDOWN * slowest,
+    ALLOWED_SLOWDOWN * slowest,
     wasNotified && handovers.length > 0 ? BUSY_DELAY : run.lock.longestWait,
   );
 };
 
 /**
- * `bound`: how long other errors may last. A server or a queue may need that time, but only the
- * client can load a forgotten script.
+ * The lock was free, and the waiter kept getting an error. Errors may last for `allowedWait`, since
+ * a server or a queue may need that time. A missing Lua script gets a fixed, short limit instead,
+ * because only the client can load it again.
  */
 const neverGranted = (
   { to, turns }: Stall,
   { from }: Opening,
-  bound: Nanos,
+  allowedWait: Nanos,
   run: RunState,
 ): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
@@ -153,9 +173,8 @@ const neverGranted = (
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = errorInWords(last);
   const lacksScript = last.reply?.errorKind === 'unknown-script';
-  if (to - from < (lacksScript ? 2 * BUSY_DELAY + run.pauses.withTap(process, from, to) : bound)) {
-    return undefined;
-  }
+  const limit = lacksScript ? 2 * BUSY_DELAY + run.pauses.withTap(process, from, to) : allowedWait;
+  if (to - from < limit) return undefined;
   return {
     name: 'liveness:never-granted',
     contenders: [asker],
@@ -170,8 +189,8 @@ const neverGranted = (
 };
 
 /**
- * A fair lock on Redis keeps its queue in other keys, where the place of a waiter that is gone may
- * last.
+ * Whether the waiter may be in a queue that we do not see. A fair lock on Redis keeps its queue in
+ * other keys, where the place of a waiter that is gone may last.
  */
 const mayBeQueued = (
   { turns: [{ process }] }: Stall,
@@ -187,17 +206,20 @@ const mayBeQueued = (
       (turn) => turn.process !== process && turn.died && !turn.entered && turn.to < from,
     ));
 
-/** A client that backs off may stay away for about as long as it was cut off. */
+/**
+ * The waiter lost its connection and never came back. A client that backs off may stay away for
+ * about as long as it was cut off, so it gets that much more time.
+ */
 const neverReconnects = (
   turn: Turn,
   { from, to }: TimeSpan,
-  bound: Nanos,
+  allowedWait: Nanos,
   run: RunState,
 ): Accusation | undefined => {
   const { asker, process, key } = turn;
   const faults = run.faults.disturbing(process, 'servers', turn.from, to);
   const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
-  if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < bound + outage) {
+  if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < allowedWait + outage) {
     return undefined;
   }
   const last = run.traffic.sentBy(process, turn.from, to).at(-1);
@@ -213,7 +235,7 @@ const neverReconnects = (
   };
 };
 
-/** Each of these names a cause, so each needs its evidence. */
+/** Advice that names the cause of a missed wake-up. Undefined if the requests show no cause. */
 const adviceOnSleep = (
   seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 'listens', boolean>>,
 ): string | undefined => {
@@ -229,16 +251,16 @@ const adviceOnSleep = (
   return undefined;
 };
 
-/** `bound`: how long it may sleep beside a free lock. */
+/** The waiter slept for longer than `allowedWait` while the lock was free. */
 const lostWakeUp = (
   stall: Stall,
   opening: Opening,
-  bound: Nanos,
+  allowedWait: Nanos,
   run: RunState,
 ): Accusation | undefined => {
   const { to, turns } = stall;
-  const { from, last, place } = opening;
-  const turn = turns.findLast((one) => one.from <= from + RECORDING_LAG) ?? turns[0];
+  const { from, lastBlocker, place } = opening;
+  const turn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
   const cutOffAt = run.traffic.disconnectsOf(process, turn.from, to - RECORDING_LAG).at(-1);
   const connectedAt =
@@ -254,18 +276,19 @@ const lostWakeUp = (
   if (
     !isAsleep ||
     (turn.isInferred && !place) ||
-    to - asleepSince < bound ||
+    to - asleepSince < allowedWait ||
     mayBeQueued(stall, opening, sent, run)
   ) {
     return undefined;
   }
-  if (connectedAt === undefined) return neverReconnects(turn, { from, to }, bound, run);
-  const before = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
+  if (connectedAt === undefined) return neverReconnects(turn, { from, to }, allowedWait, run);
+  const lastRequests = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
   // The lock may have become free while a fault was still on.
   const freed = (
-    last ?? run.entries.ofKey(key, turn.from, from).findLast(({ owner }) => owner !== process)
+    lastBlocker ??
+    run.entries.ofKey(key, turn.from, from).findLast(({ owner }) => owner !== process)
   )?.ended;
-  const undoing = before.find(
+  const undoing = lastRequests.find(
     ({ changes }) => !place && changes.some(({ what }) => what === 'deleted'),
   );
   return {
@@ -284,7 +307,7 @@ const lostWakeUp = (
     }),
     proof: [
       ...askLine(turn),
-      ...before.map((exchange) =>
+      ...lastRequests.map((exchange) =>
         exchangeLine(exchange, exchange === undoing ? 'and its own key is gone' : undefined),
       ),
       ...(freed ? [changeLine(freed, 'the lock is free')] : []),
@@ -294,8 +317,8 @@ const lostWakeUp = (
 };
 
 /**
- * Only then does a shared key show that it has room. A semaphore may also keep a count, or a list
- * of its free permits.
+ * Whether every holder has its own entry. Only then do the entries show that a shared lock has
+ * room. A semaphore may instead keep a count, or a list of its free permits.
  */
 const hasEntryForEachHolder = (run: RunState): boolean =>
   run.holds.all.every((hold) => grantedEntriesOf(hold, run).some(({ created }) => !created.adds));
@@ -314,8 +337,10 @@ export function* wakeUp(
     if (!opening) continue;
     const [{ process }] = stall.turns;
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
-    const bound =
-      boundOf(stall, opening, handovers, run) + run.pauses.withTap(process, opening.from, stall.to);
-    yield neverGranted(stall, opening, bound, run) ?? lostWakeUp(stall, opening, bound, run);
+    const allowedWait =
+      allowedWaitOf(stall, opening, handovers, run) +
+      run.pauses.withTap(process, opening.from, stall.to);
+    yield neverGranted(stall, opening, allowedWait, run) ??
+      lostWakeUp(stall, opening, allowedWait, run);
   }
 }

@@ -1,6 +1,9 @@
 /**
- * Until when a key without a running holder may rightly block a lock. Each reason has its evidence
- * in the history, and an end.
+ * Works out until when a lock may rightly stay taken although no live holder has it. For example,
+ * the key of a killed holder stays until its lease ends, and an election among the servers starts
+ * that lease anew. The liveness check asks this before it blames a lock for a time without grants.
+ *
+ * Each reason needs evidence in the history (the run's event log), and each has an end.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -10,7 +13,8 @@ import { type Nanos, nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 
-const NEVER = Number.NEGATIVE_INFINITY;
+/** The time of something that has not happened yet. It is earlier than any real time. */
+const LONG_AGO = Number.NEGATIVE_INFINITY;
 
 export class BlockingKeys {
   readonly #run: RunState;
@@ -19,20 +23,22 @@ export class BlockingKeys {
    * session.
    */
   readonly #elections: Nanos[] = [];
-  #diedAt: Nanos = NEVER;
-  /** The last line about a fault. */
-  faultAt: Nanos = NEVER;
+  /** The last death of a contender, apart from the kills that end the run. */
+  #diedAt: Nanos = LONG_AGO;
+  /** The time of the last event of any fault. */
+  faultAt: Nanos = LONG_AGO;
   /** The last moment at which a fault may have cut a client off from its session. */
-  #orphanedAt: Nanos = NEVER;
+  #orphanedAt: Nanos = LONG_AGO;
   /**
-   * What the last observation showed: a key that never expires, the key of a session, or neither.
+   * What the test last read from the servers: a key that never expires, the key of a session, or
+   * neither.
    */
-  #shown: 'endless' | 'session' | undefined;
+  #observedKey: 'endless' | 'session' | undefined;
   /**
    * A server's clock went back, so older keys may live longer than a lease. The next observation
    * shows how long.
    */
-  #prolongedUntil: Nanos = NEVER;
+  #prolongedUntil: Nanos = LONG_AGO;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -42,13 +48,13 @@ export class BlockingKeys {
     fault: (event) => this.#fault(event),
     observed: (event) => this.#observed(event),
     milestone: ({ what, at }) => {
-      if (what === 'promoted') this.#elected(at);
+      if (what === 'promoted') this.#noteLeaseRestart(at);
     },
     death: ({ contender, at }) => {
       if (!this.#run.killedAtEnd.has(contender)) this.#diedAt = at;
     },
     'ok acquire': () => {
-      this.#prolongedUntil = NEVER;
+      this.#prolongedUntil = LONG_AGO;
     },
   };
 
@@ -57,12 +63,12 @@ export class BlockingKeys {
     this.faultAt = at;
     // A dead server has no clients. If the others went on without it, its return cuts no client
     // off.
-    const isReturn =
+    const isHarmlessRestart =
       losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
-    if (!isReturn) this.#orphanedAt = at;
+    if (!isHarmlessRestart) this.#orphanedAt = at;
     // A server that restarts with its sessions counts them anew, as a new leader does.
     if (nodes.length > 0) {
-      this.#elected(
+      this.#noteLeaseRestart(
         at,
         losesKeys === true &&
           this.#run.lock.session !== undefined &&
@@ -75,7 +81,7 @@ export class BlockingKeys {
     }
   }
 
-  #elected(at: Nanos, isRestart = false): void {
+  #noteLeaseRestart(at: Nanos, isRestart = false): void {
     if (this.#run.servers.isReplicatedQuorum || isRestart) this.#elections.push(at);
   }
 
@@ -85,7 +91,9 @@ export class BlockingKeys {
     if (keys.every((key) => key !== null && 'error' in key)) return;
     const timesLeft = keys.flatMap((key) => (key !== null && 'value' in key ? [key.pttl] : []));
     const isSession = this.#run.lock.lease === undefined && timesLeft.includes(undefined);
-    this.#shown = timesLeft.includes(FOR_EVER) ? 'endless' : isSession ? 'session' : undefined;
+    if (timesLeft.includes(FOR_EVER)) this.#observedKey = 'endless';
+    else this.#observedKey = isSession ? 'session' : undefined;
+    // Only a reading of all servers after the last fault shows how long the keys now last.
     const isComplete = from >= this.faultAt && !keys.some((key) => key !== null && 'error' in key);
     if (this.#prolongedUntil === Number.POSITIVE_INFINITY && isComplete) {
       this.#prolongedUntil = at + nanos(Math.max(0, ...timesLeft.map((left) => left ?? 0)));
@@ -93,14 +101,14 @@ export class BlockingKeys {
   }
 
   /**
-   * The latest end of a key whose owner gave its last sign at this time. Elections may have
-   * restarted it.
+   * The latest end of a key whose owner gave its last sign of life at this time. Each election
+   * before that end may have restarted its lease.
    */
   endAfter(lastSign: Nanos): Nanos {
     const { outlivesOwner } = this.#run.lock;
-    const restarted = (end: Nanos, election: Nanos): Nanos =>
+    const endAfterElection = (end: Nanos, election: Nanos): Nanos =>
       election < end ? Math.max(end, election + outlivesOwner + SERVER_DELAY) : end;
-    return this.#elections.reduce(restarted, lastSign + outlivesOwner);
+    return this.#elections.reduce(endAfterElection, lastSign + outlivesOwner);
   }
 
   /**
@@ -116,11 +124,11 @@ export class BlockingKeys {
    * expires has no excuse.
    */
   excuseAt(at: Nanos): string | undefined {
-    if (this.#shown === 'endless') return undefined;
+    if (this.#observedKey === 'endless') return undefined;
     if (at < this.endAfter(this.#diedAt)) {
       return 'a contender that died may have left its key until then';
     }
-    const mayBeOrphaned = this.#shown === 'session' && at < this.endAfter(this.#orphanedAt);
+    const mayBeOrphaned = this.#observedKey === 'session' && at < this.endAfter(this.#orphanedAt);
     return mayBeOrphaned
       ? 'a session that a fault had orphaned may have kept the lock until then. In a scenario file, raise `recovery.within`'
       : undefined;

@@ -1,4 +1,8 @@
-/** Finds contenders that died while queueing for a lock and left entries that blocked it. */
+/**
+ * Tracks the queue entries of contenders that died while they waited for a fair lock. Such an entry
+ * can keep everybody out although the lock itself is free. The test finds these entries when it
+ * reads the servers (`observed` events), and reports name them as the cause of a long wait.
+ */
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, QueueEntry } from '../../../model/event.ts';
 import { list } from '../../../model/phrases.ts';
@@ -13,7 +17,9 @@ export interface BlockedQueue {
 
 export class DeadWaiters {
   readonly #run: RunState;
+  /** The dead contenders' entries at the last reading of the servers. */
   #entries: readonly QueueEntry[] = [];
+  /** Since when the lock has been seen free beside such entries. A grant resets it. */
   #freeAt: Nanos | undefined;
   #longest: BlockedQueue | undefined;
 
@@ -25,11 +31,12 @@ export class DeadWaiters {
     // The kills at the end of the run leave entries too.
     if (this.#run.killedAtEnd.size > 0) return;
     this.#entries = deadInQueue;
-    if (deadInQueue.length > 0 && Object.values(nodes).every((look) => look === null)) {
+    if (deadInQueue.length > 0 && Object.values(nodes).every((key) => key === null)) {
       this.#freeAt ??= from;
     }
   }
 
+  /** Call it with the time of each grant, which ends a blockade. */
   granted(to: Nanos): void {
     const from = this.#freeAt;
     this.#freeAt = undefined;
@@ -45,7 +52,7 @@ export class DeadWaiters {
     return this.#longest;
   }
 
-  /** The entries found by the last observation; empty if there were none. */
+  /** A sentence about the entries of the last reading. Empty if there were none. */
   get inWords(): string {
     if (this.#entries.length === 0) return '';
     return `${waitersOf(this.#entries)} had died in the queue and left ${entriesInWords(this.#entries)}.`;

@@ -1,15 +1,17 @@
 /**
- * A histogram of durations with buckets one per cent wide, so that any number of them fits into a
- * few kilobytes. A duration may be a lower bound.
+ * A histogram of durations, from which the thresholds check takes the percentiles of the waits for
+ * a lock. Its buckets are one per cent wide, so any number of durations fits into a few kilobytes.
+ *
+ * A duration may be only a lower bound, as when the run ended while a contender was still waiting.
  */
 import type { Millis } from '../../../model/time.ts';
 
-const STEP = Math.log(1.01);
+const LOG_BUCKET_WIDTH = Math.log(1.01);
 
 interface Bucket {
-  /** Exact durations. */
+  /** The number of exact durations. */
   exact: number;
-  /** Lower bounds. */
+  /** The number of lower bounds. */
   atLeast: number;
 }
 
@@ -20,9 +22,9 @@ export class Distribution {
 
   /** `isExact`: false if the value is a lower bound. */
   add(value: Millis, isExact = true): void {
-    const at = Math.round(Math.log(Math.max(value, 0.001)) / STEP);
-    const bucket = this.#buckets.get(at) ?? { exact: 0, atLeast: 0 };
-    this.#buckets.set(at, bucket);
+    const index = Math.round(Math.log(Math.max(value, 0.001)) / LOG_BUCKET_WIDTH);
+    const bucket = this.#buckets.get(index) ?? { exact: 0, atLeast: 0 };
+    this.#buckets.set(index, bucket);
     bucket[isExact ? 'exact' : 'atLeast'] += 1;
     this.#count += 1;
     this.#max = Math.max(this.#max, value);
@@ -37,21 +39,25 @@ export class Distribution {
   }
 
   /**
-   * The duration that this share of all durations does not exceed, rounded up by one per cent at
-   * most, so that rounding never hides a missed limit. A lower bound counts as longer than every
-   * shorter duration, and is ignored for longer ones. Undefined without durations.
+   * The duration that this share (from 0 to 1) of all durations does not exceed. It is rounded up
+   * by at most one per cent, so that rounding never hides a missed limit. Undefined without
+   * durations.
+   *
+   * A lower bound counts only while it says something: "at least 5 s" is longer than 3 s, but is
+   * left out when the candidate is 8 s.
    */
   quantile(share: number): Millis | undefined {
     if (this.#count === 0) return undefined;
     const buckets = [...this.#buckets].sort(([one], [other]) => one - other);
-    const exact = buckets.reduce((sum, [, bucket]) => sum + bucket.exact, 0);
+    const exactCount = buckets.reduce((sum, [, bucket]) => sum + bucket.exact, 0);
+    // The exact durations up to the present bucket, and the lower bounds beyond it.
     let shorter = 0;
-    let longer = this.#count - exact;
-    for (const [at, bucket] of buckets) {
+    let longer = this.#count - exactCount;
+    for (const [index, bucket] of buckets) {
       shorter += bucket.exact;
       longer -= bucket.atLeast;
-      if (shorter > 0 && shorter >= Math.ceil(share * (exact + longer))) {
-        return Math.min(this.#max, Math.exp((at + 0.5) * STEP));
+      if (shorter > 0 && shorter >= Math.ceil(share * (exactCount + longer))) {
+        return Math.min(this.#max, Math.exp((index + 0.5) * LOG_BUCKET_WIDTH));
       }
     }
     return this.#max;

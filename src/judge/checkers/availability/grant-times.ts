@@ -1,6 +1,7 @@
 /**
- * Measures how long a lock went without a grant: in general, after each healing, and after a
- * promotion.
+ * Measures how long a lock went without a grant (a successful acquire): at any time, after the
+ * healing of each fault, and after a replica was promoted to primary. The liveness check reports
+ * these figures, and the user's thresholds can limit them. This file judges nothing itself.
  */
 import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -10,24 +11,26 @@ import { millis, type Nanos } from '../../../model/time.ts';
 import type { CheckResult } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 
-/** A moment, and the time from there to the next grant. */
-interface Awaited {
+/**
+ * A moment, and the time from there to the next grant. `took` is undefined until that grant comes.
+ */
+interface WaitForGrant {
   readonly since: Nanos;
   took: Nanos | undefined;
 }
 
 export class GrantTimes {
   readonly #run: RunState;
-  /** By step, the latest last. */
-  readonly #healings = new Map<string, Awaited>();
-  #lastHealing: Awaited | undefined;
-  #promotion: Awaited | undefined;
+  /** By the name of the scenario's step whose fault was healed. */
+  readonly #healings = new Map<string, WaitForGrant>();
+  #lastHealing: WaitForGrant | undefined;
+  #promotion: WaitForGrant | undefined;
   #lastGrant: Grant | undefined;
   /** Since when contenders have waited without any grant. */
   #waitingSince: Nanos | undefined;
   #lastFailureAt: Nanos = 0;
   #longestWait: Nanos = 0;
-  #hasUnanswered = false;
+  #hasUnansweredAcquire = false;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -45,8 +48,9 @@ export class GrantTimes {
     'fail acquire': (event) => this.#failed(event),
     'info acquire': (event) => this.#failed(event),
     unanswered: ({ event }) => {
-      this.#hasUnanswered ||= event.f === 'acquire';
+      this.#hasUnansweredAcquire ||= event.f === 'acquire';
     },
+    // A contender no longer waits once the test holds it at a gate, or it stops or dies.
     gate: () => this.#noteIdle(),
     stopped: () => this.#noteIdle(),
     death: () => this.#noteIdle(),
@@ -111,7 +115,7 @@ export class GrantTimes {
 
   /** Call it after the last line. */
   conclude(lastAt: Nanos) {
-    if (this.#hasUnanswered) this.#measureWait(lastAt);
+    if (this.#hasUnansweredAcquire) this.#measureWait(lastAt);
     // A recovery without a grant counts until the last failed attempt.
     const failedAt = this.#lastFailureAt;
     const recoveries = [...this.#healings.values()].flatMap(
@@ -136,6 +140,7 @@ export class GrantTimes {
     };
   }
 
+  /** The one figure that the report shows for this check. */
   #measured(): CheckResult['measured'] {
     const afterPromotion = this.#promotion?.took;
     const afterHealing = this.#lastHealing?.took;

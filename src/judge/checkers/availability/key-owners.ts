@@ -1,6 +1,11 @@
 /**
- * Tracks the owner of each key value, and when that owner was done with it by a release or a
- * refused attempt.
+ * Tracks who owns each value of a lock's key, and when that owner was done with it. residue.ts asks
+ * this about every key that it sees on a server, to decide whether the key was left behind.
+ *
+ * A contender becomes the owner of a value (its token) with a grant, and is done with it after its
+ * release or a refused attempt. A value that nobody was granted is a "stray", such as the key of an
+ * attempt that reached too few servers. An incarnation is one run of a contender's process: a
+ * restart begins a new one.
  */
 
 import type { Grant } from '../../../history/holds.ts';
@@ -23,7 +28,8 @@ interface OwnershipEvent extends Stamp {
 /** The owner of a key by one grant. */
 interface Owner {
   readonly contender: string;
-  readonly life: string;
+  /** The start of the attempt that led to the grant. */
+  readonly incarnation: string;
   readonly grant: Grant;
   readonly acquiringSince: Nanos;
   /**
@@ -51,6 +57,9 @@ interface StrayKey {
    * set it.
    */
   readonly suspects: Set<string>;
+  /**
+   * When the last of the suspects had finished its attempt. Undefined while one is still acquiring.
+   */
   settledAt: Nanos | undefined;
 }
 
@@ -86,17 +95,17 @@ export class KeyOwners {
    * contenders.
    */
   readonly #owners = new Map<string, readonly Owner[]>();
-  /** By process, then by key. */
-  readonly #ownersByLife = new Map<string, Map<string, Owner>>();
+  /** By incarnation, then by key. */
+  readonly #ownersByIncarnation = new Map<string, Map<string, Owner>>();
   /** By key and value. */
   readonly #strays = new Map<string, StrayKey>();
-  /** By process. */
+  /** By incarnation. */
   readonly #attempts = new Map<string, Attempt>();
   /** When contenders died during an attempt. Nobody can release the keys that they set. */
   readonly #diedAcquiring = new Map<string, Nanos>();
   /**
-   * This includes the kills at the end of the run, which may leave a key but are no cause of
-   * anything.
+   * Unlike `#diedAcquiring`, this includes the kills at the end of the run. They may leave a key,
+   * but are not the cause of any failure.
    */
   #anyDiedAcquiring = false;
   /** By key: the start of the first attempt with a missing answer. */
@@ -106,39 +115,46 @@ export class KeyOwners {
     this.#run = run;
   }
 
+  /** A contender was granted the lock, and so owns the grant's token. */
   granted(grant: Grant): void {
     const { contender, token, key, invokedAt } = grant;
-    const life = holderIncarnation(grant);
+    const incarnation = holderIncarnation(grant);
     const owner: Owner = {
       contender,
-      life,
+      incarnation,
       grant,
-      acquiringSince: this.#attempts.get(life)?.since ?? invokedAt,
+      acquiringSince: this.#attempts.get(incarnation)?.since ?? invokedAt,
       doneAt: undefined,
       unconfirmedReleaseAt: undefined,
       releasedAt: undefined,
     };
-    const owned = this.#ownersByLife.get(life) ?? new Map<string, Owner>();
-    this.#ownersByLife.set(life, owned);
+    const owned = this.#ownersByIncarnation.get(incarnation) ?? new Map<string, Owner>();
+    this.#ownersByIncarnation.set(incarnation, owned);
     owned.set(key, owner);
     const id = idOf(key, token);
     // Keys of dead owners have expired. Otherwise this grant would have been impossible.
     const otherOwners =
       this.#owners
         .get(id)
-        ?.filter((other) => other.life !== life && this.#ownersByLife.has(other.life)) ?? [];
+        ?.filter(
+          (other) =>
+            other.incarnation !== incarnation && this.#ownersByIncarnation.has(other.incarnation),
+        ) ?? [];
     this.#owners.set(id, [...otherOwners, owner]);
     this.#strays.delete(id);
   }
 
   #ownerOf(event: OwnershipEvent): Owner | undefined {
-    return this.#ownersByLife.get(incarnationOf(event))?.get(event.key);
+    return this.#ownersByIncarnation.get(incarnationOf(event))?.get(event.key);
   }
 
+  /** A contender begins an attempt, which may set its earlier value again. */
   acquiring(event: EventOf<'invoke'>): void {
     const { key, at } = event;
-    const life = incarnationOf(event);
-    if (this.#attempts.get(life)?.key !== key) this.#attempts.set(life, { key, since: at });
+    const incarnation = incarnationOf(event);
+    if (this.#attempts.get(incarnation)?.key !== key) {
+      this.#attempts.set(incarnation, { key, since: at });
+    }
     const owner = this.#ownerOf(event);
     if (owner) owner.doneAt = undefined;
   }
@@ -171,26 +187,24 @@ export class KeyOwners {
    */
   answered(event: Outcome): void {
     const { type, key, at, answers = [] } = event;
-    const life = incarnationOf(event);
+    const incarnation = incarnationOf(event);
     if (type === 'info' || (type === 'fail' && answers.some(({ said }) => UNANSWERED.has(said)))) {
-      this.#unansweredSince.set(
-        key,
-        Math.min(
-          this.#unansweredSince.get(key) ?? at,
-          this.#run.holds.endedOperation?.event.at ?? at,
-        ),
-      );
+      const startedAt = this.#run.holds.endedOperation?.event.at ?? at;
+      this.#unansweredSince.set(key, Math.min(this.#unansweredSince.get(key) ?? at, startedAt));
     }
     const owner = type === 'ok' ? undefined : this.#ownerOf(event);
-    if (owner && !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === life)) {
+    if (
+      owner &&
+      !this.#run.holds.open(key).some((hold) => holderIncarnation(hold) === incarnation)
+    ) {
       owner.doneAt = at;
     }
     // A lock that retries internally may keep its keys between two tries.
     if (type === 'fail' && event.waits) return;
-    this.#attempts.delete(life);
+    this.#attempts.delete(incarnation);
     if (this.#strays.size === 0) return;
     for (const stray of this.#strays.values()) {
-      if (stray.suspects.delete(life) && stray.suspects.size === 0) stray.settledAt = at;
+      if (stray.suspects.delete(incarnation) && stray.suspects.size === 0) stray.settledAt = at;
     }
   }
 
@@ -200,19 +214,19 @@ export class KeyOwners {
    */
   died(event: EventOf<'death'>): void {
     const { contender } = event;
-    const life = endedIncarnation(event);
-    if (this.#attempts.get(life) !== undefined) {
+    const incarnation = endedIncarnation(event);
+    if (this.#attempts.get(incarnation) !== undefined) {
       this.#anyDiedAcquiring = true;
       if (!this.#run.killedAtEnd.has(contender)) this.#diedAcquiring.set(contender, event.at);
     }
-    this.#attempts.delete(life);
-    this.#ownersByLife.delete(life);
+    this.#attempts.delete(incarnation);
+    this.#ownersByIncarnation.delete(incarnation);
     for (const [id, { suspects }] of this.#strays) {
-      if (suspects.has(life)) this.#strays.delete(id);
+      if (suspects.has(incarnation)) this.#strays.delete(id);
     }
   }
 
-  /** Call it with every observation of a key: it begins to track values without a grant. */
+  /** Call it with every reading of a key from the servers. It starts and stops tracking strays. */
   observed({ key, from }: EventOf<'observed'>, values: readonly ObservedValue[]): void {
     const ids = new Set(values.map(({ value }) => idOf(key, value)));
     for (const [id, stray] of this.#strays) {
@@ -222,8 +236,8 @@ export class KeyOwners {
       const id = idOf(key, value);
       if (this.#owners.has(id) || this.#strays.has(id) || this.#anyDiedAcquiring) continue;
       const suspects = new Set(
-        [...this.#attempts.entries()].flatMap(([life, attempt]) =>
-          attempt.key === key ? [life] : [],
+        [...this.#attempts.entries()].flatMap(([incarnation, attempt]) =>
+          attempt.key === key ? [incarnation] : [],
         ),
       );
       this.#strays.set(id, { key, suspects, settledAt: suspects.size === 0 ? from : undefined });
@@ -260,7 +274,10 @@ export class KeyOwners {
       : { contender: owner.contender, since: owner.unconfirmedReleaseAt };
   }
 
-  /** Contenders that may have set this value and died before `before`, without a grant. */
+  /**
+   * The contenders that died while acquiring, and so may have set this value. Empty if the value
+   * was granted, or if any of those deaths came after `before`.
+   */
   deadOwnersOf(key: string, value: string, before: Nanos): readonly string[] {
     const isRecent = [...this.#diedAcquiring.values()].some((at) => at > before);
     return this.#owners.has(idOf(key, value)) || isRecent ? [] : [...this.#diedAcquiring.keys()];
@@ -278,16 +295,14 @@ export class KeyOwners {
     const isBeingAcquired = [...this.#attempts.values()].some(
       (attempt) => attempt.key === key && attempt.since <= setAt,
     );
-    const mayBeRenamed = [...this.#ownersByLife.values()].some((owners) => {
+    const mayBeRewritten = [...this.#ownersByIncarnation.values()].some((owners) => {
       const owner = owners.get(key);
-      const hold = owner?.grant.hold;
-      return (
-        owner !== undefined &&
-        Math.min(owner.releasedAt ?? NEVER, (hold && earlyLossOf(hold, this.#run)?.at) ?? NEVER) >
-          from
-      );
+      if (!owner) return false;
+      const { hold } = owner.grant;
+      const lostAt = (hold && earlyLossOf(hold, this.#run)?.at) ?? NEVER;
+      return Math.min(owner.releasedAt ?? NEVER, lostAt) > from;
     });
-    return !isBeingAcquired && !mayBeRenamed;
+    return !isBeingAcquired && !mayBeRewritten;
   }
 
   /**

@@ -1,4 +1,9 @@
-/** Finds a lease that failed work has left to expire. */
+/**
+ * Finds an application that does not release its lock when its work fails, so that the other
+ * instances must wait until the lease expires. The test causes the failure itself, in one "copy"
+ * (instance) of the application. The liveness check reports the finding as a missing precaution and
+ * not as a bug, since the lock does become free in the end.
+ */
 
 import {
   type Entry,
@@ -20,12 +25,31 @@ import type { Finding } from '../../../model/verdict.ts';
 /** A copy may keep its lock for this long before it tries the work again. */
 export const LONGEST_RETRY_WAIT = nearlyAll(nanos(WORK_LIMIT));
 
-/** The entry on which the failed work rested. */
+/** The entry (the lock's key or row on the server) that the copy had when its work failed. */
 export const entryUnder = (
   { copy, at }: WorkFailure,
   { entries, turns }: RunState,
 ): Entry | undefined =>
   entries.ofProcess(copy, at).find((entry) => turns.ofOwner(entry, at).length > 0);
+
+/** For a lock that the test can see on the servers. `nextWorkAt`: when that work was next begun. */
+const endOfLeftEntry = (
+  failure: WorkFailure,
+  nextWorkAt: Nanos,
+  run: RunState,
+): Nanos | undefined => {
+  // Only a lock that is taken and released for each piece of work is due to be released.
+  const entry = hasPhases(run.begin.foundLock) ? entryUnder(failure, run) : undefined;
+  if (!entry) return undefined;
+  const isStillRenewed =
+    !entry.ended && renewalsOf(entry).some(({ at }) => at > failure.at + BACKOFF);
+  if (isStillRenewed) return undefined;
+  const end = Math.min(expiryOf(entry), storedEndOf(entry) ?? NEVER);
+  const isLeft =
+    !releaseOf(entry) && (entry.ended !== undefined || entry.to - failure.at > LONGEST_RETRY_WAIT);
+  const delayedNextWork = end < nextWorkAt + CLOCK_ERROR && end - failure.at > CLEANUP_TIME;
+  return isLeft && delayedNextWork ? end : undefined;
+};
 
 /**
  * When the lease that a failure left behind ended, or will end. Undefined if the copy released it,
@@ -33,35 +57,20 @@ export const entryUnder = (
  */
 const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => {
   const { begin, work, lock } = run;
-  const next =
+  const nextWorkAt =
     work.pieces.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
       ?.began.at ?? NEVER;
-  if (begin.foundLock) {
-    const entry = hasPhases(begin.foundLock) ? entryUnder(failure, run) : undefined;
-    if (entry && !entry.ended && renewalsOf(entry).some(({ at }) => at > failure.at + BACKOFF)) {
-      return undefined;
-    }
-    const end = entry && Math.min(expiryOf(entry), storedEndOf(entry) ?? NEVER);
-    const isLeft =
-      entry &&
-      !releaseOf(entry) &&
-      (entry.ended !== undefined || entry.to - failure.at > LONGEST_RETRY_WAIT);
-    return isLeft &&
-      end !== undefined &&
-      end < next + CLOCK_ERROR &&
-      end - failure.at > CLEANUP_TIME
-      ? end
-      : undefined;
-  }
+  if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
+  // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.
+  // The lease must be too long to be mistaken for the application's usual pause between attempts.
   const { interval = 0, backOff = interval } = begin.application ?? {};
   const isLeaseLong =
     lock.session !== undefined && lock.earliestExpiry > 2 * nanos(backOff) + CLEANUP_TIME;
-  return isLeaseLong && !begin.jobs && next < NEVER && next - failure.at > lock.earliestExpiry
-    ? next
-    : undefined;
+  const waitedForLease = nextWorkAt < NEVER && nextWorkAt - failure.at > lock.earliestExpiry;
+  return isLeaseLong && !begin.jobs && waitedForLease ? nextWorkAt : undefined;
 };
 
-/** No breach, but a missing precaution. */
+/** The finding for the first failed work whose lease was left to expire, if there is one. */
 export const waitedOutLease = (run: RunState): Finding | undefined => {
   for (const failure of run.work.failures) {
     const { copy, at, line } = failure;

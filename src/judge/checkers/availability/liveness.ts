@@ -1,4 +1,12 @@
-/** Liveness: the lock recovers from the faults, has no standstill, and answers every attempt. */
+/**
+ * The check `liveness`: contenders that want the lock must get it. It collects these findings:
+ * - A missed recovery: after healing its faults, the test waited for new grants, and too few came.
+ * - A standstill or a hanging attempt, from stalls.ts.
+ * - A semaphore that has lost permits, or a lease that failed work left to expire.
+ *
+ * A finding with another possible cause, such as a slow machine, has `counts: false` and gives that
+ * excuse in `why`. It makes the run inconclusive instead of failing the lock.
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
@@ -32,8 +40,9 @@ const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
   }, 0);
 
 /**
- * Every job that an application began is finished, and none came twice. After a fault, only a
- * backlog is likelier to end than to get stuck.
+ * Whether an application may simply have run out of jobs: every job that it began was finished
+ * exactly once. After a fault, that is the likelier explanation only if it was working through a
+ * backlog, with no pause between its jobs.
  */
 const mayHaveDrained = ({
   begin: { application, foundLock },
@@ -62,31 +71,37 @@ export class Liveness implements Checker {
   readonly on: Handlers;
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
-  readonly #silent: SilentServers;
+  readonly #silentServers: SilentServers;
   readonly #stalls: Stalls;
-  readonly #times: GrantTimes;
+  readonly #grantTimes: GrantTimes;
   readonly #lostPermits: LostPermits;
-  /** Lines of the steps that were missed since the last grant. A failed recovery explains them. */
+  /**
+   * The lines of the scenario's steps that timed out since the last grant. A failed recovery
+   * explains them.
+   */
   #missedSteps: number[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
   /** The time of the last grant or confirmed extension. */
   #workedAt: Nanos = Number.NEGATIVE_INFINITY;
   #missedRecovery: StallFinding | undefined;
-  /** Its excuse ends by itself. The run may go on until then, and try the recovery again. */
+  /**
+   * The excuse for the missed recovery expires. The run may wait until then, and try the recovery
+   * again.
+   */
   #mayRecoverYet = false;
 
   constructor(run: RunState) {
     this.#run = run;
     this.#blockingKeys = new BlockingKeys(run);
-    this.#silent = new SilentServers(run);
-    this.#stalls = new Stalls(run, this.#silent, this.#blockingKeys);
-    this.#times = new GrantTimes(run);
+    this.#silentServers = new SilentServers(run);
+    this.#stalls = new Stalls(run, this.#silentServers, this.#blockingKeys);
+    this.#grantTimes = new GrantTimes(run);
     this.#lostPermits = new LostPermits(run, this.#blockingKeys);
     this.on = inOrder(
       this.#blockingKeys.on,
-      this.#silent.on,
+      this.#silentServers.on,
       this.#stalls.on,
-      this.#times.on,
+      this.#grantTimes.on,
       this.#lostPermits.on,
       {
         granted: ({ okAt }) => {
@@ -116,7 +131,10 @@ export class Liveness implements Checker {
     return this.#run.faults.all.length > 0;
   }
 
-  /** A holder with a running lease rightly keeps others out, which is no failure of the lock. */
+  /**
+   * Records a missed recovery, unless the lock has worked since the last fault and was held for
+   * most of the wait. A holder with a running lease rightly keeps the others out.
+   */
   #judgeRecovery(
     { seen, wanted, within }: MissedRecovery,
     { at, detail }: EventOf<'milestone'>,
@@ -124,15 +142,13 @@ export class Liveness implements Checker {
   ): void {
     if (this.#missedRecovery) return;
     const from = at - nanos(within);
-    const inUse = 2 * leasedTime(this.#run.holds.all, from, at) > nanos(within);
-    if (inUse && this.#workedAt > this.#blockingKeys.faultAt) return;
-    const { why, isTemporary = false } = this.#excuse(inUse, from, at);
+    const wasMostlyHeld = 2 * leasedTime(this.#run.holds.all, from, at) > nanos(within);
+    if (wasMostlyHeld && this.#workedAt > this.#blockingKeys.faultAt) return;
+    const { why, isTemporary = false } = this.#excuse(wasMostlyHeld, from, at);
     this.#mayRecoverYet = isTemporary;
     this.#missedRecovery = {
       check: this.name,
-      text: this.#hadFaults
-        ? `The lock ${why === undefined ? 'did not work again' : 'was not seen to work again'}: ${detail}.`
-        : `The lock ${why === undefined ? 'stopped working' : 'was not seen to go on working'}, and no fault had hit it: ${seen} of ${wanted} grants came${within > 0 ? ` in ${duration(within)}` : ''}.`,
+      text: this.#missedRecoveryText({ seen, wanted, within }, detail, why !== undefined),
       contenders: [],
       lines: [...this.#missedSteps, line],
       counts: why === undefined,
@@ -143,16 +159,30 @@ export class Liveness implements Checker {
     };
   }
 
+  #missedRecoveryText(
+    { seen, wanted, within }: MissedRecovery,
+    detail: string,
+    isExcused: boolean,
+  ): string {
+    if (this.#hadFaults) {
+      return `The lock ${isExcused ? 'was not seen to work again' : 'did not work again'}: ${detail}.`;
+    }
+    const period = within > 0 ? ` in ${duration(within)}` : '';
+    return `The lock ${isExcused ? 'was not seen to go on working' : 'stopped working'}, and no fault had hit it: ${seen} of ${wanted} grants came${period}.`;
+  }
+
   /**
    * Another possible reason for the missing grants. There is none if too few servers were running.
    */
   #excuse(
-    inUse: boolean,
+    wasMostlyHeld: boolean,
     from: Nanos,
     to: Nanos,
   ): { readonly why?: string | undefined; readonly isTemporary?: true } {
     if (this.#run.servers.tooFewSince !== undefined) return {};
-    if (inUse) return { why: 'a holder was inside with a running lease for most of that time' };
+    if (wasMostlyHeld) {
+      return { why: 'a holder was inside with a running lease for most of that time' };
+    }
     if (mayHaveDrained(this.#run)) {
       return {
         why: 'its queue may have run out of jobs. Let the application or --load keep adding some',
@@ -163,19 +193,23 @@ export class Liveness implements Checker {
     if (this.#hadOnlyRestarted(from, to)) {
       return { why: 'its programs had been restarted, and had only just asked for it' };
     }
-    return { why: this.#silent.excuse(from, to) };
+    return { why: this.#silentServers.excuse(from, to) };
   }
 
-  /** Programs that end again and again are no such case: their lock may be the reason. */
+  /**
+   * Whether the programs were restarted in this time, and had only just begun to ask. A program
+   * that died more than once is not excused, since its lock may be the reason.
+   */
   #hadOnlyRestarted(from: Nanos, to: Nanos): boolean {
     const restarted = this.#deaths.filter(({ at }) => at >= from).map(({ contender }) => contender);
-    const hasJustAsked = to - (this.#times.waitingSince ?? Number.NEGATIVE_INFINITY) < BUSY_DELAY;
+    const hasJustAsked =
+      to - (this.#grantTimes.waitingSince ?? Number.NEGATIVE_INFINITY) < BUSY_DELAY;
     return hasJustAsked && restarted.length > 0 && new Set(restarted).size === restarted.length;
   }
 
   conclude(lastAt: Nanos) {
     const { hanging, standstills } = this.#stalls.conclude(lastAt);
-    const { measured, values, by } = this.#times.conclude(lastAt);
+    const { measured, values, by } = this.#grantTimes.conclude(lastAt);
     const leftLease = waitedOutLease(this.#run);
     const findings = [
       leftLease,
@@ -184,23 +218,32 @@ export class Liveness implements Checker {
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
-    const lengths = standstills.filter(({ counts }) => counts).map(({ from, to }) => to - from);
-    const unlessFailed: CheckVerdict =
-      findings.length > 0 ? 'inconclusive' : this.#times.hasGrants ? 'pass' : 'info';
+    const standstillLengths = standstills
+      .filter(({ counts }) => counts)
+      .map(({ from, to }) => to - from);
     return {
       name: this.name,
-      verdict: findings.some(({ counts }) => counts) ? 'fail' : unlessFailed,
+      verdict: this.#verdictOf(findings),
       measured:
-        this.#failure(lengths, hanging.length) ??
+        this.#failureSummary(standstillLengths, hanging.length) ??
         (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
-      values: { hanging: hanging.length, standstills: lengths.length, ...values },
+      values: { hanging: hanging.length, standstills: standstillLengths.length, ...values },
       by,
       findings,
     } as const;
   }
 
-  /** `standstills`: their lengths. */
-  #failure(standstills: readonly Nanos[], hanging: number): CheckResult['measured'] | undefined {
+  #verdictOf(findings: readonly StallFinding[]): CheckVerdict {
+    if (findings.some(({ counts }) => counts)) return 'fail';
+    if (findings.length > 0) return 'inconclusive';
+    return this.#grantTimes.hasGrants ? 'pass' : 'info';
+  }
+
+  /** The most important failure, in words for the report. Undefined if there is none. */
+  #failureSummary(
+    standstillLengths: readonly Nanos[],
+    hangingCount: number,
+  ): CheckResult['measured'] | undefined {
     if (this.#missedRecovery) {
       return {
         what: this.#hadFaults ? 'working again after the faults' : 'working to the end',
@@ -208,15 +251,15 @@ export class Liveness implements Checker {
       };
     }
     if (this.#lostPermits.finding) return { what: 'permits at the end', value: 'some are lost' };
-    if (standstills.length > 0) {
+    if (standstillLengths.length > 0) {
       return {
-        what: plural(standstills.length, 'standstill'),
-        value: `${duration(millis(Math.max(...standstills)))} at most`,
+        what: plural(standstillLengths.length, 'standstill'),
+        value: `${duration(millis(Math.max(...standstillLengths)))} at most`,
       };
     }
-    return hanging > 0
+    return hangingCount > 0
       ? {
-          what: plural(hanging, 'attempt hung', 'attempts hung'),
+          what: plural(hangingCount, 'attempt hung', 'attempts hung'),
           value: `over ${HANGING_LEASES} ttl`,
         }
       : undefined;

@@ -1,6 +1,8 @@
 /**
- * Finds permits that are lost for good: at the end of the run the semaphore kept refusing
- * contenders, and never became full.
+ * Finds a semaphore that has lost permits for good, such as the permit of a killed holder. At the
+ * end of a run, the scenario's step `all permits` tries to fill the semaphore. If it keeps refusing
+ * contenders although fewer holders are inside than it has permits, some permits are lost. The
+ * liveness check reports the finding.
  */
 import { ALL_PERMITS } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -16,14 +18,17 @@ import { PolledRefusals } from './polled-refusals.ts';
 export class LostPermits {
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
+  /** Only for programs that do not report their refused attempts, which must then be inferred. */
   readonly #polls: PolledRefusals | undefined;
+  /** When the test began to fill the semaphore. */
   #start: { readonly at: Nanos; readonly line: number } | undefined;
+  /** The largest number of simultaneous holders since then. */
   #mostInside = 0;
   /** The latest attempt that failed although a permit was free. */
   #refusal: { readonly key: string; readonly at: Nanos; readonly line: number } | undefined;
   /**
-   * Undefined if no permit was lost, or the run does not show it. Then the missed step leaves it
-   * inconclusive.
+   * Undefined if no permit was lost, or if the run does not prove it. In the latter case, the
+   * failed step makes the run inconclusive.
    */
   finding: StallFinding | undefined;
 
@@ -62,6 +67,8 @@ export class LostPermits {
     const refusal = this.#refusal;
     const { permits = 1 } = this.#run.contract;
     if (!start || !refusal || this.#mostInside >= permits) return;
+    // A dead holder's permit is rightly taken until its lease ends, so the refusals must go on
+    // beyond that.
     const blockedUntil = Math.max(
       this.#blockingKeys.until,
       this.#blockingKeys.endAfter(this.#blockingKeys.faultAt),

@@ -1,6 +1,7 @@
 /**
- * Measures how long a holder that had lost its lock went on before it was told. A threshold may
- * limit that time.
+ * The check `lost-signal`: measures how long a holder that had lost its lock stayed in the critical
+ * section before the lock told it so. It also counts the holders that were never told, and false
+ * alarms. The check only informs, but the user can limit that time with a threshold.
  */
 
 import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
@@ -19,15 +20,15 @@ import { FirstFindings } from '../first-findings.ts';
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
-  /** When an extension of an open hold was refused. A later success deletes the entry. */
+  /** For each open hold: when an extension was refused. A later success deletes the entry. */
   readonly #toldAt = new Map<Hold, Nanos>();
   readonly #run: RunState;
   readonly #findings = new FirstFindings();
-  #told = 0;
-  #never = 0;
-  /** False alarms: holders that were told of a loss although they still had the lock. */
-  #early = 0;
-  #longest: Millis | undefined;
+  #toldCount = 0;
+  #neverToldCount = 0;
+  /** Holders that were told of a loss although they still had the lock. */
+  #falseAlarmCount = 0;
+  #longestDelay: Millis | undefined;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -48,17 +49,18 @@ export class LostSignal implements Checker {
   };
 
   /**
-   * When another contender was granted the lock during this hold. If the key has several holders,
-   * that takes nothing from the first.
+   * When another contender was granted the lock during this hold, or `NEVER`. If the lock admits
+   * several holders, another grant takes nothing from this one.
    */
   #takenAt({ grant, key, enterLine }: Hold): Nanos {
     const { holds, contract } = this.#run;
     if (!grant || !hasOneHolder(contract)) return NEVER;
-    const since = holds.grants.slice(
+    const laterGrants = holds.grants.slice(
       holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
     );
     return (
-      since.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ?? NEVER
+      laterGrants.find((other) => other.key === key && other.invokeLine > grant.okLine)?.okAt ??
+      NEVER
     );
   }
 
@@ -72,18 +74,18 @@ export class LostSignal implements Checker {
       this.#takenAt(hold),
       earlyLossOf(hold, this.#run)?.at ?? NEVER,
     );
-    if (hold.lossReported && lostAt >= until) this.#toldEarly(hold, lostAt);
+    if (hold.lossReported && lostAt >= until) this.#addFalseAlarm(hold, lostAt);
     if (lostAt >= until) return;
     if (toldAt === undefined) {
-      this.#neverTold(hold, lostAt);
+      this.#addNeverTold(hold, lostAt);
     } else {
-      this.#told += 1;
-      this.#longest = Math.max(this.#longest ?? 0, millis(Math.max(0, toldAt - lostAt)));
+      this.#toldCount += 1;
+      this.#longestDelay = Math.max(this.#longestDelay ?? 0, millis(Math.max(0, toldAt - lostAt)));
     }
   }
 
-  #toldEarly({ contender, key, enterLine, endLine, endAt }: Hold, leaseEnd: Nanos): void {
-    this.#early += 1;
+  #addFalseAlarm({ contender, key, enterLine, endLine, endAt }: Hold, leaseEnd: Nanos): void {
+    this.#falseAlarmCount += 1;
     const left = Number.isFinite(leaseEnd)
       ? `${duration(millis(leaseEnd - endAt))} before its lease ended`
       : 'though nobody else had it';
@@ -99,8 +101,8 @@ export class LostSignal implements Checker {
     });
   }
 
-  #neverTold({ contender, key, enterLine, certainLine, certainAt }: Hold, lostAt: Nanos): void {
-    this.#never += 1;
+  #addNeverTold({ contender, key, enterLine, certainLine, certainAt }: Hold, lostAt: Nanos): void {
+    this.#neverToldCount += 1;
     this.#findings.add({
       check: this.name,
       text: `${contender} had lost ${key} and was inside for another ${duration(millis(certainAt - lostAt))} without being told.`,
@@ -115,17 +117,19 @@ export class LostSignal implements Checker {
 
   #signalsInWords(): string {
     const notifiedWithin =
-      this.#longest === undefined ? [] : [`told within ${duration(this.#longest)}`];
-    if (this.#never === 1 && this.#told === 0 && this.#early === 0) {
+      this.#longestDelay === undefined ? [] : [`told within ${duration(this.#longestDelay)}`];
+    if (this.#neverToldCount === 1 && this.#toldCount === 0 && this.#falseAlarmCount === 0) {
       return 'no lost signal before its exit';
     }
-    const never = this.#never === 0 ? [] : [`${this.#never} without a lost signal`];
-    const early = this.#early === 0 ? [] : [`${this.#early} notified too early`];
+    const never =
+      this.#neverToldCount === 0 ? [] : [`${this.#neverToldCount} without a lost signal`];
+    const early =
+      this.#falseAlarmCount === 0 ? [] : [`${this.#falseAlarmCount} notified too early`];
     return [...never, ...notifiedWithin, ...early].join(', ') || 'no loss to report';
   }
 
   conclude() {
-    const lost = this.#told + this.#never;
+    const lost = this.#toldCount + this.#neverToldCount;
     return {
       name: this.name,
       verdict: 'info',
@@ -135,10 +139,10 @@ export class LostSignal implements Checker {
       },
       values: {
         lost,
-        told: this.#told,
-        never: this.#never,
-        early: this.#early,
-        longestMillis: this.#longest === undefined ? null : Math.round(this.#longest),
+        told: this.#toldCount,
+        never: this.#neverToldCount,
+        early: this.#falseAlarmCount,
+        longestMillis: this.#longestDelay === undefined ? null : Math.round(this.#longestDelay),
       },
       findings: this.#findings.all,
     } as const;

@@ -1,6 +1,7 @@
 /**
- * Follows a promoted primary until a contender uses it. Contenders that never do are still asking
- * the old one.
+ * Tracks whether the contenders follow a failover. When a replica is promoted, it is the "unused
+ * primary" until it answers an attempt at the lock, or is seen with the lock's key. If it stays
+ * unused, the clients are probably still asking the old primary, and stalls.ts reports that.
  */
 import { grantingNodes } from '../../../history/grant.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -10,11 +11,11 @@ import type { Handlers } from '../checker.ts';
 
 export interface UnusedPrimary {
   readonly node: string;
-  /** The line of its promotion. */
+  /** The line of the history that records its promotion. */
   readonly line: number;
   /** The node that granted the lock before. */
   readonly old: string | undefined;
-  /** Since when no fault has kept contenders from it. */
+  /** Since when no fault has kept contenders from reaching it. Undefined while one does. */
   servesSince: Nanos | undefined;
   /** When it was last seen without a key. */
   freeAt: Nanos;
@@ -24,7 +25,8 @@ export class NewPrimary {
   /** Undefined as soon as the new primary is used or hit by a fault. */
   unused: UnusedPrimary | undefined;
   readonly #run: RunState;
-  #granting: string | undefined;
+  /** The node that granted the lock last, before any unused primary. */
+  #grantingNode: string | undefined;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -35,7 +37,7 @@ export class NewPrimary {
       if (what !== 'promoted' || node === undefined || this.#run.servers.needs !== 'primary') {
         return;
       }
-      this.unused = { node, line, old: this.#granting, servesSince: undefined, freeAt: 0 };
+      this.unused = { node, line, old: this.#grantingNode, servesSince: undefined, freeAt: 0 };
       this.#serversChanged(at);
     },
     fault: ({ at }) => {
@@ -49,8 +51,12 @@ export class NewPrimary {
     },
     'ok acquire': ({ answers = [] }) => {
       const nodes = grantingNodes({ answers });
-      if (!this.unused) [this.#granting] = nodes;
-      else if (nodes.length === 0 || nodes.includes(this.unused.node)) this.unused = undefined;
+      if (!this.unused) {
+        this.#grantingNode = nodes[0];
+      } else if (nodes.length === 0 || nodes.includes(this.unused.node)) {
+        // A grant that names no node may have come from the new primary.
+        this.unused = undefined;
+      }
     },
     'fail acquire': (event) => this.#refused(event),
     'info acquire': (event) => this.#refused(event),
@@ -64,6 +70,7 @@ export class NewPrimary {
     }
   }
 
+  /** A refusal by the new primary also shows that a client has reached it. */
   #refused({ answers = [] }: EventOf<'fail' | 'info'>): void {
     const answered = answers.filter(
       ({ said }) => said !== 'timeout' && said !== 'error' && said !== 'unsent',

@@ -1,8 +1,10 @@
 /**
- * Infers the refusals of self-driven programs, which report only their holds. The acquire is the
- * request that most often comes last before an `enter`. A copy that holds nothing and keeps
- * repeating that request is waiting. It waits for a permit, and not for work, if most entries
- * follow right on an exit.
+ * Infers when a semaphore has refused a program that reports only when it enters and leaves the
+ * critical section. lost-permits.ts needs those refusals. The inference uses the requests of each
+ * copy (instance) of the program, compared by their shape, which is their text without the values:
+ * 1. The acquire is the request that most often comes last before a copy enters.
+ * 2. A copy that holds nothing and keeps repeating that request is waiting.
+ * 3. It waits for a permit, and not for work, if most holds begin right after another has ended.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -11,16 +13,16 @@ import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 /**
- * Idle workers that poll for work rarely enter right after an exit, and waiters for a permit nearly
- * always do.
+ * More than this share of the holds must begin right after an exit. Idle workers that poll for work
+ * rarely enter then, and waiters for a permit nearly always do.
  */
 const PROMPT_SHARE_OF_WAITERS = 0.75;
 
 export class PolledRefusals {
   readonly #run: RunState;
   /**
-   * Undefined before the first hold, and null if the programs use several keys: a request need not
-   * show its key.
+   * The lock's key. It is undefined before the first hold. It is null if the programs use several
+   * keys: nothing is inferred then, because a request need not show its key.
    */
   #key: string | null | undefined;
   /** By copy: the shape of its latest request. */
@@ -30,10 +32,10 @@ export class PolledRefusals {
   #acquireShape: string | undefined;
   /** By copy: its acquires since it last entered. */
   readonly #attempts = new Map<string, number>();
-  /** An entry before this time follows right on the latest exit. */
+  /** A hold that begins before this time is prompt: it follows right after the latest exit. */
   #promptUntil: Nanos = Number.NEGATIVE_INFINITY;
-  #entries = 0;
-  #promptEntries = 0;
+  #holdCount = 0;
+  #promptHoldCount = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -43,8 +45,8 @@ export class PolledRefusals {
     const copy = processOf(contender);
     this.#key = this.#key === undefined || this.#key === key ? key : null;
     this.#attempts.delete(copy);
-    this.#entries += 1;
-    if (enterAt < this.#promptUntil) this.#promptEntries += 1;
+    this.#holdCount += 1;
+    if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
     const shape = this.#latestShapes.get(copy);
     if (shape === undefined) return;
     const grants = (this.#grants.get(shape) ?? 0) + 1;
@@ -73,7 +75,7 @@ export class PolledRefusals {
     this.#attempts.set(copy, attempts);
     // The threads of one copy may release and take every permit before the first `enter` is read.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
-    return isWaiting && this.#promptEntries > PROMPT_SHARE_OF_WAITERS * this.#entries
+    return isWaiting && this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount
       ? key
       : undefined;
   }

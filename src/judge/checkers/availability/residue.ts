@@ -1,4 +1,14 @@
-/** Liveness: no key stays after its owner is done with it, and no key is left without a TTL. */
+/**
+ * The check `residue`: a lock must not leave its key behind on a server, where it keeps others out.
+ *
+ * The test reads the lock's key from every server from time to time (`observed` events). For each
+ * copy of the key that it sees, key-owners.ts says whose value that is. The check fails if:
+ * - the owner had released the lock or was refused, and has had time to clean up;
+ * - a contender died while acquiring, and its key lasts much longer than a lease; or
+ * - the key has no TTL at the end of the run.
+ *
+ * A "stray" key, which nobody was ever granted, is reported but does not fail the check.
+ */
 
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Grant } from '../../../history/holds.ts';
@@ -13,18 +23,29 @@ import { FirstFindings } from '../first-findings.ts';
 import { KeyOwners, type ObservedValue } from './key-owners.ts';
 
 /** Servers may prolong a lease, such as after an election, but never to twice its length. */
-const MOST_PROLONGED = 2;
+const MAX_LEASE_FACTOR = 2;
 
+/** The key as it was read from one server. */
+interface ObservedCopy extends ObservedValue {
+  /**
+   * Its remaining time to live: `FOR_EVER` if it has none, and absent if the server does not say.
+   */
+  readonly pttl?: Millis;
+}
+
+/** One reading of a key from all servers. */
 interface KeyObservation {
   readonly copies: readonly ObservedCopy[];
+  /** When the reading began. */
   readonly from: Nanos;
   readonly line: number;
 }
 
+/** A key that was left behind on one server. */
 interface LeftKey {
   /** When it was seen. */
   readonly from: Nanos;
-  /** Only of the first ones. */
+  /** Undefined if the check already had as many findings as it keeps. */
   readonly finding: Finding | undefined;
 }
 
@@ -35,8 +56,10 @@ export class Residue implements Checker {
   readonly #findings = new FirstFindings();
   /** Keys that were left behind, by key and value, then by node. */
   readonly #reported = new Map<string, Map<string, LeftKey>>();
-  #left = 0;
+  #leftCount = 0;
+  /** By key: its latest reading. */
   readonly #lastObserved = new Map<string, KeyObservation>();
+  /** This lock keeps its key on purpose while it is free, so there is nothing to check. */
   readonly #staysWhenFree: boolean;
   readonly #ttl: Millis | undefined;
   /**
@@ -44,8 +67,8 @@ export class Residue implements Checker {
    * may have delayed the request that set them.
    */
   readonly #strays = new Map<string, Finding>();
-  /** With a primary: the node that granted the lock last, or was promoted since. */
-  #primary: readonly string[] = [];
+  /** If the servers have a primary: the node that granted the lock last, or was promoted since. */
+  #primaryNodes: readonly string[] = [];
 
   constructor(run: RunState) {
     this.#run = run;
@@ -57,11 +80,11 @@ export class Residue implements Checker {
   readonly on: Handlers = {
     granted: (grant) => {
       this.#keyOwners.granted(grant);
-      this.#takeBack(grant);
-      this.#primary = grantingNodes(grant);
+      this.#withdrawFindings(grant);
+      this.#primaryNodes = grantingNodes(grant);
     },
     milestone: ({ what, node }) => {
-      if (what === 'promoted' && node !== undefined) this.#primary = [node];
+      if (what === 'promoted' && node !== undefined) this.#primaryNodes = [node];
     },
     'invoke acquire': (event) => this.#keyOwners.acquiring(event),
     'ok acquire': (event) => this.#keyOwners.answered(event),
@@ -76,34 +99,31 @@ export class Residue implements Checker {
   };
 
   #observed(observed: EventOf<'observed'>, line: number): void {
-    // Self-driven programs report no grants and releases, so no key has a known owner.
+    // Programs that run by themselves report no grants and releases, so no key has a known owner.
     if (this.#staysWhenFree || this.#run.lock.evidence === 'self-driven') return;
     const { key, from } = observed;
     const copies = copiesIn(observed);
     this.#keyOwners.observed(observed, copies);
-    // Replicas may lag behind, so that the primary decides whether the key is free.
+    // Replicas may lag behind, so the primary decides whether the key is free.
     const isFreed =
       this.#run.servers.needs === 'primary' &&
-      this.#primary.some((node) => observed.nodes[node] === null);
-    const left = isFreed ? [] : copies;
-    this.#lastObserved.set(key, { copies: left, from, line });
-    for (const copy of left) {
-      const text = this.#isReported(key, copy)
-        ? undefined
-        : (this.#leftBehind(key, copy, from) ?? this.#leftByTheDead(key, copy, from));
+      this.#primaryNodes.some((node) => observed.nodes[node] === null);
+    const remainingCopies = isFreed ? [] : copies;
+    this.#lastObserved.set(key, { copies: remainingCopies, from, line });
+    for (const copy of remainingCopies) {
+      if (this.#isReported(key, copy)) continue;
+      const text =
+        this.#describeIfLeftBehind(key, copy, from) ??
+        this.#describeIfLeftByDeadOwner(key, copy, from);
       if (text === undefined) continue;
       const id = idOf(key, copy.value);
-      const copies = this.#reported.get(id) ?? new Map<string, LeftKey>();
-      this.#reported.set(
-        id,
-        copies.set(copy.node, {
-          from,
-          finding: this.#findings.add(this.#finding(key, line, text)),
-        }),
-      );
-      this.#left += 1;
+      const finding = this.#findings.add(this.#finding(key, line, text));
+      const reportedByNode = this.#reported.get(id) ?? new Map<string, LeftKey>();
+      reportedByNode.set(copy.node, { from, finding });
+      this.#reported.set(id, reportedByNode);
+      this.#leftCount += 1;
     }
-    this.#findStrays(observed, left, line);
+    this.#findStrays(observed, remainingCopies, line);
   }
 
   #isReported(key: string, { node, value }: ObservedValue): boolean {
@@ -111,26 +131,35 @@ export class Residue implements Checker {
   }
 
   /**
-   * Some locks write the same value for everybody. Then the key may have been that of an attempt in
-   * progress, as its grant shows.
+   * Withdraws the findings that this grant disproves. Some locks write the same value for
+   * everybody, so a key that looked left behind may have belonged to the attempt that has just
+   * succeeded.
    */
-  #takeBack({ key, token, invokedAt }: Grant): void {
+  #withdrawFindings({ key, token, invokedAt }: Grant): void {
     const copies = this.#reported.get(idOf(key, token));
     for (const [node, { from, finding }] of copies ?? []) {
       if (invokedAt > from) continue;
       copies?.delete(node);
-      this.#left -= 1;
+      this.#leftCount -= 1;
       if (finding) this.#findings.remove(finding);
     }
   }
 
-  /** A key whose owner is done with it, or has tried to release it. */
-  #leftBehind(key: string, { node, value, pttl }: ObservedCopy, from: Nanos): string | undefined {
+  /**
+   * The text of a finding, if the key's owner is done with it or has tried to release it, and
+   * nothing else explains why it is still there. `from` is the time of the reading.
+   */
+  #describeIfLeftBehind(
+    key: string,
+    { node, value, pttl }: ObservedCopy,
+    from: Nanos,
+  ): string | undefined {
     const done = this.#keyOwners.doneWith(key, value);
     if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) {
       return undefined;
     }
-    // A request that timed out in the tap may have arrived after its release.
+    // If the machine starved the test's proxy (the tap), a request may have arrived after its
+    // release.
     if (this.#run.pauses.starvedTap(done.since, from) || this.#lackedLeader(done.at)) {
       return undefined;
     }
@@ -141,18 +170,13 @@ export class Residue implements Checker {
       const renewed = isRenewed ? ', and something renews it' : '';
       return `${unconfirmed.contender} was to release ${key} ${span(unconfirmed.since, from)} ago, and has not: its key is still on ${node}${renewed}.`;
     }
-    const stays =
-      pttl === undefined
-        ? 'until its lease ends'
-        : pttl === FOR_EVER
-          ? 'for ever'
-          : `for another ${pttl} ms`;
+    const stays = remainingLifeInWords(pttl);
     return `${key} was still on ${node} ${Math.round((from - done.at) / 1e6)} ms after its owner was done with it, and stays ${stays}: ${this.#keyOwners.ownerInWords(key, value)}.`;
   }
 
   /**
-   * Servers that decide together answer a release with an error while they elect a leader. On a
-   * busy machine that needs no fault.
+   * Whether a release may have failed in an election. A consensus cluster such as etcd answers with
+   * an error while it elects a leader, and on a busy machine that happens without any fault.
    */
   #lackedLeader(doneAt: Nanos): boolean {
     const { begin, servers, traffic } = this.#run;
@@ -164,29 +188,34 @@ export class Residue implements Checker {
   }
 
   /**
-   * A key that a node kept because of a fault is not the lock's residue. Replicas copy a primary,
-   * so there a fault of one node concerns all.
+   * Whether no fault since this moment can have kept the key on this node, which would not be the
+   * lock's doing. Replicas copy their primary, so there a fault of one node concerns all.
    */
   #isHealthySince(node: string, moment: Nanos): boolean {
     const { faults, servers } = this.#run;
-    const since = faults.all.filter(({ healedAt }) => healedAt >= moment);
-    // Servers that decide together delete nothing without their majority.
+    const recentFaults = faults.all.filter(({ healedAt }) => healedAt >= moment);
+    // A consensus cluster deletes nothing while it lacks its majority.
     if (servers.isReplicatedQuorum && (servers.enoughSince ?? Number.POSITIVE_INFINITY) > moment) {
       return false;
     }
     if (servers.areIndependent || servers.isReplicatedQuorum) {
-      return !since.some(({ nodes }) => nodes.includes(node));
+      return !recentFaults.some(({ nodes }) => nodes.includes(node));
     }
-    return !since.some(({ nodes, healedAt }) => nodes.length > 0 || Number.isFinite(healedAt));
+    return !recentFaults.some(
+      ({ nodes, healedAt }) => nodes.length > 0 || Number.isFinite(healedAt),
+    );
   }
 
-  /** A dead contender's key may stay for one lease, and no longer. */
-  #leftByTheDead(
+  /**
+   * The text of a finding, if a contender died while acquiring and its key lasts far beyond one
+   * lease.
+   */
+  #describeIfLeftByDeadOwner(
     key: string,
     { node, value, pttl = 0 }: ObservedCopy,
     from: Nanos,
   ): string | undefined {
-    if (this.#ttl === undefined || pttl <= MOST_PROLONGED * this.#ttl) return undefined;
+    if (this.#ttl === undefined || pttl <= MAX_LEASE_FACTOR * this.#ttl) return undefined;
     const owners = this.#keyOwners.deadOwnersOf(key, value, from - CLEANUP_TIME);
     if (owners.length === 0) return undefined;
     const lease = duration(this.#ttl);
@@ -204,13 +233,8 @@ export class Residue implements Checker {
       const copies = copiesLeft.filter((copy) => copy.value === value);
       const age = nanos((this.#ttl ?? 0) - Math.max(...copies.map(({ pttl = FOR_EVER }) => pttl)));
       const id = idOf(key, value);
-      if (
-        this.#ttl === undefined ||
-        copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER) ||
-        age <= CLEANUP_TIME
-      ) {
-        continue;
-      }
+      const hasEndlessCopy = copies.some(({ pttl = FOR_EVER }) => pttl === FOR_EVER);
+      if (this.#ttl === undefined || hasEndlessCopy || age <= CLEANUP_TIME) continue;
       if (this.#strays.has(id) || !this.#keyOwners.isOwnerless(observed, value, age)) continue;
       const cause = this.#keyOwners.wasUnanswered(key, from - age)
         ? ': a request that had timed out arrived late'
@@ -229,10 +253,10 @@ export class Residue implements Checker {
   }
 
   /**
-   * Leaves out keys whose owner was done with them after the last observation, since they may be
-   * gone by now.
+   * The keys that had no TTL at their last reading. A key whose owner was done with it only after
+   * that reading is left out, since it may be gone by now.
    */
-  #neverFreed(): Finding[] {
+  #neverFreedFindings(): Finding[] {
     return [...this.#lastObserved].flatMap(([key, { copies, from, line }]) =>
       copies
         .filter((copy) => copy.pttl === FOR_EVER && !this.#isReported(key, copy))
@@ -248,40 +272,40 @@ export class Residue implements Checker {
   }
 
   conclude() {
-    const neverFreed = this.#neverFreed();
+    const neverFreed = this.#neverFreedFindings();
     for (const finding of neverFreed) this.#findings.add(finding);
-    const left = this.#left + neverFreed.length;
+    const left = this.#leftCount + neverFreed.length;
     // Stray keys are only reported if no other key was left.
     const strays = left > 0 ? [] : [...this.#strays.values()];
-    const verdict: CheckVerdict =
-      left > 0 ? 'fail' : this.#lastObserved.size > 0 && strays.length === 0 ? 'pass' : 'info';
+    const wasObserved = this.#lastObserved.size > 0;
+    const unlessFailed: CheckVerdict = wasObserved && strays.length === 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict = left > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
       verdict,
-      measured: {
-        what: 'keys left behind',
-        value: this.#staysWhenFree
-          ? 'a free lock keeps its key'
-          : this.#lastObserved.size > 0
-            ? leftInWords(left, strays.length)
-            : 'not observed',
-      },
+      measured: { what: 'keys left behind', value: this.#summary(left, strays.length) },
       values: { left, withoutTtl: neverFreed.length, strays: strays.length },
       findings: [...this.#findings.all, ...strays],
     } as const;
   }
+
+  #summary(leftCount: number, strayCount: number): string {
+    if (this.#staysWhenFree) return 'a free lock keeps its key';
+    if (this.#lastObserved.size === 0) return 'not observed';
+    if (leftCount > 0) return plural(leftCount, 'key');
+    return strayCount > 0 ? `${plural(strayCount, 'key')} never granted` : 'none';
+  }
 }
 
-const leftInWords = (left: number, strays: number): string =>
-  left > 0 ? plural(left, 'key') : strays > 0 ? `${plural(strays, 'key')} never granted` : 'none';
+const remainingLifeInWords = (pttl: Millis | undefined): string => {
+  if (pttl === undefined) return 'until its lease ends';
+  return pttl === FOR_EVER ? 'for ever' : `for another ${pttl} ms`;
+};
 
-interface ObservedCopy extends ObservedValue {
-  readonly pttl?: Millis;
-}
-
+/** The copies of the key on the servers that answered and have it. */
 const copiesIn = ({ nodes }: EventOf<'observed'>): ObservedCopy[] =>
-  Object.entries(nodes).flatMap(([node, look]) =>
-    look === null || 'error' in look ? [] : [{ node, ...look }],
+  Object.entries(nodes).flatMap(([node, reading]) =>
+    reading === null || 'error' in reading ? [] : [{ node, ...reading }],
   );
 
 const idOf = (key: string, value: string): string => `${key}\n${value}`;

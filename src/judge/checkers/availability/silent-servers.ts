@@ -1,8 +1,10 @@
 /**
- * Finds attempts that failed because servers without a fault did not answer in time. Either the
- * machine was too slow or the lock's timeout is too short. A history cannot distinguish these
- * causes, so a timed-out attempt is no evidence of a standstill. A built-in lock reports its
- * timeouts. A custom lock's timeout shows at the tap, as a connection that closes before the reply.
+ * Excuses a time without grants if servers that had no fault did not answer in time. Then either
+ * the machine was too slow or the lock's timeout is too short. The history cannot tell which, so
+ * the liveness check does not count that time against the lock.
+ *
+ * A built-in lock reports its timeouts. A user's lock shows a timeout only at the tap (the test's
+ * recording proxy), as a connection that closes before its reply.
  */
 
 import { awaitsHandshake } from '../../../history/ignored-handshake.ts';
@@ -19,7 +21,7 @@ const NO_HANDSHAKE =
 const STARVATION =
   'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
 
-/** The end of an attempt or a request. */
+/** The end of an attempt or a request, and whether it ended by a timeout. */
 interface Sample {
   readonly at: Nanos;
   readonly dueToSilence: boolean;
@@ -58,6 +60,7 @@ export class SilentServers {
     },
   };
 
+  /** An attempt has failed. Silence is the reason if too few servers answered to grant the lock. */
   #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
     // A fault may have broken the lock's connection, which the lock must restore by itself. A later
@@ -75,6 +78,7 @@ export class SilentServers {
     });
   }
 
+  /** A request got its reply, or was abandoned. If a fault explains the latter, it is left out. */
   #settled(event: EventOf<'reply' | 'connection'>): void {
     const { faults, servers } = this.#run;
     const sentAt = this.#pending.get(event.connection);
@@ -93,7 +97,8 @@ export class SilentServers {
   }
 
   /**
-   * Why missing grants between `from` and `to` do not count; undefined if the servers were heard.
+   * Why missing grants between `from` and `to` do not count. Undefined if the servers were
+   * answering.
    */
   excuse(from: Nanos, to: Nanos): string | undefined {
     if (this.#run.pauses.starvedTap(from, to)) return STARVATION;

@@ -1,11 +1,14 @@
 /**
- * Finds stalls: times in which contenders waited for a free lock for too long. There are three
- * bounds.
+ * Finds stalls for the liveness check: times in which contenders waited too long for a free lock.
+ * There are three kinds.
  * - A standstill: nobody was granted the lock for longer than a waiter may sleep, although enough
  *   servers were running.
- * - An unused primary: contenders did not follow a promotion in time. That counts as a standstill
- *   too.
- * - A hanging attempt: one attempt stayed pending for several leases.
+ * - An unused primary: after a failover, the contenders did not turn to the new primary in time.
+ *   That counts as a standstill too.
+ * - A hanging attempt: one acquire stayed pending for several leases.
+ *
+ * The class follows the events of the history. Whenever an attempt ends, it checks how long that
+ * contender has waited since the last legitimate reason to refuse it was gone.
  */
 
 import { type InvokedOperation, possibleLeaseEnd } from '../../../history/holds.ts';
@@ -24,6 +27,7 @@ import { DeadWaiters } from './dead-waiters.ts';
 import { NewPrimary, type UnusedPrimary } from './new-primary.ts';
 import type { SilentServers } from './silent-servers.ts';
 
+/** An attempt hangs if it is pending for more than this many leases while the lock is free. */
 export const HANGING_LEASES = 3;
 
 const SERVERS_NEEDED = {
@@ -41,8 +45,8 @@ interface Stall {
   readonly lastLine: number;
 }
 
-/** A contender has waited in vain from `from` until this line. */
-const prolonged = (
+/** Starts or extends a stall, because this contender has waited in vain from `from` until `to`. */
+const extendedStall = (
   stall: Stall | undefined,
   { contender, key }: PendingAcquire,
   from: Nanos,
@@ -57,7 +61,10 @@ const prolonged = (
   lastLine: line,
 });
 
-/** A missed step of the scenario. `step` is undefined for the recovery. */
+/**
+ * A step of the scenario whose trigger never came. `step` is undefined for the final wait for
+ * recovery.
+ */
 interface MissedStep {
   readonly step: string | undefined;
   readonly at: Nanos;
@@ -99,7 +106,7 @@ export interface StallSummary {
 export class Stalls {
   readonly on: Handlers;
   readonly #run: RunState;
-  readonly #silent: SilentServers;
+  readonly #silentServers: SilentServers;
   readonly #blockingKeys: BlockingKeys;
   readonly #deadWaiters: DeadWaiters;
   readonly #newPrimary: NewPrimary;
@@ -110,16 +117,19 @@ export class Stalls {
   readonly #leasedAt = new Map<string, Nanos>();
   /** By key: since when every attempt found the key on no server. */
   readonly #unheldSince = new Map<string, Nanos>();
-  /** A standstill belongs to a key, and a wait beside an unused primary to its promotion. */
-  readonly #current = new Map<string | UnusedPrimary, Stall>();
+  /**
+   * The stalls that have not ended: a standstill by its key, and a wait for a new primary by that
+   * primary.
+   */
+  readonly #openStalls = new Map<string | UnusedPrimary, Stall>();
   readonly #standstills: Standstill[] = [];
   readonly #hanging: Finding[] = [];
   readonly #unanswered: InvokedOperation[] = [];
   readonly #missed: MissedStep[] = [];
 
-  constructor(run: RunState, silent: SilentServers, blockingKeys: BlockingKeys) {
+  constructor(run: RunState, silentServers: SilentServers, blockingKeys: BlockingKeys) {
     this.#run = run;
-    this.#silent = silent;
+    this.#silentServers = silentServers;
     this.#blockingKeys = blockingKeys;
     this.#deadWaiters = new DeadWaiters(run);
     this.#newPrimary = new NewPrimary(run);
@@ -175,6 +185,9 @@ export class Stalls {
     }
   }
 
+  /**
+   * Starts or extends the key's standstill, if this contender has waited too long for a free lock.
+   */
   #checkStandstill(pending: PendingAcquire, at: Nanos, line: number): void {
     const { key, since } = pending;
     const { lock, servers, holds } = this.#run;
@@ -190,6 +203,7 @@ export class Stalls {
     const unheldSince =
       holds.open(key).length > 0 ? (this.#unheldSince.get(key) ?? Number.POSITIVE_INFINITY) : 0;
     const leaseEnd = this.#blockedAfter(this.#leasedAt.get(key) ?? Number.NEGATIVE_INFINITY);
+    // The stall begins when the last reason to refuse the contender is gone.
     const from = Math.max(
       since,
       servers.enoughSince,
@@ -198,14 +212,17 @@ export class Stalls {
       leaseEnd,
     );
     if (at - from <= lock.longestWait) return;
-    if ((this.#current.get(key)?.to ?? from) < from) this.#endStandstill(key);
-    const standstill = this.#current.get(key);
-    this.#current.set(key, prolonged(standstill, pending, standstill?.from ?? from, at, line));
+    if ((this.#openStalls.get(key)?.to ?? from) < from) this.#endStandstill(key);
+    const standstill = this.#openStalls.get(key);
+    this.#openStalls.set(
+      key,
+      extendedStall(standstill, pending, standstill?.from ?? from, at, line),
+    );
   }
 
   /**
-   * Work that is due once in each period keeps the lock for the rest of that period, and timers
-   * fire only in the course of the next.
+   * Until when a lease of this time may keep others out. Work that is due once in each period keeps
+   * the lock for the rest of that period, and timers fire only in the course of the next.
    */
   #blockedAfter(leasedAt: Nanos): Nanos {
     const { periods } = this.#run.holds;
@@ -213,11 +230,11 @@ export class Stalls {
     return periods ? periods.startOf(periods.numberAt(leaseEnd) + 2) : leaseEnd;
   }
 
-  /** `lasts`: no grant has ended it. */
+  /** Turns the key's open standstill into a finding. `lasts` is true if no grant has ended it. */
   #endStandstill(key: string, lasts = false): void {
-    const stall = this.#current.get(key);
+    const stall = this.#openStalls.get(key);
     if (!stall) return;
-    this.#current.delete(key);
+    this.#openStalls.delete(key);
     const missed = this.#missed.filter(({ at }) => at >= stall.from && at <= stall.to);
     const sentences = [
       `${waitersIn(stall)} wanted it and ${SERVERS_NEEDED[this.#run.servers.needs]}.`,
@@ -226,7 +243,7 @@ export class Stalls {
         ({ step }) => step && `The moment of step "${step}" did not come because of that.`,
       ),
     ];
-    const why = this.#silent.excuse(stall.from, stall.to);
+    const why = this.#silentServers.excuse(stall.from, stall.to);
     this.#standstills.push({
       ...findingOf(stall, sentences.filter(Boolean).join(' '), missed),
       lasts,
@@ -238,13 +255,16 @@ export class Stalls {
     const { unused } = this.#newPrimary;
     const from = Math.max(pending.since, unused?.servesSince ?? at);
     if (unused && at - from > TIME_TO_FOLLOW) {
-      this.#current.set(unused, prolonged(this.#current.get(unused), pending, from, at, line));
+      this.#openStalls.set(
+        unused,
+        extendedStall(this.#openStalls.get(unused), pending, from, at, line),
+      );
     }
   }
 
   #unusedPrimaryFinding(): Standstill | undefined {
     const { unused } = this.#newPrimary;
-    const stall = unused && this.#current.get(unused);
+    const stall = unused && this.#openStalls.get(unused);
     if (!stall || unused.freeAt - stall.from <= TIME_TO_FOLLOW) return undefined;
     const { node, old = 'the old one', line } = unused;
     const circumstances = `${node} had become the primary and was free: ${waitersIn(stall)} did not take it there, and may still be connected to ${old}.`;
@@ -255,6 +275,10 @@ export class Stalls {
     );
   }
 
+  /**
+   * Reports an acquire that was pending until `until`, if the lock was free for too much of that
+   * time.
+   */
   #checkHanging(
     { event: { writer, key, at }, line }: InvokedOperation,
     until: Nanos,
@@ -266,7 +290,7 @@ export class Stalls {
       until - since > limit && until - since - pauses.total(writer, since, until) > limit;
     // The record is searched only for the rare attempt that still looks too long.
     if (!isTooLong(at)) return;
-    const grant = holds.grants.findLast((one) => one.key === key && one.invokeLine !== line);
+    const grant = holds.grants.findLast((other) => other.key === key && other.invokeLine !== line);
     // An unanswered extension may have been applied.
     const leasedUntil = Math.max(
       at,
@@ -294,7 +318,7 @@ export class Stalls {
   /** Call it after the last line. */
   conclude(lastAt: Nanos): StallSummary {
     for (const invoked of this.#unanswered) this.#checkHanging(invoked, lastAt, invoked.line);
-    for (const key of [...this.#current.keys()]) {
+    for (const key of [...this.#openStalls.keys()]) {
       if (typeof key === 'string') this.#endStandstill(key, true);
     }
     const unused = this.#unusedPrimaryFinding();

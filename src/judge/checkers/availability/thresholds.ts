@@ -1,6 +1,8 @@
 /**
- * Measures waits, grants and their rate, and compares them and the figures of other checks with the
- * run's thresholds.
+ * The check `thresholds`: compares a run with the user's limits, such as `wait.p99 < 500 ms`. It
+ * measures the waits for the lock, the share of successful attempts and the rate of grants itself,
+ * and takes the other figures from the results of earlier checks. A limit for which there was
+ * nothing to measure is neither met nor missed.
  */
 
 import type { AcquireWait } from '../../../history/pending-acquires.ts';
@@ -39,7 +41,7 @@ export class ThresholdsCheck implements Checker {
   readonly name = 'thresholds';
   readonly #thresholds: readonly Threshold[];
   readonly #waits = new Distribution();
-  readonly #waitsOf = new Map<string, Distribution>();
+  readonly #waitsByContender = new Map<string, Distribution>();
   #attempts = 0;
   #grants = 0;
   #firstGrantAt: Nanos | undefined;
@@ -66,8 +68,8 @@ export class ThresholdsCheck implements Checker {
   }
 
   #waited({ contender, from, to, granted }: AcquireWait): void {
-    const ownWaits = this.#waitsOf.get(contender) ?? new Distribution();
-    this.#waitsOf.set(contender, ownWaits);
+    const ownWaits = this.#waitsByContender.get(contender) ?? new Distribution();
+    this.#waitsByContender.set(contender, ownWaits);
     for (const waits of [ownWaits, this.#waits]) waits.add(millis(to - from), granted);
   }
 
@@ -96,7 +98,8 @@ export class ThresholdsCheck implements Checker {
     const missed = findings.filter(({ counts }) => counts).length;
     const met = limits.length - findings.length;
     const values = rounded(figures);
-    const verdict: CheckVerdict = missed > 0 ? 'fail' : met > 0 ? 'pass' : 'info';
+    const unlessMissed: CheckVerdict = met > 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict = missed > 0 ? 'fail' : unlessMissed;
     const { p50Millis: p50, p99Millis: p99 } = values;
     return {
       name: this.name,
@@ -110,14 +113,17 @@ export class ThresholdsCheck implements Checker {
       },
       values,
       by: Object.fromEntries(
-        [...this.#waitsOf].map(([contender, waits]) => [contender, rounded(waitsIn(waits))]),
+        [...this.#waitsByContender].map(([contender, waits]) => [
+          contender,
+          rounded(waitsIn(waits)),
+        ]),
       ),
       findings,
     } as const;
   }
 }
 
-/** A limit without a measurement is neither met nor missed. */
+/** Such as `1 of 3 missed`. */
 const limitsInWords = ({
   limits,
   met,
@@ -132,15 +138,16 @@ const limitsInWords = ({
     : `${plural(limits, 'threshold')}, nothing to measure`;
 };
 
-/** Undefined if there was nothing to measure. */
+/** The value of a metric in these results of checks. Undefined if there was nothing to measure. */
 export const measuredBy = (metric: Metric, measured: readonly Measured[]): number | undefined => {
-  // A holder that was never told exceeds every limit.
+  // A holder that was never told of its lost lock exceeds every limit.
   if (metric === 'lost.max' && figureIn(measured, ['lost-signal', 'never'])) {
     return Number.POSITIVE_INFINITY;
   }
   return figureIn(measured, FIGURES[metric]);
 };
 
+/** Empty if the threshold is met. */
 const findingsOf = (
   { metric, below, limit, text }: Threshold,
   value: number | undefined,

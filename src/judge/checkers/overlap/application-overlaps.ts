@@ -1,6 +1,11 @@
 /**
- * Judges overlaps of an application's holds. Where no watch shows its lease, the measured one
- * decides whether the first lock can have ended.
+ * Classifies and excuses an overlap (two holders of one lock at once) in an application, whose lock
+ * the test does not control. The mutual-exclusion check calls it. A hold is one stay in the
+ * critical section, and a copy is one instance of the application.
+ *
+ * The main question is whether the earlier holder's lease can have ended (`overrun`), or was still
+ * running (`split-brain`). If the test cannot watch the lease on the servers, it uses the length
+ * that it measured before the run, `lock.session`.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -25,11 +30,11 @@ const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly Faul
   );
 
 /**
- * The faults after which this hold may rest on a lock that has ended. Its copy stayed at work
- * through them, as a leader does, and it has one lease to notice its loss. A copy that left in time
- * must ask again, so it has no such excuse.
+ * The faults after which this hold may be relying on a lock that has ended. That applies if its
+ * copy stayed at work through the fault, as a leader does, and it then has one lease to notice its
+ * loss. A copy that left in time must ask for the lock again, so it has no such excuse.
  */
-const staleAfter = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
+const faultsLeavingStale = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
   const { session } = run.lock;
   if (session === undefined) return [];
   const copy = processOf(contender);
@@ -52,10 +57,13 @@ const staleAfter = ({ contender, enterAt }: Hold, run: RunState): readonly Fault
 /** The faults under which one of the two holders may have lost its lock while it worked on. */
 export const holdUpsOf = (earlier: Hold, later: Hold, run: RunState): readonly FaultSpan[] => [
   ...holdUpsAt(earlier, later.enterAt, run),
-  ...[earlier, later].flatMap((hold) => staleAfter(hold, run)),
+  ...[earlier, later].flatMap((hold) => faultsLeavingStale(hold, run)),
 ];
 
-/** Jobs may queue up behind long work, and outlive their own leases there. */
+/**
+ * Whether the hold came soon after work that outlasted the lease. Jobs may queue up behind such
+ * work, and outlive their own leases there.
+ */
 const followsLongWork = (
   { key, enterAt }: Hold,
   { begin, holds, lock: { session } }: RunState,
@@ -71,8 +79,9 @@ const followsLongWork = (
   );
 
 /**
- * A job may have been locked when it was queued, and have waited longer than its lease for a copy
- * to start. If such jobs have overlapped, their backlog gets one more lease.
+ * Whether the slow start of the application may explain the overlap. A job may have been locked
+ * when it was queued, and have waited longer than its lease for a copy to start. If such jobs have
+ * overlapped, their backlog gets one more lease.
  */
 export const isOfSlowStart = (
   later: Hold,
@@ -85,7 +94,10 @@ export const isOfSlowStart = (
   return isEarly(later) || holds.all.filter(isEarly).some(metHolder);
 };
 
-/** Whether the watch shows the lease on which this hold alone rested. */
+/**
+ * Whether the test saw the lease of this hold on the servers. A leader's lease covers many holds,
+ * so it does not count.
+ */
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
   run.begin.application?.isLeaseSeen === true &&
   run.begin.foundLock?.tenure !== 'term' &&
@@ -94,15 +106,16 @@ export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
-  // A lock without a lease may have ended with its connection, between the grant and the call.
+  // A lock without a lease may have ended with its connection, between the grant and the work.
   if (run.lock.session === undefined && holdUpsAt(later, earlier.enterAt, run).length > 0) {
     return 'overrun';
   }
-  if ([earlier, later].some((hold) => staleAfter(hold, run).length > 0)) return 'overrun';
-  const name = classOfUnseen(earlier, later, run);
-  // One experiment has shown that the lease is renewed, which does not prove that it always is. A
-  // lease that is not renewed counts from the claim of the job, which may come long before its
-  // call. A fault that takes locks away is the likelier cause within the stay that stories allow.
+  if ([earlier, later].some((hold) => faultsLeavingStale(hold, run).length > 0)) return 'overrun';
+  const unseenClass = classOfUnseen(earlier, later, run);
+  // The earlier lease may have ended all the same. One experiment has shown that it is renewed,
+  // which does not prove that it always is. If it is not renewed, it counts from the claim of the
+  // job, which may come long before the work, so half of its length is enough. That shorter limit
+  // does not apply after a fault that takes locks away, which is then the likelier cause.
   const { session, renews, earliestExpiry } = run.lock;
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)
@@ -111,12 +124,12 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   const mayHaveEnded =
     session !== undefined &&
     age > (renews || mayBeTakenAway ? earliestExpiry : leastRemaining(session));
-  return name === 'split-brain' && mayHaveEnded ? 'overrun' : name;
+  return unseenClass === 'split-brain' && mayHaveEnded ? 'overrun' : unseenClass;
 };
 
 /**
  * Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy
- * up, are what the scenario tests.
+ * up, are no excuses, because they are what the scenario tests.
  */
 export const excuseOfApplication = (
   earlier: Hold,

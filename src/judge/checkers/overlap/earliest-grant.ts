@@ -1,6 +1,10 @@
 /**
- * Dates a grant that no server shows. A lease counts from the grant, which may be much older than
- * the recorded entry.
+ * Estimates how early a holder can have been granted its lock, if no server shows the grant. A
+ * lease counts from the grant, and that may be much older than the moment at which the holder
+ * entered the critical section. For example, the reply with the grant may have been held back by a
+ * network fault. The classifiers of overlaps use this to decide whether a lease can have ended.
+ *
+ * A hold is one stay in the critical section, and a copy is one process of the program under test.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -13,8 +17,8 @@ import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 
 /**
- * A copy may reconnect, or do other work, before it uses a delayed grant. It gets as long for that
- * as the fault lasted.
+ * Whether this fault may have held back the grant of the hold. A copy may reconnect, or do other
+ * work, before it uses a delayed grant. It is allowed as long for that as the fault lasted.
  */
 const mayHaveDelayedGrant = (
   { kind, injectAt, provedAt, healAt, healedAt }: FaultSpan,
@@ -41,9 +45,10 @@ const mayHaveDelayedGrant = (
 };
 
 /**
- * The earliest time at which the grant of a hold can have been made. It came with the last reply to
- * its process, or before a delay that ended just before the entry: a fault, a pause of the process,
- * or a pause of the test, which records the calls to the work address.
+ * The earliest time at which the lock can have been granted for this hold. The grant came with the
+ * last reply to the holder's process, or before a delay that ended just before the hold began. Such
+ * a delay is a fault, a pause of the process, or a pause of the test itself (the `conductor`), if
+ * that records the holds from the application's calls.
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;

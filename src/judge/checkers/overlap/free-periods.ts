@@ -1,7 +1,11 @@
 /**
- * Judges a program that enters without a key of its own. If the lock was free for a whole lease
- * since the program began to acquire it, the program had that lease and entered too late. Otherwise
- * it never had the lock. Where the tap watched the key, the servers show such a lease directly.
+ * Decides whether a program that entered the critical section without a key on the servers once had
+ * a lease. If so, it merely entered too late. If not, it never had the lock, which is a worse
+ * failure. The classification of overlaps (two holders at once) depends on that.
+ *
+ * Where the test watched the key, the record shows such an expired lease directly. Otherwise the
+ * evidence is a free period: a whole lease in which nobody else had the lock, since the program
+ * began to acquire it (`keylessSince`).
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -20,22 +24,23 @@ export const leaseBefore = (hold: Hold, run: RunState): Nanos | undefined => {
   const { keylessSince, enterAt } = hold;
   const { lease = NEVER } = run.lock;
   if (keylessSince === undefined) return undefined;
-  return (
-    expiredGrantOf(hold, run) ??
-    (enterAt - keylessSince < lease ? undefined : freeBefore(hold, lease, keylessSince, run))
-  );
+  const watchedGrantAt = expiredGrantOf(hold, run);
+  if (watchedGrantAt !== undefined) return watchedGrantAt;
+  if (enterAt - keylessSince < lease) return undefined;
+  return lastFreePeriodStart(hold, lease, keylessSince, run);
 };
 
 /**
- * Whether this holder may have had an earlier lease than the key that was taken for its own.
- * Servers that count in seconds may show only half of it.
+ * Whether this holder may have had an earlier lease than the key that the test attributed to it.
+ * Servers that count in whole seconds may show only half of that lease.
  */
 export const mayHaveHadLease = (hold: Hold, run: RunState): boolean =>
-  freeBefore(hold, (run.lock.lease ?? NEVER) / 2, hold.grant?.askedAt ?? 0, run) !== undefined;
+  lastFreePeriodStart(hold, (run.lock.lease ?? NEVER) / 2, hold.grant?.askedAt ?? 0, run) !==
+  undefined;
 
 /**
- * When a watch saw the grant of this hold, if that has expired. A place in a queue is a grant only
- * once it is the first.
+ * The time of this hold's grant, if a watch saw the grant and its expiry. A place in a queue is a
+ * grant only once it is the first.
  */
 const expiredGrantOf = (hold: Hold, run: RunState): Nanos | undefined => {
   const { how, entry } = lossOf(hold, run) ?? {};
@@ -49,10 +54,10 @@ const expiredGrantOf = (hold: Hold, run: RunState): Nanos | undefined => {
 };
 
 /**
- * The start of the last period between `since` and the hold in which no grant of its key ran for
- * this long.
+ * The start of the last period of this length, between `since` and the hold, in which no grant of
+ * its key was running. Undefined if there is none.
  */
-const freeBefore = (
+const lastFreePeriodStart = (
   { key, enterAt }: Hold,
   length: Nanos,
   since: Nanos,
@@ -61,12 +66,13 @@ const freeBefore = (
   const grants = holds.grants.filter(
     (grant) => grant.key === key && grant.start < enterAt && endOf(grant, enterAt) > since,
   );
-  let [from, found]: [Nanos, Nanos | undefined] = [since, undefined];
+  let freeSince = since;
+  let periodStart: Nanos | undefined;
   for (const grant of grants) {
-    if (grant.start - from > length - CLOCK_ERROR) found = from;
-    from = Math.max(from, endOf(grant, enterAt));
+    if (grant.start - freeSince > length - CLOCK_ERROR) periodStart = freeSince;
+    freeSince = Math.max(freeSince, endOf(grant, enterAt));
   }
-  return enterAt - from > length - CLOCK_ERROR ? from : found;
+  return enterAt - freeSince > length - CLOCK_ERROR ? freeSince : periodStart;
 };
 
 /** The end of this lease, as of `moment`. */

@@ -1,6 +1,11 @@
 /**
- * Classifies overlaps of locks whose grants the history does not show. The class follows from how
- * long faults and pauses held the holders up.
+ * Classifies an overlap (two holders of one lock at once) if the history does not show the lock's
+ * grants on the servers. The class is inferred from how long faults and pauses held the holders up:
+ * - `overrun`: the earlier holder's lease had ended, and it was still working.
+ * - `split-brain`: both leases must have been running, so the lock itself failed.
+ * - `undetermined`: the history allows both readings.
+ *
+ * `earlier` and `later` are the two holds (stays in the critical section), and a copy is a process.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
@@ -15,25 +20,28 @@ import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 import { earliestGrantOf } from './earliest-grant.ts';
 
 /**
- * Most self-driven programs renew their lease at half time. So it ends during a pause or fault of
- * about that length, or if it is not renewed. A program that was delayed for a whole lease before
- * it entered may have been granted the lock first.
+ * For a self-driven program, which reports only when it enters and leaves. Most such programs renew
+ * their lease at half time. So the lease ends during a pause or fault of about that length, or if
+ * it is not renewed. If the later holder was delayed for most of a lease before it entered, it may
+ * have been granted the lock first.
  */
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
   const earlierCopy = processOf(earlier.contender);
   const laterCopy = processOf(later.contender);
-  const before = [later.enterAt - lease, later.enterAt] as const;
-  const delayed = Math.max(
-    longestOf(faultsHoldingUp(laterCopy, run), ...before),
-    run.pauses.longest(laterCopy, ...before),
+  const leaseBeforeEntry = [later.enterAt - lease, later.enterAt] as const;
+  const laterDelayedFor = Math.max(
+    longestOf(faultsHoldingUp(laterCopy, run), ...leaseBeforeEntry),
+    run.pauses.longest(laterCopy, ...leaseBeforeEntry),
   );
-  if (delayed > lease - renewalInterval(lease)) return 'undetermined';
-  const inside = [earlier.enterAt, later.enterAt] as const;
-  if (longestOf(faultsHoldingUp(earlierCopy, run), ...inside) > renewalInterval(lease)) {
+  if (laterDelayedFor > lease - renewalInterval(lease)) return 'undetermined';
+  const betweenEntries = [earlier.enterAt, later.enterAt] as const;
+  if (longestOf(faultsHoldingUp(earlierCopy, run), ...betweenEntries) > renewalInterval(lease)) {
     return 'overrun';
   }
-  if (run.pauses.longest(earlierCopy, ...inside) > renewalInterval(lease)) return 'undetermined';
+  if (run.pauses.longest(earlierCopy, ...betweenEntries) > renewalInterval(lease)) {
+    return 'undetermined';
+  }
   return hasRunOut(earlier, later, run) ? 'overrun' : 'split-brain';
 };
 
@@ -57,32 +65,34 @@ const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
 };
 
 /**
- * `timeout` was learnt from the next holder, who may ask seldom. The real lease is taken to be at
- * least half as long.
+ * Whether a lease of this age may have expired. `timeout` was measured by the wait of the next
+ * holder, who may ask only seldom. So the real lease is taken to be at least half as long.
  */
 export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
   age > leastRemaining(timeout);
 
 /**
- * On unknown servers, the lock may have ended if its holder was held up, or worked for long without
- * renewing it.
+ * For a lock that the test cannot see on its servers. It may have ended if its holder was held up,
+ * or worked for long without renewing it.
  */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
   const earlierCopy = processOf(earlier.contender);
-  const inside = [earlier.enterAt, later.enterAt] as const;
+  const betweenEntries = [earlier.enterAt, later.enterAt] as const;
   const faults = faultsHoldingUp(earlierCopy, run);
   // Without a known lease, any fault may have ended the holder's connection, except for a slow
   // network.
   const disconnecting = faults.filter(({ kind }) => !effectsOf(kind).delaysLinks);
   const isHeldUp = Number.isFinite(timeout)
-    ? longestOf([...faults, ...serverFreezes(run)], ...inside) > renewalInterval(timeout)
-    : longestOf(disconnecting, ...inside) > 0;
+    ? longestOf([...faults, ...serverFreezes(run)], ...betweenEntries) > renewalInterval(timeout)
+    : longestOf(disconnecting, ...betweenEntries) > 0;
   if (isHeldUp) return 'overrun';
-  if (run.pauses.longest(earlierCopy, ...inside) > renewalInterval(timeout)) return 'undetermined';
+  if (run.pauses.longest(earlierCopy, ...betweenEntries) > renewalInterval(timeout)) {
+    return 'undetermined';
+  }
   if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';
-  // Either holder may have entered on an old grant. One that renews does so from its entry on, but
-  // its session may be older than its grant.
+  // Either holder may have entered on an old grant. A lock that renews does so from the start of
+  // the hold, but its session may be older than its grant.
   const lifetime = renews ? Math.min(earliestExpiry, leastRemaining(timeout)) : earliestExpiry;
   const mayBeStale = (hold: Hold): boolean =>
     (renews ? hold : later).enterAt - earliestGrantOf(hold, run) > lifetime;

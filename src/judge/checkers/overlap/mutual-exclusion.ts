@@ -1,6 +1,11 @@
 /**
- * Safety: no certain holds of one key overlap unless the contract allows it. Order in the file
- * proves an overlap; clocks only name its class.
+ * The check `mutual-exclusion`: two holds (stays in the critical section) of one key must not
+ * overlap, unless the lock's contract allows it, as a semaphore's does.
+ *
+ * The order of the lines in the history proves an overlap without any clock: c2's `enter` stands
+ * between c1's `enter` and `exit`. Times only decide its class, such as `overrun` (see
+ * overlap-class.ts). An overlap is `indeterminate` if it is not certain that both were inside, as
+ * when one holder was dying. An excused overlap is reported, but does not fail the lock.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -40,8 +45,9 @@ interface ReportedOverlaps {
 export class MutualExclusion implements Checker {
   readonly name = 'mutual-exclusion';
   readonly #run: RunState;
+  /** The scenario expects a holder to outlive its lease, so such an overlap needs no excuse. */
   readonly #overrunExpected: boolean;
-  readonly #counts: Record<OverlapKind, number> = {
+  readonly #countsByKind: Record<OverlapKind, number> = {
     undetermined: 0,
     'expired-grant': 0,
     overrun: 0,
@@ -53,9 +59,11 @@ export class MutualExclusion implements Checker {
   /** When the host's wall clock was seen to have moved, because of a suspend or a step. */
   readonly #clockMoves: Nanos[] = [];
   #longestNanos: Nanos = 0;
-  #inconclusive = 0;
-  #counted = 0;
-  #absorbed = 0;
+  /** Excused overlaps that leave it open whether the lock is correct. */
+  #inconclusiveCount = 0;
+  #failingCount = 0;
+  /** Overlaps that did no harm, thanks to an idempotency key or a fencing token. */
+  #absorbedCount = 0;
 
   constructor(run: RunState) {
     const { expectation } = run.begin;
@@ -69,12 +77,16 @@ export class MutualExclusion implements Checker {
 
   readonly on: Handlers = { clock: ({ at }) => this.#clockMoves.push(at) };
 
+  /** A crowd is a semaphore with too many holders. One pair of them is judged for all. */
   #judgeCrowd(crowd: Crowd): void {
-    const pair = decidingPair(crowd, (one) => this.#kindOf(one));
+    const pair = decidingPair(crowd, (candidate) => this.#kindOf(candidate));
     if (pair) this.#judge(pair, crowd);
   }
 
-  /** `crowd`: the holders of a semaphore that this pair stands for. */
+  /**
+   * Counts one overlap, and keeps its finding. `crowd`: the semaphore's holders that this pair
+   * stands for.
+   */
   #judge(pair: HoldPair, crowd?: Crowd): void {
     if (!isWitnessed(pair, this.#run)) return;
     const { inside, entering } = pair;
@@ -84,21 +96,21 @@ export class MutualExclusion implements Checker {
     const from = entering.enterAt;
     const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
-    const unfinished = this.#unfinished(holds);
+    const unfinished = this.#unfinishedHoldOf(holds);
     const absorption = absorptionOf(holds, this.#run);
     const excuse =
       absorption ??
       (this.#clockMovedDuring(holds, from)
         ? "the host's wall clock moved before it"
         : this.#excuseOf(kind, holds));
-    this.#counts[kind] += 1;
+    this.#countsByKind[kind] += 1;
     if (excuse === undefined) {
-      this.#counted += 1;
+      this.#failingCount += 1;
       this.#longestNanos = Math.max(this.#longestNanos, to - from);
     } else if (absorption !== undefined) {
-      this.#absorbed += 1;
+      this.#absorbedCount += 1;
     } else if (this.#leavesDoubt(kind, holds)) {
-      this.#inconclusive += 1;
+      this.#inconclusiveCount += 1;
     }
     this.#report(kind, inside.key, to - from, () => ({
       check: this.name,
@@ -127,7 +139,10 @@ export class MutualExclusion implements Checker {
     }));
   }
 
-  /** A moved wall clock shortens the keys that exist at that moment, and no later ones. */
+  /**
+   * Whether the host's wall clock moved while these holds had their keys. That shortens the keys
+   * that exist at that moment, and no later ones.
+   */
   #clockMovedDuring(holds: readonly Hold[], until: Nanos): boolean {
     const askedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
       grant?.askedAt ?? keylessSince ?? enterAt - this.#run.lock.outlivesOwner;
@@ -152,9 +167,12 @@ export class MutualExclusion implements Checker {
     );
   }
 
-  /** An excused overlap makes the run inconclusive, unless the test's own fault must lead to it. */
+  /**
+   * Whether an excused overlap makes the run inconclusive. It does not if the test itself must lead
+   * to it.
+   */
   #leavesDoubt(kind: OverlapKind, holds: readonly Hold[]): boolean {
-    // The story begins after the start.
+    // The scenario begins only once the application has started.
     if (
       holds.every((hold) => hold.enterAt < this.#run.readyAt) &&
       holds.some((hold) => isOfSlowStart(hold, this.#run))
@@ -163,9 +181,9 @@ export class MutualExclusion implements Checker {
     }
     // A death is always recorded after the lock that it frees can be granted again.
     if (kind === 'indeterminate' && holds.some(hasDied)) {
-      return this.#unfinished(holds) !== undefined;
+      return this.#unfinishedHoldOf(holds) !== undefined;
     }
-    // So is the end of a copy that exits at SIGTERM.
+    // The same holds for the end of an instance that exits at SIGTERM.
     if (
       kind === 'indeterminate' &&
       holds.some(({ contender, endAt }) => this.#run.faults.shutdownOf(processOf(contender), endAt))
@@ -179,10 +197,10 @@ export class MutualExclusion implements Checker {
   }
 
   /**
-   * The hold without a recorded end, if it may explain the overlap. Only the first to enter can,
-   * unless programs have work of their own.
+   * The hold without a recorded end, if it may explain the overlap. Only the first to enter can do
+   * so, unless the programs run by themselves and only report their holds.
    */
-  #unfinished(holds: readonly Hold[]): Hold | undefined {
+  #unfinishedHoldOf(holds: readonly Hold[]): Hold | undefined {
     const firstLine = Math.min(...holds.map(({ enterLine }) => enterLine));
     return holds.find(
       ({ end, enterLine }) =>
@@ -192,31 +210,9 @@ export class MutualExclusion implements Checker {
 
   /** Why an overlap does not count; undefined if it counts. */
   #excuseOf(kind: OverlapKind, holds: readonly [Hold, Hold]): string | undefined {
-    const unfinished = this.#unfinished(holds);
     switch (kind) {
       case 'indeterminate':
-        if (unfinished && this.#run.lock.evidence !== 'self-driven') {
-          return `${unfinished.contender} entered in line ${unfinished.enterLine}, and no line says that it left or died: add that line if it was lost`;
-        }
-        if (unfinished) return `${unfinished.contender} never reported that it had finished`;
-        if (
-          this.#run.begin.witness &&
-          holds.every(({ certainLine, endLine }) => certainLine === endLine)
-        ) {
-          return 'it is so short that a late line could explain it';
-        }
-        if (holds.some(hasDied)) {
-          return 'it lies between the last certain moment of a dead holder and its recorded death';
-        }
-        if (this.#run.begin.witness === 'work') {
-          return (
-            this.#overlongFaultAt(holds[1].enterAt) ??
-            'one of them hung up so soon that it may have stopped its work in time'
-          );
-        }
-        return this.#run.lock.evidence === 'self-driven'
-          ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
-          : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';
+        return this.#excuseOfIndeterminate(holds);
       case 'undetermined':
         return 'the history does not show exactly when the lock was granted, or when its lease ended. If no fault explains that, check that the lock takes no error for a grant';
       case 'overrun':
@@ -226,7 +222,34 @@ export class MutualExclusion implements Checker {
     }
   }
 
-  /** `describe` is only called for findings that are reported. */
+  /** Why it is not certain that both were inside at once. */
+  #excuseOfIndeterminate(holds: readonly [Hold, Hold]): string {
+    const { witness } = this.#run.begin;
+    const isSelfDriven = this.#run.lock.evidence === 'self-driven';
+    const unfinished = this.#unfinishedHoldOf(holds);
+    if (unfinished) {
+      return isSelfDriven
+        ? `${unfinished.contender} never reported that it had finished`
+        : `${unfinished.contender} entered in line ${unfinished.enterLine}, and no line says that it left or died: add that line if it was lost`;
+    }
+    if (witness && holds.every(({ certainLine, endLine }) => certainLine === endLine)) {
+      return 'it is so short that a late line could explain it';
+    }
+    if (holds.some(hasDied)) {
+      return 'it lies between the last certain moment of a dead holder and its recorded death';
+    }
+    if (witness === 'work') {
+      return (
+        this.#overlongFaultAt(holds[1].enterAt) ??
+        'one of them hung up so soon that it may have stopped its work in time'
+      );
+    }
+    return isSelfDriven
+      ? 'one of them had left by itself at an unknown time. Let the work call $WORK_URL/KEY, which shows its end'
+      : 'one of them had left by itself at an unknown time. Let the program print `lost` and wait for its line';
+  }
+
+  /** Keeps a finding if it is among the first or the longest. `describe` is called only then. */
   #report(kind: OverlapKind, key: string, length: Nanos, describe: () => OverlapFinding): void {
     const name = `${kind} ${key}`;
     const reported = this.#reported.get(name) ?? { first: [], longest: undefined };
@@ -236,6 +259,24 @@ export class MutualExclusion implements Checker {
     const finding = describe();
     if (reported.first.length < FINDINGS_KEPT) reported.first.push(finding);
     if (isLongest) reported.longest = finding;
+  }
+
+  #verdict(): CheckVerdict {
+    if (this.#failingCount > 0) return 'fail';
+    if (this.#inconclusiveCount > 0) return 'inconclusive';
+    return this.#run.holds.all.length > 0 ? 'pass' : 'info';
+  }
+
+  #summary(): string {
+    const { holds, contract } = this.#run;
+    const { permits } = contract;
+    if (this.#failingCount > 0) {
+      return `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`;
+    }
+    if (this.#inconclusiveCount + this.#absorbedCount > 0) return 'none that counts';
+    if (holds.all.length === 0) return 'nobody was inside';
+    if (permits) return `${holds.all.length}, never over ${permits} at once`;
+    return `${holds.all.length}, ${hasOneHolder(contract) ? 'none overlap' : 'none conflict'}`;
   }
 
   conclude() {
@@ -252,40 +293,24 @@ export class MutualExclusion implements Checker {
         one.entering.enterLine - other.entering.enterLine ||
         endLineOf(one.inside) - endLineOf(other.inside),
     );
-    const seen = OVERLAP_CLASSES.filter((name) => this.#counts[name] > 0).map((name) =>
-      countInWords(name, this.#counts[name]),
+    const seen = OVERLAP_CLASSES.filter((name) => this.#countsByKind[name] > 0).map((name) =>
+      countInWords(name, this.#countsByKind[name]),
     );
-    const { permits } = contract;
     const overlong =
-      this.#inconclusive > 0 &&
+      this.#inconclusiveCount > 0 &&
       findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
-    const verdict: CheckVerdict =
-      this.#counted > 0
-        ? 'fail'
-        : this.#inconclusive > 0
-          ? 'inconclusive'
-          : holds.all.length > 0
-            ? 'pass'
-            : 'info';
     return {
       name: this.name,
-      verdict,
+      verdict: this.#verdict(),
       measured: {
         what: seen.length > 0 ? seen.join(', ') : 'holds compared',
-        value:
-          this.#counted > 0
-            ? `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`
-            : this.#inconclusive + this.#absorbed > 0
-              ? 'none that counts'
-              : holds.all.length > 0
-                ? `${holds.all.length}, ${permits ? `never over ${permits} at once` : hasOneHolder(contract) ? 'none overlap' : 'none conflict'}`
-                : 'nobody was inside',
+        value: this.#summary(),
       },
       values: {
         holds: holds.all.length,
-        ...this.#counts,
+        ...this.#countsByKind,
         longestMillis: Math.round(this.#longestNanos / 1e6),
-        ...(this.#absorbed > 0 && { absorbed: this.#absorbed }),
+        ...(this.#absorbedCount > 0 && { absorbed: this.#absorbedCount }),
         ...(overlong && { overlongFault: 1 }),
       },
       findings,

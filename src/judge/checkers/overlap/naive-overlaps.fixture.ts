@@ -1,7 +1,11 @@
 /**
- * A second implementation of the overlap rules, to test the checkers against. It is slow and
- * simple: each question searches all lines again. It shares no code with the checkers, so that it
- * does not share their mistakes.
+ * A second implementation of the rules that find and classify overlaps (two holders of one lock at
+ * once). A property test compares the real checker with it on random histories. It is slow and
+ * simple: each question searches all lines again. It shares no code with the checker, so that it
+ * does not share its mistakes.
+ *
+ * An operation has an `invoke` line and an outcome: `ok`, `fail`, or `info` if unknown. A grant is
+ * represented by the `ok` line of its acquire. A hold lasts from `enter` to `exit` or death.
  */
 import type { EventOf, HistoryEvent, Outcome } from '../../../model/event.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -24,39 +28,40 @@ interface NaiveHold {
   readonly ok: Numbered<'ok'> | undefined;
 }
 
-/** An artefact of the gap monitor's ticks is shorter. */
-const TICKS: Nanos = nanos(25);
+/** A shorter pause may be an artefact of the ticks of the monitor that records pauses. */
+const SHORTEST_REAL_PAUSE: Nanos = nanos(25);
 
 export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] => {
   const [begin] = events;
   const ttl: Millis | undefined = begin?.type === 'begin' ? begin.ttl : undefined;
   const lines = new Map<string, Numbered<HistoryEvent['type']>[]>();
-  events.forEach(
-    (event, index) =>
-      void lines.set(event.type, [...(lines.get(event.type) ?? []), { ...event, line: index + 1 }]),
-  );
+  for (const [index, event] of events.entries()) {
+    lines.set(event.type, [...(lines.get(event.type) ?? []), { ...event, line: index + 1 }]);
+  }
+  /** All lines of this type that fit the filter. */
   const all = <T extends HistoryEvent['type']>(
     type: T,
     fits: (event: Numbered<T>) => boolean = () => true,
   ): Numbered<T>[] => (lines.get(type) as Numbered<T>[] | undefined)?.filter(fits) ?? [];
-  const isOf =
+  const hasWriterOf =
     (one: HistoryEvent) =>
     (other: HistoryEvent): boolean =>
       one.writer === other.writer && one.incarnation === other.incarnation;
-  const ended =
+  const endsWriterOf =
     (one: HistoryEvent) =>
     (event: EventOf<'kill' | 'death'>): boolean =>
       event.contender === one.writer && event.of === one.incarnation;
 
   const holdOf = (enter: Numbered<'enter'>): NaiveHold => {
-    const sameOp = (event: EventOf<'ok'>): boolean => isOf(enter)(event) && event.op === enter.op;
+    const sameOp = (event: EventOf<'ok'>): boolean =>
+      hasWriterOf(enter)(event) && event.op === enter.op;
     const sameKey = (event: Numbered<'enter' | 'exit'>): boolean =>
-      isOf(enter)(event) && event.key === enter.key && event.line > enter.line;
+      hasWriterOf(enter)(event) && event.key === enter.key && event.line > enter.line;
     const again = all('enter', sameKey)[0]?.line ?? Infinity;
     const exit = all('exit', sameKey).find(({ line }) => line < again)?.line;
-    const own = events.findLastIndex(isOf(enter)) + 1;
-    const kill = all('kill', ended(enter))[0]?.line ?? 0;
-    const death = all('death', ended(enter))[0]?.line ?? events.length;
+    const own = events.findLastIndex(hasWriterOf(enter)) + 1;
+    const kill = all('kill', endsWriterOf(enter))[0]?.line ?? 0;
+    const death = all('death', endsWriterOf(enter))[0]?.line ?? events.length;
     return {
       enter,
       certain: exit ?? Math.max(own, kill),
@@ -66,23 +71,29 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
   };
 
   const invoked = (outcome: Outcome): Numbered<'invoke'> | undefined =>
-    all('invoke', (event) => isOf(outcome)(event) && event.op === outcome.op)[0];
+    all('invoke', (event) => hasWriterOf(outcome)(event) && event.op === outcome.op)[0];
   const startOf = (ok: EventOf<'ok'>): Nanos => ok.start ?? invoked(ok)?.at ?? ok.at;
   const leaseEnd = (ok: EventOf<'ok'>): Nanos =>
     Math.min(startOf(ok) + nanos(ttl ?? Infinity), ok.until ?? Infinity);
 
   const outcome = (sent: Numbered<'invoke'>): Numbered<'ok' | 'fail' | 'info'> | undefined =>
     (['ok', 'fail', 'info'] as const).flatMap((type) =>
-      all(type, (event) => isOf(sent)(event) && event.op === sent.op),
+      all(type, (event) => hasWriterOf(sent)(event) && event.op === sent.op),
     )[0];
   /** The extensions of this grant, with their answers and possible lease ends. */
   const extensions = (ok: Numbered<'ok'>) => {
     const next = all(
       'ok',
       (event) =>
-        isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line,
+        hasWriterOf(ok)(event) &&
+        event.f === 'acquire' &&
+        event.key === ok.key &&
+        event.line > ok.line,
     )[0];
-    return all('invoke', (event) => isOf(ok)(event) && event.f === 'extend' && event.key === ok.key)
+    return all(
+      'invoke',
+      (event) => hasWriterOf(ok)(event) && event.f === 'extend' && event.key === ok.key,
+    )
       .filter(({ line }) => line > ok.line && line < (next?.line ?? Infinity))
       .map((sent) => {
         const answer = outcome(sent);
@@ -96,87 +107,94 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
         };
       });
   };
-  const needed =
+  const nodesNeeded =
     begin?.type === 'begin' && begin.topology === 'independent'
       ? Math.floor(begin.nodes.length / 2) + 1
       : 1;
-  const saying = (wanted: string, answers: Numbered<'ok'>['answers'] = []): string[] =>
+  const nodesSaying = (wanted: string, answers: Numbered<'ok'>['answers'] = []): string[] =>
     answers.filter(({ said }) => said === wanted).map(({ node }) => node);
   /**
    * Whether an unconfirmed extension may have reached enough nodes. A node that granted the other
    * lock did not have it.
    */
-  const possible = (
+  const mayHaveApplied = (
     ok: Numbered<'ok'>,
     other: Numbered<'ok'>,
     answer: Numbered<'ok' | 'fail' | 'info'> | undefined,
   ): boolean => {
-    const nodes = saying('granted', ok.answers);
+    const nodes = nodesSaying('granted', ok.answers);
     if (nodes.length === 0) return true;
-    const all = [...new Set([...nodes, ...(answer?.answers ?? []).map(({ node }) => node)])];
-    const silent = all.filter(
+    const allNodes = [...new Set([...nodes, ...(answer?.answers ?? []).map(({ node }) => node)])];
+    const silent = allNodes.filter(
       (node) =>
         !answer?.answers?.some(
           (one) => one.node === node && !['timeout', 'error'].includes(one.said),
         ),
     );
-    const could = silent.filter((node) => !saying('granted', other.answers).includes(node));
-    return saying('1', answer?.answers).length + could.length >= needed;
+    const mayHaveIt = silent.filter(
+      (node) => !nodesSaying('granted', other.answers).includes(node),
+    );
+    return nodesSaying('1', answer?.answers).length + mayHaveIt.length >= nodesNeeded;
   };
   /**
-   * The lease end with the extensions sent by `moment`: only the confirmed ones, or with `all` also
-   * those that may have been applied.
+   * The lease end with the extensions sent by `moment`: the confirmed ones, and with
+   * `withUnconfirmed` also those that may have been applied.
    */
   const extendedEnd = (
     ok: Numbered<'ok'>,
     end: Nanos,
     other: Numbered<'ok'>,
     moment: Nanos,
-    all: boolean,
+    withUnconfirmed: boolean,
   ): Nanos =>
     Math.max(
       end,
       ...extensions(ok)
         .filter(({ sent, answer }) => sent.at <= moment && answer?.type !== 'fail')
-        .filter(({ answer }) => answer?.type === 'ok' || (all && possible(ok, other, answer)))
+        .filter(
+          ({ answer }) =>
+            answer?.type === 'ok' || (withUnconfirmed && mayHaveApplied(ok, other, answer)),
+        )
         .map((extension) => extension.end),
     );
   /** When a holder's release was sent, or when it was confirmed. */
-  const releasedAt = (ok: Numbered<'ok'>, sent: boolean): Nanos => {
+  const releasedAt = (ok: Numbered<'ok'>, whenSent: boolean): Nanos => {
     const next = all(
       'ok',
       (event) =>
-        isOf(ok)(event) && event.f === 'acquire' && event.key === ok.key && event.line > ok.line,
+        hasWriterOf(ok)(event) &&
+        event.f === 'acquire' &&
+        event.key === ok.key &&
+        event.line > ok.line,
     )[0];
     const releases = all(
       'invoke',
-      (event) => isOf(ok)(event) && event.f === 'release' && event.key === ok.key,
+      (event) => hasWriterOf(ok)(event) && event.f === 'release' && event.key === ok.key,
     ).filter(({ line }) => line > ok.line && line < (next?.line ?? Infinity));
     return Math.min(
-      ...releases.map((release) =>
-        sent
-          ? release.at
-          : outcome(release)?.type === 'ok'
-            ? (outcome(release)?.at ?? 0)
-            : Infinity,
-      ),
+      ...releases.map((release) => {
+        if (whenSent) return release.at;
+        const answer = outcome(release);
+        return answer?.type === 'ok' ? answer.at : Infinity;
+      }),
     );
   };
 
   /**
-   * Until when a node certainly kept the key: with the last extension that took effect there, as
-   * had been told by then.
+   * Until when a node certainly kept the key: the end of the last extension that was confirmed
+   * there by this line.
    */
   const certainEnd = (ok: Numbered<'ok'>, node: string, line: number): Nanos =>
     extensions(ok).findLast(({ answer }) => {
       if (!answer || answer.type === 'fail' || answer.line > line) return false;
       return answer.answers?.length
-        ? saying('1', answer.answers).includes(node)
+        ? nodesSaying('1', answer.answers).includes(node)
         : answer.type === 'ok';
     })?.end ?? leaseEnd(ok);
 
   /**
-   * When the lock decided and until when the lease ran, if it was as early as can be, or as late.
+   * When the lock decided to grant, and when that lease ended. A pause of the process makes both
+   * uncertain, and `early` then chooses the earliest reading.
    */
   const decided = (
     ok: Numbered<'ok'>,
@@ -187,7 +205,9 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     const [first, last] =
       replies.length > 0 ? [Math.min(...replies), Math.max(...replies)] : [ok.at, invokedAt];
     const stoodStill = (from: Nanos, to: Nanos): boolean =>
-      all('gap', isOf(ok)).some((gap) => Math.min(gap.to, to) - Math.max(gap.from, from) > TICKS);
+      all('gap', hasWriterOf(ok)).some(
+        (gap) => Math.min(gap.to, to) - Math.max(gap.from, from) > SHORTEST_REAL_PAUSE,
+      );
     const stopped =
       stoodStill(last, ok.at) || (ok.start === undefined && stoodStill(invokedAt, first));
     if (!early || !stopped) return { at: ok.at, end: leaseEnd(ok) };
@@ -199,10 +219,15 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
    * Somebody else's release or extension took effect on a node that this grant held, before the
    * second was inside.
    */
-  const robbed = (ok: Numbered<'ok'>, before: Nanos): boolean =>
+  const wasRobbed = (ok: Numbered<'ok'>, before: Nanos): boolean =>
     [...all('ok'), ...all('fail'), ...all('info')].some((by) => {
       const sent = invoked(by);
-      if (isOf(ok)(by) || !sent || by.key !== ok.key || (by.f !== 'release' && by.f !== 'extend')) {
+      if (
+        hasWriterOf(ok)(by) ||
+        !sent ||
+        by.key !== ok.key ||
+        (by.f !== 'release' && by.f !== 'extend')
+      ) {
         return false;
       }
       return (by.answers ?? []).some(
@@ -235,7 +260,7 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
       .at(-1);
     const released = all(
       'invoke',
-      (event) => isOf(ok)(event) && event.f === 'release' && event.line > ok.line,
+      (event) => hasWriterOf(ok)(event) && event.f === 'release' && event.line > ok.line,
     )[0];
     return (
       grantOfNode !== undefined &&
@@ -252,6 +277,8 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     );
     if (!earlier || !later) return ttl === undefined ? 'split-brain' : 'undetermined';
     const secondIn = Math.max(one.enter.at, other.enter.at);
+    // Try all four readings: the grants as early or as late as possible, and the earlier lease as
+    // short or as long as possible. The class is known only if they agree.
     const classes = [0, 1, 2, 3].map((bits): OverlapClass => {
       const first = decided(earlier, bits < 2);
       const second = decided(later, bits < 2);
@@ -265,7 +292,7 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
       ) {
         return 'overrun';
       }
-      return [earlier, later].some((ok) => robbed(ok, secondIn)) ? 'chained' : 'split-brain';
+      return [earlier, later].some((ok) => wasRobbed(ok, secondIn)) ? 'chained' : 'split-brain';
     });
     const [any = 'undetermined'] = classes;
     return new Set(classes).size === 1 ? any : 'undetermined';

@@ -1,6 +1,13 @@
 /**
- * Classifies an overlap by the first class that applies to either holder (docs/verdicts.md lists
- * them in order).
+ * Classifies an overlap of two holds (stays in the critical section). The class says who failed,
+ * and the first of these that applies to either holder is chosen:
+ * 1. `undetermined`: the history allows several of the classes below.
+ * 2. `expired-grant`: a lease was already over when the lock reported it as granted.
+ * 3. `overrun`: the earlier lease had ended, and its holder was still working.
+ * 4. `chained`: another contender had released or extended a holder's key (a "theft").
+ * 5. `split-brain`: both leases were running, so the lock itself failed.
+ *
+ * This file handles locks whose grants are recorded. `CLASSIFIERS` passes the others on.
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
@@ -36,7 +43,9 @@ import { leaseBefore, mayHaveHadLease } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
 import { classOfService } from './service-overlaps.ts';
 
-/** Sorts two holds by their `ok` lines, or by their `enter` lines if there are none. */
+/**
+ * Sorts two holds by the lines of their grants, or by their `enter` lines if they have no grant.
+ */
 export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [Hold, Hold] => {
   // A program that entered only after its lease had expired was granted the lock first. One that
   // never had a lease is the intruder, however long it had waited.
@@ -47,26 +56,29 @@ export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [H
 
 type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 
+/** For an overlap in which at least one holder has no recorded grant. */
+const classWithoutGrant: Classifier = (earlier, later, run) => {
+  if (leaseBefore(earlier, run) !== undefined) return 'overrun';
+  if (run.lock.lease === undefined) return 'split-brain';
+  // Without an earlier lease, the contender entered without a grant, or its server lost the key.
+  return earlier.keylessSince === undefined && later.keylessSince === undefined
+    ? 'undetermined'
+    : 'split-brain';
+};
+
 const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   const earlier = earlierHold.grant;
   const later = laterHold.grant;
-  if (!earlier || !later) {
-    if (leaseBefore(earlierHold, run) !== undefined) return 'overrun';
-    if (run.lock.lease === undefined) return 'split-brain';
-    // Without an earlier lease, the contender entered without a grant, or its server lost the key.
-    return earlierHold.keylessSince === undefined && laterHold.keylessSince === undefined
-      ? 'undetermined'
-      : 'split-brain';
-  }
-  // One of them has no key. It is an intruder, unless it may have had an earlier lease and entered
-  // late.
+  if (!earlier || !later) return classWithoutGrant(earlierHold, laterHold, run);
+  // If both grants show the same key, one holder has none. It is an intruder, unless it may have
+  // had an earlier lease and entered late.
   if (isOneKey(earlierHold, earlier, later, run)) {
     return [earlierHold, laterHold].some((hold) => mayHaveHadLease(hold, run))
       ? 'undetermined'
       : 'split-brain';
   }
-  const entered = Math.max(earlierHold.enterAt, laterHold.enterAt);
-  const possible = earlier.extensions.filter((extension) =>
+  const bothInsideAt = Math.max(earlierHold.enterAt, laterHold.enterAt);
+  const possibleExtensions = earlier.extensions.filter((extension) =>
     mayHaveTakenEffect(extension, earlier, later, run),
   );
   const lostAt = Math.min(
@@ -76,38 +88,41 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   // If both write the same value, the observed key may belong to the other.
   const aliveAt = earlier.token === later.token ? 0 : lastSeenAlive(earlierHold, run);
   const shortest: LeaseCourse = {
-    extensions: possible.filter(({ confirmed }) => confirmed),
+    extensions: possibleExtensions.filter(({ confirmed }) => confirmed),
     aliveAt,
     endedAt: Math.min(lostAt, earlier.releaseInvokedAt ?? lostAt),
   };
   const longest: LeaseCourse = {
-    extensions: possible,
+    extensions: possibleExtensions,
     aliveAt,
     endedAt: Math.min(lostAt, earlier.releaseConfirmedAt),
   };
   // A pause during acquire, or an unconfirmed extension or release, makes the class undetermined
   // only if it would change the class.
   const [firstClass, ...otherClasses] = (['earliest', 'latest'] as const).flatMap((when) => {
-    const decided = [earlier, later].map((grant): Decided => [grant, decisionOf(grant, when)]) as [
-      Decided,
-      Decided,
-    ];
-    return [shortest, longest].map((course) => classAsDecided(decided, course, entered));
+    const decided = [
+      { grant: earlier, ...decisionOf(earlier, when) },
+      { grant: later, ...decisionOf(later, when) },
+    ] as const;
+    return [shortest, longest].map((course) => classAsDecided(decided, course, bothInsideAt));
   });
   return firstClass !== undefined && otherClasses.every((other) => other === firstClass)
     ? firstClass
     : 'undetermined';
 };
 
+/** For programs that run by themselves, and report only when they enter and leave. */
+const classWithoutAttempts: Classifier = (earlier, later, run) => {
+  if (run.begin.application) return classOfApplication(earlier, later, run);
+  if (run.begin.witness) return classOfService(earlier, later, run);
+  return classOfSelfDriven(earlier, later, run);
+};
+
+/** The classifier for each kind of evidence that a history can have about its lock. */
 export const CLASSIFIERS: Readonly<Record<HoldSource, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
-  'self-driven': (earlier, later, run) =>
-    (run.begin.application
-      ? classOfApplication
-      : run.begin.witness
-        ? classOfService
-        : classOfSelfDriven)(earlier, later, run),
+  'self-driven': classWithoutAttempts,
 };
 
 /**
@@ -123,7 +138,10 @@ export const isOneKey = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   (lossOf(hold, run)?.at ?? NEVER) > later.okAt &&
   grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
-type Decided = readonly [Grant, GrantDecision];
+/** A grant, with one possible reading of when the lock decided it and when its lease ended. */
+interface DecidedGrant extends GrantDecision {
+  readonly grant: Grant;
+}
 
 /**
  * A possible course of the earlier lease: the extensions that took effect, and when it ended
@@ -136,23 +154,25 @@ interface LeaseCourse {
   readonly endedAt: Nanos;
 }
 
+/** The class under one reading of the two grants, and one course of the earlier lease. */
 const classAsDecided = (
-  decided: readonly [Decided, Decided],
+  decided: readonly [earlier: DecidedGrant, later: DecidedGrant],
   { extensions, aliveAt, endedAt }: LeaseCourse,
-  entered: Nanos,
+  bothInsideAt: Nanos,
 ): OverlapClass => {
-  if (decided.some(([, { at, leaseEnd }]) => leaseEnd <= at)) return 'expired-grant';
-  const [[, { leaseEnd }], [, { at: laterGrantedAt }]] = decided;
-  const earlierExpiredAt = Math.max(aliveAt, leaseEndWith(extensions, laterGrantedAt, leaseEnd));
-  if (Math.min(endedAt, earlierExpiredAt) <= laterGrantedAt) return 'overrun';
-  return decided.some(([{ thefts }]) => thefts.some((theft) => theft.at < entered))
+  if (decided.some(({ at, leaseEnd }) => leaseEnd <= at)) return 'expired-grant';
+  const [earlier, later] = decided;
+  const earlierExpiredAt = Math.max(aliveAt, leaseEndWith(extensions, later.at, earlier.leaseEnd));
+  if (Math.min(endedAt, earlierExpiredAt) <= later.at) return 'overrun';
+  return decided.some(({ grant }) => grant.thefts.some((theft) => theft.at < bothInsideAt))
     ? 'chained'
     : 'split-brain';
 };
 
 /**
- * When a lock without a ttl ended by right, before the later grant. `Infinity` if it did not: then
- * the lock failed.
+ * When a lock without a ttl legitimately ended before the later grant: with its connection, its
+ * session, or a lease that it keeps in its value. `NEVER` if it did not, which means that the lock
+ * failed.
  */
 const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState): Nanos => {
   const { hiddenLease = NEVER, session } = run.lock;
@@ -176,11 +196,11 @@ const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   const hasEnded =
     sighting?.expiry === undefined
       ? hasSessionEnded(earlier, later, { seenAt, isLost }, run)
-      : isLost && isHolderHit(earlier, later, run);
+      : isLost && didFaultHitHolder(earlier, later, run);
   return hasEnded ? seenAt : NEVER;
 };
 
-const isHolderHit = (
+const didFaultHitHolder = (
   { contender, invokedAt }: Grant,
   later: Grant,
   { faults }: RunState,
@@ -191,7 +211,7 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
   if (
     !run.lock.mayEndWithConnection ||
     earlier.thefts.length > 0 ||
-    !isHolderHit(earlier, later, run)
+    !didFaultHitHolder(earlier, later, run)
   ) {
     return undefined;
   }
@@ -200,6 +220,10 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
   return run.traffic.disconnectsOf(processOf(earlier.contender), earlier.start, until)[0];
 };
 
+/**
+ * Whether the earlier holder's session had ended before the later grant. `seenAt`: the last sight
+ * of its key.
+ */
 const hasSessionEnded = (
   earlier: Grant,
   later: Grant,
@@ -207,7 +231,7 @@ const hasSessionEnded = (
   run: RunState,
 ): boolean => {
   const { session = 0 } = run.lock;
-  const isHit = isHolderHit(earlier, later, run);
+  const isHit = didFaultHitHolder(earlier, later, run);
   // No session ends so early by itself.
   if (!isHit && later.okAt - earlier.start <= leastRemaining(session)) return false;
   if (isLost) return true;
@@ -219,8 +243,9 @@ const hasSessionEnded = (
 };
 
 /**
- * A server that only stands still forgets nothing, though its sessions may end. Where replicas can
- * take over, any fault may lose a key.
+ * Whether a fault between these lines may have made the servers lose a key. A server that is only
+ * frozen forgets nothing, though its sessions may end. Where replicas can take over, any fault may
+ * lose a key.
  */
 const mayHaveForgotten = (
   fromLine: number,
@@ -251,7 +276,7 @@ const mayHaveTakenEffect = (
   const nodes = grantingNodes(earlier);
   if (confirmed || nodes.length === 0) return true;
   const granted = grantingNodes(later);
-  const unlocked = (
+  const nodesWithoutKey = (
     servers.isReplicatedQuorum && granted.length > 0 ? servers.nodes : granted
   ).filter(
     (node) =>
@@ -263,7 +288,9 @@ const mayHaveTakenEffect = (
   const mayHaveApplied = (node: string): boolean => {
     const answer = said.get(node) ?? 'timeout';
     return (
-      answer === '1' || ((answer === 'timeout' || answer === 'error') && !unlocked.includes(node))
+      // The answer `1` means that the extension took effect on that node.
+      answer === '1' ||
+      ((answer === 'timeout' || answer === 'error') && !nodesWithoutKey.includes(node))
     );
   };
   return (

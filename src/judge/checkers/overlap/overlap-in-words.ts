@@ -1,4 +1,8 @@
-/** Describes an overlap in one sentence, for its finding. */
+/**
+ * Words the findings of the mutual-exclusion check. An overlap is two holders of one lock at once,
+ * and its kind says how that came about. For example: "c1 and c2 were both inside orders for 2 s:
+ * the earlier lease had ended."
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -8,6 +12,7 @@ import type { Crowd, OverlapKind } from './overlapping-holds.ts';
 
 export const hasDied = ({ end }: Hold): boolean => end === 'death';
 
+/** What each kind of overlap means. `unfinished`: a holder never reported the end of its work. */
 const MEANING: Readonly<Record<OverlapKind | 'unfinished', string>> = {
   undetermined: 'whether a lease had ended is not known',
   'expired-grant': 'a lease had ended when it was granted',
@@ -24,7 +29,26 @@ const WITHOUT_LEASE: Readonly<Partial<Record<OverlapKind | 'unfinished', string>
   'split-brain': 'both had been given the lock',
 };
 
-/** A history may lack times and grants. */
+/** Undefined if the history has no grants, so that nothing is known about the leases. */
+const meaningOf = (
+  kind: OverlapKind | 'unfinished',
+  earlier: Hold,
+  later: Hold,
+): string | undefined => {
+  const holds = [earlier, later];
+  if (kind === 'indeterminate' && !holds.some(hasDied)) {
+    return 'one of them had left, or was about to';
+  }
+  if (kind === 'split-brain') {
+    if (!earlier.grant && !later.grant) return undefined;
+    const intruder = holds.find(({ keylessSince }) => keylessSince !== undefined);
+    if (intruder) return `${intruder.contender} had no key of its own`;
+  }
+  const hasNoLease = earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY;
+  return (hasNoLease ? WITHOUT_LEASE[kind] : undefined) ?? MEANING[kind];
+};
+
+/** The sentence about two holds that overlapped between `from` and `to`. */
 export const pairInWords = (
   kind: OverlapKind | 'unfinished',
   earlier: Hold,
@@ -32,26 +56,22 @@ export const pairInWords = (
   from: Nanos,
   to: Nanos,
 ): string => {
-  const isLeaving = kind === 'indeterminate' && ![earlier, later].some(hasDied);
-  const intruder =
-    kind === 'split-brain'
-      ? [earlier, later].find(({ keylessSince }) => keylessSince !== undefined)
-      : undefined;
-  const endless =
-    earlier.grant?.firstLeaseEnd === Number.POSITIVE_INFINITY ? WITHOUT_LEASE[kind] : undefined;
-  const meaning =
-    kind === 'split-brain' && !earlier.grant && !later.grant
-      ? ''
-      : `: ${isLeaving ? 'one of them had left, or was about to' : intruder ? `${intruder.contender} had no key of its own` : (endless ?? MEANING[kind])}`;
-  return `${list([earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)))} were both inside ${keyInProse(earlier.key)}${forSpan(from, to)}${meaning}.`;
+  const holders = list(
+    [earlier, later].map((hold) => nameOf(hold, earlier.shared || later.shared)),
+  );
+  const meaning = meaningOf(kind, earlier, later);
+  const ending = meaning === undefined ? '' : `: ${meaning}`;
+  return `${holders} were both inside ${keyInProse(earlier.key)}${forSpan(from, to)}${ending}.`;
 };
 
+/** The length of an overlap, as the end of a sentence. A history without times gives no length. */
 export const forSpan = (from: Nanos, to: Nanos): string =>
   to > from ? ` for ${span(from, to)}` : ' at once';
 
 const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
   hasReader ? `${contender} (${shared ? 'reading' : 'writing'})` : contender;
 
+/** The sentence about a holder that entered a semaphore whose permits were all taken. */
 export const crowdInWords = ({ permits, pairs }: Crowd, { key, contender }: Hold): string =>
   `${contender} entered ${keyInProse(key)} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;
 

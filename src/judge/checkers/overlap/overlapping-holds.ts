@@ -1,4 +1,11 @@
-/** Finds the holds of one key that overlap in the file although the contract forbids it. */
+/**
+ * Finds the holds (stays in the critical section) of one key that overlap although the lock's
+ * contract forbids it. For a mutex that is any two holds. For a read-write lock one of them must be
+ * a writer, and a semaphore must have more holders than permits.
+ *
+ * Only the order of the lines in the history is used, and no clock. mutual-exclusion.ts then judges
+ * each overlap.
+ */
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
@@ -11,7 +18,7 @@ export interface HoldPair {
 }
 
 /**
- * An entry into a semaphore whose permits were all taken: the pairs of the entering hold with each
+ * A contender entered a semaphore whose permits were all taken. `pairs` pairs its hold with each
  * hold that was inside, the oldest first.
  */
 export interface Crowd {
@@ -20,8 +27,8 @@ export interface Crowd {
 }
 
 /**
- * `holds`: in the order of their entries. A broken lock may have millions of pairs, so they are not
- * collected.
+ * `holds` must be in the order in which they began. A broken lock may have millions of pairs, so
+ * they are yielded and not collected.
  */
 export function* overlapsAmong(
   holds: readonly Hold[],
@@ -52,7 +59,7 @@ export function* overlapsAmong(
 export type OverlapKind = OverlapClass | 'indeterminate';
 
 /** The most harmless first. */
-const KINDS: readonly OverlapKind[] = [
+const KINDS_BY_HARM: readonly OverlapKind[] = [
   'indeterminate',
   'overrun',
   'expired-grant',
@@ -61,24 +68,26 @@ const KINDS: readonly OverlapKind[] = [
   'split-brain',
 ];
 
-const areApart = ({ inside, entering }: HoldPair): boolean => {
+/** Whether a server that granted the hold inside did not grant the entering one. */
+const hasOtherGrantingNode = ({ inside, entering }: HoldPair): boolean => {
   const nodesOf = ({ grant }: Hold): string[] => (grant ? grantingNodes(grant) : []);
   return nodesOf(inside).some((node) => !nodesOf(entering).includes(node));
 };
 
 /**
- * With n holders too many, n holders must have lost their permits. So the n-th most harmless pair
- * classifies the crowd. Among pairs of one kind, a hold that another server granted comes first,
- * and then the oldest hold, whose lease ends first.
+ * The pair whose class stands for the whole crowd. With n holders too many, n holders must have
+ * lost their permits, so the n-th most harmless pair decides. Among pairs of one kind, a hold that
+ * another server granted comes first, and then the oldest hold, whose lease ends first.
  */
 export const decidingPair = (
   { permits, pairs }: Crowd,
   kindOf: (pair: HoldPair) => OverlapKind,
 ): HoldPair | undefined =>
   pairs
-    .map((pair) => ({ pair, rank: KINDS.indexOf(kindOf(pair)) }))
+    .map((pair) => ({ pair, rank: KINDS_BY_HARM.indexOf(kindOf(pair)) }))
     .toSorted(
       (one, other) =>
-        one.rank - other.rank || Number(areApart(other.pair)) - Number(areApart(one.pair)),
+        one.rank - other.rank ||
+        Number(hasOtherGrantingNode(other.pair)) - Number(hasOtherGrantingNode(one.pair)),
     )
     .at(-permits)?.pair;

@@ -1,6 +1,11 @@
 /**
- * Decides whether an overrun is the test's or the machine's doing, and so proves nothing. Each
- * excuse needs evidence in the history, and has an end.
+ * Decides whether an overrun is the doing of the test or of the machine, and so proves nothing
+ * against the lock. In an overrun, a holder is still in the critical section after its lease has
+ * ended, and a second holder enters. For example, it is excused if a busy machine did not run the
+ * holder's process for as long as the holder was late.
+ *
+ * Each excuse needs evidence in the history, and covers only a limited time. The functions return
+ * it as a phrase for the report, or undefined if it does not apply.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -34,12 +39,12 @@ interface Overrun {
 
 /** Why the overrun of `earlier` does not count; undefined if it counts. */
 export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
-  const overlong = overlongFault(earlier, later.enterAt, run);
+  const overlong = overlongFaultExcuse(earlier, later.enterAt, run);
   if (overlong !== undefined) return overlong;
   if (run.begin.application) return excuseOfApplication(earlier, later, run);
   if (run.begin.witness) return excuseOfService(earlier, later, run);
-  // A fault that held the holder up is what the scenario tests. The class of a self-driven
-  // program's overlap has ruled out its pauses.
+  // A fault that held the holder up is what the scenario tests. For a program that runs by itself,
+  // the classification has already ruled out a pause.
   if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
   // A hold ends when its holder reports the loss.
   if (
@@ -49,14 +54,18 @@ export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): stri
     return `${earlier.contender} had just said that it had lost the lock. Report the loss some time before the lease can end`;
   }
   const overrun = overrunOf(earlier, later, run);
-  return slowMachine(overrun, run) ?? detention(overrun, run) ?? unrecordedPause(overrun, run);
+  return (
+    slowMachineExcuse(overrun, run) ??
+    detentionExcuse(overrun, run) ??
+    unrecordedPauseExcuse(overrun, run)
+  );
 };
 
 /**
- * A fault of the holder that was to be short, and lasted too long to prove anything against its
- * lock.
+ * A fault of the holder was meant to be brief, but lasted so long that it proves nothing against
+ * the lock.
  */
-const overlongFault = (
+const overlongFaultExcuse = (
   { contender, grant, keylessSince, enterAt }: Hold,
   until: Nanos,
   { faults, lock }: RunState,
@@ -67,7 +76,10 @@ const overlongFault = (
   return during.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
 };
 
-/** A lease without a ttl ended at the latest when the other contender was granted the lock. */
+/**
+ * Dates the holder's lease. Without a ttl, it ended at the latest when the other contender was
+ * granted the lock.
+ */
 const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   const { grant, enterAt, certainAt } = hold;
   const { lease } = run.lock;
@@ -89,57 +101,63 @@ const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
 /** All contenders use the same lock, so one extension shows that all of them renew. */
 const renews = ({ lock, turns }: RunState): boolean => lock.renews || turns.hasExtensions;
 
+/** How long a pause must be to explain that a holder was late by this much. */
+const explainingPauseOf = (lateBy: Nanos, { lock: { lease, session } }: RunState): Nanos => {
+  if (lease !== undefined) return lateBy;
+  if (session !== undefined) return renewalInterval(session);
+  return Math.min(lateBy, renewalInterval(ASSUMED_LEASE));
+};
+
 /**
  * The holder's process was paused for about as long as it was late, or for long enough to miss a
  * renewal.
  */
-const slowMachine = (
+const slowMachineExcuse = (
   { hold: { contender }, leaseStart, leaseEnd, until }: Overrun,
   run: RunState,
 ): string | undefined => {
-  const { lease, session } = run.lock;
-  const late = until - leaseEnd;
-  const idle = run.pauses.longestIdle(contender, leaseStart, until);
-  const enough =
-    lease !== undefined
-      ? late
-      : session !== undefined
-        ? renewalInterval(session)
-        : Math.min(late, renewalInterval(ASSUMED_LEASE));
+  const { lease } = run.lock;
+  const lateBy = until - leaseEnd;
+  const pausedFor = run.pauses.longestIdle(contender, leaseStart, until);
+  const enough = explainingPauseOf(lateBy, run);
   const missedRenewal =
     renews(run) &&
     lease !== undefined &&
     run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
-  return idle > 0 && (idle + SHORTEST_GAP >= enough || missedRenewal)
-    ? `the machine was too slow: ${contender} did not run for ${duration(millis(idle))}. Run it again with --jobs 1`
+  return pausedFor > 0 && (pausedFor + SHORTEST_GAP >= enough || missedRenewal)
+    ? `the machine was too slow: ${contender} did not run for ${duration(millis(pausedFor))}. Run it again with --jobs 1`
     : undefined;
 };
 
-/** The test kept a holder inside that does not renew its lock, for as long as it was late. */
-const detention = (
+/**
+ * The lock is not renewed, and the test itself kept the holder inside for as long as it was late.
+ */
+const detentionExcuse = (
   { hold, leaseStart, leaseEnd, until }: Overrun,
   run: RunState,
 ): string | undefined => {
   const { lease, session = NEVER } = run.lock;
-  // Such a story asks whether a holder leaves by itself when it cannot reach its servers.
+  // No excuse applies in a scenario that asks whether a holder leaves by itself when it cannot
+  // reach its servers.
   const reference = run.begin.reference?.expectation;
   const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
   const { detained } = run.turns.of(hold);
-  const length = detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
+  const detainedFor =
+    detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
   const endsUnrenewed =
     !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
-  return endsUnrenewed && length > 0 && length + SHORTEST_GAP >= until - leaseEnd
+  return endsUnrenewed && detainedFor > 0 && detainedFor + SHORTEST_GAP >= until - leaseEnd
     ? `the test kept ${hold.contender} inside until its lease was over. Try a longer --ttl, or --jobs 1`
     : undefined;
 };
 
 /**
- * Some systems do not tell whether a program could run, and old histories do not record it. A short
- * overrun may then be the machine's. A longer pause would have stopped the contender too, which
- * records its own pauses everywhere.
+ * Some systems do not tell whether a separate program could run, and old histories do not record
+ * it. A short overrun may then be the machine's doing. A longer pause would also have stopped the
+ * test's process that drives the program, which records its own pauses everywhere.
  */
-const unrecordedPause = (
+const unrecordedPauseExcuse = (
   { hold, leaseEnd, until }: Overrun,
   { begin, turns }: RunState,
 ): string | undefined => {

@@ -1,6 +1,10 @@
 /**
- * Judges overlaps of a service's holds. Their lines may be late, so times decide whether they
- * overlapped, and the changes of the key decide why.
+ * Judges an overlap (two holders of one lock at once) in a service, for the mutual-exclusion check.
+ *
+ * A service does not report its holds (stays in the critical section) to the test. They are read
+ * from a "witness": its calls to the test's work address, an events file, its log, or its requests
+ * to Redis. Those lines may be late, so times decide whether two holds really overlapped. The
+ * recorded changes of the key then decide why. A copy is one instance of the service.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
@@ -25,14 +29,15 @@ import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlapping-holds.ts';
 
 /**
- * A line may be logged this long after what it reports. Other witnesses write their lines in order.
+ * For these witnesses, a line may be written this long after what it reports. The other witnesses
+ * write their lines in order, so no times are needed.
  */
 const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELAY, requests: 0 };
 
 /**
- * Whether two holds that overlap in the file must be judged. A hold without a known end usually
- * lacks only a release that could not be sent, and a very short overlap only a late line. Either
- * leaves a doubt where the test held the copy up in order to see that overlap.
+ * Whether two holds that overlap in the history must be judged at all. A hold without a known end
+ * usually lacks only a release that could not be sent, and a very short overlap comes from a late
+ * line. Both are ignored, unless the test held the copy up in order to see that overlap.
  */
 export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
@@ -46,10 +51,7 @@ export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   return longestOf(stops, pair.inside.enterAt, pair.entering.enterAt) > 0;
 };
 
-/**
- * Whether the witness proves the overlap. A log does so only if it lasted longer than a line can be
- * late.
- */
+/** Whether the overlap is certain. In a log, it must have lasted longer than a line can be late. */
 export const isLongEnough = (
   { inside, entering }: HoldPair,
   { begin: { witness } }: RunState,
@@ -63,7 +65,7 @@ export const isLongEnough = (
   );
 };
 
-/** The one of the two whose lease had ended when both were inside. */
+/** The hold whose lease had run its course when both were inside, if any. */
 export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const from = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
@@ -72,6 +74,9 @@ export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefi
   });
 };
 
+/**
+ * `overrun` if a lease had ended, `chained` if another copy removed a key, and else `split-brain`.
+ */
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);
   if (lateHoldOf([earlier, later], run)) return 'overrun';
@@ -87,27 +92,27 @@ export const classOfService = (earlier: Hold, later: Hold, run: RunState): Overl
 };
 
 /**
- * Why a hold's time past the end of its lease is not the service's doing: the test detained its
- * copy, or the machine did not run it.
+ * Why it is not the service's doing that a hold outlasted its lease: the test kept its copy inside,
+ * or the machine did not run it. Undefined if no pause explains it.
  */
 export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefined => {
   const lease = leaseOf(hold, run);
   if (!lease) return undefined;
   const copy = processOf(hold.contender);
-  const idle = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
+  const pausedFor = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
   const hasMissedRenewal =
     (lease.renewals.length > 0 || run.lock.renews) &&
-    idle > renewalInterval(run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0);
+    pausedFor > renewalInterval(run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0);
   const isEnough =
-    idle > 0 && (idle + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
+    pausedFor > 0 && (pausedFor + SHORTEST_GAP >= hold.certainAt - lease.end || hasMissedRenewal);
   return isEnough
-    ? `${copy} did not run for ${duration(millis(idle))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
+    ? `${copy} did not run for ${duration(millis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
     : undefined;
 };
 
 /**
- * Why an overrun does not count; undefined if it counts. A fault that held the holder up is what
- * the scenario tests.
+ * Why an overrun (work past the end of the lease) does not count; undefined if it counts. A fault
+ * that held the holder up is no excuse, because it is what the scenario tests.
  */
 export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const late = lateHoldOf([earlier, later], run);

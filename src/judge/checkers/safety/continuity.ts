@@ -1,6 +1,10 @@
 /**
- * Safety: an extension succeeds only if the lease was never interrupted: no other contender held
- * the lock meanwhile, and the key was never gone.
+ * The check `continuity`: a lock may report an extension of its lease as successful only if that
+ * lease was never interrupted. For example, c1's lease expires, c2 holds the lock for a while, and
+ * then c1's extension succeeds. c1 believes that it had the lock throughout, although c2 may have
+ * changed the data.
+ *
+ * A grant is a successful acquire, and a hold is the stay in the critical section that follows.
  */
 
 import { grantingNodes } from '../../../history/grant.ts';
@@ -25,16 +29,17 @@ interface Interruption {
   readonly at: Nanos;
 }
 
-const areApart = (one: Grant, other: Grant): boolean => {
+/** Whether two grants came from entirely different servers, as from an old and a new primary. */
+const haveNoNodeInCommon = (one: Grant, other: Grant): boolean => {
   const ofOne = grantingNodes(one);
   const ofOther = grantingNodes(other);
   return ofOne.length > 0 && ofOther.length > 0 && !ofOne.some((node) => ofOther.includes(node));
 };
 
 /**
- * The order of the lines proves an interruption. Either another contender began its attempt after
- * this grant's `ok`, was granted the lock and entered before the extension was invoked. Or an
- * observation between grant and extension found the token on no node.
+ * The order of the history's lines proves an interruption in one of two ways. Another contender
+ * began its attempt after this grant, was granted the lock, and entered before the extension was
+ * sent. Or the test read all servers between the grant and the extension, and none had the key.
  */
 export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
@@ -46,8 +51,9 @@ export class ContinuityCheck implements Checker {
    */
   readonly #reportLines = new Map<Grant, number>();
   readonly #findings = new FirstFindings();
-  #extensions = 0;
-  #bridged = 0;
+  #extensionCount = 0;
+  /** Extensions that succeeded across an interruption. */
+  #bridgedCount = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -57,21 +63,21 @@ export class ContinuityCheck implements Checker {
   readonly on: Handlers = { 'ok extend': (event, line) => this.#extended(event, line) };
 
   /**
-   * The first hold of a later grant. If the key has several holders, that does not show whose lease
-   * had ended.
+   * The first hold of a later grant, as an interruption of this one. If the key may have several
+   * holders, such a hold proves nothing.
    */
   #laterHoldOf(grant: Grant): Interruption | undefined {
     const { holds, contract, servers } = this.#run;
     if (!hasOneHolder(contract)) return undefined;
-    const since = holds.all.slice(
+    const laterHolds = holds.all.slice(
       holds.all.findLastIndex(({ enterLine }) => enterLine < grant.okLine) + 1,
     );
-    for (const { grant: other, key, enterLine } of since) {
+    for (const { grant: other, key, enterLine } of laterHolds) {
       if (!other || key !== grant.key || other.invokeLine <= grant.okLine || other === grant) {
         continue;
       }
       // Of two primaries, the old one still has the key, and rightly extends it.
-      if (servers.isReplicatedQuorum || !areApart(grant, other)) {
+      if (servers.isReplicatedQuorum || !haveNoNodeInCommon(grant, other)) {
         return {
           words: `${other.contender} had held it`,
           contenders: [other.contender],
@@ -84,8 +90,8 @@ export class ContinuityCheck implements Checker {
   }
 
   /**
-   * A lock may mend the loss of some of its keys. It cannot rightly extend a key that no server
-   * has.
+   * The first time that the key was on no server, as an interruption. A lock may repair the loss of
+   * its key on some servers, but cannot rightly extend a key that none has.
    */
   #absenceOf({ hold }: Grant): Interruption | undefined {
     const empty = hold?.snapshots.find(isEmpty);
@@ -102,7 +108,7 @@ export class ContinuityCheck implements Checker {
     const { writer, key, at } = event;
     const { holds } = this.#run;
     const grant = holds.latestGrantOf(event);
-    this.#extensions += 1;
+    this.#extensionCount += 1;
     if (
       !grant ||
       grant.releaseInvokedAt !== undefined ||
@@ -111,7 +117,8 @@ export class ContinuityCheck implements Checker {
       return;
     }
     const invoked = holds.endedOperation;
-    // A program may be stopped between a true renewal and its report.
+    // The line after which the extension certainly began. If a program only reports its renewals,
+    // that is its previous report, since it may be stopped between a valid renewal and its report.
     const beganAfter = invoked?.event.reported
       ? (this.#reportLines.get(grant) ?? grant.okLine)
       : (invoked?.line ?? 0);
@@ -120,7 +127,7 @@ export class ContinuityCheck implements Checker {
       .flat()
       .toSorted((one, other) => one.line - other.line);
     if (!interruption || interruption.line > beganAfter) return;
-    this.#bridged += 1;
+    this.#bridgedCount += 1;
     this.#findings.add({
       check: this.name,
       text: `${writer}'s extension of ${key} succeeded, though ${interruption.words} since it was granted.`,
@@ -133,22 +140,21 @@ export class ContinuityCheck implements Checker {
     });
   }
 
+  #summary(): string {
+    if (this.#extensionCount === 0) return 'nothing to judge';
+    return this.#bridgedCount > 0
+      ? `${this.#bridgedCount} of a lease that was lost`
+      : 'none of a lost lease';
+  }
+
   conclude() {
-    const verdict: CheckVerdict =
-      this.#bridged > 0 ? 'fail' : this.#hasTtl && this.#extensions > 0 ? 'pass' : 'info';
+    const unlessFailed: CheckVerdict = this.#hasTtl && this.#extensionCount > 0 ? 'pass' : 'info';
+    const verdict: CheckVerdict = this.#bridgedCount > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
       verdict,
-      measured: {
-        what: plural(this.#extensions, 'extension'),
-        value:
-          this.#extensions === 0
-            ? 'nothing to judge'
-            : this.#bridged > 0
-              ? `${this.#bridged} of a lease that was lost`
-              : 'none of a lost lease',
-      },
-      values: { extensions: this.#extensions, bridged: this.#bridged },
+      measured: { what: plural(this.#extensionCount, 'extension'), value: this.#summary() },
+      values: { extensions: this.#extensionCount, bridged: this.#bridgedCount },
       findings: this.#findings.all,
     } as const;
   }

@@ -1,6 +1,8 @@
 /**
- * Safety: fencing tokens never repeat, and an attempt that begins after a grant gets a higher token
- * than that grant.
+ * The check `fencing`. A fencing token is a number that the lock hands out with each grant
+ * (successful acquire), so that a resource can refuse the writes of an outdated holder. That works
+ * only if tokens never repeat, and if an attempt that begins after a grant gets a higher token than
+ * that grant. "Before" and "after" are decided by the order of the lines in the run's history.
  */
 import type { Grant } from '../../../history/holds.ts';
 import { plural } from '../../../model/phrases.ts';
@@ -10,7 +12,7 @@ import type { Checker, Handlers } from '../checker.ts';
 import { GrantFindings } from './grant-findings.ts';
 
 interface TokenGrant {
-  /** A number, since `07` equals `7`. */
+  /** Compared as a number, since `07` equals `7`. */
   readonly token: bigint;
   readonly grant: Grant;
 }
@@ -22,13 +24,13 @@ export class FencingCheck implements Checker {
   /** By key: grants in file order, each with a higher token than all before. */
   readonly #highest = new Map<string, TokenGrant[]>();
   readonly #findings = new GrantFindings();
-  #fenced = false;
+  #resourceChecksTokens = false;
   #tokenCount = 0;
-  #bad = 0;
+  #violationCount = 0;
 
   readonly on: Handlers = {
     begin: ({ fenced = false }) => {
-      this.#fenced = fenced;
+      this.#resourceChecksTokens = fenced;
     },
     granted: (grant) => this.#granted(grant),
   };
@@ -39,17 +41,17 @@ export class FencingCheck implements Checker {
     const token = BigInt(granted.fencing);
     const tokens = this.#tokens.get(granted.key) ?? new Map<bigint, Grant>();
     this.#tokens.set(granted.key, tokens);
-    const before = this.#highestBefore(granted);
-    const same = tokens.get(token);
-    if (same) {
-      this.#found(
-        same,
+    const highestBefore = this.#highestBefore(granted);
+    const withSameToken = tokens.get(token);
+    if (withSameToken) {
+      this.#addFinding(
+        withSameToken,
         granted,
-        `${same.contender} and ${granted.contender} were both given the fencing token ${token} of ${granted.key}.`,
+        `${withSameToken.contender} and ${granted.contender} were both given the fencing token ${token} of ${granted.key}.`,
       );
     }
     tokens.set(token, granted);
-    this.#checkOrder({ token, grant: granted }, before);
+    this.#checkOrder({ token, grant: granted }, highestBefore);
   }
 
   /** The grant with the highest token at the start of this attempt. */
@@ -61,39 +63,40 @@ export class FencingCheck implements Checker {
    * An attempt that began after another's `ok` needs a higher token. Concurrent grants only need
    * different ones.
    */
-  #checkOrder(tokenGrant: TokenGrant, before: TokenGrant | undefined): void {
+  #checkOrder(tokenGrant: TokenGrant, highestBefore: TokenGrant | undefined): void {
     const { token, grant } = tokenGrant;
     const highest = this.#highest.get(grant.key) ?? [];
     this.#highest.set(grant.key, highest);
-    if (before && before.token > token) {
-      this.#found(
-        before.grant,
+    if (highestBefore && highestBefore.token > token) {
+      this.#addFinding(
+        highestBefore.grant,
         grant,
-        `${grant.contender} was given the fencing token ${token} of ${grant.key} after ${before.grant.contender} had been given ${before.token}.`,
+        `${grant.contender} was given the fencing token ${token} of ${grant.key} after ${highestBefore.grant.contender} had been given ${highestBefore.token}.`,
       );
     }
     const last = highest.at(-1);
     if (!last || last.token < token) highest.push(tokenGrant);
   }
 
-  #found(before: Grant, granted: Grant, text: string): void {
-    this.#bad += 1;
+  #addFinding(earlier: Grant, granted: Grant, text: string): void {
+    this.#violationCount += 1;
     this.#findings.add({
       finding: {
         check: this.name,
         text,
         key: granted.key,
-        contenders: [before.contender, granted.contender],
-        lines: [before.okLine, granted.invokeLine, granted.okLine],
+        contenders: [earlier.contender, granted.contender],
+        lines: [earlier.okLine, granted.invokeLine, granted.okLine],
         counts: true,
       },
-      grants: [before, granted],
+      grants: [earlier, granted],
       happenedAt: granted.okAt,
     });
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {
-    const verdict: CheckVerdict = this.#bad > 0 ? 'fail' : this.#tokenCount === 0 ? 'info' : 'pass';
+    const unlessFailed: CheckVerdict = this.#tokenCount === 0 ? 'info' : 'pass';
+    const verdict: CheckVerdict = this.#violationCount > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
       verdict,
@@ -102,12 +105,19 @@ export class FencingCheck implements Checker {
           ? { what: 'fencing tokens', value: 'the lock gives none' }
           : {
               what: plural(this.#tokenCount, 'fencing token'),
-              value: this.#bad > 0 ? `${this.#bad} out of order` : 'none out of order',
+              value:
+                this.#violationCount > 0
+                  ? `${this.#violationCount} out of order`
+                  : 'none out of order',
             },
-      values: { given: this.#tokenCount, bad: this.#bad, ...(this.#fenced && { checked: 1 }) },
-      // A resource that checks tokens relies on them during an overlap, so that no overlap excuses
-      // a wrong token.
-      findings: this.#findings.all(this.#fenced ? [] : before),
+      values: {
+        given: this.#tokenCount,
+        bad: this.#violationCount,
+        ...(this.#resourceChecksTokens && { checked: 1 }),
+      },
+      // A resource that checks tokens relies on them during an overlap of two holders. A wrong
+      // token is then a failure in itself, and is not attributed to the overlap.
+      findings: this.#findings.all(this.#resourceChecksTokens ? [] : before),
     } as const;
   }
 }

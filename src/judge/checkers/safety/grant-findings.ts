@@ -1,15 +1,17 @@
 /**
- * Keeps the first hundred findings about grants, and marks those that belong to an overlap of the
- * grants' holds.
+ * Collects the findings of the checks `fencing` and `release`, which are about grants (successful
+ * acquires). It keeps the first hundred. A finding that may have caused an overlap (two holders at
+ * once) is marked with `ofOverlap`, so that the verdict treats the two as one failure.
  */
 import type { Grant } from '../../../history/holds.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 
-const MOST = 100;
+const FINDINGS_KEPT = 100;
 
 interface GrantFinding {
   readonly finding: Finding;
+  /** The grants that the finding is about. */
   readonly grants: readonly Grant[];
   readonly happenedAt: Nanos;
 }
@@ -18,12 +20,12 @@ export class GrantFindings {
   readonly #findings: GrantFinding[] = [];
 
   add(finding: GrantFinding): void {
-    if (this.#findings.length < MOST) this.#findings.push(finding);
+    if (this.#findings.length < FINDINGS_KEPT) this.#findings.push(finding);
   }
 
   /**
-   * `before`: earlier results, with those of mutual-exclusion. An event after the start of an
-   * overlap cannot have caused it.
+   * The findings with their marks. `before` has the results of the earlier checks, and so the
+   * overlaps. An event after the start of an overlap cannot have caused it.
    */
   all(before: readonly CheckResult[]): readonly Finding[] {
     const overlaps = before.flatMap(({ name, findings }) =>
@@ -41,6 +43,7 @@ export class GrantFindings {
 
 const beganAt = ({ from = 0 }: Finding): Nanos => from;
 
+/** Whether one of the overlapping holders had this grant when the overlap began. */
 const isUsedIn = (
   { key, contender, okAt, releaseInvokedAt = Number.POSITIVE_INFINITY }: Grant,
   overlap: Finding,

@@ -1,4 +1,9 @@
-/** Safety: no lease has expired at its grant, and no lock reports a lease longer than its ttl. */
+/**
+ * The check `grant`: a successful acquire must leave its holder a valid lease. It fails if the
+ * lease was already over when the lock reported the grant, as after a very slow reply. It also
+ * fails if the lock claims a lease that is longer than its ttl. The check also measures the least
+ * time that any grant had left.
+ */
 
 import { decisionOf, type Grant, type GrantDecision } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -16,13 +21,14 @@ export class GrantCheck implements Checker {
   readonly #ttl: Millis | undefined;
   readonly #findings = new FirstFindings();
   readonly #grants: readonly Grant[];
-  #expired = 0;
-  #overstated = 0;
+  #expiredCount = 0;
+  #overstatedCount = 0;
   #longestOverstatement: Millis = 0;
-  #undetermined = 0;
-  #leastLeft = Number.POSITIVE_INFINITY;
+  /** Grants for which a pause of the process hides whether any time was left. */
+  #undeterminedCount = 0;
+  #minTimeLeft = Number.POSITIVE_INFINITY;
   /** The least time left at an `exit`; negative if a holder left after the end of its lease. */
-  #leastLeftAtExit = Number.POSITIVE_INFINITY;
+  #minTimeLeftAtExit = Number.POSITIVE_INFINITY;
 
   constructor({ begin, holds }: RunState) {
     this.#grants = holds.grants;
@@ -32,40 +38,42 @@ export class GrantCheck implements Checker {
   readonly on: Handlers = {
     closed: ({ end, endAt, grant }) => {
       if (end === 'exit' && grant) {
-        this.#leastLeftAtExit = Math.min(this.#leastLeftAtExit, millis(grant.leaseEnd - endAt));
+        this.#minTimeLeftAtExit = Math.min(this.#minTimeLeftAtExit, millis(grant.leaseEnd - endAt));
       }
     },
   };
 
   #judge(grant: Grant): void {
     if (this.#ttl === undefined) return;
-    const left = timeLeft(decisionOf(grant, 'latest'));
-    if (left <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
-      this.#undetermined += 1;
+    // If the process was paused during its acquire, the lock decided at an unknown time in between.
+    const leaseLeft = timeLeft(decisionOf(grant, 'latest'));
+    if (leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
+      this.#undeterminedCount += 1;
       return;
     }
-    this.#leastLeft = Math.min(this.#leastLeft, left);
-    if (left <= 0) {
-      this.#expired += 1;
-      this.#found(
+    this.#minTimeLeft = Math.min(this.#minTimeLeft, leaseLeft);
+    if (leaseLeft <= 0) {
+      this.#expiredCount += 1;
+      this.#addFinding(
         grant,
-        `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-left)}.`,
+        `${grant.contender} was granted ${grant.key} when its lease had been over for ${duration(-leaseLeft)}.`,
       );
     }
     const excess =
       grant.until === undefined ? 0 : millis(grant.until - (grant.start + nanos(this.#ttl)));
-    // After a pause, the attempt began later than its `invoke`.
+    // Unless the lock reports when its attempt began, a pause may have made that later than the
+    // call.
     const tolerance = grant.pausedInAcquire ? Number.POSITIVE_INFINITY : millis(SHORTEST_GAP);
     if (excess <= (grant.startReported ? 0 : tolerance)) return;
-    this.#overstated += 1;
+    this.#overstatedCount += 1;
     this.#longestOverstatement = Math.max(this.#longestOverstatement, excess);
-    this.#found(
+    this.#addFinding(
       grant,
       `The lock reported to ${grant.contender} a lease of ${grant.key} that is ${duration(excess)} longer than its ttl.`,
     );
   }
 
-  #found(grant: Grant, text: string): void {
+  #addFinding(grant: Grant, text: string): void {
     this.#findings.add({
       check: this.name,
       text,
@@ -78,38 +86,39 @@ export class GrantCheck implements Checker {
     });
   }
 
+  #measured(): { readonly what: string; readonly value: string } {
+    const total = this.#grants.length;
+    if (this.#expiredCount === 0 && this.#overstatedCount > 0) {
+      return {
+        what: `${this.#overstatedCount} of ${total} claimed for too long`,
+        value: `by up to ${duration(this.#longestOverstatement)}`,
+      };
+    }
+    const what =
+      this.#expiredCount > 0
+        ? `${this.#expiredCount} of ${total} granted with no time left`
+        : 'least time left at a grant';
+    if (!Number.isFinite(this.#minTimeLeft)) return { what, value: 'not known' };
+    return { what, value: this.#minTimeLeft > 0 ? duration(this.#minTimeLeft) : 'none' };
+  }
+
   conclude() {
     for (const grant of this.#grants) this.#judge(grant);
-    const known = Number.isFinite(this.#leastLeft);
-    const bad = this.#expired + this.#overstated;
-    const verdict: CheckVerdict = bad > 0 ? 'fail' : known ? 'pass' : 'info';
+    const known = Number.isFinite(this.#minTimeLeft);
+    const bad = this.#expiredCount + this.#overstatedCount;
+    const unlessFailed: CheckVerdict = known ? 'pass' : 'info';
+    const verdict: CheckVerdict = bad > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
       verdict,
-      measured:
-        this.#expired === 0 && this.#overstated > 0
-          ? {
-              what: `${this.#overstated} of ${this.#grants.length} claimed for too long`,
-              value: `by up to ${duration(this.#longestOverstatement)}`,
-            }
-          : {
-              what:
-                this.#expired > 0
-                  ? `${this.#expired} of ${this.#grants.length} granted with no time left`
-                  : 'least time left at a grant',
-              value: known
-                ? this.#leastLeft > 0
-                  ? duration(this.#leastLeft)
-                  : 'none'
-                : 'not known',
-            },
+      measured: this.#measured(),
       values: {
         grants: this.#grants.length,
         bad,
-        undetermined: this.#undetermined,
-        leastLeftMillis: known ? Math.round(this.#leastLeft) : null,
-        leastLeftAtExitMillis: Number.isFinite(this.#leastLeftAtExit)
-          ? Math.round(this.#leastLeftAtExit)
+        undetermined: this.#undeterminedCount,
+        leastLeftMillis: known ? Math.round(this.#minTimeLeft) : null,
+        leastLeftAtExitMillis: Number.isFinite(this.#minTimeLeftAtExit)
+          ? Math.round(this.#minTimeLeftAtExit)
           : null,
       },
       findings: this.#findings.all,

@@ -1,6 +1,10 @@
 /**
- * Safety of a semaphore's resource, which is the set of its users: it never has more users than
- * there are permits.
+ * Checks the resource that a semaphore protects: it must never have more users than there are
+ * permits. The resource is a set of names, to which each holder adds its own, and which it then
+ * reads. A "crowd" is a read that shows too many current holders.
+ *
+ * For a semaphore, this takes the place and the name of the check `ledger`, which looks for lost
+ * updates and so needs a single holder.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -23,29 +27,35 @@ export class Headcount implements Checker {
     readonly users: readonly Hold[];
     readonly line: number;
   }[] = [];
-  #counts = 0;
-  #most = 0;
+  #readCount = 0;
+  /** The most users in any read that stayed within the permits. */
+  #mostUsers = 0;
 
   constructor(run: RunState, permits: number) {
     this.#run = run;
     this.#permits = permits;
   }
 
-  readonly on: Handlers = { 'ok read': (event, line) => this.#counted(event, line) };
+  readonly on: Handlers = { 'ok read': (event, line) => this.#countUsers(event, line) };
 
-  /** A user that died stays in the set, so only open holds count. */
-  #counted({ key, value = '' }: EventOf<'ok'>, line: number): void {
+  /**
+   * A user that died stays in the set, so only holders that are still in the critical section
+   * count.
+   */
+  #countUsers({ key, value = '' }: EventOf<'ok'>, line: number): void {
     const names = value.split(' ');
-    const askedIn = this.#run.holds.endedOperation?.line ?? line;
+    const readLine = this.#run.holds.endedOperation?.line ?? line;
     const users = this.#run.holds
       .open(key)
-      .filter((hold) => hold.enterLine < askedIn && names.includes(holderIncarnation(hold)));
-    this.#counts += 1;
-    if (users.length <= this.#permits) this.#most = Math.max(this.#most, users.length);
+      .filter((hold) => hold.enterLine < readLine && names.includes(holderIncarnation(hold)));
+    this.#readCount += 1;
+    if (users.length <= this.#permits) this.#mostUsers = Math.max(this.#mostUsers, users.length);
     else if (this.#crowds.length < CROWDS_KEPT) this.#crowds.push({ key, users, line });
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {
+    // A crowd counts only beside a proven overlap, and only with users that were certainly still
+    // inside.
     const crowds = (hasCountingOverlap(before) ? this.#crowds : [])
       .map((crowd) => ({
         ...crowd,
@@ -65,18 +75,19 @@ export class Headcount implements Checker {
         ofOverlap: true,
       };
     });
-    const mostUsers = Math.max(this.#most, ...crowds.map(({ users }) => users.length));
+    const mostUsers = Math.max(this.#mostUsers, ...crowds.map(({ users }) => users.length));
+    const unlessFailed = this.#readCount > 0 ? 'pass' : 'info';
     return {
       name: this.name,
-      verdict: findings.length > 0 ? 'fail' : this.#counts > 0 ? 'pass' : 'info',
+      verdict: findings.length > 0 ? 'fail' : unlessFailed,
       measured: {
-        what: `${plural(this.#counts, 'count')} of users`,
+        what: `${plural(this.#readCount, 'count')} of users`,
         value:
-          this.#counts > 0
+          this.#readCount > 0
             ? `at most ${mostUsers}, with room for ${this.#permits}`
             : 'nothing to judge',
       },
-      values: { counts: this.#counts, mostUsers },
+      values: { counts: this.#readCount, mostUsers },
       findings,
     } as const;
   }

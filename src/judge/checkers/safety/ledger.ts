@@ -1,4 +1,11 @@
-/** Safety of the data: no acknowledged update is lost, and no stale write is stored. */
+/**
+ * The check `ledger`: the lock must protect real data. The ledger is the test's own data, which
+ * each holder reads and then overwrites with a unique value during its hold (its stay in the
+ * critical section). The check fails if an acknowledged update is lost.
+ *
+ * For example, c1 and c2 both read A. c1 writes B, and c2 then writes C. c2's write is based on A
+ * but replaces B, so it is stale, and the update B is lost.
+ */
 
 import type { Hold, Holds } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -12,18 +19,23 @@ import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 import { TornReads } from './torn-reads.ts';
 
-const NEVER: readonly [number, number] = [0, 0];
+/** The `holdLines` of a write whose hold has not ended, or that had none. Compared by identity. */
+const NO_HOLD: readonly [number, number] = [0, 0];
 
 interface Write {
-  /** The writer's process. */
-  readonly life: string;
+  /** The writer's process. A restart makes a new incarnation. */
+  readonly writerIncarnation: string;
   readonly contender: string;
   readonly key: string;
   readonly value: string;
+  /** The value that its writer had read. */
   readonly basis: string;
   readonly line: number;
   /** The line in which its writer had read the basis of the write; undefined if there is none. */
   readonly readLine: number | undefined;
+  /**
+   * The value that the ledger had when it stored this write. Undefined until it is acknowledged.
+   */
   replaced: string | undefined;
   okLine: number | undefined;
   /** Its writer is in the critical section. */
@@ -53,7 +65,7 @@ export class LedgerCheck implements Checker {
   /** By value; values are unique. */
   readonly #writes = new Map<string, Write>();
   /** Keys that have had a value. */
-  readonly #filled = new Set<string>();
+  readonly #filledKeys = new Set<string>();
   /** The last read of each writer. */
   readonly #reads = new Map<
     string,
@@ -62,14 +74,17 @@ export class LedgerCheck implements Checker {
   /** Writes whose state is still `open`. */
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
-  readonly #waiting = new Map<string, Write[]>();
+  readonly #waitingStaleWrites = new Map<string, Write[]>();
   readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
   readonly #counts = {
     acknowledged: 0,
     lost: 0,
+    /** Updates that the ledger itself lost, which is not the lock's doing. */
     forgotten: 0,
+    /** Requests that the ledger refused because of an old fencing token. */
     fencedOff: 0,
+    /** Writes that the database refused with their transaction. */
     rolledBack: 0,
     indeterminate: 0,
   };
@@ -81,7 +96,7 @@ export class LedgerCheck implements Checker {
     this.#stores = begin.stores;
   }
 
-  /** The lock and the resource share a database, so that the lock is responsible for lost data. */
+  /** Whether the lock and the data share a database. The lock is then responsible for lost data. */
   get #ownsData(): boolean {
     return this.#stores !== undefined;
   }
@@ -96,15 +111,17 @@ export class LedgerCheck implements Checker {
       this.#reads.set(incarnationOf(event), { value: event.value, line });
       this.#tornReads.read(event, line);
     },
-    'ok write': (event, line) => this.#answered(event, line, this.#written()),
-    'fail write': () => this.#refused(this.#written()),
+    'ok write': (event, line) => this.#answered(event, line, this.#answeredWrite()),
+    'fail write': () => this.#refused(this.#answeredWrite()),
     // A contender whose read was rejected does not write.
     'fail read': () => this.#rejected(),
-    'info write': () => this.#settle((write) => write === this.#written()),
-    death: (event) => this.#settle(({ life }) => life === endedIncarnation(event)),
+    'info write': () => this.#settle((write) => write === this.#answeredWrite()),
+    death: (event) =>
+      this.#settle(({ writerIncarnation }) => writerIncarnation === endedIncarnation(event)),
   };
 
-  #written(): Write | undefined {
+  /** The write to which the present line is the answer. */
+  #answeredWrite(): Write | undefined {
     return this.#writes.get(this.#holds.endedOperation?.event.value ?? '');
   }
 
@@ -112,7 +129,7 @@ export class LedgerCheck implements Checker {
     const { writer, incarnation, key, value = '', basis = '' } = event;
     const read = this.#reads.get(incarnationOf(event));
     const write: Write = {
-      life: incarnationOf(event),
+      writerIncarnation: incarnationOf(event),
       contender: writer,
       key,
       value,
@@ -125,7 +142,7 @@ export class LedgerCheck implements Checker {
         .open(key)
         .some((hold) => hold.contender === writer && hold.incarnation === incarnation),
       state: 'open',
-      holdLines: NEVER,
+      holdLines: NO_HOLD,
       lost: false,
       isReplaced: false,
     };
@@ -138,18 +155,18 @@ export class LedgerCheck implements Checker {
     write.replaced = replaced;
     write.okLine = line;
     this.#counts.acknowledged += 1;
-    if (!write.duringHold) this.#settle((one) => one === write);
+    if (!write.duringHold) this.#settle((other) => other === write);
   }
 
   #refused(write: Write | undefined): void {
-    this.#unsettled = this.#unsettled.filter((one) => one !== write);
+    this.#unsettled = this.#unsettled.filter((other) => other !== write);
     if (write) this.#writes.delete(write.value);
     this.#rejected();
   }
 
   /**
-   * Only these two kinds of resource reject stale requests. Failures of other resources mean
-   * nothing.
+   * Counts a refused read or write. Only a resource that checks fencing tokens, or one that commits
+   * with the lock, rejects stale requests. Failures of other resources mean nothing.
    */
   #rejected(): void {
     if (this.#fenced) this.#counts.fencedOff += 1;
@@ -158,49 +175,58 @@ export class LedgerCheck implements Checker {
 
   #closed(hold: Hold): void {
     if (this.#unsettled.length === 0) return;
-    const life = holderIncarnation(hold);
-    const ofHolder = (write: Write): boolean => write.life === life && write.key === hold.key;
+    const writerIncarnation = holderIncarnation(hold);
+    const ofHolder = (write: Write): boolean =>
+      write.writerIncarnation === writerIncarnation && write.key === hold.key;
     // Writes of an earlier hold whose `enter` or `exit` is missing.
     this.#settle((write) => ofHolder(write) && write.line < hold.enterLine);
+    // If the release commits the write, its answer comes only after the `exit`.
     const isPending = (write: Write): boolean =>
       this.#ownsData && hold.end === 'exit' && write.okLine === undefined;
     for (const write of this.#unsettled) {
-      if (ofHolder(write) && isPending(write)) leave(write, hold);
+      if (ofHolder(write) && isPending(write)) recordHoldEnd(write, hold);
     }
     this.#settle((write) => ofHolder(write) && !isPending(write), hold);
   }
 
   /**
-   * `hold`: the writer's hold, if it has ended. A write is certain only with an answer and, during
-   * a hold, an `exit`.
+   * Decides for each matching write whether it is certain, and judges it. `hold` is the writer's
+   * hold, if it has ended. A write is certain only with an answer and, during a hold, an `exit`.
    */
-  #settle(which: (write: Write) => boolean, hold?: Hold): void {
+  #settle(shouldSettle: (write: Write) => boolean, hold?: Hold): void {
     for (
-      let at = this.#unsettled.findIndex(which);
-      at !== -1;
-      at = this.#unsettled.findIndex(which)
+      let index = this.#unsettled.findIndex(shouldSettle);
+      index !== -1;
+      index = this.#unsettled.findIndex(shouldSettle)
     ) {
-      const write = this.#unsettled.splice(at, 1)[0] as Write;
-      // A program may have left before its contender wrote.
-      const certain =
-        write.okLine !== undefined &&
-        (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
-      write.state = certain ? 'certain' : 'indeterminate';
-      if (hold) leave(write, hold);
-      if (!certain) this.#counts.indeterminate += 1;
-      this.#settled(write);
-      if (!certain) continue;
-      if (this.#wentBack(write)) this.#forgotten(write);
-      else if (write.replaced !== write.basis) this.#stale(write);
+      const write = this.#unsettled.splice(index, 1)[0] as Write;
+      this.#settleWrite(write, hold);
     }
   }
 
-  /** Whether the ledger went back to an earlier value. Otherwise no value can be replaced twice. */
+  #settleWrite(write: Write, hold: Hold | undefined): void {
+    // A program may have left before its contender wrote.
+    const isCertain =
+      write.okLine !== undefined &&
+      (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
+    write.state = isCertain ? 'certain' : 'indeterminate';
+    if (hold) recordHoldEnd(write, hold);
+    if (!isCertain) this.#counts.indeterminate += 1;
+    this.#resumeWaiting(write);
+    if (!isCertain) return;
+    if (this.#wentBack(write)) this.#reportForgotten(write);
+    else if (write.replaced !== write.basis) this.#findLostUpdates(write);
+  }
+
+  /**
+   * Whether the ledger had gone back to an earlier value, which shows when a value is replaced a
+   * second time. It also notes that this write has replaced its value.
+   */
   #wentBack({ key, basis, replaced }: Write): boolean {
     if (replaced === undefined) return false;
     if (replaced === '') {
-      const filled = basis !== '' || this.#filled.has(key);
-      this.#filled.add(key);
+      const filled = basis !== '' || this.#filledKeys.has(key);
+      this.#filledKeys.add(key);
       return filled;
     }
     const overwritten = this.#writes.get(replaced);
@@ -211,46 +237,49 @@ export class LedgerCheck implements Checker {
   }
 
   /** Judges the stale writes that waited for this one. */
-  #settled(write: Write): void {
-    const waiting = this.#waiting.get(write.value);
+  #resumeWaiting(write: Write): void {
+    const waiting = this.#waitingStaleWrites.get(write.value);
     if (!waiting) return;
-    this.#waiting.delete(write.value);
-    for (const stale of waiting) this.#stale(stale);
+    this.#waitingStaleWrites.delete(write.value);
+    for (const stale of waiting) this.#findLostUpdates(stale);
   }
 
   /**
    * Follows the chain of writes from the replaced value back to the basis. All updates in between
    * are lost.
    */
-  #stale(stale: Write): void {
+  #findLostUpdates(stale: Write): void {
     for (
       let value = stale.replaced;
       value !== undefined && value !== stale.basis && value !== '';
     ) {
       const overwritten = this.#writes.get(value);
       if (overwritten?.state === 'open') {
-        this.#waiting.set(value, [...(this.#waiting.get(value) ?? []), stale]);
+        this.#waitingStaleWrites.set(value, [
+          ...(this.#waitingStaleWrites.get(value) ?? []),
+          stale,
+        ]);
         return;
       }
       if (overwritten?.state !== 'certain') {
-        this.#keepIndeterminate(stale);
+        this.#reportIndeterminate(stale);
         return;
       }
-      if (!overwritten.lost) this.#lost(overwritten, stale);
+      if (!overwritten.lost) this.#reportLost(overwritten, stale);
       value = overwritten.replaced;
     }
   }
 
-  #lost(lost: Write, by: Write): void {
+  #reportLost(lost: Write, stale: Write): void {
     lost.lost = true;
     this.#counts.lost += 1;
-    const holdsAreApart = !overlap(lost.holdLines, by.holdLines);
+    const holdsAreApart = !haveOverlapped(lost.holdLines, stale.holdLines);
     this.#findings.add({
       check: this.name,
-      text: `${by.contender} overwrote ${lost.contender}'s update of ${by.key} with stale data${holdsAreApart ? this.#mistakeOf(by) : ''}.`,
-      key: by.key,
-      contenders: [lost.contender, by.contender],
-      lines: [lost.line, by.line, by.okLine ?? by.line].sort((one, other) => one - other),
+      text: `${stale.contender} overwrote ${lost.contender}'s update of ${stale.key} with stale data${holdsAreApart ? this.#mistakeOf(stale) : ''}.`,
+      key: stale.key,
+      contenders: [lost.contender, stale.contender],
+      lines: [lost.line, stale.line, stale.okLine ?? stale.line].sort((one, other) => one - other),
       counts: true,
       // A resource that checks tokens must be safe even during an overlap.
       ofOverlap: !this.#fenced && !holdsAreApart,
@@ -259,14 +288,14 @@ export class LedgerCheck implements Checker {
 
   /** The stale writer's own mistake, if the holds did not overlap. */
   #mistakeOf({ contender, holdLines, readLine }: Write): string {
-    if (holdLines === NEVER) return this.#ownsData ? '' : `: ${contender} wrote without the lock`;
+    if (holdLines === NO_HOLD) return this.#ownsData ? '' : `: ${contender} wrote without the lock`;
     const [enterLine] = holdLines;
     return readLine !== undefined && readLine < enterLine
       ? `: ${contender} had read it before it got the lock`
       : '';
   }
 
-  #forgotten({ key, contender, line, okLine = line }: Write): void {
+  #reportForgotten({ key, contender, line, okLine = line }: Write): void {
     this.#counts[this.#ownsData ? 'lost' : 'forgotten'] += 1;
     this.#findings.add({
       check: this.name,
@@ -279,7 +308,7 @@ export class LedgerCheck implements Checker {
     });
   }
 
-  #keepIndeterminate(stale: Write): void {
+  #reportIndeterminate(stale: Write): void {
     this.#findings.add({
       check: this.name,
       text: `${stale.contender} overwrote an update of ${stale.key} that was never acknowledged.`,
@@ -291,29 +320,38 @@ export class LedgerCheck implements Checker {
     });
   }
 
+  #verdict(tornReadCount: number, hasWrites: boolean): CheckVerdict {
+    if (this.#counts.lost + tornReadCount > 0) return 'fail';
+    if (this.#counts.forgotten > 0) return 'inconclusive';
+    return hasWrites ? 'pass' : 'info';
+  }
+
+  /** Such as `40 stored, 2 lost`. */
+  #summary(tornReadCount: number): string {
+    const { acknowledged, lost, forgotten, fencedOff, rolledBack } = this.#counts;
+    const parts = [`${acknowledged - lost - forgotten} stored`];
+    if (lost > 0) parts.push(`${lost} lost`);
+    if (tornReadCount > 0) parts.push(`${tornReadCount} during a read`);
+    if (forgotten > 0) parts.push(`${forgotten} forgotten by the ledger`);
+    if (fencedOff > 0) parts.push(`${fencedOff} fenced off`);
+    if (rolledBack > 0) parts.push(`${rolledBack} rolled back`);
+    return parts.length === 1 ? 'all stored' : parts.join(', ');
+  }
+
   conclude(_: Nanos, before: readonly CheckResult[]) {
     // Writes that are still open are indeterminate.
     this.#settle(() => true);
-    const { acknowledged, lost, forgotten, fencedOff, rolledBack } = this.#counts;
-    // Without an overlap, the writer had left or died before its write arrived.
+    const { acknowledged, fencedOff, rolledBack } = this.#counts;
+    // A change during a read counts only beside an overlap. Without one, the writer had left or
+    // died before its write arrived.
     const torn = hasCountingOverlap(before) ? this.#tornReads.findings : [];
-    const nothing = acknowledged + fencedOff + rolledBack === 0;
-    const verdict: CheckVerdict =
-      lost + torn.length > 0 ? 'fail' : forgotten > 0 ? 'inconclusive' : nothing ? 'info' : 'pass';
-    const parts = [
-      `${acknowledged - lost - forgotten} stored`,
-      ...(lost > 0 ? [`${lost} lost`] : []),
-      ...(torn.length > 0 ? [`${torn.length} during a read`] : []),
-      ...(forgotten > 0 ? [`${forgotten} forgotten by the ledger`] : []),
-      ...(fencedOff > 0 ? [`${fencedOff} fenced off`] : []),
-      ...(rolledBack > 0 ? [`${rolledBack} rolled back`] : []),
-    ];
+    const hasWrites = acknowledged + fencedOff + rolledBack > 0;
     return {
       name: this.name,
-      verdict,
+      verdict: this.#verdict(torn.length, hasWrites),
       measured: {
         what: `${plural(acknowledged, 'write')} acknowledged`,
-        value: nothing ? 'nothing to judge' : parts.length === 1 ? 'all stored' : parts.join(', '),
+        value: hasWrites ? this.#summary(torn.length) : 'nothing to judge',
       },
       values: { ...this.#counts, ...(torn.length > 0 && { tornReads: torn.length }) },
       findings: [...this.#findings.all, ...torn],
@@ -322,13 +360,13 @@ export class LedgerCheck implements Checker {
 }
 
 /** Records the end of the writer's hold. */
-const leave = (write: Write, { enterLine, certainLine }: Hold): void => {
+const recordHoldEnd = (write: Write, { enterLine, certainLine }: Hold): void => {
   write.duringHold = false;
   write.holdLines = [enterLine, certainLine];
 };
 
 /** Whether two holds overlapped for certain, in file order. */
-const overlap = (
+const haveOverlapped = (
   [oneFrom, oneTo]: Write['holdLines'],
   [otherFrom, otherTo]: Write['holdLines'],
 ): boolean => Math.max(oneFrom, otherFrom) < Math.min(oneTo, otherTo);

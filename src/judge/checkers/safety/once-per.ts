@@ -1,6 +1,11 @@
 /**
- * Safety: the work of a key is done once in each period. A job counts when it has reached its
- * `exit`, in the period of its `enter`.
+ * The check `once-per`, for a lock that guards scheduled work: the work of each key must be done
+ * exactly once in each period, such as once a minute, however many copies (instances) of the
+ * scheduler run. It finds periods with two jobs, and periods with none.
+ *
+ * A job is a hold (a stay in the critical section). It counts once it has finished, and belongs to
+ * the period in which it began. Because a job may have been delayed, it can often belong to several
+ * periods, and the check assumes the reading that is kindest to the lock.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -19,7 +24,7 @@ import { faultsHoldingUp } from '../hold-ups.ts';
 
 const FINDINGS_KEPT = 100;
 
-/** A hold, and the periods that it may belong to. */
+/** A hold, and the numbers of the first and the last period that it may belong to. */
 interface Job {
   readonly hold: Hold;
   readonly earliest: number;
@@ -30,7 +35,7 @@ export class OncePer implements Checker {
   readonly name = 'once-per';
   readonly #run: RunState;
   readonly #periods: RunPeriods;
-  /** All holds in the order of their entries. A period has few, and a run few periods. */
+  /** All holds in the order in which they began. The list is short, so it is simply searched. */
   readonly #holds: Hold[] = [];
   /** By line: the earliest time of an `enter` that was read late. */
   readonly #enteredSince = new Map<number, Nanos>();
@@ -55,9 +60,10 @@ export class OncePer implements Checker {
   };
 
   /**
-   * The job of an application may have waited in a queue, so it may belong to any earlier period in
-   * which its key had none. A timer that fires late in its period may have had its first job begin
-   * in the next one. Such a timer shows in a job that begins in the second half of a period.
+   * The earliest period that a job of this key may belong to. The job of an application may have
+   * waited in a queue, so it may belong to any earlier period in which its key had none. A timer
+   * that fires late in its period may have had its first job begin in the next one. Such a timer
+   * shows in a job that begins in the second half of a period.
    */
   #firstPeriodOf(holdsOfKey: readonly Hold[]): number {
     const [first = 0, second = first] = holdsOfKey.map(({ enterAt }) => enterAt);
@@ -107,12 +113,12 @@ export class OncePer implements Checker {
   }
 
   /**
-   * Each job takes the first free period that it may belong to. So two share a period only if no
-   * other reading is possible.
+   * The periods with several jobs. Each job takes the first free period that it may belong to, so
+   * two share a period only if no other reading is possible.
    */
-  #repeats(done: readonly Job[]): Finding[] {
+  #repeatFindings(finishedJobs: readonly Job[]): Finding[] {
     const byPeriod = new Map<string, Hold[]>();
-    for (const { hold, earliest, latest } of done) {
+    for (const { hold, earliest, latest } of finishedJobs) {
       let period = earliest;
       while (period < latest && byPeriod.has(`${period} ${hold.key}`)) period += 1;
       // Jobs may pile up while an application starts, so such a job may belong to a period before
@@ -145,7 +151,7 @@ export class OncePer implements Checker {
    * Periods in which no job began, although a copy could have done it. That excludes a period in
    * which a job was still at work, and one that a fault, a death or a pause may have cost its turn.
    */
-  #skipped(jobs: readonly Job[]): Finding[] {
+  #skippedFindings(jobs: readonly Job[]): Finding[] {
     const [first] = jobs;
     // The job of an application may still be waiting in a queue. A lock that stays blocked fails
     // the recovery.
@@ -161,11 +167,11 @@ export class OncePer implements Checker {
       const from = this.#periods.startOf(period);
       const to = this.#periods.startOf(period + 1);
       const refusal = this.#refusals.get(period);
-      const couldHave = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
+      const couldHaveWorked = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
       const mayHaveBegun = jobs.some(
         ({ earliest, latest }) => earliest <= period && period <= latest,
       );
-      if (mayHaveBegun || !couldHave || this.#isDisturbed(from, to)) continue;
+      if (mayHaveBegun || !couldHaveWorked || this.#isDisturbed(from, to)) continue;
       const before = this.#holds.findLast(({ enterAt }) => enterAt < from) ?? first.hold;
       findings.push({
         check: this.name,
@@ -204,7 +210,10 @@ export class OncePer implements Checker {
     return abandoned !== undefined && faults.shutdownOf(processOf(contender), endAt) !== undefined;
   }
 
-  /** Of the calls that have one idempotency key, only the first takes effect. */
+  /**
+   * The jobs that finished and took effect. Of the jobs with one idempotency key, only the first
+   * does.
+   */
   #finished(jobs: readonly Job[]): Job[] {
     const { work } = this.#run;
     const effective = new Set(withEffect(work.pieces));
@@ -219,10 +228,10 @@ export class OncePer implements Checker {
   }
 
   /** The jobs of an application that the test broke off, and for which no later job has made up. */
-  #lost(jobs: readonly Job[], done: readonly Job[]): Finding[] {
+  #lostJobFindings(jobs: readonly Job[], finishedJobs: readonly Job[]): Finding[] {
     if (!this.#run.begin.application) return [];
     const lost = jobs.filter(({ hold, latest }) => {
-      const periods = done
+      const periods = finishedJobs
         .filter((other) => other.hold.key === hold.key && other.latest >= latest)
         .map((other) => other.latest);
       return (
@@ -237,7 +246,7 @@ export class OncePer implements Checker {
       key,
       counts: false,
       caveat: 'job overdue',
-      text: `${plural(lost.length, 'job')} of ${key} ended with ${lost.length > 1 ? 'their workers' : 'its worker'}, and did not run again within ${span(endAt, done.at(-1)?.hold.endAt ?? endAt)}.`,
+      text: `${plural(lost.length, 'job')} of ${key} ended with ${lost.length > 1 ? 'their workers' : 'its worker'}, and did not run again within ${span(endAt, finishedJobs.at(-1)?.hold.endAt ?? endAt)}.`,
       why: '--once-per allows a fault to cost a job',
       contenders: [processOf(contender)],
       lines: [enterLine],
@@ -252,25 +261,31 @@ export class OncePer implements Checker {
       ]),
     );
     const jobs = this.#holds.map((hold) => this.#jobOf(hold, firstPeriods.get(hold.key) ?? 0));
-    const done = this.#finished(jobs);
-    const lost = this.#lost(jobs, done);
-    const repeats = this.#repeats(done);
-    const skipped = this.#skipped(jobs);
-    const periods = new Set(done.map(({ latest }) => latest)).size;
+    const finishedJobs = this.#finished(jobs);
+    const lost = this.#lostJobFindings(jobs, finishedJobs);
+    const repeats = this.#repeatFindings(finishedJobs);
+    const skipped = this.#skippedFindings(jobs);
+    const periods = new Set(finishedJobs.map(({ latest }) => latest)).size;
     const failures = [
       ...(repeats.length > 0 ? [`${repeats.length} done again`] : []),
       ...(skipped.length > 0 ? [`${skipped.length} left out`] : []),
     ];
+    const unlessFailed = finishedJobs.length > 0 ? 'pass' : 'info';
     return {
       name: this.name,
-      verdict: failures.length > 0 ? 'fail' : done.length > 0 ? 'pass' : 'info',
+      verdict: failures.length > 0 ? 'fail' : unlessFailed,
       measured: {
-        what: `${plural(done.length, 'job')} in ${plural(periods, 'period')}`,
+        what: `${plural(finishedJobs.length, 'job')} in ${plural(periods, 'period')}`,
         value:
           [...failures, ...(lost.length > 0 ? [`${lost.length} not finished`] : [])].join(', ') ||
-          (done.length > 0 ? 'each done once' : 'nothing to judge'),
+          (finishedJobs.length > 0 ? 'each done once' : 'nothing to judge'),
       },
-      values: { jobs: done.length, periods, repeats: repeats.length, skipped: skipped.length },
+      values: {
+        jobs: finishedJobs.length,
+        periods,
+        repeats: repeats.length,
+        skipped: skipped.length,
+      },
       findings: [...repeats.slice(0, FINDINGS_KEPT), ...skipped, ...lost.slice(0, 1)],
     } as const;
   }

@@ -1,4 +1,9 @@
-/** Safety: a key is released or extended only by its owner. */
+/**
+ * The check `release`: only its owner may release or extend a lock's key. In a "theft", a
+ * contender's release or extension takes effect on a server where the key belongs to another, as
+ * when a late release does not compare the token. history/holds.ts finds the thefts from the
+ * servers' answers, and this check reports them.
+ */
 
 import type { Theft } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -11,12 +16,14 @@ import { GrantFindings } from './grant-findings.ts';
 export class ReleaseCheck implements Checker {
   readonly name = 'release';
   readonly #findings = new GrantFindings();
-  #releases = 0;
+  #releaseCount = 0;
   readonly #thefts: readonly Theft[];
   /** Releases without recorded answers, which cannot be checked. */
-  #unanswered = 0;
+  #uncheckedCount = 0;
 
-  /** No server shows whose key a release has deleted. */
+  /**
+   * The test cannot see the lock on its servers, so it cannot tell whose key a release has deleted.
+   */
   readonly #isUnseen: boolean;
 
   constructor({ begin: { unseen }, holds }: RunState) {
@@ -26,12 +33,12 @@ export class ReleaseCheck implements Checker {
 
   readonly on: Handlers = {
     'ok release': ({ answers = [] }) => {
-      this.#releases += 1;
-      if (answers.length === 0) this.#unanswered += 1;
+      this.#releaseCount += 1;
+      if (answers.length === 0) this.#uncheckedCount += 1;
     },
   };
 
-  #found({ owner, node, thief, at, line }: Theft): void {
+  #addFinding({ owner, node, thief, at, line }: Theft): void {
     this.#findings.add({
       finding: {
         check: this.name,
@@ -46,24 +53,26 @@ export class ReleaseCheck implements Checker {
     });
   }
 
+  #summary(theftCount: number, isUnjudged: boolean): string {
+    if (theftCount > 0) return `${theftCount} of somebody else's key`;
+    if (isUnjudged) return 'nothing to judge';
+    return `none ${this.#uncheckedCount > 0 ? 'seen to be ' : ''}of somebody else's key`;
+  }
+
   conclude(_: Nanos, before: readonly CheckResult[]) {
-    for (const theft of this.#thefts) this.#found(theft);
+    for (const theft of this.#thefts) this.#addFinding(theft);
     const thefts = this.#thefts.length;
-    const isUnjudged = this.#releases === 0 || this.#isUnseen;
-    const verdict: CheckVerdict = thefts > 0 ? 'fail' : isUnjudged ? 'info' : 'pass';
+    const isUnjudged = this.#releaseCount === 0 || this.#isUnseen;
+    const unlessFailed: CheckVerdict = isUnjudged ? 'info' : 'pass';
+    const verdict: CheckVerdict = thefts > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
       verdict,
       measured: {
-        what: plural(this.#releases, 'release'),
-        value:
-          thefts > 0
-            ? `${thefts} of somebody else's key`
-            : isUnjudged
-              ? 'nothing to judge'
-              : `none ${this.#unanswered > 0 ? 'seen to be ' : ''}of somebody else's key`,
+        what: plural(this.#releaseCount, 'release'),
+        value: this.#summary(thefts, isUnjudged),
       },
-      values: { releases: this.#releases, thefts },
+      values: { releases: this.#releaseCount, thefts },
       findings: this.#findings.all(before),
     } as const;
   }

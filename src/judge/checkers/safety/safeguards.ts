@@ -1,4 +1,12 @@
-/** Judges the idempotency keys and fencing tokens that an application sends to the work address. */
+/**
+ * Judges the safeguards with which an application can make a failed lock harmless. In a test, the
+ * application does its work by calling the test's work address, an HTTP endpoint. Such a call (a
+ * "piece" of work) may carry two headers:
+ * - `Idempotency-Key`: of several calls with the same key, only the first takes effect.
+ * - `Fencing-Token`: a call whose token is lower than an earlier one is refused.
+ *
+ * A copy is one instance of the application, and a hold is the time for which its call is open.
+ */
 
 import type { Hold } from '../../../history/grant.ts';
 import { dataLossIn } from '../../../history/jobs.ts';
@@ -25,20 +33,20 @@ export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string
 };
 
 /**
- * The first token that two copies had for one key. After the servers have lost data, one copy may
- * also get an old token again.
+ * A caveat about the first fencing token that two copies used for one key, or nothing. After the
+ * servers have lost data, a single copy may also get an old token again.
  */
 const reusedToken = (run: RunState): Finding[] => {
   const fenced = run.work.pieces.filter(({ fencing }) => fencing !== undefined);
   for (const [key, pieces] of grouped(fenced, (piece) => piece.key)) {
-    const firstWith = new Map<bigint | undefined, Piece>();
-    const lastOf = new Map<string, Piece>();
+    const firstByToken = new Map<bigint | undefined, Piece>();
+    const lastByCopy = new Map<string, Piece>();
     for (const piece of pieces) {
       const { copy, fencing, began } = piece;
-      const first = firstWith.get(fencing) ?? piece;
-      const isNewToCopy = lastOf.get(copy)?.fencing !== fencing;
-      firstWith.set(fencing, first);
-      lastOf.set(copy, piece);
+      const first = firstByToken.get(fencing) ?? piece;
+      const isNewToCopy = lastByCopy.get(copy)?.fencing !== fencing;
+      firstByToken.set(fencing, first);
+      lastByCopy.set(copy, piece);
       if (first === piece || first.outcome !== 'done' || !isNewToCopy) continue;
       const loss = dataLossIn(first.began.at, began.at, run);
       if (!loss && first.copy === copy) continue;
@@ -59,7 +67,10 @@ const reusedToken = (run: RunState): Finding[] => {
   return [];
 };
 
-/** Takes the place of the check of grants' tokens, which an application does not report. */
+/**
+ * The check `fencing` for an application. It reads the tokens from its calls, since an application
+ * does not report its grants.
+ */
 export const callTokensCheck = (run: RunState): Checker => ({
   name: 'fencing',
   on: {},

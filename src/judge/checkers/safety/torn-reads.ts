@@ -1,6 +1,8 @@
 /**
- * Finds readers whose data changed while they held the lock. A reader reads at the start and at the
- * end of its hold.
+ * Finds readers of a read-write lock whose data changed while they held the lock, which means that
+ * a writer got in. Each reader reads the test's data at the start and at the end of its hold (its
+ * stay in the critical section), and the two values must be equal. The check `ledger` passes its
+ * events on to this class, and reports the findings.
  */
 import type { Hold, Holds } from '../../../history/holds.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -22,6 +24,7 @@ export class TornReads {
     this.#holds = holds;
   }
 
+  /** Notes a successful read, if its contender holds the lock as a reader. */
   read(event: EventOf<'ok'>, line: number): void {
     const hold = this.#holds
       .open(event.key)
@@ -31,6 +34,9 @@ export class TornReads {
     }
   }
 
+  /**
+   * Compares the two reads of a hold that has ended, if the reader was certainly inside for both.
+   */
   closed(hold: Hold): void {
     const [first, last] = this.#reads.get(hold) ?? [];
     this.#reads.delete(hold);

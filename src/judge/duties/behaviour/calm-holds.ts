@@ -1,4 +1,10 @@
-/** Finds the holds of a probe that nothing has disturbed: no fault, no pause and no slow server. */
+/**
+ * Selects the holds that the rules in this folder may use as evidence. A hold is one stay in the
+ * critical section, and a round is one timed step of an experiment on the lock.
+ *
+ * A hold is "calm" if no fault, pause or slow server disturbed it. If a holder loses its lock
+ * during a calm hold, only the lock itself can be to blame.
+ */
 
 import type { Round } from '../../../history/rounds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -12,31 +18,36 @@ import {
   renewalInterval,
 } from '../../../model/tolerances.ts';
 
-/** A request that may ask for the lock, in a known protocol or an unknown one. */
+/**
+ * Whether a request may ask for the lock. A `burst` is traffic in a protocol that we cannot read.
+ */
 export const isAttempt = ({ topic }: Exchange): boolean => topic === 'lock' || topic === 'burst';
 
 /**
- * Only the last lease of a hold decides whether the holder keeps its lock. A lock may time a
- * request out long before its next renewal is due.
+ * Pauses and slow replies are checked only for the last lease period of the hold, which decides
+ * whether the holder keeps its lock. They must be much shorter than the renewal interval, because a
+ * lock may time a request out long before its next renewal is due.
  */
 const isCalm = ({ process, entered, exited }: HeldTurn, run: RunState): boolean => {
   const lease = run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE;
   const to = exited?.at ?? NEVER;
   const from = Math.max(entered.at - REACTION_TIME, to - lease - BUSY_DELAY);
-  const harmless = renewalInterval(lease) / 2;
+  const harmlessDelay = renewalInterval(lease) / 2;
   const isSlow = ({ at, reply, listens, topic }: Exchange): boolean =>
     !listens &&
     (reply !== undefined || topic === 'lock') &&
-    Math.min(reply?.at ?? NEVER, to) - at > harmless;
+    Math.min(reply?.at ?? NEVER, to) - at > harmlessDelay;
   return (
     run.faults.all.every(({ injectAt }) => injectAt > to) &&
-    run.pauses.withTap(process, from, to) < harmless &&
+    run.pauses.withTap(process, from, to) < harmlessDelay &&
     !run.traffic.sentBy(process, from, to).some(isSlow)
   );
 };
 
+/** The holds that began during this round. */
 export const holdsIn = ({ from, to }: Round, run: RunState): HeldTurn[] =>
   run.turns.held.filter(({ entered }) => entered.at > from && entered.at < to);
 
+/** The holds that began during this round, have ended, and were not disturbed. */
 export const calmHoldsIn = (round: Round, run: RunState): HeldTurn[] =>
   holdsIn(round, run).filter((turn) => turn.exited && isCalm(turn, run));

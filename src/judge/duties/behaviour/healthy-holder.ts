@@ -1,6 +1,11 @@
 /**
- * A healthy holder keeps a lock that it renews. Once its release has returned, the lock is free and
- * reports nothing more.
+ * Finds bugs that show without any fault, in the experiments `health` (a holder works for a long
+ * time) and `release` (a rival asks for the lock after a release). A correct lock that renews its
+ * lease stays with its holder. Once its release has returned, it is free and sends no more signals.
+ *
+ * The rules judge by behaviour, so they work on any server. Each returns an `Accusation` (a bug
+ * with the history lines that prove it), or undefined. A turn is one contender's attempt at the
+ * lock, with its hold and release.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -20,6 +25,7 @@ import {
 } from '../proof.ts';
 import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
 
+/** A lock that renews its lease lost it, or reported it lost, in two undisturbed holds. */
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
   const losses = run.lock.renews && holds.length > 0 ? lossesIn(run).watched : [];
   const [first, second] = holds.flatMap((turn) => {
@@ -42,7 +48,10 @@ const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | u
   };
 };
 
-/** A report that was under way during the release is no late one. */
+/**
+ * In two holds, the lock reported an event well after its release had returned. A report that was
+ * already under way during the release does not count.
+ */
 const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusation | undefined => {
   const [first, second] = holds.flatMap((turn) => {
     const { lateReport: report, process, exited, to } = turn;
@@ -67,8 +76,9 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
 };
 
 /**
- * The rival began to ask after the release, so no backoff or missed signal explains its wait. A
- * lock may stay taken for a while on purpose.
+ * The lock stayed taken after its release had returned. The rival began to ask only after the
+ * release, so no backoff or missed signal explains its wait. Elections and once-per-period locks
+ * are exempt, because they stay taken on purpose.
  */
 const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const [holder, next] = holdsIn(round, run);
@@ -88,13 +98,9 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const request = run.traffic
     .sentBy(rival.process, rival.from, end - BUSY_DELAY)
     .findLast(isAttempt);
-  if (
-    !request ||
-    end - holder.to - run.pauses.longest(rival.process, holder.to, end) <
-      BACKOFF + nanos(run.begin.lockDelay ?? 0)
-  ) {
-    return undefined;
-  }
+  if (!request) return undefined;
+  const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
+  if (keptOutFor < BACKOFF + nanos(run.begin.lockDelay ?? 0)) return undefined;
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {
     name: 'residue:still-held',
@@ -110,6 +116,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   };
 };
 
+/** Applies the three rules of this file to the rounds (timed steps) of the two experiments. */
 export function* stayHealthy(run: RunState): Generator<Accusation | undefined> {
   const holds = run.rounds.of('health').flatMap((round) => calmHoldsIn(round, run));
   yield needlessLoss(holds, run);

@@ -1,6 +1,11 @@
 /**
- * Using one lock name never admits a second holder of another. The lock must keep a rival out
- * before the other name is used.
+ * Finds a lock that mixes up its names, such as one whose release of `invoices` also frees
+ * `orders`. The test runs two kinds of round (timed steps of an experiment), in which a holder
+ * stays in the critical section while a second contender asks for the same name:
+ * - In `one-name`, the control, nothing else happens. The lock must keep the second one out.
+ * - In `two-names`, a third contender, the neighbour, uses another name meanwhile.
+ *
+ * If the second contender gets in only then, the use of the other name has let it in.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -10,6 +15,10 @@ import { leastRemaining } from '../../../model/tolerances.ts';
 import { type Accusation, endLine, enterLine, exchangeLine } from '../proof.ts';
 import { holdsIn } from './calm-holds.ts';
 
+/**
+ * The round's second holder of this key, if it entered before the first had left. The result has
+ * one element or none.
+ */
 const intrusionIn = (round: Round, key: string, run: RunState) => {
   const holds = holdsIn(round, run);
   const [holder, intruder] = holds.filter((turn) => turn.key === key);
@@ -30,22 +39,27 @@ const intrusionIn = (round: Round, key: string, run: RunState) => {
   ];
 };
 
+/** Yields the first intrusion that neither a fault nor an expired lease can explain. */
 export function* keepNamesApart(run: RunState): Generator<Accusation | undefined> {
   const [control] = run.rounds.of('one-name');
   const key = control && holdsIn(control, run)[0]?.key;
   if (!control || key === undefined || intrusionIn(control, key, run).length > 0) return;
-  const lease = Math.min(run.lock.earliestExpiry, leastRemaining(run.lock.hiddenLease ?? NEVER));
-  const [first] = run.rounds
+  const shortestLease = Math.min(
+    run.lock.earliestExpiry,
+    leastRemaining(run.lock.hiddenLease ?? NEVER),
+  );
+  const [intrusion] = run.rounds
     .of('two-names')
     .flatMap((round) => intrusionIn(round, key, run))
     .filter(
       ({ holder, intruder: { entered } }) =>
-        entered.at - holder.from < lease && run.faults.between(0, entered.line).length === 0,
+        entered.at - holder.from < shortestLease &&
+        run.faults.between(0, entered.line).length === 0,
     );
-  if (!first?.neighbour) return;
-  const { holder, intruder, neighbour } = first;
+  if (!intrusion?.neighbour) return;
+  const { holder, intruder, neighbour } = intrusion;
   const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
-  // Its grant may be a statement that changed the row of the other name.
+  // The intruder may have been granted the lock by a statement that changed the other name's row.
   const grant =
     sent.findLast(({ changes }) => changes.length > 0) ??
     sent.findLast(({ shape, reply }) => /^(?:UPDATE|INSERT) /.test(shape) && !reply?.refused);

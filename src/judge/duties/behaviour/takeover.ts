@@ -1,6 +1,12 @@
 /**
- * Nothing that happened before a holder's death delays the takeover. A delay must exceed the spread
- * of fresh takeovers, and follow its cause.
+ * Finds locks that stay taken for too long after their holder has died. A takeover is the time from
+ * that death until a rival gets the lock, and it should not depend on what happened before.
+ *
+ * The test kills holders in several rounds (timed steps of an experiment). As a control, it kills
+ * "fresh" holders right after they have entered. This file compares the other rounds with those:
+ * - `growingLease`: a fresh takeover takes 3 s, one after some work 9 s, and one after more work 27
+ *   s. The lock adds each renewal to the previous expiry.
+ * - `keptAlive`: the lock is free only once a second process is killed, which kept renewing it.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -23,22 +29,26 @@ import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
 import { orphanLifetimeOf } from '../stalls.ts';
 import { isAttempt } from './calm-holds.ts';
 
+/** One measured takeover. A turn is one attempt at the lock, with the hold that may follow. */
 interface Takeover {
   readonly holder: HeldTurn;
   readonly diedAt: Nanos;
-  /** The rival's first and last attempts. */
-  readonly asking: Turn;
-  readonly last: Turn;
+  /** The rival's first attempt at the lock. */
+  readonly firstAttempt: Turn;
+  /** The attempt with which the rival entered, or else its last one. */
+  readonly lastAttempt: Turn;
+  /** For how long after the death the lock was certainly still taken. */
+  readonly minDelay: Nanos;
   /**
-   * From the death: until the lock was certainly taken, and until the rival entered. The rival may
-   * have slept in between.
+   * The time from the death until the rival entered, or `NEVER` if it did not. The lock may have
+   * been free earlier, while the rival slept between two attempts.
    */
-  readonly least: Nanos;
-  readonly most: Nanos;
+  readonly maxDelay: Nanos;
   /** The kill of a further contender during the wait. */
   readonly secondKill: FaultSpan | undefined;
 }
 
+/** The takeover of this round. Empty if no holder was killed, or if nobody asked for its lock. */
 const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   const [kill, secondKill] = run.faults.all.filter(
     ({ injectAt }) => injectAt >= from && injectAt < to,
@@ -50,27 +60,30 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   const attempts = run.turns.all.filter(
     (turn) => turn.from > from && turn.from < to && turn.key === holder?.key,
   );
-  const asking = attempts[0];
-  const last = attempts.find(wasHeld) ?? attempts.at(-1);
-  if (!holder?.died || !asking || !last) return [];
-  const end = Math.min(last.entered?.at ?? NEVER, to);
-  const paused = run.pauses.withTap(asking.process, end - BUSY_DELAY, end);
-  const refusal = run.traffic
-    .sentBy(asking.process, asking.from, end - REACTION_TIME - paused)
+  const firstAttempt = attempts[0];
+  const lastAttempt = attempts.find(wasHeld) ?? attempts.at(-1);
+  if (!holder?.died || !firstAttempt || !lastAttempt) return [];
+  const end = Math.min(lastAttempt.entered?.at ?? NEVER, to);
+  const paused = run.pauses.withTap(firstAttempt.process, end - BUSY_DELAY, end);
+  // A request that was sent well before the rival entered must have been refused.
+  const lastRefusedRequest = run.traffic
+    .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - paused)
     .findLast(isAttempt);
-  const takenUntil = Math.max(
-    refusal?.at ?? 0,
-    end - BACKOFF - run.pauses.withTap(asking.process, asking.from, end),
+  // The lock was also taken until one backoff before the end, or the rival would have got it
+  // sooner.
+  const certainlyTakenUntil = Math.max(
+    lastRefusedRequest?.at ?? 0,
+    end - BACKOFF - run.pauses.withTap(firstAttempt.process, firstAttempt.from, end),
   );
   const diedAt = holder.died.at;
   return [
     {
       holder,
       diedAt,
-      asking,
-      last,
-      least: takenUntil - diedAt,
-      most: end < to ? end - diedAt : NEVER,
+      firstAttempt,
+      lastAttempt,
+      minDelay: certainlyTakenUntil - diedAt,
+      maxDelay: end < to ? end - diedAt : NEVER,
       secondKill,
     },
   ];
@@ -79,83 +92,98 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
 const takeoversOf = (kind: RoundKind, run: RunState): Takeover[] =>
   run.rounds.of(kind).flatMap((round) => takeoverIn(round, run));
 
-const linesOf = ({ holder, asking, last, least, most }: Takeover, remark: string): ProofLine[] => [
+/** The lines that show a takeover in a report: the death, and then the rival's entry or wait. */
+const linesOf = (
+  { holder, firstAttempt, lastAttempt, minDelay, maxDelay }: Takeover,
+  remark: string,
+): ProofLine[] => [
   ...endLine(holder).map((line) => ({ ...line, outcome: remark })),
-  ...(most < NEVER
-    ? enterLine(last).map((line) => ({ ...line, outcome: `${span(0, most)} after that death` }))
-    : askLine(asking).map((line) => ({
+  ...(maxDelay < NEVER
+    ? enterLine(lastAttempt).map((line) => ({
         ...line,
-        outcome: `is still out ${span(0, least)} after that death`,
+        outcome: `${span(0, maxDelay)} after that death`,
+      }))
+    : askLine(firstAttempt).map((line) => ({
+        ...line,
+        outcome: `is still out ${span(0, minDelay)} after that death`,
       }))),
 ];
 
+/** What the takeovers from fresh holders show about the normal delay. */
 interface Control {
   readonly slowest: Takeover;
-  /** A later takeover is delayed. */
-  readonly bound: Nanos;
+  /** The slowest fresh takeover, plus the spread of the fresh ones, plus a margin. */
+  readonly maxNormalDelay: Nanos;
 }
 
+/** Undefined unless there were at least two fresh takeovers, and all of them succeeded. */
 const controlOf = (run: RunState): Control | undefined => {
   const [fastest, ...others] = takeoversOf('fresh-takeover', run).toSorted(
-    (one, other) => one.most - other.most,
+    (one, other) => one.maxDelay - other.maxDelay,
   );
   const slowest = others.at(-1);
-  return fastest && slowest && slowest.most < NEVER
-    ? { slowest, bound: 2 * slowest.most - fastest.most + CLEANUP_TIME }
+  return fastest && slowest && slowest.maxDelay < NEVER
+    ? { slowest, maxNormalDelay: 2 * slowest.maxDelay - fastest.maxDelay + CLEANUP_TIME }
     : undefined;
 };
 
-const CAUSES = {
+/** How a report describes the first and the second round of each cause. */
+const CAUSES_IN_WORDS = {
   wait: ['a long wait', 'a longer wait'],
   holds: ['several holds', 'more holds'],
 } as const;
 
+/**
+ * The delay grows with what the holder did before its death: its work, its wait for the lock, or
+ * its earlier holds. The first round must be slower than normal, and the second round, which has
+ * more of that cause, must be clearly slower again.
+ */
 const growingLease = (
-  cause: 'work' | keyof typeof CAUSES,
-  { slowest, bound }: Control,
+  cause: 'work' | keyof typeof CAUSES_IN_WORDS,
+  { slowest, maxNormalDelay }: Control,
   run: RunState,
 ): Accusation | undefined => {
-  const [short, long] = takeoversOf(`takeover-after-${cause}`, run);
-  // A holder dies at any point between two renewals.
+  const [afterLittle, afterMuch] = takeoversOf(`takeover-after-${cause}`, run);
+  // A holder dies at any point between two renewals, so equal leases can give unequal delays.
   const tolerance = Math.max(BUSY_DELAY, leastRemaining(orphanLifetimeOf(run)));
-  if (!short || !long || short.most <= bound || long.least <= short.most + tolerance) {
-    return undefined;
-  }
-  const after = (takeover: Takeover): string =>
+  if (!afterLittle || !afterMuch) return undefined;
+  if (afterLittle.maxDelay <= maxNormalDelay) return undefined;
+  if (afterMuch.minDelay <= afterLittle.maxDelay + tolerance) return undefined;
+  const circumstanceOf = (takeover: Takeover): string =>
     cause === 'work'
       ? `after ${span(takeover.holder.entered.at, takeover.diedAt)} of work`
-      : `after ${CAUSES[cause][takeover === short ? 0 : 1]}`;
+      : `after ${CAUSES_IN_WORDS[cause][takeover === afterLittle ? 0 : 1]}`;
   return {
     name: 'residue:growing-lease',
-    contenders: [short.holder.asker],
-    key: short.holder.key,
-    text: `A fresh holder's lock was free ${span(0, slowest.most)} after its death. That took ${span(0, short.most)} ${after(short)}, and over ${span(0, long.least)} ${after(long)}.`,
+    contenders: [afterLittle.holder.asker],
+    key: afterLittle.holder.key,
+    text: `A fresh holder's lock was free ${span(0, slowest.maxDelay)} after its death. That took ${span(0, afterLittle.maxDelay)} ${circumstanceOf(afterLittle)}, and over ${span(0, afterMuch.minDelay)} ${circumstanceOf(afterMuch)}.`,
     proof: [
-      ...linesOf(short, after(short)),
+      ...linesOf(afterLittle, circumstanceOf(afterLittle)),
       ...linesOf(slowest, 'just after it entered'),
-      ...linesOf(long, after(long)),
+      ...linesOf(afterMuch, circumstanceOf(afterMuch)),
     ],
     faultsSince: NEVER,
   };
 };
 
-/** The lock of a dead holder stayed for as long as another process lived. */
+/**
+ * The lock of a dead holder stayed taken for as long as another process (the culprit) lived, and
+ * became free soon after that process was killed too.
+ */
 const keptAlive = (
   takeover: Takeover,
   usesOtherName: boolean,
-  { slowest, bound }: Control,
+  { slowest, maxNormalDelay }: Control,
 ): Accusation | undefined => {
-  const { holder, diedAt, least, most, secondKill } = takeover;
+  const { holder, diedAt, minDelay, maxDelay, secondKill } = takeover;
   const culprit = secondKill?.targets[0];
   if (!secondKill || culprit === undefined) return undefined;
-  const lived = secondKill.injectAt - diedAt;
-  if (
-    Math.min(least, lived) <= bound + BUSY_DELAY ||
-    most < lived ||
-    most > lived + bound + BACKOFF
-  ) {
-    return undefined;
-  }
+  const culpritLivedFor = secondKill.injectAt - diedAt;
+  const stayedTakenTooLong = Math.min(minDelay, culpritLivedFor) > maxNormalDelay + BUSY_DELAY;
+  const endedWithCulprit =
+    maxDelay >= culpritLivedFor && maxDelay <= culpritLivedFor + maxNormalDelay + BACKOFF;
+  if (!stayedTakenTooLong || !endedWithCulprit) return undefined;
   const role = usesOtherName
     ? 'held a lock of another name'
     : 'was idle after a fault in an earlier hold';
@@ -163,7 +191,7 @@ const keptAlive = (
     name: usesOtherName ? 'release:other-name' : 'residue:kept-alive',
     contenders: [culprit, holder.asker],
     key: holder.key,
-    text: `The lock of the dead ${holder.asker} stayed taken for ${span(0, lived)}, while ${culprit} ${role}. It ended once ${culprit} was killed too. A usual takeover takes ${span(0, slowest.most)}.`,
+    text: `The lock of the dead ${holder.asker} stayed taken for ${span(0, culpritLivedFor)}, while ${culprit} ${role}. It ended once ${culprit} was killed too. A usual takeover takes ${span(0, slowest.maxDelay)}.`,
     proof: [
       ...linesOf(takeover, `while ${culprit} ${role}`),
       ...linesOf(slowest, `after ${culprit} was restarted`),
@@ -172,6 +200,7 @@ const keptAlive = (
   };
 };
 
+/** Applies both rules. Each yields a bug with its proof, or undefined if it finds none. */
 export function* takeOverInTime(run: RunState): Generator<Accusation | undefined> {
   const control = controlOf(run);
   if (!control) return;
