@@ -1,13 +1,15 @@
 /**
- * Decides whether a baseline file covers a scenario. A scenario that came with an upgrade must not
- * fail a nightly job.
+ * Decides whether a user's baseline file covers a scenario. That file lists the known failures
+ * which the user accepts, so that only new failures fail their CI job. An upgrade of this tool may
+ * bring a new scenario, for which the file cannot have an entry yet. Such a scenario must not fail
+ * the job, so the file records which scenarios existed when it was written.
  */
 import type { RunResult } from '../../model/verdict.ts';
 
 /**
  * The scenarios of the first releases, which every baseline file covers. Never add to this list.
  */
-const FIRST: ReadonlySet<string> = new Set([
+const ORIGINAL_SCENARIOS: ReadonlySet<string> = new Set([
   'baseline',
   'client-clock-jump',
   'clock-jump',
@@ -66,7 +68,7 @@ const FIRST: ReadonlySet<string> = new Set([
 /**
  * The scenarios that were added before baseline files had a record of them. Never add to this list.
  */
-const BEFORE_RECORDS: ReadonlySet<string> = new Set([
+const ADDED_BEFORE_RECORDS: ReadonlySet<string> = new Set([
   'aof-restart',
   'aof-slow-disk',
   'delayed-release',
@@ -91,8 +93,8 @@ export interface BuiltIns {
  * - `covered`: the scenario existed when the file was written. Only the file's entries are
  *   accepted.
  * - `newer`: it came with an upgrade, and fails nothing.
- * - `undated`: the file has no record, and may be older than the scenario. Overruns and limits of
- *   the lock's kind are accepted, but no bug.
+ * - `undated`: the file has no record, and may be older than the scenario. A holder that outlives
+ *   its lease is accepted, and so are failures that every lock of that kind has, but no bug.
  */
 export type ScenarioAge = 'covered' | 'newer' | 'undated';
 
@@ -108,10 +110,10 @@ export const scenarioAge = (
   if (
     !builtIns.scenarios.includes(scenario) ||
     builtIns.locks.includes(lock) ||
-    FIRST.has(scenario)
+    ORIGINAL_SCENARIOS.has(scenario)
   ) {
     return 'covered';
   }
   if (recorded) return recorded.includes(scenario) ? 'covered' : 'newer';
-  return BEFORE_RECORDS.has(scenario) ? 'undated' : 'newer';
+  return ADDED_BEFORE_RECORDS.has(scenario) ? 'undated' : 'newer';
 };

@@ -1,6 +1,12 @@
 /**
- * The baseline of accepted failures: how it changes the expectation of a run, and how runs update
- * it.
+ * The logic of the baseline: a file in which users list the known failures of their lock that they
+ * accept, so that only new failures fail their CI job. For example, an entry may accept
+ * `violated:mutual-exclusion:overrun` in the scenario `pause-holder`, because the jobs are
+ * idempotent.
+ *
+ * Before a run, `withAccepted` widens the run's expected outcome by the matching entries. After the
+ * runs, `outgrown` and `strays` find entries that are obsolete or mistyped, and `updated` computes
+ * the new entries. The reference lock is our own correct lock of the same kind as the user's.
  */
 import { UsageError } from '../../model/errors.ts';
 import type { AcceptedByFault, Expectation, Violation } from '../../model/expectation.ts';
@@ -11,6 +17,7 @@ import type { CheckResult, Finding, RunResult } from '../../model/verdict.ts';
 import { violationInWords } from '../verdict/expectation-in-words.ts';
 import { failuresOfEveryLock } from '../verdict/expected.ts';
 
+/** One entry of the baseline. */
 export interface Accepted {
   readonly scenario: string;
   readonly lock: string;
@@ -30,22 +37,23 @@ export interface Accepted {
 export type RunIdentity = Pick<RunResult, 'scenario' | 'lock' | 'topology'>;
 
 /** Names are compared without case. */
-const isSame = (one: string, other: string): boolean => one.toLowerCase() === other.toLowerCase();
+const isSameName = (one: string, other: string): boolean =>
+  one.toLowerCase() === other.toLowerCase();
 
 /**
  * Matches names of built-in locks. Commands and paths are case-sensitive, so that `Worker.py` and
  * `worker.py` differ.
  */
-const NAME = /^[a-z\d-]+$/;
+const BUILT_IN_NAME = /^[a-z\d-]+$/;
 
-const isAbout = ({ scenario, lock, topology }: RunIdentity, entry: Accepted): boolean =>
-  isSame(entry.scenario, scenario) &&
-  (NAME.test(lock) ? isSame(entry.lock, lock) : entry.lock === lock) &&
-  (entry.topology === undefined || isSame(entry.topology, topology));
+const matchesEntry = ({ scenario, lock, topology }: RunIdentity, entry: Accepted): boolean =>
+  isSameName(entry.scenario, scenario) &&
+  (BUILT_IN_NAME.test(lock) ? isSameName(entry.lock, lock) : entry.lock === lock) &&
+  (entry.topology === undefined || isSameName(entry.topology, topology));
 
 /**
- * The expectation of a run, and that of the reference lock, which the replay of an old run may
- * lack.
+ * The expected outcome of a run, and that of the reference lock. The replay of an old run may lack
+ * the latter. `story` is the scenario's plan for these servers.
  */
 interface PlannedOutcome {
   readonly expectation: Expectation;
@@ -53,25 +61,28 @@ interface PlannedOutcome {
   readonly reference?: { readonly expectation: Expectation };
 }
 
+/** Further failures to accept. */
 interface Addition extends AcceptedByFault {
   /** The lock may be unavailable, even without a fault. */
   readonly orUnavailable?: true;
 }
 
-type Violations = Extract<Expectation, { readonly kind: 'violations' }>;
+type ViolationsExpectation = Extract<Expectation, { readonly kind: 'violations' }>;
 
-const UNAVAILABLE: Violations = {
+const UNAVAILABLE: ViolationsExpectation = {
   kind: 'violations',
   required: [],
   allowed: [],
   orUnavailable: true,
 };
 
-const widened = (own: Expectation, addition: Addition, why: string): Expectation => {
-  if (own.kind === 'any') return own;
+/** The expectation with these failures accepted as well, for the reason `why`. */
+const widenExpectation = (original: Expectation, addition: Addition, why: string): Expectation => {
+  if (original.kind === 'any') return original;
   // Required violations become optional, since the accepted result may replace them.
-  const { required, allowed, accepted, ...before } = own.kind === 'unavailable' ? UNAVAILABLE : own;
-  const orUnavailable = addition.orUnavailable ?? before.orUnavailable;
+  const { required, allowed, accepted, ...rest } =
+    original.kind === 'unavailable' ? UNAVAILABLE : original;
+  const orUnavailable = addition.orUnavailable ?? rest.orUnavailable;
   const unavailable = addition.unavailable ?? accepted?.unavailable;
   return {
     kind: 'violations',
@@ -88,11 +99,18 @@ const widened = (own: Expectation, addition: Addition, why: string): Expectation
 
 /** Accepts all failures that faults cause in every lock of this kind. */
 export const acceptingLosses = (planned: PlannedOutcome, why: string): Expectation =>
-  widened(planned.expectation, { violations: lossesIn(planned), unavailable: true }, why);
+  widenExpectation(
+    planned.expectation,
+    { violations: violationsOfEveryLock(planned), unavailable: true },
+    why,
+  );
 
 const OVERRUN: Violation = { check: 'mutual-exclusion', class: 'overrun' };
 
-/** Accepts an overrun, and the failures that no lock of this kind can avoid. */
+/**
+ * Accepts a holder that outlives its lease (an overrun), and the failures that no lock of this kind
+ * can avoid.
+ */
 export const acceptingLimits = (
   { expectation, reference }: PlannedOutcome,
   why: string,
@@ -100,25 +118,32 @@ export const acceptingLimits = (
   const isAvoidable =
     !reference || (reference.expectation.kind === 'violations' && reference.expectation.avoidable);
   const limits = isAvoidable ? { violations: [] } : failuresOfEveryLock(reference.expectation);
-  return widened(expectation, { ...limits, violations: [...limits.violations, OVERRUN] }, why);
+  return widenExpectation(
+    expectation,
+    { ...limits, violations: [...limits.violations, OVERRUN] },
+    why,
+  );
 };
 
-const lossesIn = ({ reference, story }: PlannedOutcome): readonly Violation[] => [
+const violationsOfEveryLock = ({ reference, story }: PlannedOutcome): readonly Violation[] => [
   ...failuresOfEveryLock(reference?.expectation ?? { kind: 'any' }).violations,
-  // Contenders with short work need not renew their lease, so that long work overruns it.
+  // Contenders with short work need not renew their lease, so long work overruns it.
   ...(story && isLongWork(story) ? [OVERRUN] : []),
 ];
 
-/** Words without a check accept the failures of every lock of this kind. */
+/**
+ * Accepts the result that `words` names. Words without a check, such as `violated`, accept the
+ * failures of every lock of this kind.
+ */
 const accepting = (planned: PlannedOutcome, words: string, why: string): Expectation => {
   const named = parseExpect(words);
   if (named.kind === 'any') return acceptingLosses(planned, why);
   if (named.kind === 'unavailable') {
-    return widened(planned.expectation, { violations: [], orUnavailable: true }, why);
+    return widenExpectation(planned.expectation, { violations: [], orUnavailable: true }, why);
   }
-  return widened(
+  return widenExpectation(
     planned.expectation,
-    { violations: named.anyOf ? lossesIn(planned) : named.required },
+    { violations: named.anyOf ? violationsOfEveryLock(planned) : named.required },
     why,
   );
 };
@@ -136,7 +161,7 @@ const acceptingOccasional = ({ expectation, reference }: PlannedOutcome): Expect
   ) {
     return expectation;
   }
-  return widened(expectation, { violations: ofEveryLock.allowed }, ofEveryLock.why ?? '');
+  return widenExpectation(expectation, { violations: ofEveryLock.allowed }, ofEveryLock.why ?? '');
 };
 
 /** Accepts the failures that the entries name, if a fault caused them. */
@@ -144,16 +169,20 @@ export const withAccepted = (
   planned: PlannedOutcome,
   run: RunIdentity,
   baseline: readonly Accepted[],
-): Expectation =>
-  baseline
-    .filter((entry) => isAbout(run, entry))
-    .flatMap(({ accepts, reason }) => accepts.map((words) => [words, reason] as const))
-    .reduce(
-      (expectation, [words, reason]) => accepting({ ...planned, expectation }, words, reason),
-      acceptingOccasional(planned),
-    );
+): Expectation => {
+  let expectation = acceptingOccasional(planned);
+  for (const { accepts, reason } of baseline.filter((entry) => matchesEntry(run, entry))) {
+    for (const words of accepts) {
+      expectation = accepting({ ...planned, expectation }, words, reason);
+    }
+  }
+  return expectation;
+};
 
-/** The violations that count. Violations that belong to an overlap are left out beside it. */
+/**
+ * The violations that count. Those that only follow from an overlap of two holders are left out
+ * beside it.
+ */
 const violationsIn = (
   checks: readonly CheckResult[],
 ): readonly (Violation & Pick<Finding, 'withoutFault'>)[] => {
@@ -187,26 +216,28 @@ export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
   ];
 };
 
-const isSettled = ({ verdict, failure }: RunResult): boolean =>
+const isConclusive = ({ verdict, failure }: RunResult): boolean =>
   failure === undefined &&
   (verdict === 'holds' || verdict === 'violated' || verdict === 'unavailable');
 
-const shows = (run: RunResult, { accepts }: Accepted): boolean =>
+const showsAcceptedFailure = (run: RunResult, { accepts }: Accepted): boolean =>
   acceptable(run).some((found) =>
     accepts.some((words) => words === 'any' || found === words || found.startsWith(`${words}:`)),
   );
 
 export const hasEntry = (baseline: readonly Accepted[], run: RunIdentity): boolean =>
-  baseline.some((entry) => isAbout(run, entry));
+  baseline.some((entry) => matchesEntry(run, entry));
 
 /** Entries that are not needed any more: all their runs finished without an accepted failure. */
 export const outgrown = (baseline: readonly Accepted[], runs: readonly RunResult[]): Accepted[] =>
   baseline.filter((entry) => {
-    const entryRuns = runs.filter((run) => isAbout(run, entry));
+    const entryRuns = runs.filter((run) => matchesEntry(run, entry));
     return (
       entry.accepts.length > 0 &&
       entryRuns.length > 0 &&
-      entryRuns.every((run) => isSettled(run) && run.asExpected && !shows(run, entry))
+      entryRuns.every(
+        (run) => isConclusive(run) && run.asExpected && !showsAcceptedFailure(run, entry),
+      )
     );
   });
 
@@ -219,9 +250,9 @@ export interface BuiltInNames {
 }
 
 /**
- * Entries that match these runs except for one unknown name, which was renamed or mistyped. A
- * custom name may just not be part of this command, so that it is only reported if a run failed
- * without a matching entry.
+ * Entries that match these runs except for one unknown name, which was probably renamed or
+ * mistyped. A custom name may just not be part of this command, so it is reported only if a run
+ * failed without a matching entry.
  */
 export const strays = (
   baseline: readonly Accepted[],
@@ -229,19 +260,20 @@ export const strays = (
   { scenarios, locks, requestedScenarios }: BuiltInNames,
 ): Accepted[] => {
   const failsUnlisted = (run: RunResult): boolean => !run.asExpected && !hasEntry(baseline, run);
-  const has = (names: readonly string[], name: string): boolean =>
-    names.some((one) => isSame(one, name));
-  const onlyBuiltIns = requestedScenarios.every((name) => has(scenarios, name));
+  const includesName = (names: readonly string[], name: string): boolean =>
+    names.some((known) => isSameName(known, name));
+  const onlyBuiltIns = requestedScenarios.every((name) => includesName(scenarios, name));
   return baseline.filter((entry) => {
-    if (runs.some((run) => isAbout(run, entry))) return false;
-    const ofItsLock = runs.filter((run) => isAbout(run, { ...entry, scenario: run.scenario }));
-    const ofItsScenario = runs.filter((run) => isAbout(run, { ...entry, lock: run.lock }));
-    return (
-      (!has([...scenarios, ...requestedScenarios], entry.scenario) &&
-        ofItsLock.some((run) => onlyBuiltIns || failsUnlisted(run))) ||
-      (!has(locks, entry.lock) &&
-        ofItsScenario.some((run) => NAME.test(entry.lock) || failsUnlisted(run)))
-    );
+    if (runs.some((run) => matchesEntry(run, entry))) return false;
+    const ofItsLock = runs.filter((run) => matchesEntry(run, { ...entry, scenario: run.scenario }));
+    const ofItsScenario = runs.filter((run) => matchesEntry(run, { ...entry, lock: run.lock }));
+    const hasUnknownScenario =
+      !includesName([...scenarios, ...requestedScenarios], entry.scenario) &&
+      ofItsLock.some((run) => onlyBuiltIns || failsUnlisted(run));
+    const hasUnknownLock =
+      !includesName(locks, entry.lock) &&
+      ofItsScenario.some((run) => BUILT_IN_NAME.test(entry.lock) || failsUnlisted(run));
+    return hasUnknownScenario || hasUnknownLock;
   });
 };
 
@@ -276,8 +308,8 @@ export const updated = (
       run.failure === undefined &&
       acceptable(run).length > 0,
   );
-  const merged = (entry: Accepted): Accepted => {
-    const newFailures = failed.filter((run) => isAbout(run, entry));
+  const withNewFailures = (entry: Accepted): Accepted => {
+    const newFailures = failed.filter((run) => matchesEntry(run, entry));
     const accepts = [...new Set([...entry.accepts, ...newFailures.flatMap(acceptable)])];
     if (accepts.length === entry.accepts.length) return entry;
     return { ...entry, accepts, date, ...(entry.accepts.length === 0 && { reason }) };
@@ -286,18 +318,21 @@ export const updated = (
   for (const run of failed) {
     const { scenario, lock, topology } = run;
     if (!hasEntry([...baseline, ...added], run)) {
-      added.push(merged({ scenario, lock, topology, accepts: [], reason, date }));
+      added.push(withNewFailures({ scenario, lock, topology, accepts: [], reason, date }));
     }
   }
   return [
     ...baseline.map((before) =>
-      obsolete.includes(before) ? { before } : { before, after: merged(before) },
+      obsolete.includes(before) ? { before } : { before, after: withNewFailures(before) },
     ),
     ...added.map((after) => ({ after })),
   ];
 };
 
-/** @throws UsageError if the words are unknown */
+/**
+ * Validates and normalises one accepted result from the file. `where` names its place, for errors.
+ * @throws UsageError if the words are unknown, or name no failure
+ */
 export const checkAccepts = (words: string, where: string): string => {
   const text = words.trim().toLowerCase();
   parseExpect(text, `${where}: "${words}"`);

@@ -1,4 +1,11 @@
-/** Finds the broken duty that led to an overlap. */
+/**
+ * Finds the bug that led to an overlap (two holders of one lock at once), so that the report can
+ * tell them as cause and effect. A breach is a bug that the recorded requests prove, together with
+ * the lines of that proof. It explains an overlap in one of two ways: a holder entered without a
+ * grant, or the breach ended a holder's lock, as the deletion of its key does.
+ *
+ * A hold is one stay in the critical section, and its turn also covers the attempt before it.
+ */
 
 import type { Hold } from '../../history/holds.ts';
 import type { Turns } from '../../history/turns.ts';
@@ -7,10 +14,14 @@ import { BREACHES } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 
+/** Whether the bug is that a contender entered although the lock was not granted to it. */
 export const isUngranted = ({ name }: Breach): boolean =>
   BREACHES[name].duty === 'enter only on a grant';
 
-/** The last of a breach's contenders is the one that it harmed. */
+/**
+ * Whether this breach ended the lock of `hold` before `next` began. The last of a breach's
+ * contenders is the one that it harmed.
+ */
 const endedLockOf = (
   hold: Hold,
   next: Hold,
@@ -20,15 +31,14 @@ const endedLockOf = (
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
-  const last = Math.max(
+  const lastRequestAt = Math.max(
     ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );
-  return (
-    last >= (isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt)) &&
-    last <= next.enterAt
-  );
+  const askedAt = isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt);
+  return lastRequestAt >= askedAt && lastRequestAt <= next.enterAt;
 };
 
+/** The first of `breaches` that explains the overlap, if any. */
 export const breachBehind = (
   { overlap: { inside, entering } }: OverlapFinding,
   breaches: readonly Finding[],

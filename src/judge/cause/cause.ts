@@ -1,4 +1,13 @@
-/** Finds the cause of an overlap. The verdict reads this value, and explain/ puts it into words. */
+/**
+ * Finds the cause of an overlap: why two contenders held one lock at once. The result is plain
+ * data, such as `{ kind: 'failover', … }`. The verdict uses it to tell a bug from a limit of the
+ * lock's kind, and explain/overlap.ts puts it into words.
+ *
+ * The search starts from the overlap's class, which the mutual-exclusion check has set. In an
+ * `overrun` the earlier lease had ended, in `chained` another contender had touched a holder's key,
+ * and in `split-brain` both leases were running. `earlier` and `later` follow the order of the
+ * grants.
+ */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import { type Hold, leaseEndAt } from '../../history/holds.ts';
@@ -33,12 +42,13 @@ import type { UngrantedEntry } from './ungranted-entries.ts';
  */
 type KeyFate = Failover | { readonly kind: 'keys-lost'; readonly losses: readonly KeyLoss[] };
 
+/** The two holders of an overlap whose grants are both recorded. */
 export interface Holders {
   readonly earlier: Holder;
   readonly later: Holder;
   /**
-   * It decides whether a fault excuses the overlap, also if a mistake of the lock is named as the
-   * cause.
+   * What happened to the earlier key. It decides whether a fault excuses the overlap, even if a
+   * mistake of the lock is named as the cause.
    */
   readonly keyFate: KeyFate | undefined;
   /** The earlier holder's lock ended with its connection, and it worked on with a new one. */
@@ -55,7 +65,15 @@ interface Overrun {
   readonly serverFreeze: FaultSpan | undefined;
 }
 
-/** The causes of an overlap whose two grants are recorded. */
+/**
+ * The causes of an overlap whose two grants are recorded. These kinds have no further data:
+ * - `expired-grant`: a lease was already over when it was granted.
+ * - `one-key`: the servers had only one key for both holders, so one entered without its own.
+ * - `same-token`: both used the same token, so the server could not tell them apart.
+ * - `minority`: a holder had the lock on too few servers.
+ * - `undetermined`: the history does not show whether the earlier lease had ended.
+ * - `unexplained`: it had not ended, and nothing shows why the lock was free.
+ */
 export type CauseWithGrants =
   | KeyFate
   | {
@@ -72,10 +90,19 @@ export type CauseWithGrants =
   | { readonly kind: 'stolen-key'; readonly theft: KeyTheft }
   | { readonly kind: 'key-removed'; readonly removals: readonly Removal[] }
   | { readonly kind: 'key-never-set'; readonly observedAt: Nanos }
-  /** These two are all that servers with an unknown protocol show. */
+  /**
+   * Servers with an unknown protocol show only these two: a kill between the grants, or two grants
+   * close together.
+   */
   | { readonly kind: 'server-killed'; readonly kill: FaultSpan }
   | { readonly kind: 'race'; readonly apart: Nanos };
 
+/**
+ * The causes of an overlap in which a grant is missing from the history.
+ * - `self-driven`: the programs report only when they enter and leave.
+ * - `late-entry`: a program entered after its lease had expired.
+ * - `unrecorded`: the history does not say how they got the lock.
+ */
 export type CauseWithoutGrants =
   | { readonly kind: 'self-driven' | 'late-entry' | 'unrecorded' }
   | { readonly kind: 'error-as-grant'; readonly contender: string; readonly entry: UngrantedEntry }
@@ -91,7 +118,7 @@ export type CauseWithoutGrants =
 
 export type Cause = (CauseWithGrants & Holders) | CauseWithoutGrants;
 
-/** An overlap that counts. */
+/** An overlap that counts against the lock, with its cause. */
 export interface DiagnosedOverlap extends OverlapFinding {
   readonly cause: Cause;
 }
@@ -109,7 +136,8 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
   const holderIn = (hold: Hold): Holder | undefined => {
     if (!hold.grant) return undefined;
     const leaseEnd = leaseEndAt(hold.grant, overlap.entering.enterAt);
-    // The time to live that was taken for its lease may be a mere clean-up.
+    // The key's time to live may be a mere clean-up behind a shorter lease that is stored in its
+    // value.
     return holderOf(
       hold,
       hold.grant,
@@ -147,7 +175,10 @@ const causeWithoutGrants = (
     : { kind: 'entry-without-key', contender, from: keylessSince, to: enterAt };
 };
 
-/** In a replicated quorum, no single server's loss frees the lock. */
+/**
+ * Undefined if no server is known to have lost the key. In a consensus cluster, no single server's
+ * loss frees the lock.
+ */
 const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | undefined => {
   if (facts.run.servers.isReplicatedQuorum) return undefined;
   const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
@@ -187,6 +218,7 @@ const causeWithGrants = (
   if (name === 'overrun') return overrunOf(holders, facts);
   if (name !== 'chained' && name !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
+  // Equal tokens are named as the cause only if nothing else explains the overlap.
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
   if (token !== '' && token === later.grant.token && !isExplained) {
     return {
@@ -208,12 +240,12 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
   const pauses = run.pauses
     .of(contender)
     .filter((gap) => !gap.program && gap.incarnation === incarnation);
-  const least = renewalInterval(
+  const minPause = renewalInterval(
     run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE,
   );
   const holderPause = pauses.find(
     ({ from, to }) =>
-      to - Math.max(from, okAt) > least && from <= lostAt && to > lostAt - WAKING_TIME,
+      to - Math.max(from, okAt) > minPause && from <= lostAt && to > lostAt - WAKING_TIME,
   );
   return { kind: 'overrun', lostAt, holderPause, serverFreeze: freezeBefore(lostAt, okAt, run) };
 };
@@ -246,18 +278,20 @@ const deletionOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft
       (later.nodes.size === 0 || nodes.some((node) => later.nodes.has(node))),
   );
 
+/** A theft of the later holder's key, or another contender's extension of the earlier holder's. */
 const otherTheftOf = ({ earlier, later }: Holders, { keyThefts }: Facts): KeyTheft | undefined =>
   keyThefts.find(
     ({ victim, extended }) => victim === later.grant || (victim === earlier.grant && extended),
   );
 
+/** The cause of an overlap in which both leases were running. */
 const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   const { earlier, later, keyFate } = holders;
   const { isReplicatedQuorum, grantsNeeded } = facts.run.servers;
-  if (isReplicatedQuorum) return circumstantialCause(holders, facts);
+  if (isReplicatedQuorum) return causeFromCircumstances(holders, facts);
   if (keyFate?.kind === 'failover') return keyFate;
-  // A node that granted both had lost a key. It may have lost keys of the later holder too, so
-  // their number proves nothing.
+  // Too few servers are the cause, unless a node that granted both had lost a key. That node may
+  // have lost keys of the later holder too, so their number proves nothing.
   if (hasMinority(holders) && !(keyFate && earlier.nodes.size >= grantsNeeded)) {
     return { kind: 'minority' };
   }
@@ -268,11 +302,11 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
       extended && thief === contender && victim.key === key && at > okAt && at < later.grant.okAt,
   );
   if (theft) return { kind: 'stolen-key', theft };
-  return keyFate ?? circumstantialCause(holders, facts);
+  return keyFate ?? causeFromCircumstances(holders, facts);
 };
 
 /** For an overlap in which no single server lost the key. */
-const circumstantialCause = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
+const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
   if (facts.run.lock.evidence === 'unseen') {
     const from = earlier.grant.okAt;
     const to = later.grant.okAt;

@@ -1,4 +1,9 @@
-/** Recognises a failure that the contenders' wall clocks have caused. */
+/**
+ * Recognises a lock that fails because it trusts the wall clocks of its clients. Some scenarios
+ * step the clock of one contender, which may then take another's lease for expired. If the lock
+ * first fails after such a step, the report names a missing precaution (use the server's clock),
+ * and not a bug.
+ */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -7,17 +12,18 @@ import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { isDiagnosed } from './cause.ts';
 import type { Facts } from './facts.ts';
 
+/** The line of the history at which the failure had happened. */
 const firstLineOf = (finding: Finding): number =>
   isDiagnosed(finding) ? finding.overlap.entering.enterLine : Math.max(...finding.lines);
 
-/** Both holders are in one process. */
+/** Whether both holders of an overlap are in one process, so that no skew can explain it. */
 const sharesClock = (finding: Finding): boolean =>
   isDiagnosed(finding) &&
   processOf(finding.overlap.inside.contender) === processOf(finding.overlap.entering.contender);
 
 /**
- * The steps of the contenders' clocks, if the run has no other fault, and the lock first failed
- * after one of them. Otherwise empty.
+ * The faults that stepped the contenders' clocks, if the run has no other fault, the lock first
+ * failed after one of them, and no bug was proved. Otherwise empty.
  */
 export const skewBehind = (
   checks: readonly CheckResult[],

@@ -1,4 +1,8 @@
-/** Finds the faults that can have ended a holder's lock, even if that lock is correct. */
+/**
+ * Finds the injected faults that can have ended a holder's lock even if that lock is correct, such
+ * as the restart of its server or a long pause. An overlap (two holders at once) without any such
+ * fault proves a bug. With one, the report must name it as a possible cause.
+ */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
@@ -10,6 +14,10 @@ import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
 
+/**
+ * When the attempt began that led to this hold (a stay in the critical section), as far as is
+ * known.
+ */
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
   grant?.start ?? keylessSince ?? enterAt;
 
@@ -21,8 +29,8 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
 };
 
 /**
- * A lease outlasts a fault of this length, since clients renew after a third of it. Any other lock
- * may end with its connection.
+ * The longest fault that cannot end the lock. Clients renew a lease after a third of it. A lock
+ * without a lease may end with its connection, so no fault is harmless, and the result is negative.
  */
 const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
   lock.lease === undefined ? -1 : renewalInterval(Math.min(lock.lease, ASSUMED_LEASE));
@@ -44,13 +52,13 @@ export const disturbancesOf = (
   facts: Facts,
 ): FaultSpan[] => {
   const since = facts.promotions.some(({ at }) => at <= to) ? 0 : from;
-  const around = contenders.flatMap((contender) =>
+  const faultsNearby = contenders.flatMap((contender) =>
     facts.run.faults.disturbing(contender, 'servers', from, to),
   );
   return facts.faults.filter((fault) =>
     changesServersOrClocks(fault)
       ? fault.injectAt <= to && fault.healedAt >= since
-      : around.includes(fault) && canEndLock(fault, from, to, facts),
+      : faultsNearby.includes(fault) && canEndLock(fault, from, to, facts),
   );
 };
 
@@ -73,7 +81,19 @@ const hasSurvivedRestart = (
   }
   return facts.run.snapshots
     .within(grant.key, healAt, NEVER)
-    .some((look) => hasKey(look, node, grant.token));
+    .some((snapshot) => hasKey(snapshot, node, grant.token));
+};
+
+/** The holds that may have been granted the lock first. */
+const firstGrantedOf = (
+  { inside, entering, earlier, crowd }: OverlapFinding['overlap'],
+  facts: Facts,
+): readonly Hold[] => {
+  if (facts.run.lock.evidence === 'grants' && inside.grant && entering.grant) return [earlier];
+  const holders = crowd?.pairs.map((pair) => pair.inside) ?? [inside];
+  // The servers do not show both grants, so a contender that was already waiting may have been
+  // granted the lock first.
+  return attemptedAt(entering) < inside.enterAt ? [...holders, entering] : holders;
 };
 
 /** The faults that can have ended the lock of the holder that was granted it first. */
@@ -81,22 +101,14 @@ export const disturbancesBefore = (
   { class: name, overlap }: OverlapFinding,
   facts: Facts,
 ): FaultSpan[] => {
-  const { inside, entering, earlier, crowd } = overlap;
-  const holders = crowd?.pairs.map((pair) => pair.inside) ?? [inside];
-  // Unless the servers show both grants, a contender that was already waiting may have been granted
-  // the lock first.
-  const isOrderKnown = facts.run.lock.evidence === 'grants' && inside.grant && entering.grant;
-  const first = isOrderKnown
-    ? [earlier]
-    : attemptedAt(entering) < inside.enterAt
-      ? [...holders, entering]
-      : holders;
-  const faults = first.flatMap((hold) =>
+  const { entering } = overlap;
+  const faults = firstGrantedOf(overlap, facts).flatMap((hold) =>
     disturbancesOf([hold.contender], attemptedAt(hold), entering.enterAt, facts).filter(
       (fault) => !hasSurvivedRestart(hold, fault, facts),
     ),
   );
-  // A slow link ends no connection. If it had ended the lease, the overlap would be an overrun.
+  // A slow link ends no connection. It can end only the lease, and the overlap's class is then
+  // `overrun`.
   return [...new Set(faults)].filter(
     ({ kind }) => name === 'overrun' || !effectsOf(kind).delaysLinks,
   );

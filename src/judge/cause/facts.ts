@@ -1,6 +1,8 @@
 /**
- * Conclusions from the whole record that several causes and explanations share. Ask after the last
- * line.
+ * `Facts` wraps the record of a finished run, and adds the conclusions that several causes and
+ * explanations share, such as whether the lock renews its lease. It is passed to nearly every
+ * function in cause/ and explain/. Some answers are cached, so ask only after the whole history has
+ * been read.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -14,11 +16,12 @@ import type { Nanos } from '../../model/time.ts';
 import { UngrantedEntries } from './ungranted-entries.ts';
 
 /**
- * A release or an extension that hit another contender's key: the `Theft`s of one request, joined
- * over its nodes.
+ * A release or an extension that hit another contender's key. The record has one `Theft` for each
+ * server, and this joins those of one request.
  */
 export interface KeyTheft {
   readonly thief: string;
+  /** The request was an extension, and not a release. */
   readonly extended: boolean;
   readonly victim: Grant;
   readonly nodes: string[];
@@ -28,6 +31,7 @@ export interface KeyTheft {
 
 export class Facts {
   readonly run: RunState;
+  /** The holders that entered although no server can have granted them the lock. */
   readonly ungrantedEntries: UngrantedEntries;
   #keyThefts: KeyTheft[] | undefined;
   #renews: boolean | undefined;
@@ -57,7 +61,10 @@ export class Facts {
     return this.run.servers.promotions;
   }
 
-  /** Whether the lock renews during a hold, as far as this run or the preflight has shown. */
+  /**
+   * Whether the lock renews its lease during a hold, as far as this run or the preflight (a first
+   * run that learns the lock) has shown.
+   */
   get renews(): boolean {
     const { run } = this;
     const wasRenewed = (hold: Hold): boolean =>
@@ -77,8 +84,8 @@ export class Facts {
   }
 
   /**
-   * A fault of servers that began or ended between `from` and `to`. In a handover, the old primary
-   * stops at a moment that no line records.
+   * A fault of servers that began or ended between `from` and `to`. A planned failover counts
+   * throughout, because the old primary stops at a moment that no line records.
    */
   changeOfServers(from: Nanos, to: Nanos): FaultSpan | undefined {
     const isWithin = (at: Nanos): boolean => at >= from && at <= to;

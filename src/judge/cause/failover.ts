@@ -1,4 +1,9 @@
-/** Finds out how two primaries of one group granted the same lock. */
+/**
+ * Decides whether a failover explains why two holders had the same lock, each from another server.
+ * Typically the primary grants the lock and dies before it has replicated the key, and the promoted
+ * replica grants the lock again. Or a replaced primary does not know that yet, and goes on
+ * granting. cause.ts uses the result, and explain/failover.ts puts it into words.
+ */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { hasKey } from '../../history/snapshots.ts';
@@ -14,14 +19,17 @@ export interface Failover {
   /** The server of the later grant. */
   readonly second: string;
   /**
-   * `first-stale`, `second-stale`: that server had been replaced before it granted the lock.
-   * `promoted`: the second replaced the first without its key. `unrecorded`: it probably did, but
-   * the history lacks the promotion.
+   * - `first-stale`, `second-stale`: that server had been replaced before it granted the lock.
+   * - `promoted`: the second replaced the first without its key.
+   * - `unrecorded`: it probably did, but the history lacks the promotion.
    */
   readonly how: 'first-stale' | 'second-stale' | 'promoted' | 'unrecorded';
 }
 
-/** Undefined if both grants came from the same server, or if a server is unknown. */
+/**
+ * Undefined if both grants came from the same server, a server is unknown, or the new primary had
+ * the key.
+ */
 export const failoverBetween = (
   earlier: Holder,
   later: Holder,
@@ -32,26 +40,30 @@ export const failoverBetween = (
   if (first === undefined || second === undefined || first === second) return undefined;
   const servers = { kind: 'failover', first, second } as const;
   const { okAt } = later.grant;
-  const latest = facts.promotions.findLast(({ at }) => at <= okAt);
+  const lastPromotion = facts.promotions.findLast(({ at }) => at <= okAt);
   // A promotion may be recorded only after the new primary has granted the lock.
-  const next = facts.promotions.find(({ at }) => at > okAt);
+  const nextPromotion = facts.promotions.find(({ at }) => at > okAt);
   const isReplacing =
-    next?.node === second && deposingFault(first, earlier, okAt, facts) !== undefined;
-  if (latest?.node === first && !isReplacing) return { ...servers, how: 'second-stale' };
-  if (latest?.node === second && latest.at < earlier.grant.okAt) {
+    nextPromotion?.node === second && deposingFault(first, earlier, okAt, facts) !== undefined;
+  if (lastPromotion?.node === first && !isReplacing) return { ...servers, how: 'second-stale' };
+  if (lastPromotion?.node === second && lastPromotion.at < earlier.grant.okAt) {
     return { ...servers, how: 'first-stale' };
   }
   // If the new primary had the key, the failover did not cause the overlap.
   const { key, start, token } = earlier.grant;
-  if (facts.run.snapshots.within(key, start, okAt).some((look) => hasKey(look, second, token))) {
+  if (
+    facts.run.snapshots.within(key, start, okAt).some((snapshot) => hasKey(snapshot, second, token))
+  ) {
     return undefined;
   }
   return {
     ...servers,
-    how: latest?.node === second || next?.node === second ? 'promoted' : 'unrecorded',
+    how:
+      lastPromotion?.node === second || nextPromotion?.node === second ? 'promoted' : 'unrecorded',
   };
 };
 
+/** The server that had the holder's key, if there was exactly one. */
 export const onlyNode = ({ nodes }: Holder): string | undefined =>
   nodes.size === 1 ? [...nodes.keys()][0] : undefined;
 

@@ -1,6 +1,8 @@
 /**
- * Recognises overlaps that follow a freeze of the first holder. A process that does not run can
- * take no precaution.
+ * Recognises overlaps (two holders of a lock at once) that came about because the test froze the
+ * first holder's process until its lease had ended. A process that does not run can take no
+ * precaution, so verdict/mistakes.ts counts such overlaps as a limit of every lease, and not as a
+ * bug. Their class is `overrun`.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -22,8 +24,9 @@ const followsFreeze = (
     const { hitsContender, stallsHolder } = effectsOf(kind);
     return hitsContender && stallsHolder && injectAt > earlier.enterAt && injectAt < later.enterAt;
   });
-  // The lease was renewed some time before the freeze, and a scenario ends the freeze soon after
-  // the next holder has entered.
+  // The freeze must be long enough to end the lease. If it lasted until the next holder entered,
+  // half a lease will do: the lease was renewed some time before the freeze, and a scenario ends
+  // the freeze soon after that entry.
   const isLongEnough = freezes.some(({ injectAt, healedAt }) =>
     healedAt > later.enterAt
       ? later.enterAt - injectAt > leastRemaining(lease ?? 0)
@@ -32,10 +35,15 @@ const followsFreeze = (
   return name === 'overrun' && isLongEnough;
 };
 
-/** A holder that has woken up may meet further holders before it leaves. */
+/**
+ * Whether a freeze explains all these overlaps. A holder that has woken up may meet further holders
+ * before it leaves, and those overlaps are explained too.
+ */
 export const allFollowFreezes = (overlaps: readonly DiagnosedOverlap[], facts: Facts): boolean => {
   const frozen = new Set<Hold>(
-    overlaps.filter((one) => followsFreeze(one, facts)).map(({ overlap }) => overlap.earlier),
+    overlaps
+      .filter((finding) => followsFreeze(finding, facts))
+      .map(({ overlap }) => overlap.earlier),
   );
   return overlaps.every(
     ({ class: name, overlap }) => name === 'overrun' && frozen.has(overlap.earlier),

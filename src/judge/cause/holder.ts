@@ -1,4 +1,10 @@
-/** A hold with a recorded grant, and the nodes that had its key. */
+/**
+ * Describes one holder of a lock for the search for a failure's cause: its hold (its stay in the
+ * critical section), its grant (the successful acquire), and the nodes (servers) that had its key.
+ *
+ * The nodes come from the answers that the lock reported. If it reports none, they come from
+ * snapshots, the test's own readings of the key on all servers.
+ */
 
 import { linksOf } from '../../history/fault-spans.ts';
 import type { Grant, Hold } from '../../history/holds.ts';
@@ -18,7 +24,10 @@ export interface Holder {
    * no answers.
    */
   readonly nodes: ReadonlyMap<string, Nanos>;
-  /** `expired`: too few, because the other votes had expired while it waited for these nodes. */
+  /**
+   * Whether a majority of independent nodes had granted the lock. `expired`: too few had, because
+   * the other grants had expired while it waited for these nodes.
+   */
   readonly votes: 'enough' | 'too-few' | 'expired';
 }
 
@@ -31,15 +40,15 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
   const seenSince = new Map<string, Nanos>();
-  for (const look of token === '' ? [] : run.snapshots.within(key, okAt, NEVER)) {
-    for (const node of Object.keys(look.nodes)) {
-      if (hasKey(look, node, token) && !seenSince.has(node)) seenSince.set(node, look.from);
+  for (const snapshot of token === '' ? [] : run.snapshots.within(key, okAt, NEVER)) {
+    for (const node of Object.keys(snapshot.nodes)) {
+      if (hasKey(snapshot, node, token) && !seenSince.has(node)) seenSince.set(node, snapshot.from);
     }
   }
   return seenSince;
 };
 
-/** Only recorded answers count, since observations may be incomplete. */
+/** Only recorded answers can prove a minority, since snapshots may be incomplete. */
 const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['votes'] => {
   const { areIndependent, grantsNeeded } = facts.run.servers;
   if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) {

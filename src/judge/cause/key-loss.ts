@@ -1,4 +1,12 @@
-/** Finds out why a node lost a holder's key during its lease. */
+/**
+ * Finds out why a node (a server) no longer had a holder's key although its lease was still
+ * running. That loss is what lets a second holder in, so cause.ts needs it, and explain/key-loss.ts
+ * puts it into words.
+ *
+ * There are two sources. A watch records each removal of the key, with the request that did it.
+ * Snapshots, the test's occasional readings of the key, show only when it was last there, and the
+ * first fault after that is then taken as the cause.
+ */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
 import { isRedis } from '../../history/quorum.ts';
@@ -12,10 +20,12 @@ import { grantedOn, type Holder } from './holder.ts';
 import { type Removal, removalsOf } from './removals.ts';
 
 /**
- * `restarted`: the node restarted without the key. `stepped`, `reset`: the key expired because a
- * fault moved the node's wall clock, or moved it back. `replaced`: meanwhile another server was the
- * primary, and this one took over its keys. `missed`: the key expired because an extension had
- * missed the node. `gone`: no fault explains the loss.
+ * - `restarted`: the node restarted without the key.
+ * - `stepped`, `reset`: the key expired because a fault moved the node's wall clock, or moved it
+ *   back.
+ * - `replaced`: another server was the primary meanwhile, and this one took over its keys.
+ * - `missed`: the key expired because an extension had missed the node.
+ * - `gone`: no fault explains the loss.
  */
 export interface KeyLoss {
   readonly node: string;
@@ -29,7 +39,9 @@ export interface KeyLoss {
 
 /** Call it for a node that had the key once, and had lost it at `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
-  const removal = removalsOf(earlier.hold, until, facts.run).find((one) => one.node === node);
+  const removal = removalsOf(earlier.hold, until, facts.run).find(
+    (candidate) => candidate.node === node,
+  );
   if (removal?.by !== undefined) {
     return (
       takeoverAfterStep(node, earlier, removal, facts) ?? {
@@ -40,33 +52,37 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
       }
     );
   }
-  const hadIt = lastSeen(node, earlier, until, facts);
+  const lastSeenAt = lastSeen(node, earlier, until, facts);
   // The first event after the last observation of the key removed it.
-  const [first] = facts.faults
+  const [firstEvent] = facts.faults
     .filter(({ nodes }) => nodes.includes(node))
-    .flatMap((fault) => removalEventsOf(fault).filter(({ from, to }) => from < until && to > hadIt))
-    .map(({ how, reportedAt }) => ({ how, at: Math.max(reportedAt, hadIt) }))
+    .flatMap((fault) =>
+      removalEventsOf(fault).filter(({ from, to }) => from < until && to > lastSeenAt),
+    )
+    .map(({ how, reportedAt }) => ({ how, at: Math.max(reportedAt, lastSeenAt) }))
     .toSorted((one, other) => one.at - other.at);
-  if (first) {
+  if (firstEvent) {
     return {
       node,
-      ...first,
-      isPresumed: first.how === 'restarted' && !hasRestartedWithout(node, earlier, hadIt, facts),
+      ...firstEvent,
+      isPresumed:
+        firstEvent.how === 'restarted' && !hasRestartedWithout(node, earlier, lastSeenAt, facts),
     };
   }
-  const replaced = replacedAt(node, hadIt, until, facts);
+  const replaced = replacedAt(node, lastSeenAt, until, facts);
   if (replaced !== undefined) return { node, how: 'replaced', at: replaced };
   return {
     node,
     how: !removal && leaseEndOn(node, earlier, until) <= until ? 'missed' : 'gone',
-    at: hadIt,
+    at: lastSeenAt,
     removal,
   };
 };
 
 /**
- * No server expires a lease in the value. If a step of its clock has ended that lease, the next
- * holder takes the key over.
+ * Attributes another contender's removal of the key to a step of the node's clock. If the lease is
+ * a time in the key's value, no server expires it: after such a step, the next holder takes the key
+ * over.
  */
 const takeoverAfterStep = (
   node: string,
@@ -86,24 +102,25 @@ const takeoverAfterStep = (
 };
 
 /**
- * On Redis, the watch shows each request that removes a key. Elsewhere the node must have lacked
- * the key before a contender reached it.
+ * Whether it is certain that the restart lost the key, and no request removed it. On Redis, the
+ * watch would show such a request. Elsewhere the node must have been seen without the key before
+ * any contender reached it.
  */
 const hasRestartedWithout = (
   node: string,
   { grant }: Holder,
-  hadIt: Nanos,
+  lastSeenAt: Nanos,
   { run, faults }: Facts,
 ): boolean => {
   if (isRedis(run.begin) || run.lock.mayEndWithConnection) return true;
   const restartAt =
     faults.find(
       ({ kind, nodes, healAt }) =>
-        effectsOf(kind).losesKeys && nodes.includes(node) && healAt > hadIt,
+        effectsOf(kind).losesKeys && nodes.includes(node) && healAt > lastSeenAt,
     )?.healAt ?? 0;
   const empty = run.snapshots
     .within(grant.key, restartAt, NEVER)
-    .find((look) => look.nodes[node] === null);
+    .find((snapshot) => snapshot.nodes[node] === null);
   const hasAsked = (contender: string, until: Nanos): boolean =>
     run.traffic
       .sentBy(processOf(contender), restartAt, until)
@@ -134,9 +151,15 @@ const replacedAt = (
   until: Nanos,
   { promotions }: Facts,
 ): Nanos | undefined => {
-  const back = promotions.findLast((one) => one.node === node && one.at > from && one.at <= until);
+  const promotedBack = promotions.findLast(
+    (promotion) => promotion.node === node && promotion.at > from && promotion.at <= until,
+  );
   return (
-    back && promotions.findLast((one) => one.node !== node && one.at > from && one.at < back.at)?.at
+    promotedBack &&
+    promotions.findLast(
+      (promotion) =>
+        promotion.node !== node && promotion.at > from && promotion.at < promotedBack.at,
+    )?.at
   );
 };
 
@@ -173,7 +196,8 @@ const lastSeen = (node: string, holder: Holder, until: Nanos, { run }: Facts): N
   const { key, token } = holder.grant;
   const grantedAt = grantedOn(node, holder);
   return (
-    run.snapshots.within(key, grantedAt, until).findLast((look) => hasKey(look, node, token))
-      ?.from ?? grantedAt
+    run.snapshots
+      .within(key, grantedAt, until)
+      .findLast((snapshot) => hasKey(snapshot, node, token))?.from ?? grantedAt
   );
 };

@@ -1,4 +1,12 @@
-/** Finds the precaution that would have prevented an overlap in which the lock broke no duty. */
+/**
+ * Finds the precaution that would have prevented an overlap (two holders at once) of a lock that
+ * has no proved bug. A precaution is an optional safeguard, and the report advises adding it:
+ * - `no-validity-check`: the holder began its work with little or nothing left of its lease.
+ * - `no-renewal`: the work outlasted a lease that nobody renewed.
+ * - `no-lost-signal`: the holder could not renew its lease, and was not told to stop in time.
+ *
+ * Most of these overlaps have the class `overrun`, which means that the earlier lease had ended.
+ */
 
 import { leaseOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
@@ -29,9 +37,11 @@ export const precautionBehind = (
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) {
     return 'no-validity-check';
   }
-  if (application) return finding.class === 'overrun' ? ofApplication(finding, facts) : undefined;
+  if (application) {
+    return finding.class === 'overrun' ? precautionOfApplication(finding, facts) : undefined;
+  }
   if (cause.kind === 'self-driven' && finding.class === 'overrun') {
-    return afterLapse(finding, overlap.later.enterAt, facts);
+    return precautionAfterLapse(finding, overlap.later.enterAt, facts);
   }
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;
@@ -40,20 +50,22 @@ export const precautionBehind = (
   const isLate =
     grant.firstLeaseEnd - hold.enterAt < lease / 2 && hold.certainAt - hold.enterAt < lease;
   if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
-  return cause.serverFreeze ? 'no-lost-signal' : afterLapse(finding, cause.lostAt, facts);
+  return cause.serverFreeze ? 'no-lost-signal' : precautionAfterLapse(finding, cause.lostAt, facts);
 };
 
 /**
- * The measured lease is the evidence that a lock has run out. A holder that was cut off was
- * running, and could have watched the time.
+ * For an application, whose lease was measured before the run. A holder that was only cut off from
+ * its servers was still running, and could have watched the time.
  */
-const ofApplication = (
+const precautionOfApplication = (
   { overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): PrecautionName | undefined => {
-  const holdUps = holdUpsOf(earlier, later, run);
-  if (holdUps.length > 0) {
-    return holdUps.every(({ kind }) => effectsOf(kind).cutsLinks) ? 'no-lost-signal' : undefined;
+  const holdUpFaults = holdUpsOf(earlier, later, run);
+  if (holdUpFaults.length > 0) {
+    return holdUpFaults.every(({ kind }) => effectsOf(kind).cutsLinks)
+      ? 'no-lost-signal'
+      : undefined;
   }
   const { session } = run.lock;
   if (session === undefined) return undefined;
@@ -64,8 +76,8 @@ const ofApplication = (
 };
 
 /**
- * A fault broke the connections of a running holder. Its lock kept rivals out for `grace` longer,
- * so the fault has ended only the renewal.
+ * Whether a fault broke the connections of a running holder, and ended only its renewal. The sign
+ * is that its lock kept rivals out for more than `grace` after the fault.
  */
 const hasLostRenewal = (
   { contender, enterAt }: Hold,
@@ -85,8 +97,8 @@ const hasLostRenewal = (
   return obstacles.length > 0 && wasOutlived && pauses.longest(copy, enterAt, lostAt) < grace;
 };
 
-/** The holder entered in time, and its lock ended at `lostAt`. */
-const afterLapse = (
+/** For a holder that entered in time, and whose lock ended at `lostAt`. */
+const precautionAfterLapse = (
   { overlap: { earlier } }: DiagnosedOverlap,
   lostAt: Nanos,
   facts: Facts,
@@ -99,7 +111,7 @@ const afterLapse = (
     lostAt,
   );
   const needsRenewal = !facts.renews && (timeout !== undefined || hiddenLease !== undefined);
-  // No renewal passes a fault that lasts until the lease ends.
+  // A renewal would not have helped against a fault that lasts until the lease ends.
   if (
     needsRenewal &&
     !obstacles.some((fault) => isBlocking(fault.kind) && fault.healedAt >= lostAt)
@@ -109,4 +121,5 @@ const afterLapse = (
   return obstacles.length > 0 || earlier.lossReported ? 'no-lost-signal' : undefined;
 };
 
+/** Whether a fault of this kind stops renewals. Latency only delays them. */
 const isBlocking = (kind: string): boolean => !effectsOf(kind).delaysLinks;

@@ -1,6 +1,10 @@
 /**
- * Decides whether the history proves that a failure is a bug of the lock. docs/verdicts.md states
- * the rule.
+ * Decides whether the history of a run proves that a failure is a bug of the lock. If it does not,
+ * the report says "cause unknown" instead of blaming the lock. docs/verdicts.md states the rule.
+ *
+ * A failure is proved in one of two ways: the history shows the mistake itself, or no injected
+ * fault could have made a correct lock fail like this. For example, an overlap (two holders at
+ * once) after a server restart proves nothing, but the same overlap without any fault does.
  */
 
 import { NEVER } from '../../history/time-span.ts';
@@ -15,6 +19,7 @@ import { type Cause, type DiagnosedOverlap, isDiagnosed, reconnectionIn } from '
 import { disturbancesBefore, disturbancesOf } from './disturbances.ts';
 import type { Facts } from './facts.ts';
 
+/** The causes of an overlap that are mistakes of the lock under any fault. */
 const OWN_MISTAKES: readonly Cause['kind'][] = [
   'early-release',
   'error-as-grant',
@@ -30,7 +35,7 @@ const isOwnMistake = (cause: Cause): boolean =>
     ? cause.earlier.nodes.size === 0 || cause.later.nodes.size === 0
     : OWN_MISTAKES.includes(cause.kind) || reconnectionIn(cause) !== undefined;
 
-/** No server ran at both grants, so one of them had no majority. */
+/** Whether no server was running at both grants, so that one of the grants had no majority. */
 const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
   if (cause.kind !== 'server-killed') return false;
   const { nodes } = facts.run.servers;
@@ -53,8 +58,8 @@ const hasExpired = (cause: Cause): boolean =>
     : cause.kind === 'keys-lost' && cause.losses.some(({ removal }) => removal?.what === 'expired');
 
 /**
- * No server shows whether the lease of an application was still running. Only a young hold of a
- * copy that nothing held up is sure of it.
+ * Whether an application's lease may simply have ended. No server shows that, so it is ruled out
+ * only if the hold was young and no fault held its process up.
  */
 const mayHaveOutlivedLease = (
   { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
@@ -66,11 +71,11 @@ const mayHaveOutlivedLease = (
     holdUpsOf(earlier, later, run).length > 0);
 
 /**
- * Lost updates, bad fencing tokens and work that is done twice need a lock that has ended, as an
- * overlap does.
+ * Whether the finding came before any fault that can end a lock. Lost updates, bad fencing tokens
+ * and work that is done twice can all follow from such a fault, as an overlap can.
  */
 const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Facts): boolean => {
-  // Any copy of an application may have scheduled the work that another one did.
+  // Any instance of an application may have scheduled the work that another one did.
   const concerned =
     contenders.length > 0 && !facts.run.begin.application ? contenders : facts.run.begin.contenders;
   const faults = disturbancesOf(concerned, 0, Number.POSITIVE_INFINITY, facts);
@@ -81,8 +86,8 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
 };
 
 /**
- * Two copies have worked on different jobs at once, so the lock that one job leaves behind stops no
- * other.
+ * Whether two instances have worked on different jobs at once. The lock that one job leaves behind
+ * then stops no other.
  */
 const hasIndependentJobs = ({ work: { pieces } }: Facts['run']): boolean =>
   pieces.some(({ copy, key, began, ended = began }) =>
@@ -120,8 +125,8 @@ const mayBeHindered = (
 };
 
 /**
- * A copy that releases its lock and exits may take a moment to die. duties/shutdown.ts proves that
- * it worked on.
+ * Whether the first holder may only have been exiting after SIGTERM. An instance that releases its
+ * lock and exits may take a moment to die. If it really worked on, duties/shutdown.ts proves that.
  */
 const mayBeExiting = (
   { overlap: { inside, entering } }: DiagnosedOverlap,
@@ -130,18 +135,20 @@ const mayBeExiting = (
   run.faults.shutdownOf(processOf(inside.contender), entering.enterAt) !== undefined &&
   run.turns.of(inside).exited?.how !== 'done';
 
+const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
+  if (mayBeExiting(finding, facts)) return false;
+  if (isOwnMistake(finding.cause) || lacksQuorum(finding.cause, facts)) return true;
+  return (
+    disturbancesBefore(finding, facts).length === 0 &&
+    !hasExpired(finding.cause) &&
+    !mayHaveOutlivedLease(finding, facts)
+  );
+};
+
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
+  // A breach is a bug that comes with the requests that prove it.
   if (finding.breach) return true;
-  if (isDiagnosed(finding) && mayBeExiting(finding, facts)) return false;
-  if (isDiagnosed(finding)) {
-    return (
-      isOwnMistake(finding.cause) ||
-      lacksQuorum(finding.cause, facts) ||
-      (disturbancesBefore(finding, facts).length === 0 &&
-        !hasExpired(finding.cause) &&
-        !mayHaveOutlivedLease(finding, facts))
-    );
-  }
+  if (isDiagnosed(finding)) return isOverlapProved(finding, facts);
   switch (finding.check) {
     // These checks observe the mistake itself.
     case 'grant':
@@ -158,6 +165,6 @@ const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts):
   }
 };
 
-/** `failures`: the findings that the lock's kind does not explain. */
+/** `failures`: the findings that a correct lock of this kind is not expected to have. */
 export const provesBug = (failures: readonly Finding[], facts: Facts): boolean =>
   failures.some((finding) => isProved(finding, failures, facts));

@@ -1,6 +1,8 @@
 /**
- * Finds holders that replaced a closed connection and worked on, although their lock belonged to a
- * connection.
+ * Finds a holder whose lock belonged to a connection, and that silently replaced this connection
+ * and worked on. For example, a PostgreSQL advisory lock is free as soon as its connection closes,
+ * and a client that reconnects does not get it back. cause.ts notes that as the holder's own
+ * mistake when a second holder gets in.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -15,7 +17,10 @@ export interface Reconnection {
   readonly reopenedAt: Nanos;
 }
 
-/** Undefined if the holder left in time, or was paused meanwhile. */
+/**
+ * Undefined if the lock has a lease or session, or if the holder did not reconnect. Also undefined
+ * if it left soon afterwards, not counting a pause of its process.
+ */
 export const reconnectionOf = (
   { contender, enterAt, certainAt }: Hold,
   { lock, traffic, pauses }: RunState,

@@ -1,4 +1,9 @@
-/** Finds out, from the watches of the servers, how a holder's entries ended. */
+/**
+ * Lists how a holder's key ended on each server: it expired, was deleted or overwritten by a
+ * request, or was dropped by the server. The source is the test's watch, which records every change
+ * of the lock's entries (keys, rows or places in a queue). Reports use the list to say why a second
+ * holder could get the lock.
+ */
 
 import { grantedEntriesOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
@@ -18,22 +23,21 @@ export interface Removal {
 }
 
 /**
- * For each server that had the holder's entry and had lost it by `until`, in the order of time.
- * Empty without a watch.
+ * One removal for each server that had the holder's entry and had lost it by `until`, in the order
+ * of time. Empty if the servers were not watched.
  */
-export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] =>
-  [...new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry])).values()]
-    .flatMap(({ created, ended }): Removal[] =>
-      ended && ended.earliestAt <= until
-        ? [
-            {
-              node: ended.node,
-              what: ended.what,
-              by: ended.by,
-              at: Math.min(ended.at, until),
-              wasEphemeral: created.ephemeral === true,
-            },
-          ]
-        : [],
-    )
-    .toSorted((one, other) => one.at - other.at);
+export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] => {
+  const lastEntryByNode = new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry]));
+  const removals: Removal[] = [];
+  for (const { created, ended } of lastEntryByNode.values()) {
+    if (!ended || ended.earliestAt > until) continue;
+    removals.push({
+      node: ended.node,
+      what: ended.what,
+      by: ended.by,
+      at: Math.min(ended.at, until),
+      wasEphemeral: created.ephemeral === true,
+    });
+  }
+  return removals.toSorted((one, other) => one.at - other.at);
+};

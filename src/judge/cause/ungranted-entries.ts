@@ -1,6 +1,10 @@
 /**
- * Finds contenders that entered although no server can have granted them the lock, because their
- * program treats an error as a grant.
+ * Finds contenders that entered the critical section although no server can have granted them the
+ * lock. That proves that their program treats an error as a grant.
+ *
+ * It looks at each holder that had no key on the servers (`keylessSince` is when it began to
+ * acquire). A missing key alone proves nothing, since a failover may have lost a real grant. So the
+ * class follows grants, promotions and demotions, to rule that out.
  */
 
 import type { Grant, Hold } from '../../history/holds.ts';
@@ -9,15 +13,17 @@ import type { Nanos } from '../../model/time.ts';
 import type { Handlers } from '../checkers/checker.ts';
 
 /**
- * The proof that no server can have granted the lock. `holder` had it from the only server that
- * could.
+ * The proof that no server can have granted the lock.
+ * - `too-few-servers`: too few servers were running throughout the attempt.
+ * - `old-primary-taken`, `new-primary-taken`: only that server could have granted the lock, and
+ *   `holder` already had it from there.
  */
 export type UngrantedEntry =
   | { readonly proof: 'too-few-servers' }
   | { readonly proof: 'old-primary-taken'; readonly holder: string }
   | { readonly proof: 'new-primary-taken'; readonly holder: string; readonly primary: string };
 
-const isOn = (node: string | undefined, { answers }: Grant): boolean =>
+const wasGrantedBy = (node: string | undefined, { answers }: Grant): boolean =>
   answers.some((answer) => answer.node === node && answer.said === 'granted');
 
 const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
@@ -26,14 +32,15 @@ const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
 export class UngrantedEntries {
   readonly #run: RunState;
   readonly #entries = new WeakMap<Hold, UngrantedEntry>();
-  /** The latest grant, and the latest one of a server that is no longer the primary. */
-  #latest: Grant | undefined;
-  #latestOfOld: Grant | undefined;
+  /** The latest grant of any server. */
+  #latestGrant: Grant | undefined;
+  /** The latest grant of a server that is no longer the primary. */
+  #latestGrantOfOldPrimary: Grant | undefined;
   /**
    * The old primary still had a lock when it was demoted. Until then it refused all others, and
    * afterwards it grants nothing.
    */
-  #handedOver = false;
+  #wasTakenAtDemotion = false;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -41,17 +48,18 @@ export class UngrantedEntries {
 
   readonly on: Handlers = {
     granted: (grant) => {
-      this.#latest = grant;
-      if (!isOn(this.#promoted, grant)) this.#latestOfOld = grant;
+      this.#latestGrant = grant;
+      if (!wasGrantedBy(this.#promoted, grant)) this.#latestGrantOfOldPrimary = grant;
     },
     milestone: ({ what, node, at }) => {
       if (what === 'promoted') {
-        this.#latestOfOld = this.#latest;
-        this.#handedOver = false;
+        this.#latestGrantOfOldPrimary = this.#latestGrant;
+        this.#wasTakenAtDemotion = false;
       }
-      const last = this.#latestOfOld;
+      const last = this.#latestGrantOfOldPrimary;
       if (what === 'demoted') {
-        this.#handedOver = last !== undefined && isOn(node, last) && isRunning(last, at);
+        this.#wasTakenAtDemotion =
+          last !== undefined && wasGrantedBy(node, last) && isRunning(last, at);
       }
     },
     opened: (hold) => {
@@ -60,6 +68,7 @@ export class UngrantedEntries {
     },
   };
 
+  /** The proof that this holder had no grant. Undefined if it may have had one. */
   of(hold: Hold): UngrantedEntry | undefined {
     return this.#entries.get(hold);
   }
@@ -77,7 +86,7 @@ export class UngrantedEntries {
       return { proof: 'too-few-servers' };
     }
     const primary = this.#promoted;
-    if (primary === undefined || !this.#latest) return undefined;
+    if (primary === undefined || !this.#latestGrant) return undefined;
     const { lease = Number.POSITIVE_INFINITY } = lock;
     const open = holds.open(key);
     const rival = open.find(
@@ -86,13 +95,15 @@ export class UngrantedEntries {
         hold.keylessSince !== undefined &&
         enterAt - hold.keylessSince < lease,
     );
-    // A grant of the new primary can only be lost by another mistake.
-    if (rival && !isOn(primary, this.#latest)) {
+    // If the new primary had granted the lock, only another mistake could have lost that key.
+    if (rival && !wasGrantedBy(primary, this.#latestGrant)) {
       return { proof: 'old-primary-taken', holder: rival.contender };
     }
-    if (!this.#handedOver || this.#latestOfOld?.contender === contender) return undefined;
+    if (!this.#wasTakenAtDemotion || this.#latestGrantOfOldPrimary?.contender === contender) {
+      return undefined;
+    }
     const holder = open.find(
-      ({ grant }) => grant && isOn(primary, grant) && isRunning(grant, enterAt),
+      ({ grant }) => grant && wasGrantedBy(primary, grant) && isRunning(grant, enterAt),
     );
     return holder && { proof: 'new-primary-taken', holder: holder.contender, primary };
   }

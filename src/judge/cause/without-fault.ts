@@ -1,4 +1,12 @@
-/** Separates violations that a fault caused from violations that need no fault. */
+/**
+ * Separates violations that an injected fault caused from those that would have happened anyway.
+ * The latter are marked `withoutFault`, and a user's list of accepted failures never covers them.
+ *
+ * Most findings count as caused by any earlier fault. An overlap (two holders at once) gets a
+ * closer look, by its class: if a lease had ended (`overrun`, `expired-grant`), a fault must have
+ * delayed the holder. If both leases were running (`split-brain`), a fault must have changed the
+ * servers.
+ */
 
 import type { Hold } from '../../history/holds.ts';
 import { hasOneHolder } from '../../model/contract.ts';
@@ -21,9 +29,9 @@ import { keyNowhere } from './holder.ts';
  * Gives an overlap that counts its `cause`, and marks a finding with `withoutFault` if no fault
  * caused it.
  */
-export const diagnose = (found: Finding, facts: Facts): Finding => {
-  if (!found.counts) return found;
-  const finding = isOverlap(found) ? { ...found, cause: causeOf(found, facts) } : found;
+export const diagnose = (original: Finding, facts: Facts): Finding => {
+  if (!original.counts) return original;
+  const finding = isOverlap(original) ? { ...original, cause: causeOf(original, facts) } : original;
   const isByFault = isDiagnosed(finding)
     ? isOverlapByFault(finding, facts)
     : followsFault(finding.lines.at(-1), facts);
@@ -36,13 +44,13 @@ const followsFault = (line: number | undefined, { faults }: Facts): boolean =>
 const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   const { class: name, cause, overlap } = finding;
   const holds = [overlap.inside, overlap.entering];
-  // The test provokes the overrun by long work, as others do by a fault.
+  // Long work is the test's way to provoke an overrun, so it counts like a fault.
   if (name === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts))) return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
     return false;
   }
-  // For self-driven programs and stolen keys, any earlier fault may be the cause.
+  // For programs that report no grants, and for stolen keys, any earlier fault may be the cause.
   if (cause.kind === 'self-driven' || name === 'chained') return true;
   if (
     name === 'split-brain' &&
@@ -67,8 +75,8 @@ const wasProlonged = ({ inside, entering }: Overlap, { run }: Facts): boolean =>
 };
 
 /**
- * Among several holders, a fault may have cost any one its place: it acted on the servers between
- * the oldest grant and the entry.
+ * For a lock with several holders: whether a fault may have cost any of them its place. Such a
+ * fault acted on the servers between the oldest holder's attempt and the entry of the newest.
  */
 const mayHaveLostAHolder = (
   { crowd, inside, entering }: Overlap,

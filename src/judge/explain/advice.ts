@@ -1,6 +1,10 @@
 /**
- * Says what to change in a lock that broke no duty, if a missing precaution or a certain cause
- * shows it. A breach has its own advice.
+ * Chooses the advice for a lock that failed although no breach (a bug with the requests that prove
+ * it) was found. A breach has its own advice. The result is one of:
+ * - a missing precaution, which is an optional safeguard such as renewal, with advice on adding it;
+ * - advice on a mistake that the history proves, such as an error that was taken for a grant;
+ * - `causeUnknown`, if a correct lock might have failed in the same way; or
+ * - nothing.
  */
 
 import {
@@ -41,7 +45,7 @@ const NO_RECONNECTION =
 const DURABLE_COUNTER =
   'Take the fencing tokens from a counter that survives the loss of a server, such as a revision of etcd.';
 
-/** Only causes that the history proves. */
+/** The advice by the cause of an overlap. Only causes that the history proves have any. */
 const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   'early-release': 'Release the lock only after the work has ended.',
   'error-as-grant':
@@ -51,7 +55,7 @@ const CAUSE_ADVICE: Partial<Readonly<Record<Cause['kind'], string>>> = {
   minority: 'Enter only after a majority of the servers has granted the lock.',
 };
 
-const checkAdvice = (name: string, checks: readonly CheckResult[]): string | undefined => {
+const adviceOfCheck = (name: string, checks: readonly CheckResult[]): string | undefined => {
   const findings = checks.flatMap((check) =>
     check.name === name ? check.findings.filter(({ counts }) => counts) : [],
   );
@@ -63,9 +67,10 @@ const checkAdvice = (name: string, checks: readonly CheckResult[]): string | und
 type Judged = Pick<RunResult, 'asExpected' | 'accepted' | 'mistakes' | 'checks'>;
 
 /**
- * The findings that are charged to the lock. A failure that the scenario is there to show has none.
+ * The findings that count as the lock's own mistakes. Empty if the scenario exists to show this
+ * failure.
  */
-const chargesOf = (
+const findingsChargedToLock = (
   { asExpected, accepted, mistakes = [], checks }: Judged,
   { run }: Facts,
 ): Finding[] => {
@@ -79,13 +84,14 @@ const chargesOf = (
     .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
 };
 
+/** `overlap`: the overlap of two holders that the report explains, if the run had one. */
 export const remedyOf = (
   judged: Judged,
   overlap: DiagnosedOverlap | undefined,
   facts: Facts,
 ): Remedy => {
   const remedy = adviceOn(judged, overlap, facts);
-  const charges = chargesOf(judged, facts);
+  const charges = findingsChargedToLock(judged, facts);
   return remedy.precaution || charges.length === 0 || provesBug(charges, facts)
     ? remedy
     : { causeUnknown: true };
@@ -112,11 +118,15 @@ const adviceOn = (
       advice: precautionAdvice('no-release-on-failure', facts),
     };
   }
-  const explained = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
-  if (explained && reconnectionIn(explained.cause)) return { advice: NO_RECONNECTION };
+  const leadingOverlap = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
+  if (leadingOverlap && reconnectionIn(leadingOverlap.cause)) return { advice: NO_RECONNECTION };
   const precaution =
-    mistake === 'grant' ? 'no-validity-check' : explained && precautionBehind(explained, facts);
+    mistake === 'grant'
+      ? 'no-validity-check'
+      : leadingOverlap && precautionBehind(leadingOverlap, facts);
   if (precaution) return { precaution, advice: precautionAdvice(precaution, facts) };
-  const advice = explained ? CAUSE_ADVICE[explained.cause.kind] : checkAdvice(mistake, checks);
+  const advice = leadingOverlap
+    ? CAUSE_ADVICE[leadingOverlap.cause.kind]
+    : adviceOfCheck(mistake, checks);
   return advice === undefined ? {} : { advice };
 };

@@ -1,4 +1,9 @@
-/** Explains a run of an application by its work alone. */
+/**
+ * Writes the sentences that explain a run of an application: why it failed with an overlap (two
+ * instances doing the same work at once), or what a pass has shown. The test does not control an
+ * application's lock, so the sentences speak only of its work. The messages call an instance a
+ * "copy", and a stay in the critical section a "hold".
+ */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
@@ -17,7 +22,7 @@ export const describeApplicationOverlap = (
   const { begin, lock } = narrator.facts.run;
   const first = processOf(inside.contender);
   const second = processOf(entering.contender);
-  const later = span(inside.enterAt, entering.enterAt);
+  const delay = span(inside.enterAt, entering.enterAt);
   const evidence =
     begin.witness === 'work'
       ? `${first} was still working: its call to $WORK_URL was open`
@@ -25,7 +30,7 @@ export const describeApplicationOverlap = (
   return [
     begin.application?.leads
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
-      : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${later} later. ${evidence}.`,
+      : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${delay} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
     ...(lock.session === undefined
       ? []
@@ -33,7 +38,9 @@ export const describeApplicationOverlap = (
   ];
 };
 
-/** `values`: those of the check `coverage`. */
+/**
+ * `values` are the figures of the check `coverage`, which describe the hold that the run tested.
+ */
 export const describeApplicationPass = (
   values: CheckResult['values'],
   { facts }: Narrator,
@@ -53,7 +60,7 @@ export const describeApplicationPass = (
     takeoverMillis === undefined
       ? ''
       : ` Another copy took over ${duration(Number(takeoverMillis))} later.`;
-  const sentences = {
+  const sentenceByEnd = {
     died: `${holder} died while it held ${key}.${takeover}`,
     left: `${holder} gave up ${key} after ${stay}${through}, before another copy entered.${takeover}`,
     finished: `${holder} held ${key} for ${stay}${through}, and no other copy entered meanwhile.`,
@@ -66,6 +73,7 @@ export const describeApplicationPass = (
       `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`,
     ];
   }
+  // No fault met the tested hold, but the servers restarted at another time and the work resumed.
   const outage =
     during.length === 0 &&
     facts.faults.find(
@@ -75,6 +83,7 @@ export const describeApplicationPass = (
   if (outage) {
     return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
   }
+  // A second instance did enter, and an idempotency key or a fencing token made that harmless.
   const hadRival = holds.all.some(
     (other) =>
       hold &&
@@ -83,5 +92,5 @@ export const describeApplicationPass = (
       other.enterAt < hold.endAt &&
       absorptionOf([hold, other], facts.run),
   );
-  return hadRival ? [count] : [count, sentences[end as keyof typeof sentences]];
+  return hadRival ? [count] : [count, sentenceByEnd[end as keyof typeof sentenceByEnd]];
 };

@@ -1,4 +1,11 @@
-/** Describes a failover that left a key behind. */
+/**
+ * Writes the sentences that explain how a failover let two holders in. For example: "Replication
+ * was cut at 0.50 s, so the key never reached redis-2. redis-1 went down at 0.90 s. redis-2 became
+ * the primary without the key, and gave the lock to c2 at 3.10 s."
+ *
+ * cause/failover.ts has found what happened. `first` is the server of the earlier grant, and
+ * `second` that of the later one.
+ */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -12,20 +19,22 @@ export const describeFailover = (
   narrator: Narrator,
 ): string[] => {
   const { contender, okAt } = later.grant;
-  const gave = `gave the lock to ${contender} ${narrator.at(okAt)}`;
+  const gaveTheLock = `gave the lock to ${contender} ${narrator.at(okAt)}`;
   if (how === 'second-stale') {
-    return [`${first} had become the primary, but ${second} still acted as one and ${gave}.`];
+    return [
+      `${first} had become the primary, but ${second} still acted as one and ${gaveTheLock}.`,
+    ];
   }
   if (how === 'first-stale') {
     return [
-      `${second} had become the primary before, but ${first} still acted as one. ${second} ${gave}.`,
+      `${second} had become the primary before, but ${first} still acted as one. ${second} ${gaveTheLock}.`,
     ];
   }
   return [
     ...describeKeyLeftBehind(earlier, second, okAt, narrator),
     how === 'promoted'
-      ? `${second} became the primary without the key, and ${gave}.`
-      : `${second}, without the key, ${gave}.`,
+      ? `${second} became the primary without the key, and ${gaveTheLock}.`
+      : `${second}, without the key, ${gaveTheLock}.`,
   ];
 };
 
@@ -54,24 +63,25 @@ const describeReplication = (
   until: Nanos,
   { facts, at }: Narrator,
 ): string[] => {
-  const granted = grantedOn(primary, holder);
+  const grantedAt = grantedOn(primary, holder);
   const cut = facts.faults.findLast(
     ({ kind, nodes, provedAt, healAt }) =>
       effectsOf(kind).cutsReplication &&
       nodes.includes(primary) &&
       nodes.includes(successor) &&
-      provedAt <= granted &&
-      healAt > granted,
+      provedAt <= grantedAt &&
+      healAt > grantedAt,
   );
   if (cut) {
     return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
   }
   const observation = facts.run.snapshots
-    .within(holder.grant.key, granted, until)
-    .findLast((look) => look.nodes[successor] === null);
+    .within(holder.grant.key, grantedAt, until)
+    .findLast((snapshot) => snapshot.nodes[successor] === null);
   return observation ? [`${successor} did not have the key ${at(observation.at)}.`] : [];
 };
 
+/** The fault that cost the primary its place, such as "redis-1 went down at 0.90 s." */
 const describeDeposal = (
   primary: string,
   holder: Holder,
@@ -80,10 +90,10 @@ const describeDeposal = (
 ): string[] => {
   const fault = deposingFault(primary, holder, until, facts);
   if (!fault) return [];
-  const granted = grantedOn(primary, holder);
+  const grantedAt = grantedOn(primary, holder);
   // A fault injected before the grant but proved after it acted after the grant, since the node
   // still answered.
-  const since = fault.provedAt <= granted ? fault.injectAt : Math.max(fault.injectAt, granted);
+  const since = fault.provedAt <= grantedAt ? fault.injectAt : Math.max(fault.injectAt, grantedAt);
   const { silencesNode, demotesPrimary } = effectsOf(fault.kind);
   return [`${primary} ${silencesNode ?? demotesPrimary} ${at(since)}.`];
 };

@@ -1,12 +1,16 @@
-/** Describes how a holder got the lock. */
+/**
+ * Writes the sentences about one holder of a lock, from which the explanation of a failure is
+ * built: when and on which nodes (servers) it got the lock, and what was wrong with that grant. The
+ * `Narrator` formats times and lists of nodes.
+ */
 
 import { duration, list } from '../../model/phrases.ts';
 import { millis, type Nanos } from '../../model/time.ts';
 import type { Holder } from '../cause/holder.ts';
 import type { Narrator } from './narrator.ts';
 
-/** `c1 got lock:orders on redis-3 and redis-4 at 0.71 s`. */
-export const got = (
+/** Such as `c1 got lock:orders on redis-3 and redis-4 at 0.71 s`, without a full stop. */
+export const grantClause = (
   { grant, nodes: granting }: Holder,
   { nodes, at }: Narrator,
   lock = grant.key,
@@ -15,12 +19,13 @@ export const got = (
 
 export const describeGrant = (holder: Holder, narrator: Narrator): string => {
   const { grant, leaseEnd } = holder;
-  if (!Number.isFinite(leaseEnd)) return `${got(holder, narrator)}.`;
+  if (!Number.isFinite(leaseEnd)) return `${grantClause(holder, narrator)}.`;
   return leaseEnd > grant.firstLeaseEnd
-    ? `${got(holder, narrator)}, and had extended its lease to ${narrator.time(leaseEnd)}.`
-    : `${got(holder, narrator)}. Its lease ran to ${narrator.time(leaseEnd)}.`;
+    ? `${grantClause(holder, narrator)}, and had extended its lease to ${narrator.time(leaseEnd)}.`
+    : `${grantClause(holder, narrator)}. Its lease ran to ${narrator.time(leaseEnd)}.`;
 };
 
+/** For a grant whose lease was already over when it came. Any other grant is described as usual. */
 export const describeLateGrant = (holder: Holder, narrator: Narrator): string => {
   const { contender, key, start, okAt, firstLeaseEnd } = holder.grant;
   if (firstLeaseEnd > okAt) return describeGrant(holder, narrator);
@@ -29,15 +34,16 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
 };
 
 /**
- * Explains a long hold that the test caused. Long work with a running lease is no mistake, so the
- * test did not cause the overlap.
+ * Says so if the test itself kept the holder in the critical section before `until`; otherwise
+ * empty. That only stands in for long work under a running lease, so it is not the cause of the
+ * failure.
  */
 export const describeDetention = ({ hold }: Holder, until: Nanos, { facts }: Narrator): string[] =>
   (facts.run.turns.of(hold).detained?.from ?? until) < until
     ? [`The test kept ${hold.contender} inside, as long work would.`]
     : [];
 
-/** Empty for a holder with enough votes. */
+/** Says that the holder had no majority of the nodes. Empty if it had one. */
 export const describeMinority = (
   { grant, nodes, votes }: Holder,
   { facts }: Narrator,

@@ -1,5 +1,7 @@
 /**
- * Says in a sentence or two which promise a lock has kept, if it is more than one holder at a time.
+ * Writes the explanation of a passed run for locks that promise something other than one holder at
+ * a time: semaphores, read-write locks, and locks for work that is due once in each period. For
+ * example: "40 holds, and never more than 3 at once." A hold is one stay in the critical section.
  */
 import type { Contract } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
@@ -11,7 +13,7 @@ interface Counts {
   readonly faults: number;
 }
 
-/** Undefined for a lock with one holder. */
+/** Undefined for an ordinary lock with one holder, which pass.ts describes. */
 export const describeKeptPromise = (
   { permits, readWrite, oncePer }: Contract,
   { holds, contended, faults }: Counts,

@@ -1,4 +1,9 @@
-/** Describes how nodes lost a holder's key during its lease. */
+/**
+ * Writes the sentences that say how nodes (servers) lost a holder's key while its lease was
+ * running, such as "redis-1 went down at 1.60 s, and came back without c1's key." They explain why
+ * a second holder could get the lock. cause/key-loss.ts has found each loss and its kind, and the
+ * `Narrator` formats times and lists of nodes.
+ */
 
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/life.ts';
@@ -11,7 +16,7 @@ import { describeKeyLeftBehind } from './failover.ts';
 import { describeDetention, describeGrant } from './holder.ts';
 import type { Narrator } from './narrator.ts';
 
-/** Explains a lock that was lost without an overlap. */
+/** Explains a lock that was lost although no second holder happened to enter. */
 export const describeLostLock = (
   { hold, grant, leaseEnd, at, without, promoted }: UnmetLoss,
   narrator: Narrator,
@@ -53,45 +58,51 @@ export const describeKeyLosses = (
   const unwatched = gone.filter(({ removal }) => !removal);
   const nodesOf = (some: readonly KeyLoss[]): string =>
     narrator.nodes(some.map(({ node }) => node));
-  const each = (nodes: readonly KeyLoss[]): string => (nodes.length === 1 ? '' : ' each');
-  return [
-    ...(restarted.length > 0
-      ? [
-          `${whenEach(restarted, 'went down', narrator)}, and${each(restarted)} came back without ${contender}'s key.`,
-        ]
-      : []),
-    ...(presumed.length > 0
-      ? [
-          `${whenEach(presumed, 'went down', narrator)}. Afterwards ${contender}'s key was gone, and the history does not show what removed it.`,
-        ]
-      : []),
-    ...(['stepped', 'reset'] as const).flatMap((how) => {
-      const moved = lossesBy(how);
-      const verb =
-        how === 'stepped' ? 'jumped' : moved.length === 1 ? 'was set right' : 'were set right';
-      const clock = moved.length === 1 ? 'The clock of' : 'The clocks of';
-      return moved.length === 0
-        ? []
-        : [`${clock} ${whenEach(moved, verb, narrator)}, and there ${contender}'s lease was over.`];
-    }),
-    ...lossesBy('replaced').map(
-      ({ node, at }) =>
-        `Another server became the primary ${narrator.at(at)}, and ${node} took over its keys before it was the primary again: ${contender}'s was gone.`,
-    ),
-    ...(missed.length > 0
-      ? [`${contender}'s key expired on ${nodesOf(missed)}, which a renewal had missed.`]
-      : []),
-    ...describeRemovals(
-      gone.flatMap(({ removal }) => removal ?? []),
-      contender,
-      narrator,
-    ),
-    ...(unwatched.length > 0
-      ? [
-          `${contender}'s key disappeared from ${nodesOf(unwatched)}. The history does not show why.`,
-        ]
-      : []),
-  ];
+  const sentences: string[] = [];
+  if (restarted.length > 0) {
+    const each = restarted.length === 1 ? '' : ' each';
+    sentences.push(
+      `${whenEach(restarted, 'went down', narrator)}, and${each} came back without ${contender}'s key.`,
+    );
+  }
+  if (presumed.length > 0) {
+    sentences.push(
+      `${whenEach(presumed, 'went down', narrator)}. Afterwards ${contender}'s key was gone, and the history does not show what removed it.`,
+    );
+  }
+  for (const how of ['stepped', 'reset'] as const) {
+    const moved = lossesBy(how);
+    if (moved.length > 0) sentences.push(describeMovedClocks(moved, how, contender, narrator));
+  }
+  for (const { node, at } of lossesBy('replaced')) {
+    sentences.push(
+      `Another server became the primary ${narrator.at(at)}, and ${node} took over its keys before it was the primary again: ${contender}'s was gone.`,
+    );
+  }
+  if (missed.length > 0) {
+    sentences.push(`${contender}'s key expired on ${nodesOf(missed)}, which a renewal had missed.`);
+  }
+  const removals = gone.flatMap(({ removal }) => removal ?? []);
+  sentences.push(...describeRemovals(removals, contender, narrator));
+  if (unwatched.length > 0) {
+    sentences.push(
+      `${contender}'s key disappeared from ${nodesOf(unwatched)}. The history does not show why.`,
+    );
+  }
+  return sentences;
+};
+
+const describeMovedClocks = (
+  losses: readonly KeyLoss[],
+  how: 'stepped' | 'reset',
+  owner: string,
+  narrator: Narrator,
+): string => {
+  const isSingle = losses.length === 1;
+  const clocks = isSingle ? 'The clock of' : 'The clocks of';
+  const setRight = isSingle ? 'was set right' : 'were set right';
+  const verb = how === 'stepped' ? 'jumped' : setRight;
+  return `${clocks} ${whenEach(losses, verb, narrator)}, and there ${owner}'s lease was over.`;
 };
 
 const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): string => {
@@ -117,12 +128,12 @@ export const describeRemovals = (
 
 /** `redis-1 and redis-2 went down at 1.60 s and redis-3 at 4.62 s`. */
 const whenEach = (losses: readonly KeyLoss[], verb: string, narrator: Narrator): string => {
-  const nodes = new Map<string, string[]>();
+  const nodesByTime = new Map<string, string[]>();
   for (const { node, at } of losses) {
-    nodes.set(narrator.at(at), [...(nodes.get(narrator.at(at)) ?? []), node]);
+    nodesByTime.set(narrator.at(at), [...(nodesByTime.get(narrator.at(at)) ?? []), node]);
   }
   return list(
-    [...nodes].map(
+    [...nodesByTime].map(
       ([when, names], index) => `${list(names)}${index === 0 ? ` ${verb}` : ''} ${when}`,
     ),
   );

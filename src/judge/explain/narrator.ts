@@ -1,4 +1,8 @@
-/** What every explanation needs: the facts of the run, and words for its times and nodes. */
+/**
+ * The context that every function in this folder gets to write its sentences about a run. It has
+ * the facts of the run, and formats times and lists of nodes (servers) in one way everywhere. Times
+ * are nanoseconds in the history, and seconds since the first attempt at the lock in a sentence.
+ */
 
 import { list } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -9,7 +13,7 @@ export class Narrator {
   /** The start of the workload, which is time 0 in reports. */
   readonly start: Nanos;
 
-  /** Create it after the last line. */
+  /** Create it after the whole history has been read. */
   constructor(facts: Facts) {
     const { turns, lock } = facts.run;
     this.facts = facts;

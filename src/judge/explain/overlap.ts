@@ -1,6 +1,12 @@
 /**
- * Puts the cause of an overlap into words: how each holder got the lock, and why the second one
- * could.
+ * Writes the sentences that explain an overlap (two holders of one lock at once): how each holder
+ * got the lock, and why the second one could. cause/cause.ts has found the `Cause`, and this file
+ * has the wording for each kind. For example: "c1 got lock:orders at 0.10 s. Its lease ran to 2.10
+ * s. c1 was paused from 0.20 s to 3.00 s, and its lease ended meanwhile. So c2 rightly got the lock
+ * at 2.15 s."
+ *
+ * `earlier` and `later` are the holders in the order of their grants, and `inside` and `entering`
+ * in the order in which they entered. In an overrun, the earlier lease had already ended.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -35,7 +41,7 @@ import {
   describeGrant,
   describeLateGrant,
   describeMinority,
-  got,
+  grantClause,
 } from './holder.ts';
 import { describeKeyLosses, describeRemovals } from './key-loss.ts';
 import type { Narrator } from './narrator.ts';
@@ -51,7 +57,10 @@ export const describeOverlap = (finding: DiagnosedOverlap, narrator: Narrator): 
   return [describeEarlierGrant(cause, narrator), ...describeSequel(finding, cause, narrator)];
 };
 
-/** The same without the earlier grant, unless that grant was the mistake. */
+/**
+ * A shorter form for lists of runs. It leaves out the earlier grant, unless that grant was the
+ * mistake.
+ */
 export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
   const { cause } = finding;
   if (!hasHolders(cause) || cause.kind === 'expired-grant') {
@@ -73,7 +82,8 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
 };
 
 /**
- * For an overlap that follows from a broken duty. Only a failover or a shared token adds to that.
+ * For an overlap that follows from a breach (a proved bug), whose own text tells most of the story.
+ * Only a failover or a shared token adds to that.
  */
 export const describeBreachedOverlap = (
   finding: DiagnosedOverlap,
@@ -85,13 +95,18 @@ export const describeBreachedOverlap = (
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
   if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
-  return (breach.breach && isUngranted(breach.breach)) ||
-    breach.contenders.at(-1) !== inside.contender
-    ? [breach.text, `So ${inside.contender} and ${entering.contender} were both inside ${at}.`]
-    : [
-        breach.text,
-        `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`,
-      ];
+  const enteredWithoutGrant = breach.breach !== undefined && isUngranted(breach.breach);
+  const harmedFirstHolder = breach.contenders.at(-1) === inside.contender;
+  if (enteredWithoutGrant || !harmedFirstHolder) {
+    return [
+      breach.text,
+      `So ${inside.contender} and ${entering.contender} were both inside ${at}.`,
+    ];
+  }
+  return [
+    breach.text,
+    `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`,
+  ];
 };
 
 /**
@@ -120,7 +135,7 @@ const describeEarlierGrant = (
   { kind, earlier }: CauseWithGrants & Holders,
   narrator: Narrator,
 ): string => {
-  if (kind === 'early-release') return `${got(earlier, narrator)}.`;
+  if (kind === 'early-release') return `${grantClause(earlier, narrator)}.`;
   return kind === 'expired-grant'
     ? describeLateGrant(earlier, narrator)
     : describeGrant(earlier, narrator);
@@ -155,7 +170,7 @@ const describeCause = (
   const { at } = narrator;
   const detention =
     finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
-  const gotItToo = `${got(later, narrator, 'the lock')}.`;
+  const gotItToo = `${grantClause(later, narrator, 'the lock')}.`;
   const rightlyGotIt = `So ${later.grant.contender} rightly got the lock ${at(later.grant.okAt)}.`;
   switch (cause.kind) {
     case 'expired-grant':
@@ -251,10 +266,10 @@ const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): str
   const removals = removalsOf(earlier.hold, later.grant.okAt, narrator.facts.run).filter(
     ({ what }) => what !== 'expired' || !Number.isFinite(earlier.leaseEnd),
   );
-  const ends = describeRemovals(removals, earlier.grant.contender, narrator);
+  const removalSentences = describeRemovals(removals, earlier.grant.contender, narrator);
   return holderPause
-    ? [describePause(cause, holderPause, narrator), ...ends]
-    : [...ends, describeLongHold(cause, narrator)];
+    ? [describePause(cause, holderPause, narrator), ...removalSentences]
+    : [...removalSentences, describeLongHold(cause, narrator)];
 };
 
 const describeLateSignal = (
@@ -293,7 +308,7 @@ const describeLongHold = (
   }
   const renewedAt = lastRenewalOf(hold, lostAt, facts.run);
   const lease = hiddenLease ?? Math.min(firstLeaseEnd, lapseOf(hold, facts.run)) - start;
-  // A lease in the value is only known to have ended once it is old enough.
+  // A lease that is stored in the key's value is known to have ended only once it is old enough.
   if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease)) {
     return `${contender} stayed inside after its key had gone.`;
   }
@@ -321,36 +336,36 @@ const describeKeyTheft = (
     ? `${thief} extended its lease ${narrator.at(at)}, but the key on ${narrator.nodes(nodes)} was ${victim.contender}'s.`
     : `${thief} released the lock ${narrator.at(at)}, and deleted ${victim.contender}'s key on ${narrator.nodes(nodes)}.`;
 
+const describeLateEntry = ({ earlier, later }: Overlap, { facts }: Narrator): string[] => {
+  const { contender, lossReported, enterAt, endAt } = earlier;
+  const wasHeldUp =
+    facts.run.faults.disturbing(contender, 'servers', attemptedAt(earlier), enterAt).length > 0;
+  return [
+    wasHeldUp
+      ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
+      : `${contender} got the lock, and began its work after the lease had ended.`,
+    `By then ${later.contender} rightly had the lock.`,
+    ...(lossReported
+      ? [`${contender}'s lock reported the loss ${span(enterAt, endAt)} after the entry.`]
+      : []),
+  ];
+};
+
 const describeWithoutGrants = (
   { overlap }: DiagnosedOverlap,
   cause: CauseWithoutGrants,
   narrator: Narrator,
 ): string[] => {
-  const { contender, lossReported, enterAt, endAt } = overlap.earlier;
   switch (cause.kind) {
-    case 'self-driven':
-      if (narrator.facts.run.begin.application) {
-        return describeApplicationOverlap(overlap, narrator);
-      }
-      return (narrator.facts.run.begin.witness ? describeServiceOverlap : describeSelfDriven)(
-        overlap,
-        narrator,
-      );
+    case 'self-driven': {
+      const { application, witness } = narrator.facts.run.begin;
+      if (application) return describeApplicationOverlap(overlap, narrator);
+      return witness
+        ? describeServiceOverlap(overlap, narrator)
+        : describeSelfDriven(overlap, narrator);
+    }
     case 'late-entry':
-      return [
-        narrator.facts.run.faults.disturbing(
-          contender,
-          'servers',
-          attemptedAt(overlap.earlier),
-          enterAt,
-        ).length > 0
-          ? `${contender} asked for the lock, was held up, and entered after its lease had ended.`
-          : `${contender} got the lock, and began its work after the lease had ended.`,
-        `By then ${overlap.later.contender} rightly had the lock.`,
-        ...(lossReported
-          ? [`${contender}'s lock reported the loss ${span(enterAt, endAt)} after the entry.`]
-          : []),
-      ];
+      return describeLateEntry(overlap, narrator);
     case 'error-as-grant':
       return [
         `${cause.contender} entered ${describeUngranted(cause.entry)}: it treats an error as a grant.`,
@@ -377,8 +392,8 @@ const describeUngranted = (entry: UngrantedEntry): string => {
 };
 
 /**
- * A server that only freezes or is cut off keeps what it granted, unless another can take its
- * place. A quorum keeps it always.
+ * Whether a server can lose a grant in this fault. One that only freezes or is cut off keeps what
+ * it granted, unless another can take its place. A consensus cluster always keeps it.
  */
 const mayLoseGrants = ({ kind }: FaultSpan, { servers }: RunState): boolean => {
   const { losesKeys, movesNodeClock } = effectsOf(kind);

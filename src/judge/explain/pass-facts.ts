@@ -1,4 +1,8 @@
-/** Collects what a lock has survived, which explains a pass. */
+/**
+ * Collects what a lock has survived during a run, so that pass.ts can say why a pass means
+ * something. For example, a holder left in time when its server died. The class follows the events
+ * of the run's history, because these facts depend on the state at the moment of each fault.
+ */
 
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -9,13 +13,15 @@ import { SurvivedFaults } from './survived-faults.ts';
 
 export class PassFacts {
   readonly #run: RunState;
+  /** A holder that kept its lock through a fault of its servers. */
   readonly survivedFaults: SurvivedFaults;
+  /** The queue entries that dead waiters left behind. */
   readonly deadWaiters: DeadWaiters;
   /** The first holder that left after a fault because the lock reported its loss. */
   leftInTime: Hold | undefined;
   /** Each time that the lock refused every acquire while a fault could have lost its keys. */
   readonly refusals: EventOf<'milestone'>[] = [];
-  /** Steps whose fault began during a hold. */
+  /** The scenario's steps whose fault began while somebody held the lock. */
   readonly stepsWithHolder = new Set<string>();
 
   constructor(run: RunState) {

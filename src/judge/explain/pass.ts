@@ -1,4 +1,11 @@
-/** Explains a pass: the contention for the lock, and the faults that it survived. */
+/**
+ * Writes the sentences that explain a passed run: how much contention the lock had, and which
+ * faults it survived. They show the user that the run has tested something. For example: "12
+ * grants, and never two inside at once. Others asked for the lock 40 times while it was held."
+ *
+ * What can be said depends on how much the history shows of the lock, so `describePass` chooses the
+ * wording by the kind of run. A hold is one stay in the critical section.
+ */
 
 import type { EventOf } from '../../model/event.ts';
 import type { CheckName } from '../../model/failures.ts';
@@ -22,24 +29,27 @@ export const describePass = (
   passFacts: PassFacts,
   narrator: Narrator,
 ): string[] => {
-  const { facts, at } = narrator;
+  const { facts } = narrator;
   const value = (check: CheckName, name: string): number =>
-    Number(checks.find((one) => one.name === check)?.values[name] ?? 0);
+    Number(checks.find((result) => result.name === check)?.values[name] ?? 0);
   const grants = value('coverage', 'grants');
   const holds = value('mutual-exclusion', 'holds');
   const contended = value('coverage', 'contended');
-  const [shown] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
+  const [excusedOverlap] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
+  // Only the run of an application has this figure.
   if (coverage?.values['stayMillis'] !== undefined) {
     return [
       ...describeApplicationPass(coverage.values, narrator),
-      ...(shown ? [`${shown.text} That does not count: ${shown.why}.`] : []),
+      ...(excusedOverlap
+        ? [`${excusedOverlap.text} That does not count: ${excusedOverlap.why}.`]
+        : []),
     ];
   }
-  if (shown) {
-    return [
-      `${plural(grants, 'grant')}. ${shown.text}${shown.why === undefined ? '' : ` That does not count: ${shown.why}.`}`,
-    ];
+  if (excusedOverlap) {
+    const excuse =
+      excusedOverlap.why === undefined ? '' : ` That does not count: ${excusedOverlap.why}.`;
+    return [`${plural(grants, 'grant')}. ${excusedOverlap.text}${excuse}`];
   }
   const promise = describeKeptPromise(facts.run.contract, {
     holds,
@@ -67,23 +77,33 @@ export const describePass = (
       `${plural(grants, 'change')} stored, and none lost. ${plural(contended, 'time')} two had read the same, and the later one was refused.`,
     ];
   }
+  return [
+    `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while it was held.`,
+    ...describeSurvival(passFacts, narrator),
+  ];
+};
+
+/** What the lock did under the faults. */
+const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
+  const { facts, at } = narrator;
   const { survived } = passFacts.survivedFaults;
   const { longest: blocked } = passFacts.deadWaiters;
   const { leftInTime, refusals } = passFacts;
   const kills = survivedKills(passFacts, facts);
   const refusal = kills ? undefined : refusals.at(-1);
-  return [
-    `${plural(grants, 'grant')}, and never two inside at once. Others asked for the lock ${plural(contended, 'time')} while it was held.`,
-    ...(survived && survived.attempts > 0 ? describeSurvivedFault(survived, narrator) : []),
-    ...(refusal ? describeRefusal(refusal, narrator) : []),
-    ...(leftInTime
-      ? [
-          `${leftInTime.contender}'s lock reported a possible loss, and ${leftInTime.contender} left ${at(leftInTime.endAt)}.`,
-        ]
-      : []),
-    ...(kills ? describeSurvivedKills(kills, passFacts, facts) : []),
-    ...(blocked ? describeBlockedQueue(blocked, narrator) : []),
-  ];
+  const sentences: string[] = [];
+  if (survived && survived.attempts > 0) {
+    sentences.push(...describeSurvivedFault(survived, narrator));
+  }
+  if (refusal) sentences.push(...describeRefusal(refusal, narrator));
+  if (leftInTime) {
+    sentences.push(
+      `${leftInTime.contender}'s lock reported a possible loss, and ${leftInTime.contender} left ${at(leftInTime.endAt)}.`,
+    );
+  }
+  if (kills) sentences.push(...describeSurvivedKills(kills, passFacts, facts));
+  if (blocked) sentences.push(...describeBlockedQueue(blocked, narrator));
+  return sentences;
 };
 
 const describeBlockedQueue = ({ entries, from, to }: BlockedQueue, { at }: Narrator): string[] => [
@@ -100,12 +120,12 @@ const describeSurvivedFault = (survived: SurvivedFault, narrator: Narrator): str
   const { grant, nodes, hits, attempts, unanswered, refused, refusedBy, lostOn, ended } = survived;
   const { contender, key } = grant;
   const faults = [...hits].map(([kind, hit]) => describeHit(kind, [...hit]));
-  const left = nodes.filter((node) => refusedBy.has(node) && !lostOn.has(node));
+  const stillRefusing = nodes.filter((node) => refusedBy.has(node) && !lostOn.has(node));
   const until = ended ? ` before ${contender} ${ended.how} ${narrator.at(ended.at)}` : '';
   return [
     `${contender} held ${key}${narrator.facts.run.servers.isReplicatedQuorum ? '' : ` on ${narrator.nodes(nodes)}`} when ${list(faults)}.`,
-    left.length > 0
-      ? `${list(left)} still had its key, and refused others ${plural(refused, 'time')}${until}.`
+    stillRefusing.length > 0
+      ? `${list(stillRefusing)} still had its key, and refused others ${plural(refused, 'time')}${until}.`
       : `Others asked ${plural(attempts, 'time')}${until}, and ${unanswered === attempts ? 'no node answered' : 'none got it'}.`,
   ];
 };

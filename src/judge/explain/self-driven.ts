@@ -1,6 +1,8 @@
 /**
- * Explains an overlap of self-driven programs by earlier faults, since they do not report how they
- * got the lock.
+ * Writes the sentences that explain an overlap (two holders of one lock at once) of self-driven
+ * programs. Such programs report only when they enter and leave the critical section, and not how
+ * they got the lock. So the explanation can only name the faults that came before, such as a pause
+ * of the first holder.
  */
 
 import { processOf } from '../../model/life.ts';
@@ -14,21 +16,14 @@ const FAULTS_SHOWN = 3;
 /** The last faults and promotions before a moment, as a sentence. */
 export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   const { facts } = narrator;
-  const events = [
-    ...facts.faults.flatMap(({ injectAt: at, words }) =>
-      at <= moment ? [{ at, text: `${words} ${narrator.at(at)}` }] : [],
-    ),
-    ...facts.promotions.flatMap(({ at, node }) =>
-      at <= moment && node !== undefined
-        ? [
-            {
-              at,
-              text: `${node} became the ${facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary'} ${narrator.at(at)}`,
-            },
-          ]
-        : [],
-    ),
-  ].toSorted((one, other) => one.at - other.at);
+  const role = facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary';
+  const faults = facts.faults
+    .filter(({ injectAt }) => injectAt <= moment)
+    .map(({ injectAt: at, words }) => ({ at, text: `${words} ${narrator.at(at)}` }));
+  const promotions = facts.promotions
+    .filter(({ at, node }) => at <= moment && node !== undefined)
+    .map(({ at, node }) => ({ at, text: `${node} became the ${role} ${narrator.at(at)}` }));
+  const events = [...faults, ...promotions].toSorted((one, other) => one.at - other.at);
   const last = events.slice(-FAULTS_SHOWN).map(({ text }) => text);
   return last.length === 0 ? 'No fault came before it.' : `Faults before that: ${last.join('; ')}.`;
 };

@@ -1,4 +1,12 @@
-/** Explains a run of a service, and says what its witness proves. */
+/**
+ * Writes the sentences that explain a run of a service: why it had an overlap (two holders of one
+ * lock at once), or what a pass has shown.
+ *
+ * A service does not report its holds (stays in the critical section) to the test. They are read
+ * from a "witness", such as its log or its requests to Redis, and the sentences claim only what
+ * that witness proves. For example, requests show a lost lock, but not whether the work still went
+ * on. The messages call an instance of the service a "copy".
+ */
 
 import { leaseOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
@@ -18,7 +26,8 @@ const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | u
   const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
   const by = entry?.ended?.by;
   if (how === 'removed' && at <= moment) {
-    return `${by === undefined ? 'the server dropped' : `${by === entry?.owner ? 'its own copy' : by} removed`} the key ${narrator.at(at)}`;
+    if (by === undefined) return `the server dropped the key ${narrator.at(at)}`;
+    return `${by === entry?.owner ? 'its own copy' : by} removed the key ${narrator.at(at)}`;
   }
   const end = Math.min(
     leaseOf(hold, run)?.end ?? NEVER,
@@ -56,7 +65,7 @@ export const describeServiceOverlap = (
   ];
 };
 
-/** `value`: a figure of the check `coverage`. */
+/** `value` returns a figure of the check `coverage` by its name. */
 export const describeServicePass = (
   holds: number,
   value: (name: string) => number,
@@ -69,13 +78,11 @@ export const describeServicePass = (
     witness === 'requests'
       ? 'no key was granted again before its holder released it'
       : `its ${witness === 'log' ? 'log' : 'work'} never has two of one key at once`;
+  const allKeys = keys === 1 ? 'it' : 'all of them';
+  const contended = contendedKeys === keys ? allKeys : `${contendedKeys} of these keys`;
   return [
     `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${seen}.`,
-    ...(contendedKeys > 0
-      ? [
-          `Copies competed for ${contendedKeys === keys ? (keys === 1 ? 'it' : 'all of them') : `${contendedKeys} of these keys`}.`,
-        ]
-      : []),
+    ...(contendedKeys > 0 ? [`Copies competed for ${contended}.`] : []),
     ...(longest > 0 && ttl !== undefined
       ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`]
       : []),

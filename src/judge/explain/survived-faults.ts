@@ -1,6 +1,10 @@
 /**
- * Finds a holder whose lock survived a fault of nodes with its key, and records the attempts of
- * other contenders until the hold ended.
+ * Collects the evidence that a lock survived a fault of its nodes (servers), for the explanation of
+ * a passed run. It follows the events of the history, picks a holder whose key was on a node that a
+ * fault hit, and counts the failed attempts of other contenders until that holder left.
+ *
+ * pass.ts then writes, for example: "c1 held orders on all 3 nodes when redis-1 went down. redis-2
+ * and redis-3 still had its key, and refused others 12 times."
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -19,7 +23,9 @@ export const describeHit = (kind: string, nodes: readonly string[]): string =>
     : `${list(nodes)} ${effectsOf(kind).silencesNode ?? 'was cut off from the others'}`;
 
 export interface SurvivedFault {
+  /** The holder's successful acquire. */
   readonly grant: Grant;
+  /** When the first fault was proved to act. */
   readonly since: Nanos;
   /** Nodes with its key at that time. */
   readonly nodes: readonly string[];
@@ -66,7 +72,7 @@ const hasExtended = ({ answers, confirmed }: LeaseExtension, node: string): bool
     ? confirmed
     : answers.some((answer) => answer.node === node && answer.said === '1');
 
-const survivedBy = (grant: Grant, since: Nanos, { servers }: RunState): SurvivedFault => ({
+const newSurvivedFault = (grant: Grant, since: Nanos, { servers }: RunState): SurvivedFault => ({
   grant,
   since,
   nodes: servers.isReplicatedQuorum
@@ -111,11 +117,12 @@ export class SurvivedFaults {
     const running = grants.filter(
       ({ releaseInvokedAt, leaseEnd }) => releaseInvokedAt === undefined && leaseEnd > provedAt,
     );
-    const holder = running.find((grant) =>
+    const holderGrant = running.find((grant) =>
       nodes.some((node) => this.#hadKey(grant, node, provedAt)),
     );
-    if (holder && (!this.survived || (this.survived.ended && this.survived.attempts === 0))) {
-      this.survived = survivedBy(holder, provedAt, this.#run);
+    // An earlier candidate is replaced only if it has ended without any attempt of a rival.
+    if (holderGrant && (!this.survived || (this.survived.ended && this.survived.attempts === 0))) {
+      this.survived = newSurvivedFault(holderGrant, provedAt, this.#run);
     }
     const { survived } = this;
     if (!survived || survived.ended) return;

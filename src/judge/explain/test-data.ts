@@ -1,9 +1,34 @@
-/** Describes what an overlap did to the test data. */
+/**
+ * Writes the sentences that say what an overlap (two holders of one lock at once) did to the test's
+ * own data, the "ledger", which each holder reads and updates. Updates may have been lost, a
+ * fencing token or a transaction may have kept the data right, or it may have been mere luck.
+ */
 
 import type { Begin } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
+const describeLostUpdates = (
+  lost: number,
+  overlap: Finding,
+  checks: readonly CheckResult[],
+  fenced: boolean | undefined,
+): string[] => {
+  // If the resource checks fencing tokens, a wrong token of these two holders explains the loss.
+  const tokenFindings = checks.find(({ name }) => name === 'fencing')?.findings ?? [];
+  const wrongToken = tokenFindings.find(({ contenders }) =>
+    overlap.contenders.every((name) => contenders.includes(name)),
+  );
+  return [
+    ...(fenced && wrongToken ? [wrongToken.text] : []),
+    `The test data is wrong now: ${plural(lost, 'update was', 'updates were')} lost.`,
+  ];
+};
+
+/**
+ * Empty if nothing was written. `fenced`: the resource checks fencing tokens. `stores`: the data is
+ * in the lock's own database.
+ */
 export const describeTestData = (
   overlap: Finding,
   checks: readonly CheckResult[],
@@ -20,16 +45,7 @@ export const describeTestData = (
     rolledBack = 0,
     indeterminate = 0,
   } = ledger?.values ?? {};
-  if (Number(lost) > 0) {
-    const tokens = checks.find(({ name }) => name === 'fencing')?.findings ?? [];
-    const wrong = tokens.find(({ contenders }) =>
-      overlap.contenders.every((name) => contenders.includes(name)),
-    );
-    return [
-      ...(fenced && wrong ? [wrong.text] : []),
-      `The test data is wrong now: ${plural(Number(lost), 'update was', 'updates were')} lost.`,
-    ];
-  }
+  if (Number(lost) > 0) return describeLostUpdates(Number(lost), overlap, checks, fenced);
   if (fenced && Number(fencedOff) > 0) {
     return [
       `The data is still right: the fencing token kept ${plural(Number(fencedOff), 'stale request')} out.`,

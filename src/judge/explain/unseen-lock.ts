@@ -1,6 +1,10 @@
 /**
- * Explains what happened to a lock that no server shows. Only the order and the times of events are
- * known.
+ * Writes the sentences about a lock that the test cannot see on its servers, for example because it
+ * does not know their protocol. Only the order and the times of grants and faults are known, so the
+ * sentences say what happened around the lock and which readings remain possible.
+ *
+ * The first two functions explain why a second holder got in. The others say what a passed run has
+ * shown about killed servers. `session` is the lock's lease, as it was measured before the run.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -32,7 +36,7 @@ export const describeUnseenOverrun = (
   return `${lease}, and nothing renews it. ${contender} had worked for ${span(okAt, until)}.`;
 };
 
-/** Explains the later grant by a kill between the two. */
+/** Explains the later grant by the kill of a server between the two grants. */
 export const describeKill = (
   kill: FaultSpan,
   earlier: Grant,
@@ -63,9 +67,9 @@ export const describeKill = (
   ];
 };
 
-/** The kills that tested a lock which then passed, as lists of nodes. */
+/** The kills of servers that a lock has survived. Each name is that of a server. */
 export interface SurvivedKills {
-  /** One list for each kill during a hold. */
+  /** For each kill during a hold: the servers that were killed. */
   readonly withHolder: readonly (readonly string[])[];
   /** These granted the lock while the other servers were down. */
   readonly grantedAlone: readonly string[];
@@ -79,7 +83,7 @@ export const survivedKills = (
   facts: Facts,
 ): SurvivedKills | undefined => {
   if (facts.run.lock.evidence !== 'unseen') return undefined;
-  const others = facts.run.servers.nodes.length - 1;
+  const otherServerCount = facts.run.servers.nodes.length - 1;
   const withHolder = killsOf(facts).filter(({ step }) => stepsWithHolder.has(step));
   const refused = killsOf(facts).filter(({ step }) =>
     refusals.some((refusal) => refusal.step === step),
@@ -88,7 +92,7 @@ export const survivedKills = (
   return {
     withHolder: withHolder.map(({ nodes }) => nodes),
     grantedAlone: withHolder.flatMap(({ injectAt, nodes }) =>
-      others > 0 && facts.downAt(injectAt).length === others ? nodes : [],
+      otherServerCount > 0 && facts.downAt(injectAt).length === otherServerCount ? nodes : [],
     ),
     refusedAlone: refused.flatMap(({ nodes }) => nodes),
   };

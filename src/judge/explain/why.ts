@@ -1,4 +1,11 @@
-/** Explains a verdict in plain words, one sentence per entry. */
+/**
+ * The entry point of this folder: explains a run's verdict to the user in plain sentences. It
+ * chooses what to tell and in which order, and the other files supply the wording.
+ *
+ * If two holders had the lock at once, `explainOverlap` tells how that overlap came about and what
+ * it did to the test's data. `explainWithoutOverlap` covers other failures, passes and inconclusive
+ * runs. A breach is a bug that the recorded requests prove, and is told before its effects.
+ */
 
 import { hasOneHolder } from '../../model/contract.ts';
 import type { CheckName } from '../../model/failures.ts';
@@ -35,12 +42,13 @@ type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown'>;
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
   checks.find((check) => check.name === name)?.findings ?? [];
 
-/** The earliest first: it may have caused the others. */
+/** The breaches that count, the earliest first, since it may have caused the others. */
 const breachesOf = (checks: readonly CheckResult[]): Finding[] =>
   checks
     .flatMap(({ findings }) => findings.filter(({ counts, breach }) => counts && breach))
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 
+/** Undefined unless a stepped clock of a contender explains the overlap. */
 const describeSkew = (
   { overlap: { inside, entering } }: DiagnosedOverlap,
   checks: readonly CheckResult[],
@@ -61,31 +69,39 @@ export const explainOverlap = (
 ): Explanation => {
   const { checks, unexpected } = judged;
   const breaches = breachesOf(checks);
-  const behind = breachBehind(overlap, breaches, narrator.facts.run.turns);
-  const byBreach = behind && describeBreachedOverlap(overlap, behind, narrator);
+  const causingBreach = breachBehind(overlap, breaches, narrator.facts.run.turns);
+  const accountByBreach =
+    causingBreach && describeBreachedOverlap(overlap, causingBreach, narrator);
   const account = judged.causeUnknown
     ? describeUnexplainedOverlap(overlap, narrator)
-    : (byBreach ?? describeSkew(overlap, checks, narrator));
-  const others = breaches.filter((breach) => breach !== behind).map(({ text }) => text);
-  // A broken duty is the cause of whatever else went wrong.
-  const worse = behind ? [] : others.length > 0 ? others : worseThan(overlap, judged);
-  const data = describeTestData(overlap, checks, narrator.facts.run.begin);
-  // An accepted overlap did not decide the verdict if there is something else.
-  const [worst] = unexpected.includes(overlap) && others.length === 0 ? [] : worse;
+    : (accountByBreach ?? describeSkew(overlap, checks, narrator));
+  const otherBreaches = breaches
+    .filter((breach) => breach !== causingBreach)
+    .map(({ text }) => text);
+  // If a breach caused the overlap, the account of that comes first, and nothing is worse.
+  let worseFindings: string[] = [];
+  if (!causingBreach) {
+    worseFindings = otherBreaches.length > 0 ? otherBreaches : worseThan(overlap, judged);
+  }
+  const dataSentences = describeTestData(overlap, checks, narrator.facts.run.begin);
+  // The short form names the worst finding, unless this overlap decided the verdict and no other
+  // bug was found.
+  const [worst] = unexpected.includes(overlap) && otherBreaches.length === 0 ? [] : worseFindings;
   return {
     outcome: [
-      // Where two holders may be right, the finding says why these were not.
-      ...(worse.length > 0 || !hasOneHolder(narrator.facts.run.contract)
-        ? [...worse, overlap.text]
+      // If the lock may have several holders, the finding says why these were too many.
+      ...(worseFindings.length > 0 || !hasOneHolder(narrator.facts.run.contract)
+        ? [...worseFindings, overlap.text]
         : []),
       ...(account ?? describeOverlap(overlap, narrator)),
-      ...data.filter((sentence) => !worse.includes(sentence)),
-      ...(behind ? others : []),
+      ...dataSentences.filter((sentence) => !worseFindings.includes(sentence)),
+      ...(causingBreach ? otherBreaches : []),
       ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) =>
         counts ? `A threshold was missed: ${text}` : [],
       ),
     ],
-    inShort: worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...data].join(' '),
+    inShort:
+      worst ?? [...(account ?? summariseOverlap(overlap, narrator)), ...dataSentences].join(' '),
   };
 };
 
@@ -116,12 +132,12 @@ export const explainWithoutOverlap = (
  */
 const mostImportant = (
   { checks, unexpected }: JudgedChecks,
-  which: (finding: Finding) => boolean,
+  isRelevant: (finding: Finding) => boolean,
 ): string[] =>
   checks
     .flatMap(({ findings }) =>
       findings
-        .filter(which)
+        .filter(isRelevant)
         .map((finding, rank) => ({ finding, rank, expected: !unexpected.includes(finding) })),
     )
     .toSorted(

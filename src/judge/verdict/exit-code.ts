@@ -1,8 +1,11 @@
-/** The exit code of a command from those of its runs. */
+/**
+ * Combines the exit codes of several runs into the exit code of the command that made them, and
+ * recognises the exit code of a run that is to be skipped.
+ */
 import { EXIT } from '../../model/errors.ts';
 
 /** By priority: the command gets the first of these codes that any run has. */
-const ORDER: readonly number[] = [
+const CODES_BY_PRIORITY: readonly number[] = [
   EXIT.sighup,
   EXIT.sigint,
   EXIT.sigterm,
@@ -14,12 +17,12 @@ const ORDER: readonly number[] = [
 ];
 
 export const combineExitCodes = (codes: readonly number[]): number =>
-  ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
+  CODES_BY_PRIORITY.find((code) => codes.includes(code)) ?? EXIT.asExpected;
 
 /**
- * Whether the run found out that its scenario does not fit the lock: the moment of a step with
- * `leftOut` did not come, or a fault had no target. The nemesis then throws a UsageError, and
- * `execute` keeps its exit code. Such a run is skipped.
+ * Whether the run found out that its scenario does not fit the lock, so that it is skipped. That
+ * happens if the trigger of an optional step (one with `leftOut`) never came, or if a fault had no
+ * target. The code that injects the faults then throws a UsageError, whose exit code the run keeps.
  */
 export const isUnfit = ({ exitCode }: { readonly exitCode: number }): boolean =>
   exitCode === EXIT.usage;

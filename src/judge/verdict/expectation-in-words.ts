@@ -1,11 +1,13 @@
 /**
- * An expectation in the words of `--expect`: `holds`, `violated:mutual-exclusion:split-brain`,
- * `unavailable`, `any`.
+ * Writes the expected outcome of a run in the syntax of the option `--expect`: `holds` (the lock
+ * works), `violated:mutual-exclusion:split-brain`, `unavailable` or `any`. Results store that text,
+ * and reports show it.
  */
 import type { Expectation, Violation } from '../../model/expectation.ts';
 
 const OR = ', or ';
 
+/** The name of the failed check, followed by the class of the violation if it has one. */
 export const violationInWords = ({ check, class: name }: Violation): string =>
   name === undefined ? check : `${check}:${name}`;
 
@@ -25,7 +27,7 @@ export const expectationInWords = (expectation: Expectation): string => {
 };
 
 /**
- * A result stores its expectation in these words.
- * @returns the outcomes that it allows, the preferred one first
+ * Splits a text from `expectationInWords` into the outcomes that it allows, the preferred one
+ * first.
  */
 export const alternativesIn = (expected: string): readonly string[] => expected.split(OR);

@@ -1,4 +1,12 @@
-/** Which violations an expectation covers. */
+/**
+ * Decides whether a violation that a check found was expected. An `Expectation` names the
+ * violations that a run must show (`required`), may show (`allowed`), or may show if a fault caused
+ * them (`accepted`). For example, a paused holder is expected to overlap with the next one, and the
+ * lost update that follows from that overlap is then expected too.
+ *
+ * An overlap is two holders of a lock at once. A breach is a proved bug, such as the deletion of
+ * another holder's key.
+ */
 import {
   type AcceptedByFault,
   type Expectation,
@@ -9,8 +17,9 @@ import type { CheckName } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 
 /** Checks whose violations may have caused an overlap, although they do not set `ofOverlap`. */
-const CAUSES: readonly CheckName[] = ['grant', 'continuity'];
+const POSSIBLE_CAUSES_OF_OVERLAP: readonly CheckName[] = ['grant', 'continuity'];
 
+/** An expected violation without a class covers every class of its check. */
 export const covers = (expected: Violation, finding: Finding): boolean =>
   expected.check === finding.check &&
   (expected.class === undefined || expected.class === finding.class);
@@ -27,8 +36,8 @@ export const isExpected = (
   if (expectation.kind === 'any') return true;
   if (expectation.kind !== 'violations') return false;
   const { required, allowed, accepted } = expectation;
-  // A lock that must fail may break any duty on the way. Otherwise only its whole name covers a
-  // breach.
+  // A lock that is required to fail may have any breach on the way. Otherwise a breach is covered
+  // only by its full name, with its class.
   if (finding.breach) {
     const named = [...allowed, ...(finding.withoutFault ? [] : (accepted?.violations ?? []))];
     return (
@@ -36,26 +45,27 @@ export const isExpected = (
       named.some((expected) => expected.class !== undefined && covers(expected, finding))
     );
   }
-  const isNamed = (one: Finding): boolean =>
-    [...required, ...allowed].some((expected) => covers(expected, one)) ||
-    (!one.withoutFault &&
+  const isNamed = (candidate: Finding): boolean =>
+    [...required, ...allowed].some((expected) => covers(expected, candidate)) ||
+    (!candidate.withoutFault &&
       accepted !== undefined &&
-      accepted.violations.some((expected) => covers(expected, one)));
+      accepted.violations.some((expected) => covers(expected, candidate)));
   if (isNamed(finding)) return true;
   if (!overlaps.some(isNamed) || overlaps.some((overlap) => overlap.counts && !isNamed(overlap))) {
     return false;
   }
   return (
     finding.ofOverlap ??
-    (CAUSES.includes(finding.check) && overlaps.some((overlap) => concernsOneOf(finding, overlap)))
+    (POSSIBLE_CAUSES_OF_OVERLAP.includes(finding.check) &&
+      overlaps.some((overlap) => concernsHolderOf(finding, overlap)))
   );
 };
 
 /**
- * After an overrun the earlier lease is over. What the lock does from then on is a mistake of its
- * own.
+ * Whether the finding is about one of the overlap's holders. In an overrun the earlier lease is
+ * over, so what the lock does after that overlap is a separate mistake.
  */
-const concernsOneOf = (
+const concernsHolderOf = (
   { key, contenders, from = 0, to = from }: Finding,
   overlap: Finding,
 ): boolean =>
@@ -64,16 +74,17 @@ const concernsOneOf = (
   (overlap.class !== 'overrun' || to <= (overlap.to ?? Number.POSITIVE_INFINITY));
 
 /**
- * The failures that faults cause in every lock of a kind, derived from its reference lock. If a
- * lock does not report its grants, a late grant looks like an overrun.
+ * The failures that faults cause in every lock of a kind. They are derived from `reference`, the
+ * expectation for our own correct lock of that kind. If a lock does not report its grants, a late
+ * grant looks like an overrun, so that is added.
  */
 export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => {
   if (reference.kind === 'any') return { violations: SAFETY_VIOLATIONS, unavailable: true };
   if (reference.kind === 'unavailable') return { violations: [], unavailable: true };
   const named = [...reference.required, ...reference.allowed];
-  const isLate = named.some((violation) => violation.class === 'expired-grant');
+  const hasLateGrant = named.some((violation) => violation.class === 'expired-grant');
   return {
-    violations: isLate ? [...named, { check: 'mutual-exclusion', class: 'overrun' }] : named,
+    violations: hasLateGrant ? [...named, { check: 'mutual-exclusion', class: 'overrun' }] : named,
     ...(reference.orUnavailable && { unavailable: true }),
   };
 };

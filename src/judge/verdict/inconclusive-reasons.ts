@@ -1,6 +1,9 @@
 /**
- * Collects reasons for an inconclusive run besides the checks: unproved faults, missed steps and a
- * moved wall clock.
+ * Collects the signs that the test itself went wrong, which make a run inconclusive whatever its
+ * checks say. It follows the events of the run's history, and judge.ts gets the result:
+ * - A fault was not proved (seen to have its effect), or could not be healed.
+ * - A step of the scenario was missed, because the event that it waited for never came.
+ * - The machine's wall clock moved.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -53,13 +56,13 @@ export class InconclusiveReasons {
         ? []
         : healed.flatMap((fault) => overlongInWords(fault, timeout, fault.healedAt) ?? []);
     return {
-      unproved: [...this.#reasons, ...faults.all.flatMap(unjudged)],
+      unproved: [...this.#reasons, ...faults.all.flatMap(reasonIfNeverProved)],
       missed: this.#missed,
       overlong: overlong.map((text) => `${text}.`),
     };
   }
 }
 
-/** The history does not say whether the fault was proved. */
-const unjudged = ({ judged, step, words }: FaultSpan): string[] =>
+/** A reason if the history ends without saying whether the fault was proved; otherwise none. */
+const reasonIfNeverProved = ({ judged, step, words }: FaultSpan): string[] =>
   judged ? [] : [`The fault of step "${step}" was never proved: ${words}.`];

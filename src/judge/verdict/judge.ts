@@ -1,4 +1,15 @@
-/** Derives a run's verdict from its checks, and its exit code from the expectation. */
+/**
+ * Derives a run's verdict from the results of its checks, and its exit code by comparing that
+ * verdict with the scenario's expectation. The verdict is one of:
+ * - `violated`: a safety check failed, as when two holders overlapped.
+ * - `unknown`: the history is damaged, or a check crashed.
+ * - `inconclusive`: the run did not test what it was meant to test.
+ * - `unavailable`: the lock was safe, but stalled, left keys behind or missed a threshold.
+ * - `holds`: nothing went wrong.
+ *
+ * A failure that the scenario expects has exit code 0. A breach is a bug that the recorded requests
+ * prove, and the check `coverage` says whether the faults really met the lock.
+ */
 
 import type { Damage } from '../../history/damage.ts';
 import { EXIT } from '../../model/errors.ts';
@@ -9,10 +20,11 @@ import { isStoppedWork } from '../checkers/hold-findings.ts';
 import { expectationInWords, violationInWords } from './expectation-in-words.ts';
 import { covers, isExpected, requiresViolation } from './expected.ts';
 
-/** A step of the story whose moment did not come. */
+/** A step of the scenario whose trigger never came. */
 export interface MissedStep {
   readonly text: string;
   readonly line: number;
+  /** A fault had been injected before. */
   readonly afterFault: boolean;
 }
 
@@ -52,7 +64,7 @@ interface Observations {
   readonly violations: readonly Finding[];
   /** The violations that the expectation does not cover. */
   readonly unexpected: readonly Finding[];
-  /** Failures of availability: stalls, residue and missed limits. */
+  /** Failures of availability: stalls, keys left behind and missed thresholds. */
   readonly outages: readonly Finding[];
   /** The expectation allows these outages. */
   readonly mayBeUnavailable: boolean;
@@ -64,25 +76,25 @@ interface Observations {
 
 export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
   const expectation = input.damage.length === 0 ? stated : ofAnyClass(stated);
-  const seen = observationsOf(input, expectation);
-  const verdict = verdictOf(seen);
-  const exitCode = exitCodeOf(verdict, seen, stated, input.checks);
+  const observed = observationsOf(input, expectation);
+  const verdict = verdictOf(observed);
+  const exitCode = exitCodeOf(verdict, observed, stated, input.checks);
   const asExpected = exitCode === EXIT.asExpected;
-  const failures = failuresOf(verdict, seen);
-  const breaches = [...seen.violations, ...seen.outages]
+  const failures = failuresOf(verdict, observed);
+  const breaches = [...observed.violations, ...observed.outages]
     .filter(({ breach }) => breach)
     .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
-  const accepted = asExpected && failures ? whyAccepted(verdict, seen, expectation) : undefined;
+  const accepted = asExpected && failures ? whyAccepted(verdict, observed, expectation) : undefined;
   return {
     verdict,
     expected: expectationInWords(stated),
     asExpected,
     ...(accepted !== undefined && { accepted }),
     exitCode,
-    violations: [...new Set(seen.violations.map(violationInWords))],
-    unexpected: seen.unexpected,
+    violations: [...new Set(observed.violations.map(violationInWords))],
+    unexpected: observed.unexpected,
     ...(failures && { failures: [...breaches, ...failures] }),
-    doubts: [...seen.unknown, ...seen.inconclusive],
+    doubts: [...observed.unknown, ...observed.inconclusive],
   };
 };
 
@@ -97,6 +109,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     .flatMap(violationsOf)
     .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
+  // An application that stopped working before any fault fails, unless anything at all may happen.
   const hasStopped = outages.some(isStoppedWork);
   const mayBeUnavailable = hasStopped
     ? expectation.kind === 'any'
@@ -106,14 +119,16 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
     ? []
     : outages.filter(({ check }) => check === 'liveness');
   const hasWorked = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
+  // An unexpected stall fails the run, even if it kept the scenario from completing.
   const failsByStall = (hasStopped || (hasWorked && stalls.length > 0)) && !mayBeUnavailable;
-  // The servers' record proves a breach, so a story that is to show one needs no coverage.
+  // The recorded requests prove a breach, so a scenario that is meant to show one needs no
+  // coverage.
   const breaches = violations.filter(({ breach }) => breach);
   const showsItsBreach =
     expectation.kind === 'violations' &&
     expectation.required.length > 0 &&
     requiredMet(breaches, expectation);
-  const others = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
+  const checksBesideCoverage = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
   return {
     overlaps,
     violations,
@@ -124,21 +139,22 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
       ...damage.map(({ kind, line, text }) =>
         line > 0 ? `line ${line}: ${text} (${kind})` : `${text} (${kind})`,
       ),
-      ...reasons(checks, 'unknown'),
+      ...reasonsOfChecks(checks, 'unknown'),
     ],
     inconclusive: [
       ...unproved,
-      ...reasons(others, 'inconclusive'),
-      ...reasons(failedChecksDeciding('nothing'), 'fail'),
-      ...(failsByStall || showsItsBreach ? [] : gapsOfStory(input, stalls, expectation)),
+      ...reasonsOfChecks(checksBesideCoverage, 'inconclusive'),
+      ...reasonsOfChecks(failedChecksDeciding('nothing'), 'fail'),
+      ...(failsByStall || showsItsBreach ? [] : gapsOfScenario(input, stalls, expectation)),
     ],
   };
 };
 
 /**
- * Why the story did not test what it was to test: its missed steps, and the findings of coverage.
+ * Why the scenario did not test what it was meant to test: its missed steps, and the findings of
+ * coverage.
  */
-const gapsOfStory = (
+const gapsOfScenario = (
   { checks, missed = [], overlong = [] }: JudgeInput,
   stalls: readonly Finding[],
   expectation: Expectation,
@@ -148,12 +164,15 @@ const gapsOfStory = (
   return [
     ...(unexplained.length > 0 ? overlong : []),
     ...unexplained.map(({ text }) => text),
-    ...reasons(coverage, 'inconclusive'),
-    ...reasons(coverage, 'fail'),
+    ...reasonsOfChecks(coverage, 'inconclusive'),
+    ...reasonsOfChecks(coverage, 'fail'),
   ];
 };
 
-/** A scenario that expects a stall needs a fault before the step that the stall made miss. */
+/**
+ * Whether the step was missed because the lock had stalled. If the scenario expects a stall, that
+ * explains only steps after a fault.
+ */
 const isExplainedByStall = (
   { line, afterFault }: MissedStep,
   stalls: readonly Finding[],
@@ -166,8 +185,8 @@ const isExplainedByStall = (
 };
 
 /**
- * An unexpected violation or breach always counts. An expected one counts only if every proof and
- * coverage succeeded.
+ * An unexpected violation or breach always counts. An expected one counts only if nothing makes the
+ * run inconclusive.
  */
 const verdictOf = ({
   violations,
@@ -187,25 +206,36 @@ const verdictOf = ({
   return outages.length > 0 ? 'unavailable' : 'holds';
 };
 
+const exitCodeOfViolation = (
+  observed: Observations,
+  expectation: Expectation,
+  checks: readonly CheckResult[],
+): number => {
+  if (observed.unexpected.length > 0) return EXIT.violated;
+  if (!requiredMet(observed.violations, expectation)) return EXIT.inconclusive;
+  // An expected violation does not excuse a missed threshold or a breach, unless the lock may also
+  // be unavailable.
+  const hasOutageBreach =
+    observed.outages.some(({ breach }) => breach) && !requiresViolation(expectation);
+  const hasOutage = checks.some(isMissedThreshold) || hasOutageBreach;
+  return hasOutage && !observed.mayBeUnavailable ? EXIT.unavailable : EXIT.asExpected;
+};
+
+/**
+ * `expectation` decides between success and failure. A run that lacks an expected failure is
+ * inconclusive.
+ */
 const exitCodeOf = (
   verdict: Verdict,
-  seen: Observations,
+  observed: Observations,
   expectation: Expectation,
   checks: readonly CheckResult[],
 ): number => {
   switch (verdict) {
     case 'violated':
-      if (seen.unexpected.length > 0) return EXIT.violated;
-      if (!requiredMet(seen.violations, expectation)) return EXIT.inconclusive;
-      // An expected violation does not excuse a missed threshold or a broken duty, unless the lock
-      // may also be unavailable.
-      return (checks.some(isMissedThreshold) ||
-        (seen.outages.some(({ breach }) => breach) && !requiresViolation(expectation))) &&
-        !seen.mayBeUnavailable
-        ? EXIT.unavailable
-        : EXIT.asExpected;
+      return exitCodeOfViolation(observed, expectation, checks);
     case 'unavailable':
-      return seen.mayBeUnavailable && !requiresViolation(expectation)
+      return observed.mayBeUnavailable && !requiresViolation(expectation)
         ? EXIT.asExpected
         : EXIT.unavailable;
     case 'holds':
@@ -230,8 +260,8 @@ const failuresOf = (
 };
 
 /**
- * The user's reason, unless the scenario expects the failure anyway. A run of which nothing is
- * expected may have a reason for that.
+ * The user's reason for accepting this failure. Undefined if the scenario expects the failure
+ * anyway. An expectation of `any` may carry a reason too.
  */
 const whyAccepted = (
   verdict: Verdict,
@@ -240,24 +270,27 @@ const whyAccepted = (
 ): string | undefined => {
   if (expectation.kind === 'any') return expectation.why;
   if (expectation.kind !== 'violations' || !expectation.accepted) return undefined;
-  const { accepted: _, why, ...own } = expectation;
+  const { accepted: _, why, ...scenarioExpectation } = expectation;
   const isAccepted =
-    verdict === 'unavailable' || violations.some((finding) => !isExpected(finding, overlaps, own));
+    verdict === 'unavailable' ||
+    violations.some((finding) => !isExpected(finding, overlaps, scenarioExpectation));
   return isAccepted ? why || 'nobody has said why' : undefined;
 };
 
 /**
- * In a damaged history, a missing line may have decided the class, so that any class is accepted.
+ * Drops the classes from the expected violations. In a damaged history, a missing line may have
+ * decided the class, so any class is accepted.
  */
 const ofAnyClass = (expectation: Expectation): Expectation => {
   if (expectation.kind !== 'violations') return expectation;
-  const bare = (all: readonly Violation[]): Violation[] => all.map(({ check }) => ({ check }));
+  const withoutClasses = (all: readonly Violation[]): Violation[] =>
+    all.map(({ check }) => ({ check }));
   const { required, allowed, accepted } = expectation;
   return {
     ...expectation,
-    required: bare(required),
-    allowed: bare(allowed),
-    ...(accepted && { accepted: { ...accepted, violations: bare(accepted.violations) } }),
+    required: withoutClasses(required),
+    allowed: withoutClasses(allowed),
+    ...(accepted && { accepted: { ...accepted, violations: withoutClasses(accepted.violations) } }),
   };
 };
 
@@ -269,7 +302,10 @@ const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
     : [{ check: name, text: `The check ${name} failed.`, contenders: [], lines: [], counts: true }];
 };
 
-/** An acceptance covers only the outages that a fault caused, and no broken duty. */
+/**
+ * Whether these outages are expected. The user's acceptance covers only those that a fault caused,
+ * and no breach.
+ */
 const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): boolean =>
   expectation.kind !== 'violations' ||
   expectation.orUnavailable === true ||
@@ -279,7 +315,10 @@ const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): b
 const isMissedThreshold = ({ name, verdict }: CheckResult): boolean =>
   name === 'thresholds' && verdict === 'fail';
 
-const reasons = (checks: readonly CheckResult[], verdict: CheckResult['verdict']): string[] =>
+const reasonsOfChecks = (
+  checks: readonly CheckResult[],
+  verdict: CheckResult['verdict'],
+): string[] =>
   checks
     .filter((check) => check.verdict === verdict)
     .flatMap(({ name, findings }) =>
@@ -294,13 +333,14 @@ const isOfDoubtfulOverlap = (
   overlaps: readonly Finding[],
 ): boolean => {
   if (check !== 'ledger' || ofOverlap !== true) return false;
-  const pair = overlaps.filter(
+  const overlapsOfPair = overlaps.filter(
     (overlap) =>
       overlap.key === key && contenders.every((name) => overlap.contenders.includes(name)),
   );
-  return pair.length > 0 && pair.every(({ counts }) => !counts);
+  return overlapsOfPair.length > 0 && overlapsOfPair.every(({ counts }) => !counts);
 };
 
+/** Whether every violation that the expectation requires has appeared. */
 const requiredMet = (violations: readonly Finding[], expectation: Expectation): boolean => {
   if (expectation.kind !== 'violations') return expectation.kind === 'any';
   if (expectation.anyOf) return violations.length > 0;

@@ -1,7 +1,11 @@
 /**
- * A lock's mistakes: the failures that a lock of its kind can avoid. `mistakesAmong` finds them
- * while a history is judged, and a result stores their names. `mistakesOf` chooses from a result
- * the ones that every report shows.
+ * Separates a lock's mistakes from the limits of its kind. A limit is a failure that every correct
+ * lock of that kind has: for example, any lock with a lease lets a second holder in while the first
+ * is paused. The yardstick is the `reference`, the expected outcome for our own lock of that kind.
+ * A breach (a bug that the recorded requests prove) is always a mistake.
+ *
+ * `mistakesAmong` finds the mistakes while a run is judged, and the result stores their names.
+ * `mistakesOf` and `harmOf` later choose from a stored result what the reports show.
  */
 import type { Breach } from '../../model/duty.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -32,8 +36,7 @@ import { violationInWords } from './expectation-in-words.ts';
 import { covers, failuresOfEveryLock, isExpected } from './expected.ts';
 
 /**
- * `reference`: the expectation of the built-in lock of the same kind. Empty if every failure is a
- * limit of that kind.
+ * The names of the failures that this lock could have avoided. Empty if all are limits of its kind.
  */
 export const mistakesAmong = (
   failures: readonly Finding[],
@@ -47,11 +50,11 @@ export const mistakesAmong = (
     .filter((finding) => !isLimit(finding, overlaps, reference))
     .map(violationInWords);
   const overlap = decisiveOverlap(checks);
-  const isProved = findings.some(({ breach }) => breach);
+  const hasBreach = findings.some(({ breach }) => breach);
   return [
     ...new Set(
-      overlap && isDiagnosed(overlap) && !isProved
-        ? byCause(avoidable, overlap, findings, facts)
+      overlap && isDiagnosed(overlap) && !hasBreach
+        ? correctedByCause(avoidable, overlap, findings, facts)
         : avoidable,
     ),
   ];
@@ -64,12 +67,14 @@ const isLimit = (
   reference: Expectation,
 ): boolean => {
   if (finding.breach || (reference.kind === 'violations' && reference.avoidable)) return false;
-  const shared = failuresOfEveryLock(reference);
-  if (!isSafetyCheck(finding.check)) return shared.unavailable === true && !finding.withoutFault;
+  const sharedFailures = failuresOfEveryLock(reference);
+  if (!isSafetyCheck(finding.check)) {
+    return sharedFailures.unavailable === true && !finding.withoutFault;
+  }
   // Any lock can refuse to extend a lost lease.
   if (
     finding.check === 'continuity' &&
-    !shared.violations.some((violation) => covers(violation, finding))
+    !sharedFailures.violations.some((violation) => covers(violation, finding))
   ) {
     return false;
   }
@@ -79,15 +84,16 @@ const isLimit = (
     kind: 'violations',
     required: [],
     allowed: [],
-    accepted: shared,
+    accepted: sharedFailures,
   });
 };
 
 /**
- * The reference knows only the class of an overlap. Its cause can turn a limit into a mistake, and
- * a mistake into a limit.
+ * Corrects the mistakes by the cause of the main overlap (two holders at once). The reference knows
+ * only an overlap's class, and its cause can turn a limit into a mistake, or a mistake into a
+ * limit.
  */
-const byCause = (
+const correctedByCause = (
   mistakes: readonly string[],
   overlap: DiagnosedOverlap,
   findings: readonly Finding[],
@@ -98,6 +104,7 @@ const byCause = (
   }
   if (mistakes.length === 0) return mistakes;
   const diagnosed = findings.filter(isDiagnosed);
+  // A frozen process can take no precaution, so its overlaps and their consequences are limits.
   if (allFollowFreezes(diagnosed, facts)) {
     const others = findings
       .filter((finding) => finding.counts && !finding.ofOverlap && !isDiagnosed(finding))
@@ -131,18 +138,27 @@ const wasLostInRestart = (cause: Cause, { run }: Facts): boolean =>
 const couldHaveLeft = (cause: Cause): boolean =>
   cause.kind === 'overrun' && cause.serverFreeze !== undefined && !cause.holderPause;
 
+/**
+ * A holder counted servers towards its majority whose grants had expired while it waited for the
+ * others.
+ */
 const hasExpiredVotes = ({ class: name, cause }: DiagnosedOverlap): boolean =>
   name === 'split-brain' &&
   hasHolders(cause) &&
   [cause.earlier, cause.later].some(({ votes }) => votes === 'expired');
 
-/** The mistake that a report names, by the ranks of model/failures.ts. */
+/**
+ * The mistake that a report names. model/failures.ts ranks them: a `root` cause always leads, and a
+ * `lapse` of the lease yields to any `plain` mistake. Otherwise the first one leads.
+ */
 export const leadingMistake = (mistakes: readonly string[]): string | undefined => {
   const rankOf = (name = '') => violationNamed(name)?.rank ?? 'plain';
-  const ranked = (rank: ReturnType<typeof rankOf>) =>
+  const firstWithRank = (rank: ReturnType<typeof rankOf>) =>
     mistakes.find((name) => rankOf(name) === rank);
   return (
-    ranked('root') ?? (rankOf(mistakes[0]) === 'lapse' ? ranked('plain') : undefined) ?? mistakes[0]
+    firstWithRank('root') ??
+    (rankOf(mistakes[0]) === 'lapse' ? firstWithRank('plain') : undefined) ??
+    mistakes[0]
   );
 };
 
@@ -185,7 +201,9 @@ const breachesAmong = (findings: readonly Finding[], mistakes: readonly string[]
     .toSorted((one, other) => rank(one) - rank(other));
 };
 
-/** All breaches, or else the missing precaution, or else the leading mistake. */
+/**
+ * What a report shows: all breaches, or else the missing precaution, or else the leading mistake.
+ */
 export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   const { mistakes = [], precaution, advice, checks, causeUnknown } = result;
   const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
@@ -241,9 +259,11 @@ const worstCheckOf = ({ checks, mistakes = [] }: RunResult): CheckName | undefin
 };
 
 export const UNPROTECTED: Harm = { text: 'work is not protected', risk: 'go wrong' };
-const CROWD: Harm = { text: 'too many workers run at once', risk: 'go wrong' };
+const TOO_MANY_WORKERS: Harm = { text: 'too many workers run at once', risk: 'go wrong' };
 
-/** Only the ledger of a semaphore counts its users. */
+/**
+ * Whether the run tested a semaphore. Only then does its check `ledger` count the resource's users.
+ */
 export const isSemaphore = ({ checks }: RunResult): boolean =>
   checks.some(({ name, values }) => name === 'ledger' && 'mostUsers' in values);
 
@@ -253,7 +273,7 @@ export const harmOf = (result: RunResult): Harm => {
   if (check === undefined) {
     return result.verdict === 'violated' ? UNPROTECTED : CHECKS.liveness.harm;
   }
-  if (check === 'mutual-exclusion' && isSemaphore(result)) return CROWD;
+  if (check === 'mutual-exclusion' && isSemaphore(result)) return TOO_MANY_WORKERS;
   const breach = result.checks
     .find(({ name }) => name === check)
     ?.findings.find(({ counts }) => counts)?.breach;

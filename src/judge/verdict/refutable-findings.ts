@@ -1,8 +1,16 @@
-/** A finding does not count if a missing line could refute it. */
+/**
+ * Keeps a damaged history from convicting a lock. Each process numbers the lines that it writes, so
+ * missing lines ("holes") can be detected. A finding does not count if such a line could refute it,
+ * as a missing `exit` would refute an overlap of two holders. A check that is left without any
+ * finding that counts gets the verdict `unknown`.
+ */
 import type { Holes } from '../../history/holes.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
-/** The owner of a node's key follows from the grants of all contenders. */
+/**
+ * The processes whose lines a finding depends on. The check `release` must know who owned a key,
+ * which follows from the grants of all contenders.
+ */
 const writersBehind = ({ check, contenders }: Finding): readonly string[] | 'all' =>
   check === 'release' ? 'all' : contenders;
 

@@ -1,7 +1,12 @@
 /**
- * Coverage of an application. Unless its lock was found, no request is known to be an attempt, so a
- * pass rests on time: a holder stayed inside through the faults, for long enough that a rival would
- * have entered, and a rival was at the servers meanwhile.
+ * Decides whether a run has really tested an application's lock. If not, the check `coverage` makes
+ * the run inconclusive, and reports the "gaps" that this rule returns.
+ *
+ * The test keeps one copy (instance) of the application in its critical section while it injects
+ * faults. That stay is the tested hold. Unless the lock was found on the servers, no request is
+ * known to be an attempt to take it. So a pass rests on time: the holder stayed through the faults
+ * for long enough that a rival would have entered, and a rival was talking to the servers
+ * meanwhile.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -35,7 +40,8 @@ const victimsOf = (fault: FaultSpan): readonly string[] => [
   ...fault.targets.filter(isContenderName),
 ];
 
-const meets = (fault: FaultSpan, hold: Hold): boolean => {
+/** Whether the fault acted during this hold, and concerned its holder. */
+const faultMeetsHold = (fault: FaultSpan, hold: Hold): boolean => {
   const victims = victimsOf(fault);
   const acts =
     hold.endAt > fault.injectAt &&
@@ -53,14 +59,16 @@ const meets = (fault: FaultSpan, hold: Hold): boolean => {
 const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
   const successors = new Map<Hold, Hold>();
   // By key and copy: the holds that have no successor yet.
-  const waiting = new Map<string, Map<string, Set<Hold>>>();
+  const unfollowed = new Map<string, Map<string, Set<Hold>>>();
   for (const hold of holds) {
-    const ofKey = waiting.get(hold.key) ?? new Map<string, Set<Hold>>();
-    waiting.set(hold.key, ofKey);
-    for (const [copy, earlier] of ofKey) {
+    const ofKey = unfollowed.get(hold.key) ?? new Map<string, Set<Hold>>();
+    unfollowed.set(hold.key, ofKey);
+    for (const [copy, earlierHolds] of ofKey) {
       if (copy === copyOf(hold)) continue;
-      for (const one of earlier) {
-        if (one.endLine < hold.enterLine && earlier.delete(one)) successors.set(one, hold);
+      const ended = [...earlierHolds].filter(({ endLine }) => endLine < hold.enterLine);
+      for (const earlier of ended) {
+        earlierHolds.delete(earlier);
+        successors.set(earlier, hold);
       }
     }
     ofKey.set(copyOf(hold), (ofKey.get(copyOf(hold)) ?? new Set<Hold>()).add(hold));
@@ -73,36 +81,37 @@ interface TestedHold {
   readonly hold: Hold;
   readonly successors: ReadonlyMap<Hold, Hold>;
   /** The faults that acted during the hold. */
-  readonly during: readonly FaultSpan[];
+  readonly faultsDuring: readonly FaultSpan[];
   /** The faults that singled out its copy. */
-  readonly own: readonly FaultSpan[];
+  readonly ownFaults: readonly FaultSpan[];
 }
 
 export class ApplicationCoverage implements CoverageRule {
   readonly target = 'a holder';
   readonly #run: RunState;
-  /** A free lock was taken within this time. */
-  readonly #interval: Nanos;
+  /** Before the run, the application was seen to take a free lock within this time. */
+  readonly #takeoverInterval: Nanos;
   /**
-   * The holds that the story detained. The run is about the last one, and about each that lost a
-   * server.
+   * The holds in which the scenario kept the holder inside. The last one is judged, and so is each
+   * during which a server was lost.
    */
   readonly #detained: Hold[] = [];
+  /** The servers' successful replies to the copies. */
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
   /**
-   * A leader stays beyond the last step, and so through the healing of the faults that the story
-   * has left in place.
+   * When the scenario's last step began. A leader stays beyond that, and so through the healing of
+   * the faults that the scenario has left in place.
    */
   #lastStepAt: Nanos = 0;
 
   constructor(run: RunState) {
     this.#run = run;
-    this.#interval = nanos(run.begin.application?.interval ?? 0);
+    this.#takeoverInterval = nanos(run.begin.application?.interval ?? 0);
   }
 
   readonly on: Handlers = {
     kept: ({ op }) => {
-      const hold = this.#run.holds.all.findLast((one) => one.op === op);
+      const hold = this.#run.holds.all.findLast((candidate) => candidate.op === op);
       if (hold) this.#detained.push(hold);
     },
     milestone: ({ what, at }) => {
@@ -115,43 +124,56 @@ export class ApplicationCoverage implements CoverageRule {
 
   outcomeOf(fault: FaultSpan): FaultOutcome {
     const met = (effectsOf(fault.kind).silencesNode ? this.#detained : this.#run.holds.all).some(
-      (hold) => meets(fault, hold),
+      (hold) => faultMeetsHold(fault, hold),
     );
     return { met, gap: met ? undefined : `"${fault.words}" came while no copy was working.` };
   }
 
-  /** Undefined if the hold has tested the lock. */
+  /**
+   * Why this hold has not tested the lock; undefined if it has. `before`: the results of the other
+   * checks.
+   */
   #whyUntested(
     hold: Hold,
     successors: ReadonlyMap<Hold, Hold>,
     before: readonly CheckResult[],
   ): string | undefined {
     if (hasCountingOverlap(before)) return undefined;
-    const during = this.#run.faults.all.filter(
+    const faultsDuring = this.#run.faults.all.filter(
       ({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt,
     );
-    const own = during.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
-    // These stories end only when the work has gone on, or the slow copy has had its turn.
+    const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
+    // These scenarios end only when the work has gone on, or the delayed copy has had its turn.
     if (this.#run.work.of(hold)?.outcome === 'failed' || this.#hasSlowCopy) return undefined;
-    if (own.some(({ kind }) => effectsOf(kind).killsContender)) {
-      return hasCheckFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold)
-        ? undefined
-        : `No other copy took over ${keyInProse(hold.key)}, although other work went on.`;
+    if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
+      const isOutcomeKnown =
+        hasCheckFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold);
+      if (isOutcomeKnown) return undefined;
+      return `No other copy took over ${keyInProse(hold.key)}, although other work went on.`;
     }
-    const tested = { hold, successors, during, own };
-    // If rivals ask seldom, another run would end alike. It passes, and `leftFirst` keeps it from
-    // answering its question.
-    if (this.#hasLeftFirst(hold) && this.#interval < renewalInterval(this.#run.lock.session ?? 0)) {
+    const tested = { hold, successors, faultsDuring, ownFaults };
+    // If rivals ask only seldom, another run would end in the same way. Such a run passes, and the
+    // value `leftFirst` keeps the report from counting it as an answer.
+    if (
+      this.#hasLeftFirst(hold) &&
+      this.#takeoverInterval < renewalInterval(this.#run.lock.session ?? 0)
+    ) {
       return `${copyOf(hold)} gave up its work before a rival asked, so only luck may have kept them apart. Use a longer lease.`;
     }
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
     if (this.#hasLostLock(tested)) {
       return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept its rivals out, such as an older lock.`;
     }
+    return this.#whyNoRivalCouldEnter(tested);
+  }
+
+  /** Undefined if the hold lasted long enough for a rival to enter, and a rival was there. */
+  #whyNoRivalCouldEnter(tested: TestedHold): string | undefined {
+    const { hold } = tested;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
     const needed = Math.max(
-      this.#sawRefusal(hold, from) ? 0 : this.#interval,
+      this.#sawRefusal(hold, from) ? 0 : this.#takeoverInterval,
       this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0,
     );
     if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed);
@@ -160,30 +182,33 @@ export class ApplicationCoverage implements CoverageRule {
       : `No server answered another copy while ${copyOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
+  /** Whether the scenario delayed a copy's request on its way to the lock. */
   get #hasSlowCopy(): boolean {
     return this.#run.faults.all.some(({ kind }) => effectsOf(kind).slowsApproach);
   }
 
   /** The holder noticed a fault, and gave up its work. No overlap can follow. */
-  #hasYielded({ hold, during }: TestedHold): boolean {
+  #hasYielded({ hold, faultsDuring }: TestedHold): boolean {
     return (
       this.#endOf(hold) !== 'finished' &&
-      during.some(({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication)
+      faultsDuring.some(
+        ({ kind }) => !effectsOf(kind).delaysLinks && !effectsOf(kind).cutsReplication,
+      )
     );
   }
 
   /**
-   * The story held the holder's renewals back, so that a rival would be first at servers that may
-   * have lost the lock. The holder left before that.
+   * Whether the holder left before a rival had its chance. The scenario holds the holder's renewals
+   * back, so that a rival is the first to reach servers that may have lost the lock.
    */
   #hasLeftFirst(hold: Hold): boolean {
     const { faults, holds } = this.#run;
     const effects = faults.all
-      .filter((fault) => meets(fault, hold))
+      .filter((fault) => faultMeetsHold(fault, hold))
       .map(({ kind }) => effectsOf(kind));
     const hadHeadStart =
       effects.some(({ stallsHolder }) => stallsHolder) &&
-      effects.some((one) => one.losesKeys || one.movesNodeClock);
+      effects.some((effect) => effect.losesKeys || effect.movesNodeClock);
     const next = holds.all.find(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt);
     return (
       hadHeadStart &&
@@ -194,14 +219,15 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * The replicas never got it, or Redis restarted without it. A queue loses the job in that restart
-   * too, so no copy can repeat it.
+   * Whether the servers must have lost the lock: the promoted replica never got it, or Redis
+   * restarted without it. A restart counts only if the key was worked on again, because a queue
+   * loses the job too, and no copy can repeat it then.
    */
-  #hasLostLock({ hold, during }: TestedHold): boolean {
+  #hasLostLock({ hold, faultsDuring }: TestedHold): boolean {
     const { begin, servers, holds } = this.#run;
     if (
       servers.promotion &&
-      during.some(
+      faultsDuring.some(
         ({ kind, injectAt }) => effectsOf(kind).cutsReplication && injectAt < hold.enterAt,
       )
     ) {
@@ -209,7 +235,7 @@ export class ApplicationCoverage implements CoverageRule {
     }
     const hasRestarted =
       isRedis(begin) &&
-      during.some(({ kind, healAt }) => effectsOf(kind).losesKeys && healAt < hold.endAt);
+      faultsDuring.some(({ kind, healAt }) => effectsOf(kind).losesKeys && healAt < hold.endAt);
     return (
       hasRestarted &&
       holds.all.some(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt)
@@ -217,22 +243,24 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /** Long work and a stalled holder test what happens when the lease ends. */
-  #mustOutlastLease({ own }: TestedHold): boolean {
+  #mustOutlastLease({ ownFaults }: TestedHold): boolean {
     return (
-      this.#run.begin.longWork === true || own.some(({ kind }) => effectsOf(kind).stallsHolder)
+      this.#run.begin.longWork === true ||
+      ownFaults.some(({ kind }) => effectsOf(kind).stallsHolder)
     );
   }
 
   /**
-   * Without a work address, the test cannot keep a holder inside. Under latency at most, a rival
-   * that was waiting for any hold is test enough.
+   * Whether a rival took over so soon that it must have been waiting. That is enough for an
+   * application that the test cannot keep inside, because it does not call the test's work address,
+   * and only if there was no fault other than latency.
    */
   #hasPromptHandover(tested: TestedHold): boolean {
     if (this.#mustOutlastLease(tested) || this.#run.begin.witness === 'work') return false;
     const isPrompt = ([hold, next]: [Hold, Hold]): boolean =>
       isPromptHandover(hold.enterAt, hold.endAt, next.enterAt);
     return (
-      tested.during.every(({ kind }) => effectsOf(kind).delaysLinks) &&
+      tested.faultsDuring.every(({ kind }) => effectsOf(kind).delaysLinks) &&
       [...tested.successors].some(isPrompt)
     );
   }
@@ -241,18 +269,24 @@ export class ApplicationCoverage implements CoverageRule {
    * A stall or latency tests the lock while it lasts. After any other fault, the test begins when
    * the servers have settled.
    */
-  #testBeganAt({ hold, during, own }: TestedHold): Nanos {
-    const beginOf = (fault: FaultSpan): Nanos => {
+  #testBeganAt({ hold, faultsDuring, ownFaults }: TestedHold): Nanos {
+    const testStartOf = (fault: FaultSpan): Nanos => {
       const { stallsHolder, delaysLinks } = effectsOf(fault.kind);
-      const lasts = fault.healAt >= Math.min(hold.endAt, this.#lastStepAt);
-      return (stallsHolder && own.includes(fault)) || delaysLinks || lasts
+      const lastsToTheEnd = fault.healAt >= Math.min(hold.endAt, this.#lastStepAt);
+      return (stallsHolder && ownFaults.includes(fault)) || delaysLinks || lastsToTheEnd
         ? fault.provedAt
         : fault.healAt;
     };
-    return Math.max(hold.enterAt, this.#run.servers.promotion?.at ?? 0, ...during.map(beginOf));
+    return Math.max(
+      hold.enterAt,
+      this.#run.servers.promotion?.at ?? 0,
+      ...faultsDuring.map(testStartOf),
+    );
   }
 
-  /** The record shows a whole attempt of a rival, so no time need stand in for one. */
+  /**
+   * Whether a whole refused attempt of a rival was recorded. The hold then needs no minimum length.
+   */
   #sawRefusal(hold: Hold, since: Nanos): boolean {
     const { turns, traffic } = this.#run;
     const { key, process } = turns.of(hold);
@@ -271,13 +305,17 @@ export class ApplicationCoverage implements CoverageRule {
     );
   }
 
-  #hadRival({ hold, successors, during }: TestedHold, from: Nanos): boolean {
-    const hasLostServer = during.some(({ kind }) => effectsOf(kind).silencesNode);
+  /**
+   * Whether another copy was in a position to take the lock between `from` and the end of the hold.
+   */
+  #hadRival({ hold, successors, faultsDuring }: TestedHold, from: Nanos): boolean {
+    const hasLostServer = faultsDuring.some(({ kind }) => effectsOf(kind).silencesNode);
     // A reply in an unknown protocol may be an error. Only work shows that the servers were able to
     // grant a lock.
     if (hasLostServer && this.#run.begin.topology === 'other') {
       return this.#run.holds.all.some(
-        ({ enterAt }) => enterAt > from && enterAt < hold.endAt + this.#interval + BUSY_DELAY,
+        ({ enterAt }) =>
+          enterAt > from && enterAt < hold.endAt + this.#takeoverInterval + BUSY_DELAY,
       );
     }
     const hasAsked = this.#replies.some(
@@ -305,35 +343,39 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   #tooShortInWords(hold: Hold, from: Nanos, needed: Nanos): string {
-    const { begin, faults } = this.#run;
+    const { faults } = this.#run;
     const stay =
       hold.endAt > from
         ? `${span(from, hold.endAt)}${faults.all.length > 0 ? ' after the fault' : ''}`
         : 'no longer than the fault';
-    const remedy =
-      begin.witness !== 'work'
-        ? 'Let its work call $WORK_URL/KEY, so that the test can prolong it.'
-        : this.#endOf(hold) !== 'finished'
-          ? 'Its client gave up the call to the work address: raise that timeout.'
-          : 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';
-    return `${copyOf(hold)} stayed inside for ${stay}, and a rival needs ${span(0, needed)} to enter. ${remedy}`;
+    return `${copyOf(hold)} stayed inside for ${stay}, and a rival needs ${span(0, needed)} to enter. ${this.#remedyForShortHold(hold)}`;
+  }
+
+  #remedyForShortHold(hold: Hold): string {
+    if (this.#run.begin.witness !== 'work') {
+      return 'Let its work call $WORK_URL/KEY, so that the test can prolong it.';
+    }
+    if (this.#endOf(hold) !== 'finished') {
+      return 'Its client gave up the call to the work address: raise that timeout.';
+    }
+    return 'Its lease is not renewed, so the test could not keep it longer: use a longer lease.';
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
-    const subject = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
+    const testedHold = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
     const successors = successorsIn(all);
-    const ofFaults = [...faults.gaps, ...faults.neverInjected];
-    const losses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);
+    const faultGaps = [...faults.gaps, ...faults.neverInjected];
+    const serverLosses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);
     const tested = this.#detained.filter(
-      (hold) => hold === subject || losses.some((fault) => meets(fault, hold)),
+      (hold) => hold === testedHold || serverLosses.some((fault) => faultMeetsHold(fault, hold)),
     );
-    const untested = subject
+    const untested = testedHold
       ? tested.flatMap((hold) => this.#whyUntested(hold, successors, before) ?? [])
       : ['No holder was tested.'];
-    const gaps = ofFaults.length > 0 ? ofFaults : untested;
-    const successor = subject && successors.get(subject);
-    const length = subject ? subject.endAt - subject.enterAt : 0;
+    const gaps = faultGaps.length > 0 ? faultGaps : untested;
+    const successor = testedHold && successors.get(testedHold);
+    const length = testedHold ? testedHold.endAt - testedHold.enterAt : 0;
     return {
       measured: { what: 'the tested holder was inside for', value: span(0, length) },
       values: {
@@ -341,25 +383,31 @@ export class ApplicationCoverage implements CoverageRule {
         attempts: null,
         contended: Number(gaps.length === 0),
         stayMillis: Math.round(millis(length)),
-        ...(subject && {
-          holder: copyOf(subject),
-          line: subject.enterLine,
-          key: subject.key,
-          end: this.#endOf(subject),
+        ...(testedHold && {
+          holder: copyOf(testedHold),
+          line: testedHold.enterLine,
+          key: testedHold.key,
+          end: this.#endOf(testedHold),
         }),
-        ...(subject && this.#hasLeftFirst(subject) && { leftFirst: 1 }),
-        ...(subject &&
-          successor && { takeoverMillis: Math.round(millis(successor.enterAt - subject.endAt)) }),
+        ...(testedHold && this.#hasLeftFirst(testedHold) && { leftFirst: 1 }),
+        ...(testedHold &&
+          successor && {
+            takeoverMillis: Math.round(millis(successor.enterAt - testedHold.endAt)),
+          }),
       },
       gaps,
     };
   }
 
-  /** A leader that stays is abandoned at the end of the run. One that steps down logs its exit. */
+  /**
+   * `finished` if the hold ended as planned, and `left` if its holder gave up early. For a leader
+   * the signs are reversed: one that stays is abandoned at the end of the run, and one that steps
+   * down logs its exit.
+   */
   #endOf({ end, abandoned }: Hold): 'died' | 'left' | 'finished' {
     if (end === 'death') return 'died';
-    return (abandoned !== undefined) === (this.#run.begin.application?.leads === true)
-      ? 'finished'
-      : 'left';
+    const wasAbandoned = abandoned !== undefined;
+    const isLeader = this.#run.begin.application?.leads === true;
+    return wasAbandoned === isLeader ? 'finished' : 'left';
   }
 }

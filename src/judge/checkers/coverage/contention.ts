@@ -1,5 +1,10 @@
 /**
- * Whether other contenders held the key during an attempt to acquire it, and left no room for it.
+ * Decides whether an attempt to acquire a lock was contended: whether other contenders held the key
+ * at some time during the attempt, and left no room for it. A run without such an attempt has not
+ * tested the lock, so lock-coverage.ts counts them.
+ *
+ * A hold is one stay in the critical section. Times are line numbers of the run's history, so a
+ * hold that has already ended was in the way if its last line comes after the attempt's first.
  */
 
 import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
@@ -9,12 +14,15 @@ import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
 
 /**
- * The last holder of a key, the last line of its hold, and the last line of any other contender's
- * hold.
+ * The latest blocking holds of a key. Two are kept, because a contender's own hold does not count
+ * against its attempt.
  */
 interface LastHolds {
+  /** The last holder. */
   contender: string;
+  /** The last line of its hold. */
   line: number;
+  /** The last line of any other contender's hold. */
   othersLine: number;
 }
 
@@ -48,15 +56,10 @@ export class Contention {
     return this.#killed.size > 0 && this.#killed.has(holderIncarnation(hold));
   }
 
+  /** Remembers a hold that has ended, if the lock was full with it. */
   closed(hold: Hold): void {
-    if (
-      blockersOf(this.#contract, {}, [
-        hold,
-        ...this.#holds.open(hold.key).filter((open) => open !== hold),
-      ]).length === 0
-    ) {
-      return;
-    }
+    const holders = [hold, ...this.#holds.open(hold.key).filter((open) => open !== hold)];
+    if (blockersOf(this.#contract, {}, holders).length === 0) return;
     this.#remember(hold, this.#lastHolds.exclusive);
     if (this.#contract.readWrite && !hold.shared) this.#remember(hold, this.#lastHolds.shared);
   }
@@ -78,8 +81,10 @@ export class Contention {
     }
   }
 
-  /** Call it at the attempt's outcome, or after the last line. */
-  during({ event: { writer, key, shared }, line }: InvokedOperation): boolean {
+  /**
+   * Whether this attempt was contended. Call it at the attempt's outcome, or after the last line.
+   */
+  wasContended({ event: { writer, key, shared }, line }: InvokedOperation): boolean {
     const last = this.#lastHolds[shared ? 'shared' : 'exclusive'].get(key);
     const othersLine = last?.contender === writer ? last.othersLine : last?.line;
     const isRival = (hold: Hold): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Whether a run used its lock as the contract describes: a semaphore was full, and a read-write
- * lock had both readers and writers.
+ * Checks that a run has exercised what its lock promises (its contract): a semaphore must have been
+ * full at some time, and a read-write lock must have had both readers and writers. Otherwise the
+ * check `coverage` makes the run inconclusive.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -15,13 +16,14 @@ export class ContractUse {
     this.#run = run;
   }
 
+  /** Call it when a holder enters the critical section. */
   opened({ key, shared }: Hold): void {
     this.#wasFull ||= !this.#run.holds.isFree(key);
     if (shared) this.#hadReader = true;
     else this.#hadWriter = true;
   }
 
-  /** What the run has not tested, in words. */
+  /** What the run has not tested, as sentences for the report. Empty if nobody entered at all. */
   get missing(): string[] {
     const { permits, readWrite } = this.#run.contract;
     if (!this.#hadReader && !this.#hadWriter) return [];

@@ -1,6 +1,9 @@
 /**
- * What shows that a run has tested its lock. That depends on what the history can show of the lock,
- * so each kind of run has a rule.
+ * The interface of the rules behind the check `coverage`, which asks whether a run has really
+ * tested its lock. For example, a fault that came while nobody held the lock has tested nothing.
+ *
+ * What counts as evidence depends on how much the history shows of the lock. So each kind of run
+ * has its own `CoverageRule`, and coverage.ts chooses among them.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { CoverageDemand } from '../../../model/event.ts';
@@ -9,13 +12,12 @@ import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import type { Handlers } from '../checker.ts';
 
 /**
- * A reason why the run proves nothing. A sentence is enough where it is about no lines of the
- * history.
+ * A reason why the run proves nothing. It is a plain sentence unless it cites lines of the history.
  */
 export type CoverageGap = string | Finding;
 
 export interface FaultOutcome {
-  /** It hit the rule's `target`. */
+  /** The fault hit the rule's `target`. */
   readonly met: boolean;
   /** Why it tested nothing, whether or not it met its target. */
   readonly gap?: CoverageGap | undefined;
@@ -23,13 +25,17 @@ export interface FaultOutcome {
 
 /** The coverage of the faults that must meet their target. */
 export interface FaultCoverage {
+  /** How many faults had to meet it. */
   readonly required: number;
+  /** How many of them did. */
   readonly met: number;
   /** The gaps of unmet faults come first. */
   readonly gaps: readonly CoverageGap[];
+  /** A gap for each required fault that the run never injected. */
   readonly neverInjected: readonly CoverageGap[];
 }
 
+/** A rule's conclusion about the whole run. */
 export interface Assessment extends Pick<CheckResult, 'measured'> {
   /** `attempts` is null if the history does not record them. */
   readonly values: CheckResult['values'] & {
@@ -50,11 +56,13 @@ export interface CoverageRule {
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment;
 }
 
+/** Whether the scenario demands that the fault of this step meets its target. */
 export const mustMeet = (
   { faultsMeetLiveLock: required }: CoverageDemand,
   step: string,
 ): boolean => (typeof required === 'boolean' ? required : required.includes(step));
 
+/** A gap that cites these lines of the history. */
 export const gapAt = (lines: readonly number[], text: string): Finding => ({
   check: 'coverage',
   text,

@@ -1,6 +1,9 @@
 /**
- * Whether the run has tested the lock: rivals contended for it, and each required fault met it.
- * Otherwise the run is inconclusive.
+ * The check `coverage`: has the run really tested the lock? Rivals must have contended for it, and
+ * each fault that the scenario depends on must have met it while it was in use. Otherwise finding
+ * no bug means nothing, and the run is inconclusive. Each reason for that is called a gap.
+ *
+ * This class chooses the rule that fits the kind of run, and turns its assessment into a result.
  */
 import type { RunState } from '../../../history/run-state.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -14,8 +17,11 @@ import { WorkCoverage } from './work-coverage.ts';
 
 const ruleFor = (run: RunState): CoverageRule => {
   const { begin, holds } = run;
+  // Scheduled work, such as a job that is due once a minute.
   if (holds.periods) return new PeriodCoverage(run, holds.periods);
+  // An application whose holder the test keeps in the critical section.
   if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
+  // Programs that report only their holds, or else a lock whose every attempt is recorded.
   return begin.work ? new WorkCoverage(run) : new LockCoverage(run);
 };
 
@@ -35,7 +41,7 @@ export class Coverage implements Checker {
     const faults = this.#faultCoverage(before);
     const {
       measured,
-      values: { grants, attempts, contended, ...more },
+      values: { grants, attempts, contended, ...otherValues },
       gaps,
     } = this.#rule.assess(faults, before);
     const injected = this.#run.faults.all.length;
@@ -51,7 +57,7 @@ export class Coverage implements Checker {
         met: faults.met,
         injected,
         lostUnmet: 0,
-        ...more,
+        ...otherValues,
       },
       findings: gaps.map((gap) => (typeof gap === 'string' ? gapAt([], gap) : gap)),
     };

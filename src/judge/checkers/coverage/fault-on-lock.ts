@@ -1,6 +1,12 @@
 /**
- * Decides for one fault whether it hit a live lock, and whether another contender could then have
- * overlapped with the holder.
+ * Decides whether one injected fault has tested the lock. lock-coverage.ts creates an instance for
+ * each fault, and passes the later grants, holds (stays in the critical section) and attempts on to
+ * it.
+ * - `met`: the fault came while a lease that it can affect was running.
+ * - `tested`: another contender then had a real chance to get in beside the holder.
+ *
+ * For example, a server that is killed and restarted during a hold has met the lock. It has tested
+ * the lock only if a rival reached the restarted server before the holder left.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -18,6 +24,7 @@ import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
  */
 const HOLDS_COMPARED = 16;
 
+/** One server's grant or refusal of an attempt. */
 interface ServerAnswer {
   /** The node, or `EVERYWHERE` if the servers decide as one. */
   readonly node: string;
@@ -44,7 +51,8 @@ export class FaultOnLock {
   /** A holder was told that the lock may be lost, and left. */
   leftInTime = false;
   readonly #servers: ServerState;
-  readonly #leavesEnough: boolean;
+  /** The fault leaves enough servers to grant the lock. */
+  readonly #leavesEnoughServers: boolean;
   /** A lease that the fault can affect was running or granted while it acted. */
   #metLease = false;
   #bystanders: readonly string[];
@@ -56,7 +64,7 @@ export class FaultOnLock {
   constructor(fault: FaultSpan, servers: ServerState) {
     this.fault = fault;
     this.#servers = servers;
-    this.#leavesEnough = servers.enough;
+    this.#leavesEnoughServers = servers.enough;
     this.#bystanders = ownersOfLinks(fault);
   }
 
@@ -75,7 +83,7 @@ export class FaultOnLock {
   /**
    * Call it for each request that is under way at the start of the fault, and for each later one.
    */
-  checkUse(contender: string, since: Nanos): void {
+  noteUse(contender: string, since: Nanos): void {
     if (since < this.fault.healAt && this.#bystanders.includes(processOf(contender))) {
       this.#bystanders = [];
     }
@@ -91,16 +99,16 @@ export class FaultOnLock {
   }
 
   /** Call it for each live grant at the start of the fault, and for each later one. */
-  checkGrant(grant: Grant): void {
-    this.checkUse(grant.contender, grant.okAt);
-    this.#metLease ||= grant.okAt < this.fault.healAt && this.#concerns(grant);
+  noteGrant(grant: Grant): void {
+    this.noteUse(grant.contender, grant.okAt);
+    this.#metLease ||= grant.okAt < this.fault.healAt && this.#canAffect(grant);
   }
 
   /**
    * Whether the fault can affect this grant. Without recorded answers, its key may be on any node,
    * or on the new primary after a failover.
    */
-  #concerns({ answers }: Grant): boolean {
+  #canAffect({ answers }: Grant): boolean {
     const { nodes, kind } = this.fault;
     const { isReplicatedQuorum, primary } = this.#servers;
     if (nodes.length === 0 || isReplicatedQuorum) return true;
@@ -111,11 +119,11 @@ export class FaultOnLock {
   }
 
   /** Call it for each open hold at the start of the fault, and for each later one. */
-  checkHold(hold: Hold): void {
-    this.checkUse(hold.contender, hold.enterAt);
+  noteHold(hold: Hold): void {
+    this.noteUse(hold.contender, hold.enterAt);
     const isHit =
-      hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#concerns(hold.grant);
-    if (this.#isTested || !(this.#leavesEnough || isHit)) return;
+      hold.enterAt < this.fault.healAt && hold.grant !== undefined && this.#canAffect(hold.grant);
+    if (this.#isTested || !(this.#leavesEnoughServers || isHit)) return;
     this.#hitHolds.push({ hold, keys: new LeftoverKeys() });
     const forgotten = this.#hitHolds.length > HOLDS_COMPARED ? this.#hitHolds.shift() : undefined;
     if (forgotten && this.#keptOut(forgotten)) this.#setTested();
@@ -125,51 +133,45 @@ export class FaultOnLock {
    * A holder that leaves because the lock reports a possible loss passes the test: no overlap can
    * follow.
    */
-  left(hold: Hold): void {
+  noteExit(hold: Hold): void {
     const wasHit =
-      hold.endAt > this.fault.injectAt && hold.grant !== undefined && this.#concerns(hold.grant);
+      hold.endAt > this.fault.injectAt && hold.grant !== undefined && this.#canAffect(hold.grant);
     if (!hold.lossReported || !wasHit) return;
     this.leftInTime = true;
     this.#setTested();
   }
 
-  /** `since`: the start of the attempt. */
-  attempted(event: Outcome, since: Nanos): void {
+  /** Call it with the outcome of each later acquire. `since`: the start of that attempt. */
+  noteAttempt(event: Outcome, since: Nanos): void {
     if (this.#isTested) return;
-    const answers = this.#answers(event).filter(({ at }) => at > this.fault.injectAt);
+    const answers = this.#serverAnswersTo(event).filter(({ at }) => at > this.fault.injectAt);
     for (const { hold, keys } of this.#hitHolds) {
       if (hold.key !== event.key) continue;
+      // The holder's own attempts do not test its lock.
       const counted = hold.contender === event.writer ? [] : answers.filter(({ counts }) => counts);
       const duringHold = counted.filter(({ at }) => at >= hold.enterAt && at <= endOf(hold)).length;
       if (duringHold > 0 && this.#wasDecided(event, duringHold)) {
         this.#setTested();
         return;
       }
-      const refusals =
-        this.#servers.areIndependent || this.#wasDecided(event, counted.length)
-          ? counted.filter(({ granted }) => !granted)
-          : [];
-      for (const { node, at } of refusals) {
-        if (isRefusedFor(hold, node, at)) keys.refused(node, at);
+      if (this.#servers.areIndependent || this.#wasDecided(event, counted.length)) {
+        noteRefusals(hold, keys, counted);
       }
-      for (const { node, granted } of answers) {
-        if (granted) keys.granted(node, since);
-      }
-      if (event.type === 'ok') keys.granted(EVERYWHERE, since);
+      noteGrants(keys, event, answers, since);
     }
   }
 
   /**
    * Whether this many answers were enough to decide the attempt. Servers without a recorded answer
-   * had no key that could refuse it. If that is true of most, the servers refused nobody, whatever
-   * a program reports.
+   * had no key that could refuse it. If that is true of most servers, they refused nobody, whatever
+   * a program reports. `toKeepOut` is the number of refusals that prevents a majority.
    */
-  #wasDecided({ type, answers = [] }: Outcome, answered: number): boolean {
+  #wasDecided({ type, answers = [] }: Outcome, answerCount: number): boolean {
     const { areIndependent, toKeepOut } = this.#servers;
     if (toKeepOut === undefined || answers.length === 0) return true;
     const withoutGrant = answers.filter(({ said }) => said !== 'granted').length;
     return (
-      answers.length - answered < toKeepOut &&
+      answers.length - answerCount < toKeepOut &&
       (!areIndependent || type === 'ok' || withoutGrant >= toKeepOut)
     );
   }
@@ -184,7 +186,7 @@ export class FaultOnLock {
   }
 
   /** The answers to this attempt that could have granted it. */
-  #answers(event: Outcome): readonly ServerAnswer[] {
+  #serverAnswersTo(event: Outcome): readonly ServerAnswer[] {
     const { type, at, answers = [] } = event;
     if (answers.length === 0) {
       return type === 'ok' || this.#isRefusal(event)
@@ -218,7 +220,7 @@ export class FaultOnLock {
     );
   }
 
-  /** Holders that no other contender could have met. */
+  /** The holders that the fault hit, and that no other contender has challenged. */
   get unchallenged(): readonly string[] {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];
   }
@@ -235,5 +237,28 @@ const isRefusedFor = ({ grant }: Hold, node: string, at: Nanos): boolean =>
     grant.answers.length === 0 ||
     grant.answers.some((answer) => answer.node === node && answer.said === 'granted'));
 
-const endOf = ({ end, endAt, certainAt }: Hold): Nanos =>
-  end === 'open' ? Number.POSITIVE_INFINITY : end === 'exit' ? endAt : certainAt;
+/** Notes the refusals that this hold's keys have caused. */
+const noteRefusals = (hold: Hold, keys: LeftoverKeys, answers: readonly ServerAnswer[]): void => {
+  for (const { node, at, granted } of answers) {
+    if (!granted && isRefusedFor(hold, node, at)) keys.refused(node, at);
+  }
+};
+
+/** Notes where an attempt was granted, since later refusals there may be due to its key. */
+const noteGrants = (
+  keys: LeftoverKeys,
+  { type }: Outcome,
+  answers: readonly ServerAnswer[],
+  since: Nanos,
+): void => {
+  for (const { node, granted } of answers) {
+    if (granted) keys.granted(node, since);
+  }
+  if (type === 'ok') keys.granted(EVERYWHERE, since);
+};
+
+/** Until when the holder was certainly inside. */
+const endOf = ({ end, endAt, certainAt }: Hold): Nanos => {
+  if (end === 'open') return Number.POSITIVE_INFINITY;
+  return end === 'exit' ? endAt : certainAt;
+};

@@ -1,6 +1,11 @@
 /**
- * Decides for one fault whether it hit a program at work, and whether another copy could then have
- * taken over that work.
+ * Decides whether one injected fault has tested the lock of programs that report only their work,
+ * and not their attempts at the lock. work-coverage.ts creates an instance for each fault, and
+ * passes the later events on to it.
+ *
+ * The fault has `met` the lock if it came while a copy (an instance of the program) was at work in
+ * a hold. It has tested the lock if another copy could then have taken over that work. The evidence
+ * is that another copy took new work meanwhile, waited for the same key, or asked a server for it.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -16,7 +21,7 @@ import type { AnsweredRival } from './service-keys.ts';
 
 /** The run at the start of the fault. */
 interface Situation {
-  /** The story expects that no copy gets the lock. */
+  /** The scenario expects that no copy gets the lock. */
   readonly isOutage: boolean;
   /** Enough servers are left to grant a lock. */
   readonly hasEnoughServers: boolean;
@@ -31,11 +36,11 @@ interface Situation {
 export class FaultOnWork {
   readonly fault: FaultSpan;
   /**
-   * It can harm only the locks that existed at its start. Later ones are granted by the new clock,
-   * or by servers that it did not hit.
+   * The fault can harm only the locks that existed at its start. Later ones are granted by the new
+   * clock, or by servers that it did not hit.
    */
-  readonly #hitsOnce: boolean;
-  readonly #silences: boolean;
+  readonly #harmsOnlyExistingLocks: boolean;
+  readonly #silencesServer: boolean;
   /**
    * A queue may hand out a job that lost its lock only at its next check. Without the keys, such a
    * loss stays unnoticed.
@@ -45,9 +50,9 @@ export class FaultOnWork {
   /** An outage tests the copies that ask during it, whether or not one was at work. */
   readonly #isOutage: boolean;
   /** The contenders whose own links the fault hit, until one of their programs has started. */
-  #unstarted: readonly string[];
+  #unstartedTargets: readonly string[];
   /** The contenders that the fault hit, until one of them is known to have been at work. */
-  #idle: readonly string[];
+  #idleTargets: readonly string[];
   /** The jobs that the fault hit. */
   readonly #hitJobs = new Set<string>();
   readonly #newWork = new NewWork();
@@ -66,32 +71,36 @@ export class FaultOnWork {
     this.#isOutage = isOutage;
     this.fault = fault;
     const { movesNodeClock, silencesNode, losesKeys } = effectsOf(fault.kind);
-    this.#hitsOnce = movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
-    const mayLoseKeys = this.#hitsOnce && (movesNodeClock ?? losesKeys) === true;
+    this.#harmsOnlyExistingLocks =
+      movesNodeClock === true || (silencesNode !== undefined && !hasEnoughServers);
+    const mayLoseKeys = this.#harmsOnlyExistingLocks && (movesNodeClock ?? losesKeys) === true;
     this.#mayLoseUnseen = isUnwatched && mayLoseKeys;
     this.#needsRival = needsRival && mayLoseKeys;
-    this.#silences = silencesNode !== undefined;
+    this.#silencesServer = silencesNode !== undefined;
     const owners = ownersOfLinks(fault);
-    this.#unstarted = owners.every((owner) => unstarted.has(owner)) ? owners : [];
-    this.#idle = fault.targets.filter(isContenderName);
+    this.#unstartedTargets = owners.every((owner) => unstarted.has(owner)) ? owners : [];
+    this.#idleTargets = fault.targets.filter(isContenderName);
   }
 
   get met(): boolean {
     return (
       (this.#isOutage || this.#hitJobs.size + this.#orphanedKeys.size > 0) &&
-      this.#unstarted.length === 0 &&
-      this.#idle.length === 0
+      this.#unstartedTargets.length === 0 &&
+      this.#idleTargets.length === 0
     );
   }
 
   started(contender: string, at: Nanos): void {
-    if (at < this.fault.healAt && this.#unstarted.includes(contender)) this.#unstarted = [];
+    if (at < this.fault.healAt && this.#unstartedTargets.includes(contender)) {
+      this.#unstartedTargets = [];
+    }
   }
 
   opened({ key }: Hold): void {
     this.#isTested ||= this.#orphanedKeys.has(key);
   }
 
+  /** A copy began new work, which shows that the servers were granting locks. */
   tookNewWork(hold: Hold): void {
     const { kind, provedAt, healAt } = this.fault;
     // A clock that is set right again revives the expired keys that nobody has read.
@@ -114,7 +123,8 @@ export class FaultOnWork {
   }
 
   /**
-   * Call it after the last line. A rival that got the key just as its holder left decides nothing.
+   * Counts the fault as tested if one rival's request was decisive. A rival that got the key just
+   * as its holder left is not. Call it after the last line of the history.
    */
   weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
     this.#isTested ||= [...this.#rivals.values()].some(isDecisive);
@@ -122,18 +132,18 @@ export class FaultOnWork {
 
   #mayHaveHit({ enterAt }: Hold): boolean {
     const { provedAt, healedAt } = this.fault;
-    return enterAt < (this.#hitsOnce ? Math.min(provedAt, healedAt) : healedAt);
+    return enterAt < (this.#harmsOnlyExistingLocks ? Math.min(provedAt, healedAt) : healedAt);
   }
 
   /**
-   * `showsRivals`: the history has the requests for the hold's key, so a prompt handover need not
-   * stand in for them.
+   * A hold has ended. `showsRivals`: the history has the requests for the hold's key, so a prompt
+   * handover is not needed as a sign of a rival.
    */
   closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {
     this.#leftKeys.delete(hold.key);
     const { injectAt, provedAt } = this.fault;
     if (hold.endAt <= injectAt || !this.#mayHaveHit(hold)) return;
-    if (this.#idle.includes(processOf(hold.contender))) this.#idle = [];
+    if (this.#idleTargets.includes(processOf(hold.contender))) this.#idleTargets = [];
     if (
       hold.end === 'death' &&
       effectsOf(this.fault.kind).terminates &&
@@ -144,18 +154,19 @@ export class FaultOnWork {
     // Only an `exit` proves that a program had worked until then.
     if (hold.end !== 'exit') return;
     this.#hitJobs.add(hold.contender);
-    const couldAdmit = hold.endAt > provedAt && (hasEnoughServers || !this.#silences);
+    const couldAdmit = hold.endAt > provedAt && (hasEnoughServers || !this.#silencesServer);
     if (couldAdmit && !(this.#needsRival && showsRivals)) this.#leftKeys.add(hold.key);
     this.#isTested ||= !this.#needsRival && this.#newWork.wasTakenDuring(hold);
   }
 
   /**
-   * In words; undefined if the fault has tested the lock. An unproved fault is reported elsewhere.
+   * Why the fault has tested nothing; undefined if it has tested the lock. A fault whose effect was
+   * never proved is reported elsewhere.
    */
   get whyUntested(): string | undefined {
     const { words, provedAt } = this.fault;
-    if (this.#unstarted.length > 0) {
-      return `"${words}" came while no copy was working: ${list(this.#unstarted)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
+    if (this.#unstartedTargets.length > 0) {
+      return `"${words}" came while no copy was working: ${list(this.#unstartedTargets)} had not been let in yet. ${AIM_AT_A_HOLDER}`;
     }
     if (!this.met) return `"${words}" came while no copy was working. ${AIM_AT_A_HOLDER}`;
     if (this.#mayLoseUnseen) {

@@ -1,14 +1,19 @@
 /**
- * Finds contention for a key among self-driven programs, which do not report their attempts. A copy
- * that takes a key right after another copy has left it was waiting for it. One that comes later
- * proves nothing: it would have got a broken lock too.
+ * Finds contention among programs that report only when they enter and leave the critical section,
+ * and not when they ask for the lock. A run without contention has tested nothing.
+ *
+ * In a handover, a key passes from one copy (instance) of the program to another. If that is
+ * prompt, the second copy must have been waiting, so the lock had kept it out. A copy that comes
+ * much later proves nothing, because it would have behaved the same with a broken lock.
  */
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-const FIRST_KEYS = 10;
+/** This many of a copy's first holds are enough to see whether it always uses one key. */
+const KEYS_KEPT_PER_COPY = 10;
 
+/** Who has held one key, how often, and who held it last. */
 export interface KeyHolders {
   readonly key: string;
   readonly copies: Set<string>;
@@ -26,22 +31,24 @@ export class Handovers {
   readonly #keys = new Map<string, KeyHolders>();
   /** The first keys of each copy. */
   readonly #keysOfCopy = new Map<string, string[]>();
-  #all = 0;
-  #prompt = 0;
+  #handoverCount = 0;
+  #promptCount = 0;
   /** Some copy has held the same key twice. */
   #hasRepeats = false;
   /** The key that the most copies held. */
   mostShared: KeyHolders | undefined;
 
   /**
-   * Holds that another copy waited for. Timers may follow each other by chance. So if no copy
-   * repeats a key, most handovers must be prompt.
+   * The number of holds that another copy waited for. Timers may follow each other by chance. So if
+   * no copy has held a key twice, at least half of the handovers must be prompt for any to count.
    */
   get contended(): number {
-    return this.#hasRepeats || 2 * this.#prompt >= this.#all ? this.#prompt : 0;
+    return this.#hasRepeats || 2 * this.#promptCount >= this.#handoverCount ? this.#promptCount : 0;
   }
 
-  /** The key of each copy, if every copy has repeated one key and used no other. */
+  /**
+   * The key of each copy, if every copy has repeated one key and used no other. Otherwise empty.
+   */
   get ownKeys(): string[] {
     const keys = [...this.#keysOfCopy.values()];
     return keys.every((own) => own.length > 1 && own.every((key) => key === own[0]))
@@ -52,14 +59,17 @@ export class Handovers {
   /** @returns whether this copy had waited for the previous holder */
   entered({ writer, key, at }: EventOf<'enter'>): boolean {
     const copy = processOf(writer);
-    this.#keysOfCopy.set(copy, [...(this.#keysOfCopy.get(copy) ?? []), key].slice(0, FIRST_KEYS));
+    this.#keysOfCopy.set(
+      copy,
+      [...(this.#keysOfCopy.get(copy) ?? []), key].slice(0, KEYS_KEPT_PER_COPY),
+    );
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;
     const isPrompt =
       isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
-    if (isHandover) this.#all += 1;
-    if (isPrompt) this.#prompt += 1;
+    if (isHandover) this.#handoverCount += 1;
+    if (isPrompt) this.#promptCount += 1;
     this.#hasRepeats ||= copies.has(copy);
     copies.add(copy);
     holders.holds += 1;

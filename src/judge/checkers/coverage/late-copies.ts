@@ -1,6 +1,9 @@
 /**
- * Counts the periods in which a second copy wanted the work. It entered too, or it was refused. A
- * self-driven program reports no refusal, so there any request to the servers counts.
+ * Measures contention for scheduled work that is due once in each period, such as once a minute. A
+ * period has tested the lock only if one copy (instance) of the scheduler began the work, and a
+ * second copy wanted it too. That copy either entered as well, or was refused.
+ *
+ * A self-driven program reports no refusals, so any request that it sends to the servers counts.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -27,6 +30,7 @@ export class LateCopies {
     this.#byPeriod.set(number, period);
   }
 
+  /** The contender that this event shows to want the work, if any. */
   #askerOf(event: HistoryEvent): string | undefined {
     if (event.type === 'request') return this.#isSelfDriven ? event.by : undefined;
     return event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire')

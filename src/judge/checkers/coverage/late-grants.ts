@@ -1,14 +1,17 @@
 /**
- * A fault that holds replies back tests whether a service uses a grant that comes after its lease.
- * The test delivers it when a rival has the key. A client that has timed out by then has passed
- * only if it never waits for as long as a lease.
+ * Checks that a run has really tested what a service does with a late grant. The fault holds back
+ * the server's reply that grants the lock, and delivers it when the lease is over and a rival has
+ * the key. A correct service does not use that grant.
+ *
+ * If the client times out first, the reply never arrives. That is a pass only if its timeout is
+ * shorter than the lease, because it can then never see an expired grant.
  */
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { span } from '../../../model/phrases.ts';
 
-/** Undefined if nothing is missing. */
+/** The reason why the run is inconclusive. Undefined if it is not, or had no such fault. */
 export const whyLateGrantIsUntested = ({
   entries,
   faults,
@@ -16,6 +19,7 @@ export const whyLateGrantIsUntested = ({
   lock: { lease = NEVER },
 }: RunState): string | undefined => {
   if (faults.all.some(({ kind }) => effectsOf(kind).killsContender)) return undefined;
+  // The requests that created a key with an expiry while replies were held back.
   const withheld = entries.all.flatMap(({ created: { exchange, what, ttl, line, at } }) => {
     const isWithheld =
       what === 'created' &&
@@ -23,14 +27,15 @@ export const whyLateGrantIsUntested = ({
       faults.between(line, line).some(({ kind }) => effectsOf(kind).holdsReplies);
     return exchange && isWithheld ? { ...exchange, grantedAt: at } : [];
   });
-  // The request itself may have been held back, and its grant is fresh then.
+  // A reply that arrived more than a lease after its grant has made the test. The time counts from
+  // the grant, since the request itself may have been held back too.
   if (withheld.some(({ reply, grantedAt }) => reply && reply.at - grantedAt > lease)) {
     return undefined;
   }
   for (const { by, at, connection, reply } of withheld) {
     const closed = traffic
       .connectionsOf(by, at, NEVER)
-      .find((one) => one.connection === connection && one.state === 'closed');
+      .find((event) => event.connection === connection && event.state === 'closed');
     if (!reply && closed && closed.at - at > lease) {
       return `${by} gave up waiting for its grant after ${span(at, closed.at)}, before a rival had the key. That is longer than its lease, so nothing shows whether it would use a late grant. Run it again, or give the client a timeout below the lease.`;
     }

@@ -1,5 +1,9 @@
 /**
- * The keys that a holder has left behind on the nodes, and whether they kept other contenders out.
+ * Tracks whether the keys of one holder still kept other contenders out after a fault. If they did,
+ * the lock has survived the fault, and fault-on-lock.ts counts the fault as tested.
+ *
+ * The keys themselves are not seen. The evidence is that a node (a server) refused another
+ * contender before that node had granted the lock to anybody else.
  */
 import type { Nanos } from '../../../model/time.ts';
 
@@ -28,12 +32,12 @@ export class LeftoverKeys {
   /** Whether refusals came from this many nodes before anybody else was granted the lock there. */
   keptOut(needed: number): boolean {
     const refusing = [...this.#refusedAt]
-      .filter(([node, at]) => at < this.#since(node) && at < this.#since(EVERYWHERE))
+      .filter(([node, at]) => at < this.#firstGrantOn(node) && at < this.#firstGrantOn(EVERYWHERE))
       .map(([node]) => node);
     return refusing.length >= needed || refusing.includes(EVERYWHERE);
   }
 
-  #since(node: string): Nanos {
+  #firstGrantOn(node: string): Nanos {
     return this.#grantedSince.get(node) ?? Number.POSITIVE_INFINITY;
   }
 }

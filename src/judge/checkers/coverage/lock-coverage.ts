@@ -1,7 +1,12 @@
 /**
- * Coverage of a lock whose attempts are recorded: the lock was granted, and others tried to acquire
- * it during a hold. Every fault hit a live lock while another contender could have got in. And no
- * holder lost its lock unnoticed.
+ * Decides whether a run has really tested a lock whose every attempt is recorded. If not, the check
+ * `coverage` makes the run inconclusive, and reports the "gaps" that this rule returns. It demands:
+ * - The lock was granted, and others tried to acquire it during a hold (a stay in the critical
+ *   section).
+ * - Each required fault hit a lock that was in use, while another contender could have got in.
+ * - No holder lost its lock and worked on, with only luck preventing an overlap.
+ *
+ * The class mostly passes the history's events on to helpers, one for each kind of gap.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -41,11 +46,11 @@ export class LockCoverage implements CoverageRule {
   readonly target = 'a live lock';
   readonly #run: RunState;
   /** The latest grant of each contender and key. */
-  readonly #live = new Map<string, Grant>();
+  readonly #latestGrants = new Map<string, Grant>();
   /** The faults that must hit a live lock. */
   readonly #faults = new Map<FaultSpan, FaultOnLock>();
-  /** The faults that are not settled yet. */
-  #open: readonly FaultOnLock[] = [];
+  /** The faults for which it is still open whether they test the lock. */
+  #unsettledFaults: readonly FaultOnLock[] = [];
   readonly #contention: Contention;
   readonly #contractUse: ContractUse;
   readonly #sharedReads = new SharedReads();
@@ -56,8 +61,8 @@ export class LockCoverage implements CoverageRule {
    * Steps before which the lock refused every acquire, so that their faults could hit no live lock.
    */
   readonly #refusedSteps = new Set<string>();
-  #attempts = 0;
-  #contended = 0;
+  #attemptCount = 0;
+  #contendedCount = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -70,14 +75,14 @@ export class LockCoverage implements CoverageRule {
   readonly on: Handlers = {
     closed: (hold, line) => {
       this.#contention.closed(hold);
-      for (const fault of this.#open) fault.left(hold);
+      for (const fault of this.#unsettledFaults) fault.noteExit(hold);
       this.#outlivedLeases.closed(hold, line);
       this.#spoiledRenewals.closed(hold, line);
     },
     opened: (hold) => this.#opened(hold),
     granted: (grant) => this.#granted(grant),
     'invoke acquire': ({ writer, at }) => {
-      for (const fault of this.#open) fault.checkUse(writer, at);
+      for (const fault of this.#unsettledFaults) fault.noteUse(writer, at);
     },
     'ok acquire': (event) => this.#answered(event),
     'fail acquire': (event) => {
@@ -90,9 +95,9 @@ export class LockCoverage implements CoverageRule {
     'info extend': (event) => this.#spoiledRenewals.answered(event),
     // An optimistic lock keeps nobody out. Two contenders that read the same value contend for it.
     'ok read': (event) => {
-      if (this.#compares && this.#sharedReads.isShared(event)) this.#contended += 1;
+      if (this.#isOptimistic && this.#sharedReads.isShared(event)) this.#contendedCount += 1;
     },
-    unanswered: (invoked) => this.#attempted(invoked),
+    unanswered: (invoked) => this.#countAttempt(invoked),
     kill: (event) => this.#contention.killed(event),
     death: (event) => {
       this.#contention.died(event);
@@ -104,24 +109,24 @@ export class LockCoverage implements CoverageRule {
     },
   };
 
-  get #refused(): boolean {
+  get #hasRefusedStep(): boolean {
     return this.#refusedSteps.size > 0;
   }
 
-  get #compares(): boolean {
+  get #isOptimistic(): boolean {
     return this.#run.begin.stores === 'compare';
   }
 
   #granted(grant: Grant): void {
-    this.#live.set(`${holderIncarnation(grant)} ${grant.key}`, grant);
-    for (const fault of this.#open) fault.checkGrant(grant);
+    this.#latestGrants.set(`${holderIncarnation(grant)} ${grant.key}`, grant);
+    for (const fault of this.#unsettledFaults) fault.noteGrant(grant);
   }
 
   /** A lock without a ttl ends with its holder's session. */
-  #died(life: string): void {
-    for (const [name, grant] of this.#live.entries()) {
-      if (holderIncarnation(grant) === life && grant.leaseEnd === Number.POSITIVE_INFINITY) {
-        this.#live.delete(name);
+  #died(incarnation: string): void {
+    for (const [name, grant] of this.#latestGrants.entries()) {
+      if (holderIncarnation(grant) === incarnation && grant.leaseEnd === Number.POSITIVE_INFINITY) {
+        this.#latestGrants.delete(name);
       }
     }
   }
@@ -129,29 +134,30 @@ export class LockCoverage implements CoverageRule {
   #opened(hold: Hold): void {
     this.#contractUse.opened(hold);
     this.#unreadyServers.opened(hold);
-    for (const fault of this.#open) fault.checkHold(hold);
+    for (const fault of this.#unsettledFaults) fault.noteHold(hold);
   }
 
   #answered(event: Outcome): void {
     const { endedOperation } = this.#run.holds;
-    const isContended = this.#attempted(endedOperation);
+    const isContended = this.#countAttempt(endedOperation);
     // A grant beside other holders tests nothing while the contract has room for it.
     if (
-      this.#open.length === 0 ||
+      this.#unsettledFaults.length === 0 ||
       (event.type === 'ok' && !isContended && !hasOneHolder(this.#run.contract))
     ) {
       return;
     }
     const since = endedOperation?.event.at ?? event.at;
-    for (const fault of this.#open) {
-      fault.attempted(this.#withRefusedStatement(event, since), since);
+    for (const fault of this.#unsettledFaults) {
+      fault.noteAttempt(this.#withRefusedStatement(event, since), since);
     }
-    this.#open = this.#open.filter(({ settled }) => !settled);
+    this.#unsettledFaults = this.#unsettledFaults.filter(({ settled }) => !settled);
   }
 
   /**
-   * By the server's clock a row may look free, while a lock on its clients' clocks is still
-   * refused.
+   * Adds the refusal that the reply to a SQL statement shows, if the attempt has no recorded
+   * answers. By the server's clock a row may look free, while a lock that goes by its clients'
+   * clocks is still refused.
    */
   #withRefusedStatement(event: Outcome, since: Nanos): Outcome {
     if (
@@ -170,11 +176,11 @@ export class LockCoverage implements CoverageRule {
   }
 
   /** @returns whether holders left no room for the attempt */
-  #attempted(invoked: InvokedOperation | undefined): boolean {
+  #countAttempt(invoked: InvokedOperation | undefined): boolean {
     if (invoked?.event.f !== 'acquire') return false;
-    const isContended = this.#contention.during(invoked);
-    this.#attempts += 1;
-    if (isContended) this.#contended += 1;
+    const isContended = this.#contention.wasContended(invoked);
+    this.#attemptCount += 1;
+    if (isContended) this.#contendedCount += 1;
     return isContended;
   }
 
@@ -184,22 +190,22 @@ export class LockCoverage implements CoverageRule {
     const span = faults.of(event.step);
     if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
     const fault = new FaultOnLock(span, servers);
-    for (const grant of this.#live.values()) {
-      if (isLive(grant, event.at, this.#run)) fault.checkGrant(grant);
+    for (const grant of this.#latestGrants.values()) {
+      if (isLive(grant, event.at, this.#run)) fault.noteGrant(grant);
     }
     const unfinished = holds.unfinished();
-    for (const hold of unfinished.holds) fault.checkHold(hold);
+    for (const hold of unfinished.holds) fault.noteHold(hold);
     for (const { event: request } of unfinished.operations) {
-      fault.checkUse(request.writer, request.at);
+      fault.noteUse(request.writer, request.at);
     }
     this.#faults.set(span, fault);
     if (begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other')) {
-      // Nothing shows which server granted a later lock, so later holds say nothing about this
-      // fault.
+      // The lock is not visible on its servers. Nothing shows which server granted a later lock, so
+      // later holds say nothing about a fault before which the lock was refused.
       if (this.#refusedSteps.has(event.step)) return;
       this.#unreadyServers.injected(span, unfinished.holds);
     }
-    this.#open = [...this.#open, fault];
+    this.#unsettledFaults = [...this.#unsettledFaults, fault];
   }
 
   outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
@@ -212,7 +218,7 @@ export class LockCoverage implements CoverageRule {
     { fault, met, bystanders, tested, unchallenged }: FaultOnLock,
     before: readonly CheckResult[],
   ): string | undefined {
-    if (!met) return this.#refused ? undefined : unmetInWords(fault.words, bystanders);
+    if (!met) return this.#hasRefusedStep ? undefined : unmetInWords(fault.words, bystanders);
     // A lock that lets nobody in, and an unproved fault, are reported elsewhere.
     if (hasCheckFailed(before, 'liveness') || !Number.isFinite(fault.provedAt)) return undefined;
     // A holder may die at once, before any rival has asked.
@@ -229,7 +235,7 @@ export class LockCoverage implements CoverageRule {
   #whyUncontended(): string | undefined {
     const { all, grants } = this.#run.holds;
     // Without recorded attempts, a key that two contenders held is the only sign of contention.
-    if (this.#attempts === 0 && all.length > 0) {
+    if (this.#attemptCount === 0 && all.length > 0) {
       const lastHolders = new Map(all.map(({ key, contender }) => [key, contender]));
       const isShared = all.some(({ key, contender }) => lastHolders.get(key) !== contender);
       return isShared
@@ -239,10 +245,13 @@ export class LockCoverage implements CoverageRule {
     if (grants.length === 0) {
       return "Nobody was ever granted the lock, so nothing was tested. Run `baseline`, and read `logs` in the run's folder.";
     }
-    if (this.#contended > 0 || [...this.#faults.values()].some(({ leftInTime }) => leftInTime)) {
+    if (
+      this.#contendedCount > 0 ||
+      [...this.#faults.values()].some(({ leftInTime }) => leftInTime)
+    ) {
       return undefined;
     }
-    const reason = this.#compares
+    const reason = this.#isOptimistic
       ? 'No two ever changed the same'
       : 'Nobody ever wanted the lock while another was inside';
     return `${reason}, so nothing was tested. Try more --contenders, or a longer \`hold\` in a scenario file.`;
@@ -254,15 +263,15 @@ export class LockCoverage implements CoverageRule {
       ...this.#outlivedLeases.findings(before),
     ];
     const uncontended = this.#whyUncontended();
-    // A lock that lets nobody in cannot get through its story.
+    // A lock that lets nobody in cannot get through its scenario, which is then no gap.
     const isAvailable = !hasCheckFailed(before, 'liveness');
     const grants = this.#run.holds.grants.length;
     return {
       measured: this.#measured(faults, grants),
       values: {
         grants,
-        attempts: this.#attempts,
-        contended: this.#contended,
+        attempts: this.#attemptCount,
+        contended: this.#contendedCount,
         lostUnmet: losses.length,
       },
       gaps: [
@@ -280,14 +289,14 @@ export class LockCoverage implements CoverageRule {
     if (required > 0) {
       return {
         what: 'faults while the lock was in use',
-        value: this.#refused && met === 0 ? 'none: it was refused' : `${met} of ${required}`,
+        value: this.#hasRefusedStep && met === 0 ? 'none: it was refused' : `${met} of ${required}`,
       };
     }
-    if (this.#attempts === 0) return { what: 'attempts', value: 'not recorded' };
-    const what = this.#compares
+    if (this.#attemptCount === 0) return { what: 'attempts', value: 'not recorded' };
+    const what = this.#isOptimistic
       ? 'attempts on what another was changing'
       : 'attempts while another was inside';
-    return { what, value: `${this.#contended} for ${plural(grants, 'grant')}` };
+    return { what, value: `${this.#contendedCount} for ${plural(grants, 'grant')}` };
   }
 }
 
@@ -297,7 +306,10 @@ const unmetInWords = (fault: string, bystanders: readonly string[]): string =>
 const unreadyInWords = (fault: string, holder: string): string =>
   `After "${fault}" nothing showed that the servers were ready before ${holder} had to leave. Give the lock a longer lease with --ttl, and let it print \`refused\` when another has it.`;
 
-/** A holder relies on its running lease even after a fault has removed its key. */
+/**
+ * Whether the holder still relies on this grant. It does so while its lease runs, even after a
+ * fault has removed its key. A lock without a lease ends with its key.
+ */
 const isLive = (
   { releasedAt, firstLeaseEnd, leaseEnd, hold }: Grant,
   at: Nanos,

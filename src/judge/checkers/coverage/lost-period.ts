@@ -1,6 +1,9 @@
 /**
- * A failover may lose the lock of a period. Only a copy that asks the new primary within that
- * period can show it.
+ * Checks that a failover has really tested the lock of scheduled work, which is due once in each
+ * period. The scenario cuts replication, lets one copy (instance) take the period's lock, and
+ * promotes a replica that lacks that lock. The work could then run twice, but only if another copy
+ * asks the new primary within the same period. If none does, `isUntested` is true, and the run is
+ * inconclusive.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -12,7 +15,7 @@ import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import { mustMeet } from './coverage-rule.ts';
 
-/** Such as BEGIN, UPDATE and COMMIT. */
+/** The number of requests that one acquire may take, such as BEGIN, UPDATE and COMMIT. */
 const REQUESTS_OF_ACQUIRE = 3;
 
 export class LostPeriod {
@@ -20,10 +23,13 @@ export class LostPeriod {
   readonly #periods: RunPeriods;
   /** The period of the first job that began while replication was cut. */
   #period: number | undefined;
-  /** The shapes of the requests that let that job in. Empty if the tap cannot tell. */
-  #acquire: readonly string[] = [];
+  /**
+   * The shapes (texts without values) of the requests that let that job in. Empty if they are
+   * unknown.
+   */
+  #acquireShapes: readonly string[] = [];
   #isPromoted = false;
-  #wasAsked = false;
+  #wasNewPrimaryAsked = false;
 
   constructor(run: RunState, periods: RunPeriods) {
     this.#run = run;
@@ -36,10 +42,10 @@ export class LostPeriod {
       const isCut = faults.all.some(
         ({ kind, step }) => effectsOf(kind).cutsReplication && mustMeet(begin.coverage, step),
       );
-      this.#asked(at);
+      this.#noteAttempt(at);
       if (!isCut || this.#isPromoted || this.#period !== undefined) return;
       this.#period = this.#periods.numberAt(at);
-      this.#acquire = traffic
+      this.#acquireShapes = traffic
         .lockRequestsOf(processOf(writer), 0, at)
         .slice(-REQUESTS_OF_ACQUIRE)
         .map(({ shape }) => shape);
@@ -47,9 +53,9 @@ export class LostPeriod {
     milestone: ({ what }) => {
       this.#isPromoted ||= what === 'promoted';
     },
-    'fail acquire': ({ at }) => this.#asked(at),
-    // A self-driven program reports no refusal, and also sends requests as it starts. So only an
-    // acquire at the late timer counts.
+    'fail acquire': ({ at }) => this.#noteAttempt(at),
+    // A program that runs by itself reports no refusal, and also sends requests as it starts. So
+    // only an acquire counts that comes when the test's delayed timer is due.
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
       const delay =
@@ -57,18 +63,18 @@ export class LostPeriod {
       if (
         delay >= 0 &&
         delay < BUSY_DELAY &&
-        (this.#acquire.length === 0 || this.#acquire.includes(shape))
+        (this.#acquireShapes.length === 0 || this.#acquireShapes.includes(shape))
       ) {
-        this.#asked(at);
+        this.#noteAttempt(at);
       }
     },
   };
 
-  #asked(at: Nanos): void {
-    this.#wasAsked ||= this.#isPromoted && this.#periods.numberAt(at) === this.#period;
+  #noteAttempt(at: Nanos): void {
+    this.#wasNewPrimaryAsked ||= this.#isPromoted && this.#periods.numberAt(at) === this.#period;
   }
 
   get isUntested(): boolean {
-    return this.#isPromoted && this.#period !== undefined && !this.#wasAsked;
+    return this.#isPromoted && this.#period !== undefined && !this.#wasNewPrimaryAsked;
   }
 }

@@ -1,4 +1,8 @@
-/** When each copy of a program last took new work. */
+/**
+ * Remembers when each copy (instance) of a queue worker last took a new job. work-coverage.ts uses
+ * that as a sign of contention: a queue prefers released jobs to new ones, so a copy that took a
+ * new job during another's hold would have taken the held job if its lock had been free.
+ */
 import type { Hold } from '../../../history/holds.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';

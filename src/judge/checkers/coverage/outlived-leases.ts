@@ -1,12 +1,15 @@
 /**
- * Finds holders that worked past the end of their lease without an overlap, or had to stop long
- * before that end. If a run tests whether the lock lasts as long as the work, neither is a pass. If
- * it tests whether a holder leaves in time, the first is none.
+ * Finds holders whose lease did not fit their work, although no rival happened to enter. Such a run
+ * must not pass, so the check `coverage` makes it inconclusive. Two kinds of scenario ask for this:
+ * - Long work tests whether the lock lasts as long as the work. The holder must neither work past
+ *   the end of its lease, nor be stopped long before that end.
+ * - Others test whether a holder leaves in time. It must not work past the end of its lease.
  */
 
 import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
 import { earlyLossOf, lastSeenAlive } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
+import type { TimeSpan } from '../../../history/time-span.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { span } from '../../../model/phrases.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
@@ -16,14 +19,15 @@ import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
 /**
- * The lock's own renewals are observed on the servers, four times in each lease. Only a look at the
- * end of the hold is exact (`leaseEnd`).
+ * The test reads a lock's own renewals from the servers at this share of a lease, so the known end
+ * of a lease may be that much too early. Only a reading at the end of the hold is exact
+ * (`leaseEnd`).
  */
 const OBSERVATION_INTERVAL = 1 / 4;
 
 export class OutlivedLeases {
   readonly #run: RunState;
-  readonly #isTested: boolean;
+  readonly #appliesToRun: boolean;
   readonly #isLongWork: boolean;
   readonly #tolerance: Nanos;
   readonly #findings = new FirstFindings();
@@ -33,7 +37,7 @@ export class OutlivedLeases {
     this.#run = run;
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
-    this.#isTested = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
+    this.#appliesToRun = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
     this.#tolerance = Math.max(
       nanos(ttl) * OBSERVATION_INTERVAL,
       this.#isLongWork ? 0 : SERVER_DELAY,
@@ -42,9 +46,11 @@ export class OutlivedLeases {
 
   closed(hold: Hold, line: number): void {
     const { grant, certainAt, endAt, leaseEnd } = hold;
-    if (!this.#isTested || !grant || this.#run.holds.rivalsOf(hold).length > 0) return;
+    if (!this.#appliesToRun || !grant || this.#run.holds.rivalsOf(hold).length > 0) return;
     if (leaseEnd !== undefined) {
-      if (leaseEnd < endAt) this.#outlived(hold, line, [leaseEnd, endAt], 'at least ');
+      if (leaseEnd < endAt) {
+        this.#reportOutlived(hold, line, { from: leaseEnd, to: endAt }, 'at least ');
+      }
       return;
     }
     const end = Math.max(possibleLeaseEnd(grant, certainAt), lastSeenAlive(hold, this.#run));
@@ -54,33 +60,34 @@ export class OutlivedLeases {
       !earlyLossOf(hold, this.#run) &&
       end - endAt > this.#tolerance
     ) {
-      this.#stoppedEarly(hold, line);
+      this.#reportStoppedEarly(hold, line);
     }
-    if (certainAt - end > this.#tolerance) this.#outlived(hold, line, [end, certainAt]);
+    if (certainAt - end > this.#tolerance) {
+      this.#reportOutlived(hold, line, { from: end, to: certainAt });
+    }
   }
 
-  /** `late`: from the end of the lease to the end of the work. */
-  #outlived(
+  /** The span lasts from the end of the lease to the end of the work. */
+  #reportOutlived(
     { contender, key, enterAt, enterLine }: Hold,
     line: number,
-    late: readonly [Nanos, Nanos],
+    { from, to }: TimeSpan,
     atLeast = '',
   ): void {
-    const [end, left] = late;
     this.#findings.add({
       check: 'coverage',
-      text: `${contender} worked for ${span(enterAt, left)}, and its lease of ${key} had ended ${atLeast}${span(end, left)} before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.`,
+      text: `${contender} worked for ${span(enterAt, to)}, and its lease of ${key} had ended ${atLeast}${span(from, to)} before: nothing renewed it, and only luck kept everybody else out. Renew the lease, and stop the work when it ends.`,
       key,
       contenders: [contender],
-      from: end,
-      to: left,
+      from,
+      to,
       lines: [enterLine, line],
       counts: true,
     });
   }
 
   /** The lock reported a loss, but the servers still had its key. */
-  #stoppedEarly({ contender, key, enterAt, endAt, enterLine }: Hold, line: number): void {
+  #reportStoppedEarly({ contender, key, enterAt, endAt, enterLine }: Hold, line: number): void {
     this.#findings.add({
       check: 'coverage',
       text: `${contender} had to stop its work after ${span(enterAt, endAt)}: its lock said that it had lost ${key}, and still had it. So no work outlasted a lease. Check how the lock renews its lease.`,
@@ -99,11 +106,16 @@ export class OutlivedLeases {
   }
 }
 
+/** Whether our own lock outlives its lease in this scenario, although a better lock would not. */
 const isAvoidableOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'violations' &&
   expectation.avoidable === true &&
   expectation.required.some((violation) => violation.class === 'overrun');
 
+/**
+ * Whether the run may have an overrun: a second holder that enters after the first one's lease has
+ * ended.
+ */
 export const allowsOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||
   (expectation.kind === 'violations' &&

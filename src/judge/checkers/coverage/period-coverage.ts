@@ -1,6 +1,8 @@
 /**
- * Coverage of work that is due once in each period: a second copy asked for work that had begun,
- * and every fault met such work.
+ * Decides whether a run has really tested the lock of scheduled work, which is due once in each
+ * period. A second copy (instance) of the scheduler must have asked for work that another had
+ * begun, and every required fault must have met such work. Otherwise the check `coverage` makes the
+ * run inconclusive, and reports the "gaps" that this rule returns.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -57,8 +59,9 @@ export class PeriodCoverage implements CoverageRule {
   }
 
   /**
-   * An application's timer need not follow the calendar, and it stands still while an earlier fault
-   * holds its copy back.
+   * The earliest time at which the job of the period around `at` can have begun. An application's
+   * timer need not follow the calendar, and it stands still while an earlier fault holds its copy
+   * back.
    */
   #scheduledSince(at: Nanos): Nanos {
     const { begin, faults } = this.#run;
@@ -91,8 +94,9 @@ export class PeriodCoverage implements CoverageRule {
   }
 
   /**
-   * The late request of an application may die with its server, and its paused timer may skip the
-   * period.
+   * Whether no server answered any copy after a fault that loses keys, so that none could repeat
+   * the job. An application's delayed request may die with its server, and its paused timer may
+   * skip the period.
    */
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
     const { begin, traffic, servers } = this.#run;

@@ -1,6 +1,10 @@
 /**
- * What the tap shows of a service's keys: which of them another copy asked for during a hold, and
- * how near the holds came to the end of their leases.
+ * Finds contention in a service from its recorded requests to the servers. A hold (a stay in the
+ * critical section) is contended if another copy (instance) of the service asked for its key
+ * meanwhile, and got an answer. work-coverage.ts needs that to decide whether a run tested
+ * anything.
+ *
+ * For the report, it also measures how near the holds came to the end of their leases.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -24,7 +28,8 @@ const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }
 
 export class ServiceKeys {
   readonly #run: RunState;
-  readonly #asked = new Map<number, RivalRequest>();
+  /** By the id of the request. */
+  readonly #rivalRequests = new Map<number, RivalRequest>();
   readonly #contendedHolds = new Set<Hold>();
   /** When the first request was sent that got a hold's key for another copy. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
@@ -36,20 +41,20 @@ export class ServiceKeys {
   requested({ id, by, keys = [], at }: EventOf<'request'>): void {
     const holds = keys.flatMap((key) => this.#run.holds.open(key));
     const hold = holds.find(({ contender }) => processOf(contender) !== by);
-    if (hold) this.#asked.set(id, { hold, at });
+    if (hold) this.#rivalRequests.set(id, { hold, at });
   }
 
   /** @returns the request, if it was a rival's and the hold still lasts */
   answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
-    const rival = this.#asked.get(request);
+    const rival = this.#rivalRequests.get(request);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
     this.#contendedHolds.add(rival.hold);
     return { ...rival, answeredAt: at };
   }
 
   changed({ what, key, request = -1 }: EventOf<'change'>): void {
-    const rival = this.#asked.get(request);
-    // One vote of several is no grant.
+    const rival = this.#rivalRequests.get(request);
+    // A lock that needs several servers is not granted by one of them.
     if (what !== 'created' || rival?.hold.key !== key || this.#run.servers.grantsNeeded > 1) return;
     this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));
   }
@@ -67,6 +72,7 @@ export class ServiceKeys {
     return this.#contendedHolds.size;
   }
 
+  /** The figures for the report: the keys, and the longest hold that was not renewed. */
   get values(): Readonly<Record<string, number>> {
     const { begin, faults, holds } = this.#run;
     const { ttl } = begin;
@@ -78,7 +84,7 @@ export class ServiceKeys {
     const longest =
       faults.all.length > 0
         ? 0
-        : holds.all.reduce((most, hold) => Math.max(most, unrenewedLength(hold)), 0);
+        : holds.all.reduce((max, hold) => Math.max(max, unrenewedLength(hold)), 0);
     return {
       keys: countKeys(holds.all),
       contendedKeys: countKeys([...this.#contendedHolds]),

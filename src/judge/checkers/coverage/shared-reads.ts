@@ -1,6 +1,8 @@
 /**
- * Finds values that two contenders have read. With an optimistic lock, which keeps nobody out, that
- * is contention.
+ * Finds contention for an optimistic lock, which keeps nobody out and instead refuses a write if
+ * the value has changed since it was read. Two contenders that read the same value compete to
+ * replace it. lock-coverage.ts counts such reads, since a run without contention has tested
+ * nothing.
  */
 import type { EventOf } from '../../../model/event.ts';
 
@@ -8,7 +10,7 @@ export class SharedReads {
   /** The last value of each key, and its first reader. */
   readonly #last = new Map<string, { readonly value: string; readonly writer: string }>();
 
-  /** Whether another contender has read this value before. */
+  /** Notes a successful read, and returns whether another contender has read this value before. */
   isShared({ key, writer, value = '' }: EventOf<'ok'>): boolean {
     const last = this.#last.get(key);
     if (last?.value === value) return last.writer !== writer;

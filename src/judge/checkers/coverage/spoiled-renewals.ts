@@ -1,6 +1,8 @@
 /**
- * Finds cut-off holders that left after a timeout of servers without a fault. Such a run does not
- * show what the lock does about the cut.
+ * Finds runs in which a slow machine has spoiled the test of a cut-off holder. The scenario cuts a
+ * holder off from some of its servers, to see what its lock does about that. If the holder leaves
+ * because its renewal also timed out on healthy servers, the run does not answer that question.
+ * Each such hold is a "gap", which makes the run inconclusive.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -14,26 +16,29 @@ export class SpoiledRenewals {
   /**
    * By holder: the servers without a fault that did not answer its latest renewal, if that failed.
    */
-  readonly #silent = new Map<string, readonly string[]>();
+  readonly #silentServersByHolder = new Map<string, readonly string[]>();
 
   constructor(run: RunState) {
     this.#run = run;
   }
 
+  /** Call it with the outcome of each renewal. */
   answered({ type, writer, answers = [] }: Outcome): void {
     const { faults, servers } = this.#run;
     const hit = faults.all.flatMap((fault) => servers.hitBy(fault));
     const silent = answers.flatMap(({ node, said }) =>
       said === 'timeout' && !hit.includes(node) ? [node] : [],
     );
-    this.#silent.set(writer, type === 'ok' ? [] : silent);
+    this.#silentServersByHolder.set(writer, type === 'ok' ? [] : silent);
   }
 
+  /** Call it when a holder has left the critical section. */
   closed({ contender, grant, enterAt, endAt, enterLine }: Hold, line: number): void {
     const { begin, faults, servers } = this.#run;
-    const silent = this.#silent.get(contender) ?? [];
-    this.#silent.delete(contender);
-    // A server that decides with others may be silent because of their fault.
+    const silent = this.#silentServersByHolder.get(contender) ?? [];
+    this.#silentServersByHolder.delete(contender);
+    // In a cluster, a healthy server may be silent because of the others' fault, so only
+    // independent servers count.
     if (
       silent.length === 0 ||
       !servers.areIndependent ||

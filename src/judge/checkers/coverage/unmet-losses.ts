@@ -1,6 +1,10 @@
 /**
- * Finds holders that lost their lock and worked on without an overlap: others could have entered,
- * and only luck kept them out.
+ * Finds holders that lost their lock and worked on, although no second holder entered. Others could
+ * have entered, and only luck kept them out, so the check `coverage` does not let such a run pass.
+ * The loss is called "unmet" because no rival met the holder.
+ *
+ * There is one function for locks whose grants are recorded, and one for programs that report only
+ * their work. `before` is always the results of the other checks.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -55,8 +59,8 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
 };
 
 /**
- * `before`: earlier results. These findings are superfluous if a lost lock caused an overlap, or if
- * nobody could get the lock anyway.
+ * For locks whose grants are recorded. These findings are superfluous if a lost lock caused an
+ * overlap, or if nobody could get the lock anyway.
  */
 export const unmetLossesOfGrants = (
   run: RunState,
@@ -69,7 +73,7 @@ export const unmetLossesOfGrants = (
   ) {
     return [];
   }
-  const met = new Set(
+  const overlappingEnterLines = new Set(
     overlaps
       .filter(isOverlap)
       .flatMap(({ class: name, overlap }) =>
@@ -78,7 +82,9 @@ export const unmetLossesOfGrants = (
   );
   const standstills = findingsOf('liveness', before).filter(({ counts }) => counts);
   return run.holds.all
-    .flatMap((hold) => (met.has(hold.enterLine) ? [] : (lossOfGrant(hold, run) ?? [])))
+    .flatMap((hold) =>
+      overlappingEnterLines.has(hold.enterLine) ? [] : (lossOfGrant(hold, run) ?? []),
+    )
     .filter((finding) => !standstills.some((standstill) => isDuring(finding, standstill)))
     .slice(0, MOST_FINDINGS);
 };
@@ -87,7 +93,7 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const { contender, key, end, enterAt, certainAt } = hold;
   // Only an `exit` proves that the program had worked until then.
   const loss = end === 'exit' && !hold.abandoned ? lossOf(hold, run) : undefined;
-  // Its `exit` may be read after its own release.
+  // The line of its `exit` may be read after its own release, which is no loss.
   const isRelease = loss?.how === 'removed' && loss.entry?.ended?.by === processOf(contender);
   const isShared = loss?.entry !== undefined && !hasOneHolder(run.contract);
   if (!loss || isRelease || isShared || loss.at + ROUND_TRIP >= certainAt) return undefined;
@@ -108,8 +114,8 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
 };
 
 /**
- * For self-driven programs. An overlap that counts makes these findings superfluous, and so does a
- * run that allows one.
+ * For programs that report only their work. An overlap that counts makes these findings
+ * superfluous, and so does a run that allows one.
  */
 export const unmetLossesOfWork = (
   run: RunState,

@@ -1,8 +1,11 @@
 /**
- * Finds holds that a kill did not test, on servers whose protocol is not known. Such servers answer
- * a knock during an election too, when they would grant the lock to nobody. Only clients show that
- * they were ready: another contender is refused, or the lock is granted again soon after its
- * release.
+ * Finds holds (stays in the critical section) that the kill of a server did not test, on servers
+ * whose protocol we do not know. The test probes such a server to see whether it is back, but it
+ * also answers during an election, when it would grant the lock to nobody. If the holder leaves
+ * before the election ends, no rival had a chance to get in.
+ *
+ * Only the clients show that the servers were ready: another contender is refused, or the lock is
+ * granted again soon after its release.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -12,11 +15,13 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 
+/** A hold that was open when a server was killed. */
 interface HitHold {
   readonly fault: FaultSpan;
   readonly hold: Hold;
   /** Since the latest change to the servers, the lock has refused another contender. */
   wasRefused: boolean;
+  /** When the next hold began. */
   nextEnterAt: Nanos;
 }
 
@@ -40,10 +45,12 @@ export class UnreadyServers {
     return this.#hitHolds.filter(({ hold }) => hold.end === 'open');
   }
 
+  /** A fault began or ended, so earlier refusals no longer show that the servers are ready. */
   serversChanged(): void {
     for (const hit of this.#open) hit.wasRefused = false;
   }
 
+  /** An attempt has failed. That is no refusal if the contender goes on waiting inside the lock. */
   failed({ waits }: EventOf<'fail'>): void {
     if (!waits) {
       for (const hit of this.#open) hit.wasRefused = true;

@@ -1,7 +1,13 @@
 /**
- * Coverage of self-driven programs. A key is contended if another copy waited for it. A queue also
- * prefers released jobs to new ones, so a copy that took a new job would have taken another copy's
- * job if that had been free.
+ * Decides whether a run has really tested the lock of self-driven programs, which report only their
+ * holds (stays in the critical section). If not, the check `coverage` makes the run inconclusive,
+ * and reports the "gaps" that this rule returns.
+ *
+ * Without recorded attempts, contention between the copies (instances) has to be inferred:
+ * - A copy took a key right after another had left it, so it had been waiting.
+ * - A copy's request for a held key was recorded.
+ * - A copy took a new job from a queue. A queue prefers released jobs to new ones, so it would have
+ *   taken another copy's job if that had been free.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -38,15 +44,15 @@ export class WorkCoverage implements CoverageRule {
   /** The faults that must hit a program at work. */
   readonly #faults: FaultOnWork[] = [];
   readonly #newWork = new NewWork();
-  /** Contenders that wait at their gate, before the start of their program. */
+  /** Contenders whose programs the test has not started yet. */
   readonly #unstarted = new Set<string>();
-  readonly #keys = new Set<string>();
+  readonly #seenKeys = new Set<string>();
   readonly #handovers = new Handovers();
   readonly #serviceKeys: ServiceKeys | undefined;
   readonly #contractUse: ContractUse;
-  #holds = 0;
+  #finishedHoldCount = 0;
   /** Holds during which another copy took new work. */
-  #besideNewWork = 0;
+  #holdsBesideNewWork = 0;
 
   constructor(run: RunState) {
     this.#run = run;
@@ -87,9 +93,9 @@ export class WorkCoverage implements CoverageRule {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
     // Where copies choose their keys, new work is no evidence.
-    const isNew = this.#run.begin.lockPer !== 'key' && !this.#keys.has(hold.key);
+    const isNew = this.#run.begin.lockPer !== 'key' && !this.#seenKeys.has(hold.key);
     if (isNew) {
-      this.#keys.add(hold.key);
+      this.#seenKeys.add(hold.key);
       this.#newWork.taken(hold);
     }
     // A copy that takes over work under way has tested its lock too. Where copies choose their
@@ -109,8 +115,8 @@ export class WorkCoverage implements CoverageRule {
       );
     }
     if (hold.end !== 'exit') return;
-    this.#holds += 1;
-    if (this.#newWork.wasTakenDuring(hold)) this.#besideNewWork += 1;
+    this.#finishedHoldCount += 1;
+    if (this.#newWork.wasTakenDuring(hold)) this.#holdsBesideNewWork += 1;
   }
 
   #fault(event: EventOf<'fault'>): void {
@@ -132,12 +138,12 @@ export class WorkCoverage implements CoverageRule {
   }
 
   /**
-   * How many holds at least another copy wanted. Each source sees only some of them: a queue shows
-   * no rival's request, and a copy that polls shows no prompt handover. One hold may be seen by
-   * several, so they are not added up.
+   * A lower bound for the number of holds that another copy wanted. Each source sees only some of
+   * them: a queue shows no rival's request, and a copy that polls shows no prompt handover. One
+   * hold may be seen by several, so they are not added up.
    */
-  get #contention(): number {
-    const besideNewWork = this.#run.begin.lockPer === 'key' ? 0 : this.#besideNewWork;
+  get #contendedHoldCount(): number {
+    const besideNewWork = this.#run.begin.lockPer === 'key' ? 0 : this.#holdsBesideNewWork;
     return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, besideNewWork);
   }
 
@@ -160,7 +166,7 @@ export class WorkCoverage implements CoverageRule {
   }
 
   outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
-    const fault = this.#faults.find((one) => one.fault === span);
+    const fault = this.#faults.find((candidate) => candidate.fault === span);
     fault?.weighRivals(
       (rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true,
     );
@@ -168,8 +174,8 @@ export class WorkCoverage implements CoverageRule {
   }
 
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
-    if (this.#holds === 0) return ['Nobody finished any work, so nothing was tested.'];
-    if (this.#contention === 0) return [this.#uncontendedInWords()];
+    if (this.#finishedHoldCount === 0) return ['Nobody finished any work, so nothing was tested.'];
+    if (this.#contendedHoldCount === 0) return [this.#uncontendedInWords()];
     const lateGrant =
       this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [
@@ -187,11 +193,14 @@ export class WorkCoverage implements CoverageRule {
         ? 'holds that another copy waited for'
         : 'holds while another copy took new work';
     return {
-      measured: { what, value: `${Math.min(this.#contention, this.#holds)} of ${this.#holds}` },
+      measured: {
+        what,
+        value: `${Math.min(this.#contendedHoldCount, this.#finishedHoldCount)} of ${this.#finishedHoldCount}`,
+      },
       values: {
-        grants: this.#holds,
+        grants: this.#finishedHoldCount,
         attempts: null,
-        contended: this.#contention,
+        contended: this.#contendedHoldCount,
         injected: faults.required,
         lostUnmet: losses.length,
         ...this.#serviceKeys?.values,
