@@ -4,7 +4,8 @@
  *
  * The test kills holders in several rounds (timed steps of an experiment). As a control, it kills
  * "fresh" holders right after they have entered. This file compares the other rounds with those:
- * - `growingLease`: a fresh takeover takes 3 s, but one after some work takes 9 s, and one after more work takes 27 s. Such a lock may be adding each renewal to the previous expiry.
+ * - `growingLease`: a fresh takeover takes 3 s, but one after some work takes 9 s, and one after
+ *   more work takes 27 s. Such a lock may be adding each renewal to the previous expiry.
  * - `keptAlive`: the lock is free only once a second process is killed, which kept renewing it.
  */
 
