@@ -227,7 +227,7 @@ export const shrinkingLease = (
 ): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
   const writes = [entry.created, ...renewalsOf(entry)].flatMap((write) =>
-    write.ttl ? [{ write, left: nanos(write.ttl) }] : [],
+    write.ttl ? [{ write, timeLeft: nanos(write.ttl) }] : [],
   );
   const first = writes[0];
   const last = writes.at(-1);
@@ -235,30 +235,31 @@ export const shrinkingLease = (
     change.what === 'expired' ||
     (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);
   if (!first || !last || writes.length <= TREND_LENGTH || !hasRunOut) return undefined;
-  const steps = writes.slice(1).map(({ write, left: timeLeft }, index) => {
+  const steps = writes.slice(1).map(({ write, timeLeft }, index) => {
     const before = writes[index] ?? first;
-    return { passed: write.at - before.write.at, lost: before.left - timeLeft };
+    return { passed: write.at - before.write.at, lost: before.timeLeft - timeLeft };
   });
   const trend = steps.slice(-TREND_LENGTH);
   // The lease shrinks, but by much less than the time that passes, so the expiry still moves.
   const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
   // The key ran out before its next renewal was due.
   const wasDueLater =
-    last.left < Math.max(...trend.map(({ passed }) => passed)) && last.left < 0.8 * first.left;
+    last.timeLeft < Math.max(...trend.map(({ passed }) => passed)) &&
+    last.timeLeft < 0.8 * first.timeLeft;
   const isUndisturbed =
     run.faults
       .disturbing(process, 'servers', entered.at, change.at)
       .every(({ kind }) => effectsOf(kind).delaysLinks) &&
-    run.pauses.withTap(process, entered.at, change.at) < (first.left - last.left) / 2;
+    run.pauses.withTap(process, entered.at, change.at) < (first.timeLeft - last.timeLeft) / 2;
   if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
   return {
     name: 'continuity:shrinking-lease',
     contenders: [asker],
     key,
-    text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.left)} to ${span(0, last.left)} and ran out.`,
+    text: `Each of the ${steps.length} renewals of ${asker} succeeded, but the lease shrank from ${span(0, first.timeLeft)} to ${span(0, last.timeLeft)} and ran out.`,
     proof: [
       ...enterLine(turn),
-      ...[first, ...writes.slice(-2)].map(({ write, left: timeLeft }) =>
+      ...[first, ...writes.slice(-2)].map(({ write, timeLeft }) =>
         changeLine(write, `${span(0, timeLeft)} left`),
       ),
       changeLine(change, 'the lock is lost'),
