@@ -27,6 +27,7 @@ export const aimAtContenders = (
 
 /** Whether all its processes are stopped, or it has ended. */
 export const isStopped = ({ contenders }: FaultContext, name: string): boolean =>
+  contenders.supervisionOf?.(name)?.isSuspended !== false &&
   contenders.states(name).every((state) => state === 'T');
 
 /**

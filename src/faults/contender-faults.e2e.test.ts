@@ -2,6 +2,7 @@
  * Faults of contenders, on real processes: proved where they landed, not proved where they were
  * made not to.
  */
+
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,11 +14,13 @@ import { until } from '../model/deadline.ts';
 import type { FaultSpec } from '../model/scenario.ts';
 import { clockFrom, newOrigin } from '../model/time.ts';
 import { withCluster } from '../servers/cluster.fixture.ts';
-import { processTable } from '../servers/runtime/process-table.ts';
+import { procStat } from '../servers/runtime/proc-stat.ts';
+import { kill, processTable } from '../servers/runtime/process-table.ts';
 import { Contenders } from '../testbed/contenders.ts';
 import { assignCustomLock } from '../testbed/environment.ts';
 import { Watch } from '../testbed/watch.ts';
 import { checkFault } from './catalogue.ts';
+import { isStopped } from './contender-fault.ts';
 import { expectProof } from './expect-proof.fixture.ts';
 import type { FaultContext } from './fault.ts';
 import { withoutContenders } from './without-contenders.ts';
@@ -33,6 +36,13 @@ const WORK_TRAITS = {
   jobDuration: 100,
 };
 
+interface ProgramUse {
+  /** `['c1']` keeps the program from starting. */
+  readonly waiting?: readonly string[];
+  /** The program is a service, which is started again whenever it ends. */
+  readonly onlyKeepsRunning?: boolean;
+}
+
 /**
  * One contender at work on one Redis. `script`: a program with work of its own, in place of the
  * built-in lock.
@@ -40,6 +50,7 @@ const WORK_TRAITS = {
 const withContender = (
   use: (field: FaultContext, contenders: Contenders) => Promise<void>,
   script?: string,
+  { waiting = [], onlyKeepsRunning = false }: ProgramUse = {},
 ): Promise<void> =>
   withCluster('local', { topologies: ['single'], apart: [] }, async (cluster) => {
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
@@ -66,7 +77,11 @@ const withContender = (
         script !== undefined &&
         assignCustomLock(
           {
-            source: { kind: 'program', command: ['sh', '-c', script] },
+            source: {
+              kind: 'program',
+              command: ['sh', '-c', script],
+              ...(onlyKeepsRunning && { service: {} }),
+            },
             on: 'single',
             traits: WORK_TRAITS,
           },
@@ -91,12 +106,13 @@ const withContender = (
           resource: 'orders',
           key: 'lock:orders',
           workload: WORKLOAD,
-          waiting: [],
+          waiting,
           servers: cluster.serversFor(name),
           ledger: cluster.ledger,
           ...(customLock && {
             customLock: {
               ...customLock,
+              ...(onlyKeepsRunning && { onlyKeepsRunning }),
               copy: { variables: {}, files: {}, values: {}, fileFolder: folder },
             },
           }),
@@ -153,20 +169,51 @@ it('stop-contender: every process of the group, and not where it goes on', {
 
 it('stop-contender: also the next incarnation, where the program had just ended', () =>
   withContender(async (field, contenders) => {
-    const hasProgram = (): boolean => contenders.states('c1').length > 1;
+    const hasProgram = (): boolean => contenders.states('c1').length > 0;
     await until(30_000, 'its program', async () => hasProgram() || undefined);
     // Until this process yields, it cannot hear of the end.
     while (hasProgram());
     contenders.stop('c1');
     await field.next((event) => event.type === 'death', 30_000);
-    const states = await until(30_000, 'c1 being stopped', async () => {
-      const now = contenders.states('c1');
-      return now[0] === 'T' && now.every((state) => state === 'T') ? now : undefined;
-    });
-    expect(states).toContain('T');
+    await until(
+      30_000,
+      'c1 being stopped',
+      async () =>
+        (contenders.supervisionOf('c1')?.isSuspended && isStopped(field, 'c1')) || undefined,
+    );
     contenders.resume('c1');
     await field.next((event) => event.type === 'started' && event.incarnation === 2, 30_000);
   }, 'sleep 1'));
+
+it('stop-contender: a program that has not started is delayed, but is no paused holder', () =>
+  withContender(
+    async (field, contenders) => {
+      const stop = { kind: 'stop-contender', contender: 'c1' } as const;
+      expect(await prove(field, { ...stop, contender: 'the holder' })).toBe(false);
+      expect(await prove({ ...field, holder: undefined }, stop)).toBe(true);
+      await contenders.gate('c1', 'acquire', 'open');
+      await until(30_000, 'its program', () => contenders.programOf('c1'));
+      expect(await prove(field, stop)).toBe(true);
+    },
+    'exec sleep 600',
+    { waiting: ['c1'] },
+  ));
+
+it('stop-contender: a service that has crashed is not paused', () =>
+  withContender(
+    async (field, contenders) => {
+      const pid = await until(30_000, 'its program', () => contenders.programOf('c1'));
+      const crash = async (): Promise<void> => {
+        await until(30_000, 'the stop', async () => isStopped(field, 'c1') || undefined);
+        kill(-Number(procStat(pid)?.group));
+        await until(30_000, 'its end', async () => procStat(pid)?.state !== 'T' || undefined);
+      };
+      const stop = { kind: 'stop-contender', contender: 'c1' } as const;
+      expect(await prove({ ...field, holder: undefined }, stop, crash)).toBe(false);
+    },
+    'exec sleep 600',
+    { onlyKeepsRunning: true },
+  ));
 
 it('the death of a supervisor is a failure, and ends its programs', () =>
   withContender(async (field, contenders) => {

@@ -1,79 +1,109 @@
 /**
- * Stops contenders, every process of their group, as a garbage collection, a suspended machine or
- * swapping would.
+ * The fault `stop-contender`. It pauses a contender, one of the processes that compete for the
+ * lock, as a garbage collection, a suspended machine or swapping would. SIGSTOP goes to every
+ * process of the contender, and SIGCONT heals the fault.
+ *
+ * A fault counts only if it is *proved*, that is, seen to have taken effect. Here the proof is that
+ * the system shows each of those processes as stopped.
  */
+
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import { aimAtContenders, isStopped, mustRun } from './contender-fault.ts';
-import { defineFault, type Proof } from './fault.ts';
+import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
 import { contenderSelector } from './target.ts';
 
+/** How long the processes may take to stop, or to continue. */
 const STOP_LIMIT: Millis = 1_000;
 /** What a process sent before it stopped has been read by then. */
 const IN_FLIGHT: Millis = 250;
+/** The state of a stopped process in proc(5). */
+const STOPPED = 'T';
 
 const parameters = z.strictObject({
   kind: z.literal('stop-contender'),
   contender: contenderSelector(),
 });
 
+const statesInWords = (name: string, states: readonly string[]): string =>
+  `processes of ${name}: ${states.join(' ') || 'none'}`;
+
+/** Waits a moment for a condition. The caller then looks for itself, and reports what it sees. */
+const waitFor = (name: string, isMet: () => boolean): Promise<unknown> =>
+  until(STOP_LIMIT, name, async () => isMet() || undefined).catch(() => {});
+
+/**
+ * The user's program may have no process when the stop comes. If it was waiting for its first or
+ * its next start, the stop delays that start, as a suspended machine would delay a cron job. That
+ * is no pause of a holder, though. And a program that has crashed was not paused at all.
+ */
+const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof => {
+  const states = contenders.states(name);
+  const supervision = contenders.supervisionOf?.(name);
+  const seen = statesInWords(name, states);
+  // Until the supervisor has confirmed the stop, it may start a program or know of more processes.
+  if (supervision && !supervision.isSuspended) {
+    return { proved: false, detail: `${seen}, and its supervisor has not confirmed the stop` };
+  }
+  if (states.length > 0) {
+    return { proved: states.every((state) => state === STOPPED), detail: seen };
+  }
+  if (supervision?.mayAwaitStart && name !== holder) {
+    return { proved: true, detail: `${seen}, and its program cannot start during the pause` };
+  }
+  return { proved: false, detail: `${seen}, so nothing was paused` };
+};
+
+const stopOf = (context: FaultContext, name: string): FaultActions => {
+  const { contenders } = context;
+  mustRun(context, name);
+  // Requests during the pause show that the real program is not among the stopped processes.
+  const sentSoFar = async (): Promise<number | undefined> =>
+    (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;
+  let timer: NodeJS.Timeout | undefined;
+  let sentBeforePause: Promise<number | undefined> | undefined;
+  let hasSentDuringPause = false;
+  const isResumed = (): boolean =>
+    !contenders.supervisionOf?.(name)?.isSuspended && !contenders.states(name).includes(STOPPED);
+  return {
+    inject: async () => contenders.stop(name),
+    async prove() {
+      await waitFor(name, () => isStopped(context, name));
+      timer = setTimeout(() => {
+        sentBeforePause = sentSoFar();
+      }, IN_FLIGHT);
+      return proofOfStop(context, name);
+    },
+    async heal() {
+      clearTimeout(timer);
+      const before = await sentBeforePause;
+      // Another fault may have killed it meanwhile, and started it again.
+      hasSentDuringPause =
+        before !== undefined &&
+        ((await sentSoFar()) ?? 0) > before &&
+        contenders.alive.includes(name) &&
+        isStopped(context, name);
+      contenders.resume(name);
+    },
+    /** If another fault has killed the contender, no process is left to resume. */
+    async proveHealed() {
+      if (hasSentDuringPause) {
+        return {
+          proved: false,
+          detail: `${name} sent requests during its pause, so a daemon runs its program, as with \`docker run\``,
+        };
+      }
+      await waitFor(name, isResumed);
+      return { proved: isResumed(), detail: statesInWords(name, contenders.states(name)) };
+    },
+  };
+};
+
 export const stopContender = defineFault({
   kind: 'stop-contender',
   sentence: 'SIGSTOP contenders, every process of their group; SIGCONT when healed.',
   parameters,
-  async aim({ contender }, context) {
-    const { contenders } = context;
-    return aimAtContenders(context, contender, 'pause', (name) => {
-      mustRun(context, name);
-      const settled = async (wanted: (state: string) => boolean): Promise<readonly string[]> => {
-        const all = async (): Promise<true | undefined> =>
-          contenders.states(name).every(wanted) || undefined;
-        await until(STOP_LIMIT, name, all).catch(() => {});
-        return contenders.states(name);
-      };
-      const inWords = (states: readonly string[]): string =>
-        `processes of ${name}: ${states.join(' ') || 'none'}`;
-      const sentSoFar = async (): Promise<number | undefined> =>
-        (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;
-      let timer: NodeJS.Timeout | undefined;
-      let sentBefore: Promise<number | undefined> | undefined;
-      let hasSent = false;
-      return {
-        inject: async () => contenders.stop(name),
-        async prove(): Promise<Proof> {
-          const states = await settled((state) => state === 'T');
-          timer = setTimeout(() => {
-            sentBefore = sentSoFar();
-          }, IN_FLIGHT);
-          return {
-            proved: states.length > 0 && states.every((state) => state === 'T'),
-            detail: inWords(states),
-          };
-        },
-        async heal() {
-          clearTimeout(timer);
-          const before = await sentBefore;
-          // Another fault may have killed it meanwhile, and started it again.
-          hasSent =
-            before !== undefined &&
-            ((await sentSoFar()) ?? 0) > before &&
-            contenders.alive.includes(name) &&
-            isStopped(context, name);
-          contenders.resume(name);
-        },
-        /** If another fault has killed the contender, no process is left to resume. */
-        async proveHealed(): Promise<Proof> {
-          if (hasSent) {
-            return {
-              proved: false,
-              detail: `${name} sent requests during its pause, so a daemon runs its program, as with \`docker run\``,
-            };
-          }
-          const states = await settled((state) => state !== 'T');
-          return { proved: !states.includes('T'), detail: inWords(states) };
-        },
-      };
-    });
-  },
+  aim: async ({ contender }, context) =>
+    aimAtContenders(context, contender, 'pause', (name) => stopOf(context, name)),
 });

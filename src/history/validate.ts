@@ -293,6 +293,8 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     invariant: text,
     result: oneOf(...VERIFY_RESULTS),
     output: text,
+    betweenRounds: optional(list(fields({ result: oneOf(...VERIFY_RESULTS), output: text }))),
+    atWork: optional(list(text)),
   }),
   'call-profile': fields({ profile: (value) => callProfileSchema.safeParse(value).success }),
   'tap-full': () => true,

@@ -1,5 +1,11 @@
 /**
- * Judges a history from its lines alone, whether the run has just ended or the file is a year old.
+ * The entry point of the judge. It reads a *history*, the file with every event of a run, and
+ * returns the verdict with its findings, explanation and advice. It needs nothing but those lines,
+ * so it works the same for a run that has just ended and for a file that is a year old.
+ *
+ * Each line goes to all checkers, such as the one for mutual exclusion. Their results are then
+ * joined with the *breaches* (violations of a rule, or *duty*, that every correct lock follows),
+ * and compared with what the scenario expects.
  */
 
 import type { Damage } from '../history/damage.ts';
@@ -17,7 +23,7 @@ import type { Checker } from './checkers/checker.ts';
 import { EventDispatcher } from './checkers/event-dispatcher.ts';
 import { GuardedChecker } from './checkers/guarded-checker.ts';
 import type { LossFinding, StallFinding } from './checkers/hold-findings.ts';
-import { DataCheck } from './data/data-check.ts';
+import { DataCheck, discountedFailuresIn } from './data/data-check.ts';
 import { breachesIn, withBreaches } from './duties/breaches.ts';
 import { DeliveryCheck } from './duties/delivery.ts';
 import { type Remedy, remedyOf } from './explain/advice.ts';
@@ -40,11 +46,14 @@ export interface Judged
   readonly begin?: EventOf<'begin'>;
   readonly checks: readonly CheckResult[];
   readonly damage: readonly Damage[];
-  /** Lines in the file. */
+  /** The number of lines in the file. */
   readonly events: number;
 }
 
-/** A run with trials of the data has no holds. */
+/**
+ * A run with trials of the data does not follow who holds the lock, so it gets only the check of
+ * the data.
+ */
 const checkersOf = (run: RunState): Checker[] => [
   ...(run.begin.data?.trials
     ? []
@@ -52,7 +61,10 @@ const checkersOf = (run: RunState): Checker[] => [
   ...(run.begin.data ? [new DataCheck(run)] : []),
 ];
 
-/** Everything that follows the lines of a history. Without `begin` there is nothing to check. */
+/**
+ * Creates everything that reads the lines of a history. `begin` is its first line, without which
+ * there is nothing to check.
+ */
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
@@ -92,7 +104,8 @@ export const checkHistory = async (
   });
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot } = readers;
   dispatcher.end(reader.count);
-  // A duty may be proved by a line that is absent, so it needs every line up to the last.
+  // A breach may be proved by the absence of a line, such as a release that never came. So breaches
+  // are sought only if no line is missing before the last one.
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
   const observed: CheckResult[] = [];
@@ -142,14 +155,19 @@ export const checkHistory = async (
     ...explanation,
     outcome: [
       ...explanation.outcome,
-      ...caveatsIn(checks).map(({ text, why }) => `${text} That does not count: ${why}.`),
+      ...[...caveatsIn(checks), ...discountedFailuresIn(checks)].map(
+        ({ text, why }) => `${text} That does not count: ${why}.`,
+      ),
     ],
     damage: reader.damage,
     events: reader.count,
   };
 };
 
-/** A finding without the values that only the judge needs. */
+/**
+ * A finding as it is stored and reported: without the fields that only the judge needs, and with
+ * the moment from which the times in its proof are counted.
+ */
 const published = (
   {
     overlap,

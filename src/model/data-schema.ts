@@ -1,4 +1,8 @@
-/** The stored forms of model/data.ts. */
+/**
+ * Validates the types of model/data.ts, which describe a test of an application's data, when they
+ * are read from a file: a history, or the `run.json` from which a run is replayed. That file
+ * explains each field.
+ */
 
 import { z } from 'zod';
 import { DATA_FAULT_NAMES } from './data.ts';
@@ -37,4 +41,7 @@ export const callProfileSchema = z.object({
   lags: flag,
   locks: flag,
   lease: time.optional(),
+  whyNoRestore: z.string().optional(),
+  whyNoLoop: z.string().optional(),
+  whyNoComparison: z.string().optional(),
 });

@@ -1,6 +1,11 @@
 /**
- * The test of an application's data. One request of a call is held back while a rival makes the
- * same call, and the user's invariant judges the outcome.
+ * The types of the test of an application's data, and the lines that it writes into a history.
+ *
+ * A *call* is one unit of the application's work, such as one run of `--load`. It sends *requests*
+ * to the servers, such as SQL statements. In a *trial*, the test holds back one request of a call,
+ * while a second instance (the *rival*) makes the same call. Then it checks the user's
+ * *invariants*: conditions that the data must always meet, such as "the stock is not negative". In
+ * field names, a *copy* is an instance of the application.
  */
 
 import type { QuestionId } from './question.ts';
@@ -17,7 +22,10 @@ export type Database = (typeof DATABASES)[number];
 export const DEFAULT_SETTLE: Millis = 3_000;
 export const LONGEST_SETTLE: Millis = 300_000;
 
-/** What happens to the copy whose request is held, and the questions that this answers. */
+/**
+ * The faults that a trial can inject while a request is held back. Each lists the questions of the
+ * report that it answers, such as what happens when a holder is paused. `race` injects no fault.
+ */
 export const DATA_FAULTS = {
   race: [],
   pause: ['holder-paused'],
@@ -34,18 +42,26 @@ export const DATA_FAULT_NAMES = Object.keys(DATA_FAULTS) as DataFault[];
 export const isServerFault = (fault: string): boolean =>
   fault === 'restart' || fault === 'clock-jump' || fault === 'failover';
 
-/** A request of a call, described so that a trap finds it in the next call. */
+/**
+ * A request of a call, described so that it can be found again in the next call. A *trap*, which is
+ * a rule in the test's proxy, then holds it back.
+ */
 export interface CallRequest {
+  /** The name of the server that gets it. */
   readonly node: string;
+  /** The request without its values, such as `SET NX`. */
   readonly shape: string;
   /** Which of the call's requests of this shape it is, from 1. */
   readonly count: number;
   /**
-   * Background work commits too. So a commit is found through the last statement of its
-   * transaction, and this is the commit's own shape.
+   * The shape of a commit. Background work commits too, so a commit is found through the last
+   * statement of its transaction. The other fields then describe that statement.
    */
   readonly followedBy?: string;
-  /** The key families on which idle copies send requests, and this one does not. */
+  /**
+   * Families of keys that the trap must ignore, because idle instances send the same request on
+   * them.
+   */
   readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
@@ -53,11 +69,11 @@ export interface CallRequest {
 
 /** The part of a trial that is about the data. */
 export interface DataTrial {
-  /** `learn`: the calls are made in turn, and show their requests. */
+  /** `learn`: no fault. The calls are made one after the other, to see which requests they send. */
   readonly fault: DataFault | 'learn';
   /**
-   * Without it, the fault comes between two calls. That shows whether the fault itself destroys
-   * data.
+   * The request to hold back. Without it, the fault comes between two calls. That shows whether the
+   * fault itself destroys data.
    */
   readonly at?: CallRequest;
   /** How long a rival that is kept out goes on trying. */
@@ -65,19 +81,21 @@ export interface DataTrial {
 }
 
 /**
- * What calls in turn have shown. A *signature* stands for a request with its kind of reply: see
- * history/call-requests.ts.
+ * What the first run has learned by making calls one after the other. A *signature* stands for a
+ * request with its kind of reply: see history/call-requests.ts.
  */
 export interface CallProfile {
-  /** Empty if the test cannot tell one call from the next. */
+  /** The requests of one call. The list is empty if the test cannot tell one call from the next. */
   readonly requests: readonly CallRequest[];
   /** The signatures of a call on the data of `--setup`. */
   readonly first: readonly string[];
   /** The signatures of the call after it. */
   readonly second: readonly string[];
-  /** The second call changes data too. A voucher's does not. */
+  /**
+   * The second call was seen to change data too. Redeeming a voucher again, for example, does not.
+   */
   readonly repeats: boolean;
-  /** The signatures of idle copies. */
+  /** The signatures of the requests that idle instances send, such as polls. */
   readonly background: readonly string[];
   /** The key families of those requests. The same command on another key belongs to a call. */
   readonly idleKeys?: readonly string[];
@@ -89,7 +107,10 @@ export interface CallProfile {
   readonly lags?: true;
   /** The data can be restored under running copies. Otherwise each trial needs fresh servers. */
   readonly restores: boolean;
-  /** The request with which each round of a self-driven application begins. */
+  /**
+   * The request with which each round of the application's loop begins. Only a *self-driven*
+   * application has one, which works without `--load`. One round then counts as one call.
+   */
   readonly loop?: CallRequest;
   /** The invariant also holds while a self-driven copy works. */
   readonly isSteady?: true;
@@ -97,6 +118,12 @@ export interface CallProfile {
   readonly locks?: true;
   /** The longest time to live of such a lock. */
   readonly lease?: Millis;
+  /** Why `restores` is false, as a clause. A self-driven application has `whyNoLoop` instead. */
+  readonly whyNoRestore?: string;
+  /** Why a self-driven application has no `loop`, as a clause. */
+  readonly whyNoLoop?: string;
+  /** Why the test could not check whether a call changes the data, as a clause. */
+  readonly whyNoComparison?: string;
 }
 
 /** A copy begins or ends a call. */
@@ -120,7 +147,7 @@ export interface RaceLine {
   readonly releasedAt: Nanos;
   /** The server at which the rival's first try stopped. Absent if nothing kept it out. */
   readonly barrier?: string;
-  /** That try was a usual call that finds its work done. */
+  /** That try looked like an ordinary second call, which finds that the work is already done. */
   readonly foundDone?: true;
   /** The rival got past the barrier while the request was held, after this time. */
   readonly enteredAfter?: Millis;
@@ -128,20 +155,42 @@ export interface RaceLine {
   readonly isComplete: boolean;
 }
 
-/** `control`: a broken trial's calls, made again in turn. `run`: a scenario. */
+/**
+ * What an invariant is checked after:
+ * - `setup`: the command of `--setup`.
+ * - `turns`: calls that were made one after the other.
+ * - `trial`: a trial.
+ * - `control`: calls without a race, such as those of a failed trial, repeated one after the other.
+ * - `run`: a scenario of the lock.
+ */
 export const VERIFY_MOMENTS = ['setup', 'turns', 'trial', 'control', 'run'] as const;
 export const VERIFY_RESULTS = ['holds', 'broken', 'error'] as const;
 
-/** The last answer of one invariant. `error`: the verifier could not run. */
-export interface VerifyLine {
-  readonly type: 'verify';
-  readonly step: string;
-  readonly after: (typeof VERIFY_MOMENTS)[number];
-  readonly invariant: string;
+/** What one check of an invariant gave. The result `error` means that the check could not run. */
+export interface InvariantReading {
   readonly result: (typeof VERIFY_RESULTS)[number];
   readonly output: string;
 }
 
+/**
+ * The last answer of one invariant, as it was seen. An invariant may be false in the middle of the
+ * application's work. The optional fields are the evidence from which the judge decides that.
+ */
+export interface VerifyLine extends InvariantReading {
+  readonly type: 'verify';
+  readonly step: string;
+  readonly after: (typeof VERIFY_MOMENTS)[number];
+  readonly invariant: string;
+  /**
+   * The invariant failed while a self-driven application was working. These are its later answers,
+   * each taken while the test held the application between two rounds of its loop.
+   */
+  readonly betweenRounds?: readonly InvariantReading[];
+  /** These instances were at work during the check, and did not come to rest within `--settle`. */
+  readonly atWork?: readonly string[];
+}
+
+/** The result of the first run. */
 export interface ProfileLine {
   readonly type: 'call-profile';
   readonly profile: CallProfile;
@@ -152,5 +201,5 @@ export type DataLine = CallLine | RaceLine | VerifyLine | ProfileLine;
 /** The scenario of the first run of a command with an invariant. */
 export const CALLS_IN_TURN = 'calls-in-turn';
 
-/** Why other faults have no answer. */
+/** The reason that reports give when other faults were skipped because of a race. */
 export const RACE_FIRST = 'a race already breaks the data';

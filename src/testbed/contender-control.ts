@@ -1,4 +1,11 @@
-/** What faults and the nemesis may do to contenders. */
+/**
+ * What faults and the nemesis, the part of a run that injects them, may do to contenders. A
+ * contender is a process that competes for the lock, such as `c1`. contenders.ts implements this.
+ *
+ * An *asker* is one thread or job of a contender that asks for the lock, such as `c1/2`. A *gate*
+ * is a point at which the test can make an asker wait: before it acquires the lock (`acquire`), or
+ * before it leaves the critical section (`exit`).
+ */
 
 import type { ClientTraffic } from '../model/client-traffic.ts';
 import type { ReportedTraits } from '../model/custom-lock.ts';
@@ -7,14 +14,28 @@ import type { Millis } from '../model/time.ts';
 
 export type GateState = 'open' | 'closed';
 
+/**
+ * What is known of a contender that runs the user's program. The contender itself is no process.
+ * It is an object in the run's supervisor, which starts the program and may start it again.
+ */
+export interface Supervision {
+  /** The supervisor has confirmed a stop. It starts no program until the contender is resumed. */
+  readonly isSuspended: boolean;
+  /**
+   * It is normal for this contender to have no process: its program has not been started yet, or
+   * is a command that ends after each job and is started again.
+   */
+  readonly mayAwaitStart: boolean;
+}
+
 export interface ContenderControl {
   /** Names of live contenders, stopped ones included. */
   readonly alive: readonly string[];
   /** The askers of these contenders, such as `c1`, `c1/2` and `c2`. Each has its own gates. */
   readonly askers: readonly string[];
   /**
-   * Resolves when the contender has confirmed; at once if it is stopped. A closed `exit` gate opens
-   * by itself after `atMost`.
+   * Opens or closes a gate. Resolves when the contender has confirmed that, or at once if it is
+   * stopped. A closed `exit` gate opens by itself after `atMost`.
    */
   gate(asker: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void>;
   /**
@@ -27,13 +48,16 @@ export interface ContenderControl {
   /** Opens all gates of all contenders, and lifts the limits on attempts. */
   recover(): void;
   /**
-   * The states of all processes of its group, one letter each as in proc(5). Empty when it has
-   * ended.
+   * The states of all its processes, one letter each as in proc(5). `T` means stopped. The list is
+   * empty if the contender has ended, or if its program is not running at the moment.
    */
   states(contender: string): readonly string[];
+  /** Undefined if the contender has ended, or has a process of its own and so no supervisor. */
+  supervisionOf?(contender: string): Supervision | undefined;
   /**
-   * Its traffic to the tap and the work address. Only for a program, which may run outside the
-   * group.
+   * Counts its traffic to the tap (the proxy in front of the servers) and to the work address. It
+   * is defined only for programs. Traffic after a stop or a kill shows that the signal has missed
+   * the program.
    */
   readonly trafficOf?: ((contender: string) => Promise<ClientTraffic>) | undefined;
   /** The id of the process that the user's command has started. Undefined if none runs. */
@@ -48,13 +72,17 @@ export interface ContenderControl {
    */
   kill(contender: string, reason: string): Promise<void>;
   /**
-   * Starts its next incarnation, and resolves when that has connected. If another fault keeps it
-   * from its servers, resolves after a while; the contender then keeps trying.
+   * Starts the contender again, as its next *incarnation*, and resolves when that has connected. If
+   * another fault keeps it from its servers, this resolves after a while, and the contender keeps
+   * trying.
    */
   restart(contender: string): Promise<void>;
-  /** Blocks its event loop for so long, from the moment the request arrives. */
+  /** Blocks its event loop for `duration`, from the moment at which the message arrives. */
   block(contender: string, duration: Millis): void;
-  /** What its driver reports about a custom lock. Absent for the copies of a service. */
+  /**
+   * Asks the user's lock what it supports, such as renewal. This is absent for the instances of a
+   * service.
+   */
   traits?(contender: string): Promise<ReportedTraits>;
   /** Reads its wall clock. */
   wall(contender: string): Promise<Millis>;

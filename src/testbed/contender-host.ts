@@ -1,15 +1,27 @@
-/** Where a contender runs: in a process of its own, or in the supervisor of its run. */
+/**
+ * The interface to the place in which a contender, one competitor for the lock, runs. A contender
+ * with a built-in lock or a JavaScript module has a Node.js process of its own (own-process.ts).
+ * Contenders that run a program of the user share one Node.js process, the supervisor
+ * (supervisor.ts).
+ */
+
 import type { Assignment, FromContender, RunMessage, Signal } from './contender/protocol.ts';
+import type { Supervision } from './contender-control.ts';
 
 export interface ContenderHost {
   /** The process group of its program. The leader is a process of ours. */
   readonly group: number | undefined;
   /** The id of the Node.js process. */
   readonly pid: number | undefined;
-  /** It reads no message until it is continued. */
+  /** The contender is stopped, and reads no message until it is continued. */
   readonly isStopped: boolean;
-  /** Of the contender and of all its processes, one letter each as in proc(5). */
+  /**
+   * The states of the contender's processes, one letter each as in proc(5). A supervisor is not
+   * among them, so the list is empty while no program runs.
+   */
   states(): readonly string[];
+  /** Undefined if the contender has a process of its own. */
+  readonly supervision?: Supervision;
   send(message: Assignment | RunMessage): void;
   /** Reaches the contender, and all that it has started. */
   signal(signal: Signal): void;
@@ -17,7 +29,7 @@ export interface ContenderHost {
 
 export interface HostListener {
   onMessage(message: FromContender): void;
-  /** It has ended, but its last messages may still come. */
+  /** The contender has ended, but its last messages may still come. */
   onExit(): void;
   /** Its last message has been read. */
   onClose(code: number | null, signal: NodeJS.Signals | null): void;
@@ -30,6 +42,6 @@ export interface HostOptions {
   readonly project: string;
   /** Log file for its output. */
   readonly log: string;
-  /** The file by which its wall clock is stepped, if a fault does that. */
+  /** The file that holds the offset of its wall clock. Undefined if no fault changes that clock. */
   readonly controls: string | undefined;
 }

@@ -17,7 +17,7 @@ import { processTable } from '../servers/runtime/process-table.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contender } from './contender.ts';
 import { ContenderClocks } from './contender-clocks.ts';
-import type { ContenderControl, GateState } from './contender-control.ts';
+import type { ContenderControl, GateState, Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener } from './contender-host.ts';
 import { OwnProcess } from './own-process.ts';
 import { Supervisor } from './supervisor.ts';
@@ -258,6 +258,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   states(name: string): readonly string[] {
     return this.#living(name)?.host.states() ?? [];
+  }
+
+  supervisionOf(name: string): Supervision | undefined {
+    return this.#living(name)?.host.supervision;
   }
 
   /** On a busy machine, a program that works gets little CPU time, and waits for more. */

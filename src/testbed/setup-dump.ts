@@ -1,10 +1,11 @@
 /**
- * The migrations of an application may take longer than its test. So a slow `--setup` runs once,
- * and later test beds load a dump of its database.
+ * Saves time on a slow `--setup`, the user's command that creates the tables and rows. The
+ * migrations of an application may take longer than its test, and every run has fresh servers. So a
+ * slow setup runs only once, and later runs load a dump of the database that it has made.
  */
 
 import { type Clock, clockFrom, type Millis, millis } from '../model/time.ts';
-import type { Stores } from './stores.ts';
+import { asStoreError, StoreError, type Stores } from './stores.ts';
 
 /** Below this, loading a dump saves little. */
 const SLOW_SETUP: Millis = 2_000;
@@ -13,7 +14,8 @@ const SOON: Millis = 3_600_000;
 const TIMESTAMP = /\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d/g;
 
 /**
- * A row that falls due during the test, such as a scheduled job, would be older in each test bed.
+ * Whether the dump has a timestamp in the near future, such as that of a scheduled job. That job
+ * would be due earlier in each later run, so such a dump cannot stand for the setup.
  */
 const fallsDueSoon = (statements: readonly string[], now: Millis): boolean =>
   statements
@@ -31,7 +33,8 @@ export class SetupDump {
   }
 
   /**
-   * Gives fresh servers the data of `setup`. Where a dump cannot be made or loaded, `setup` runs.
+   * Gives fresh servers the data of `setup`. If a dump cannot be made or loaded, `setup` runs
+   * instead. That costs only time, so such a failure is not reported.
    */
   async fill(stores: Stores, setup: () => Promise<void>): Promise<void> {
     const { sql } = stores;
@@ -39,11 +42,13 @@ export class SetupDump {
     if (!sql || !this.#isFirst) return await setup();
     this.#isFirst = false;
     const wasEmpty = await sql.isEmpty().catch(() => false);
-    const others = await stores.fingerprint(sql);
+    const otherStoresBefore = await stores.fingerprint(sql).catch(asStoreError);
     const began = this.#clock.now();
     await setup();
     if (millis(this.#clock.now() - began) < SLOW_SETUP) return;
-    if (!wasEmpty || others === undefined || others !== (await stores.fingerprint(sql))) return;
+    if (!wasEmpty || otherStoresBefore instanceof StoreError) return;
+    // The dump would miss what the setup has written to another store.
+    if (otherStoresBefore !== (await stores.fingerprint(sql).catch(asStoreError))) return;
     const now = this.#clock.wall();
     const statements = await sql.dump().catch(() => undefined);
     if (statements && !fallsDueSoon(statements, now)) this.#statements = statements;

@@ -89,7 +89,7 @@ it('restores rows, sequences and keys past foreign keys and triggers, and lets n
   await client.query(`update "Shop".items set t = 'changed'; insert into lines (item) values (2)`);
   await redis.call('MSET', 'stock', '4', 'sold', '1');
   expect(await stores.fingerprint()).not.toBe(before);
-  await saved?.restore();
+  await saved.restore();
 
   expect(await stores.fingerprint()).toBe(before);
   expect(await redis.call('TTL', 'stock')).toBeGreaterThan(0);

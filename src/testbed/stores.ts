@@ -1,124 +1,177 @@
 /**
- * The data on the servers of a test bed: the test saves it, restores it, and tells whether it has
- * changed.
+ * Reads and resets the data on a run's servers, for the test of an application's data. That test
+ * saves the data that `--setup` has left, restores it before each trial, and compares fingerprints
+ * to tell whether a call has changed anything.
+ *
+ * A *store* is the client that does this for one PostgreSQL, MySQL or Redis server. Whatever cannot
+ * be done ends in a StoreError with the reason, such as a denied permission.
  */
 
 import { unescape as unescapeText } from 'node:querystring';
-import { type Address, can, type TopologyKind } from '../model/topology.ts';
+import { DATA_NODE } from '../model/data.ts';
+import { firstLineOf, InfrastructureError } from '../model/errors.ts';
+import { type Address, can, type Endpoint, type TopologyKind } from '../model/topology.ts';
 import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { redisStore } from '../servers/kinds/redis/store.ts';
-import type { SqlStore, Store } from '../servers/store.ts';
+import { MOST_SAVED_ROWS, type SqlStore, type Store } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
 
-type Reach = Pick<Shell, 'variables' | 'servers'>;
+/** The data of a server could not be read, saved or restored. The message is a clause. */
+export class StoreError extends InfrastructureError {}
 
+type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
+
+interface DataServer {
+  readonly name: string;
+  /** Undefined if the test has no client for this server. */
+  readonly store: Store | SqlStore | undefined;
+}
+
+/** Captures the kind and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
 const URL_OF_STORE = /^(?:jdbc:)?(postgres|mysql|mariadb|redis)[\w+]*(:\/\/.+)/;
 
+/** JDBC passes the credentials in the query of its URL. */
+const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
+  const username = unescapeText(url.username) || url.searchParams.get('user');
+  const password = unescapeText(url.password) || url.searchParams.get('password');
+  return { host, port, ...(username && { username }), ...(password && { password }) };
+};
+
 /**
- * The program's variables tell the kind of a server, and the credentials. Only an address of the
- * test bed counts, so no database of the user is ever touched.
+ * Finds the kind of a server and its credentials in the values of the program's variables. Only a
+ * URL with the server's address counts, so no database outside the test is ever touched.
  */
-const storeAt = (address: Address, variables: readonly string[]): Store | SqlStore | undefined => {
+const storeAt = (address: Address, variables: readonly string[]): DataServer['store'] => {
   for (const text of variables.flatMap((value) => value.split(','))) {
     const [, kind, rest] = URL_OF_STORE.exec(text) ?? [];
-    const url = kind && URL.canParse(`db${rest}`) ? new URL(`db${rest}`) : undefined;
-    if (
-      !url ||
-      Number(url.port) !== address.port ||
-      ![address.host, 'localhost'].includes(url.hostname)
-    ) {
-      continue;
-    }
-    const username = unescapeText(url.username) || url.searchParams.get('user');
-    const password = unescapeText(url.password) || url.searchParams.get('password');
-    const endpoint = {
-      host: address.host,
-      port: address.port,
-      ...(username && { username }),
-      ...(password && { password }),
-    };
+    if (!kind || !URL.canParse(`db${rest}`)) continue;
+    const url = new URL(`db${rest}`);
+    const isThisServer =
+      Number(url.port) === address.port && [address.host, 'localhost'].includes(url.hostname);
+    if (!isThisServer) continue;
+    const endpoint = endpointOf(address, url);
     if (kind === 'redis') return redisStore(endpoint);
-    return (kind === 'postgres' ? postgresStore : mysqlStore)(
-      endpoint,
-      unescapeText(url.pathname.slice(1)) || (username ?? ''),
-    );
+    const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
+    return kind === 'postgres' ? postgresStore(endpoint, database) : mysqlStore(endpoint, database);
   }
   return undefined;
 };
 
-/**
- * Our own servers of another kind hold only locks if there is a server for the data. A primary and
- * its standby have one address.
- */
-const storesOf = (
-  { variables, servers: { nodes, data } }: Reach,
+/** The servers that may have data of the application. */
+const dataServersOf = (
+  { variables, servers: { nodes, data } }: ServerAccess,
   on: TopologyKind,
-): (Store | SqlStore | undefined)[] => {
+): DataServer[] => {
   const values = Object.values(variables);
-  const ofData = data ? [storeAt(data, values)] : [];
+  const ofDataOption = data ? [{ name: DATA_NODE, store: storeAt(data, values) }] : [];
   if (on.startsWith('postgresql')) {
-    return [
-      postgresStore(
-        { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) },
-        'postgres',
-      ),
-      ...ofData,
-    ];
+    // A primary and its standby have one address.
+    const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
+    return [{ name: 'postgresql', store: postgresStore(address, 'postgres') }, ...ofDataOption];
   }
-  if (can(on, 'redis')) return [...ofData, ...nodes.map(({ address }) => redisStore(address))];
-  return data && on !== 'other'
-    ? ofData
-    : [...ofData, ...nodes.map(({ address }) => storeAt(address, values))];
+  // Beside the server of `--data`, a server such as our etcd is taken to hold only locks.
+  if (data && on !== 'other' && !can(on, 'redis')) return ofDataOption;
+  const others = nodes.map(({ name, address }) => ({
+    name,
+    store: can(on, 'redis') ? redisStore(address) : storeAt(address, values),
+  }));
+  return [...ofDataOption, ...others];
 };
 
+/** Runs an action on a server's store, and names the action and the server if it fails. */
+const withStore = async <T>(
+  { name, store }: DataServer,
+  action: 'reading' | 'saving' | 'restoring',
+  use: (store: Store) => Promise<T>,
+): Promise<T> => {
+  if (!store) {
+    throw new StoreError(
+      `no variable has a PostgreSQL, MySQL or Redis URL of the server "${name}"`,
+    );
+  }
+  try {
+    return await use(store);
+  } catch (cause) {
+    throw new StoreError(`${action} the data on "${name}" failed (${firstLineOf(cause)})`, {
+      cause,
+    });
+  }
+};
+
+/** One fingerprint for each table or key, by its name. */
 type Fingerprints = ReadonlyMap<string, string>;
 
-const differences = (before: Fingerprints, after: Fingerprints): string[] =>
+const fingerprintsOf = async (server: DataServer): Promise<Fingerprints> => {
+  const fingerprints = await withStore(server, 'reading', (store) => store.fingerprints());
+  if (fingerprints) return fingerprints;
+  throw new StoreError(
+    `the server "${server.name}" has over ${MOST_SAVED_ROWS.toLocaleString('en-US')} rows or keys, or a layout that the test cannot save, such as a second PostgreSQL database or a MySQL trigger`,
+  );
+};
+
+const changedParts = (before: Fingerprints, after: Fingerprints): string[] =>
   [...new Set([...before.keys(), ...after.keys()])].filter(
     (part) => before.get(part) !== after.get(part),
   );
 
 export interface SavedData {
+  /** @throws StoreError */
   restore(): Promise<void>;
 }
 
+const saveServer = async (server: DataServer): Promise<SavedData> => {
+  const saved = await fingerprintsOf(server);
+  const restoreParts = await withStore(server, 'saving', (store) => store.save());
+  return {
+    async restore() {
+      const current = await withStore(server, 'reading', (store) => store.fingerprints());
+      const changed = changedParts(saved, current ?? new Map());
+      await withStore(server, 'restoring', () => restoreParts(changed));
+      // Data that had grown too large to be read may have new parts, which are still there.
+      if (!current) await fingerprintsOf(server);
+    },
+  };
+};
+
 export class Stores {
-  readonly #all: readonly (Store | SqlStore | undefined)[];
+  readonly #servers: readonly DataServer[];
 
-  /** `shell` reaches the servers past all faults. */
-  constructor(shell: Reach, on: TopologyKind) {
-    this.#all = storesOf(shell, on);
+  /** `shell` must reach the servers directly, so that no fault affects the stores. */
+  constructor(shell: ServerAccess, on: TopologyKind) {
+    this.#servers = dataServersOf(shell, on);
   }
 
-  /** The database that `--verify-sql` asks. */
+  /** The database in which `--verify-sql` runs. */
   get sql(): SqlStore | undefined {
-    return this.#all.find((store): store is SqlStore => store !== undefined && 'read' in store);
+    return this.#servers
+      .map(({ store }) => store)
+      .find((store): store is SqlStore => store !== undefined && 'read' in store);
   }
 
-  /** Equal for equal data. Undefined if the test cannot see all of it. */
-  async fingerprint(except?: Store): Promise<string | undefined> {
-    const all = await Promise.all(
-      this.#all
-        .filter((store) => !store || store !== except)
-        .map((store) => store?.fingerprints().catch(() => undefined)),
-    );
-    return all.includes(undefined)
-      ? undefined
-      : JSON.stringify(all.map((prints = new Map()) => [...prints].sort()));
+  /**
+   * A text that is equal for equal data, on all servers but that of `except`.
+   * @throws StoreError if the test cannot see all of that data
+   */
+  async fingerprint(except?: Store): Promise<string> {
+    const servers = this.#servers.filter(({ store }) => !store || store !== except);
+    const fingerprints = await Promise.all(servers.map(fingerprintsOf));
+    return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
   }
 
-  /** Undefined if the test cannot save all of it. */
-  async save(): Promise<SavedData | undefined> {
-    const save = async (store: Store | undefined) => {
-      const before = await store?.fingerprints();
-      if (!store || !before) return undefined;
-      const restore = await store.save();
-      return async () => restore(differences(before, (await store.fingerprints()) ?? new Map()));
+  /** @throws StoreError if the test cannot save all of the data */
+  async save(): Promise<SavedData> {
+    const saved = await Promise.all(this.#servers.map(saveServer));
+    return {
+      async restore() {
+        await Promise.all(saved.map((ofServer) => ofServer.restore()));
+      },
     };
-    const all = await Promise.all(this.#all.map((store) => save(store).catch(() => undefined)));
-    return all.includes(undefined)
-      ? undefined
-      : { restore: async () => void (await Promise.all(all.map((restore) => restore?.()))) };
   }
 }
+
+/** For `catch`: returns a StoreError as a value, and throws any other error on. */
+export const asStoreError = (error: unknown): StoreError => {
+  if (error instanceof StoreError) return error;
+  throw error;
+};

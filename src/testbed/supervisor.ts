@@ -1,7 +1,11 @@
 /**
- * The conductor's end of a run's supervisor: the one Node.js process that runs all its contenders,
- * if the lock is a program.
+ * Talks to a run's *supervisor*: the one Node.js process that runs all contenders of a run whose
+ * lock is a program of the user. Each contender, such as `c1`, is an object in that process, and
+ * starts the program as a child. That saves one Node.js process for each contender.
+ *
+ * This file runs in the main process (the conductor). contender/supervisor.ts is the other end.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
@@ -15,6 +19,7 @@ import type {
   Signal,
   ToSupervisor,
 } from './contender/protocol.ts';
+import type { Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener, HostOptions } from './contender-host.ts';
 import type { NodeProcesses, NodeStart } from './node-processes.ts';
 
@@ -23,18 +28,18 @@ const ANSWER_LIMIT: Millis = 10_000;
 
 export class Supervisor implements AsyncDisposable {
   readonly #child: ChildProcess;
-  /** The living ones, by their number in the messages. */
+  /** The living contenders, by the number that identifies them in messages. */
   readonly #contenders = new Map<number, Supervised>();
   /** Resolves when the process has ended, or waits for another run. */
-  readonly #left: Promise<void>;
-  #opened = 0;
+  readonly #released: Promise<void>;
+  #lastNumber = 0;
   #isAlive = true;
 
   constructor(start: Omit<NodeStart, 'controls'>, processes: NodeProcesses) {
     const child = processes.take({ ...start, controls: undefined });
     this.#child = child;
-    this.#left = new Promise((resolve) => {
-      const leave = (): Supervised[] => {
+    this.#released = new Promise((resolve) => {
+      const release = (): Supervised[] => {
         this.#isAlive = false;
         resolve();
         return [...this.#contenders.values()];
@@ -43,18 +48,18 @@ export class Supervisor implements AsyncDisposable {
         if (message.type === 'from') this.#receive(message.contender, message.said);
         if (message.type !== 'idle' || child.killed) return;
         processes.giveBack(child);
-        leave();
+        release();
       });
       child.once('close', (code, signal) => {
-        const orphans = leave();
-        // First all programs: a death that cannot be recorded, on a full disk, throws.
+        const orphans = release();
+        // End all programs before any death is recorded, since recording throws on a full disk.
         for (const orphan of orphans) orphan.endPrograms();
         for (const orphan of orphans) {
           process.nextTick(() => orphan.receive({ type: 'gone', code, signal }));
         }
       });
       child.once('error', (cause) => {
-        for (const { listener } of leave()) listener.onError(cause);
+        for (const { listener } of release()) listener.onError(cause);
       });
     });
   }
@@ -63,9 +68,10 @@ export class Supervisor implements AsyncDisposable {
     return this.#isAlive;
   }
 
+  /** Adds a contender to the supervisor. */
   open({ project, log, controls }: HostOptions, listener: HostListener): ContenderHost {
-    this.#opened += 1;
-    const contender = this.#opened;
+    this.#lastNumber += 1;
+    const contender = this.#lastNumber;
     const mark = newMark();
     const send: SupervisedOptions['send'] = (said) => this.#send({ type: 'to', contender, said });
     const supervised = new Supervised({
@@ -90,19 +96,19 @@ export class Supervisor implements AsyncDisposable {
     supervised?.receive(message);
   }
 
-  /** Its contenders must have ended. */
+  /** Returns the process to its pool, or lets it end. All its contenders must have ended. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#send({ type: 'rest' });
-    await within(ANSWER_LIMIT, 'the supervisor', this.#left).catch(() =>
+    await within(ANSWER_LIMIT, 'the supervisor', this.#released).catch(() =>
       this.#child.kill('SIGKILL'),
     );
-    await this.#left;
+    await this.#released;
   }
 }
 
 interface SupervisedOptions {
   readonly pid: number | undefined;
-  /** The mark of its programs. */
+  /** The mark that all processes of its program inherit, by which they can be found. */
   readonly mark: string;
   readonly send: (message: Extract<ToSupervisor, { readonly type: 'to' }>['said']) => void;
   readonly listener: HostListener;
@@ -110,6 +116,7 @@ interface SupervisedOptions {
   readonly onSilence: () => void;
 }
 
+/** One contender in the supervisor. */
 class Supervised implements ContenderHost {
   readonly #options: SupervisedOptions;
   group: number | undefined;
@@ -119,6 +126,8 @@ class Supervised implements ContenderHost {
    */
   #stoppedStrays: readonly number[] | undefined;
   #killLimit: NodeJS.Timeout | undefined;
+  /** Its program is a command that ends after each job, and is then started again. */
+  #runsOnce = false;
 
   constructor(options: SupervisedOptions) {
     this.#options = options;
@@ -133,10 +142,20 @@ class Supervised implements ContenderHost {
   }
 
   states(): readonly string[] {
-    return [this.#stoppedStrays ? 'T' : 'S', ...statesOf(this.group, this.#stoppedStrays ?? [])];
+    return statesOf(this.group, this.#stoppedStrays ?? []);
+  }
+
+  get supervision(): Supervision {
+    return {
+      isSuspended: this.#stoppedStrays !== undefined,
+      mayAwaitStart: this.group === undefined || this.#runsOnce,
+    };
   }
 
   send(message: Assignment | RunMessage): void {
+    if (message.type === 'assignment') {
+      this.#runsOnce = message.customLock?.traits?.service?.application?.runsOnce === true;
+    }
     this.#options.send(message);
   }
 

@@ -20,6 +20,7 @@ import { outcomesIn } from '../../workloads/data/case-outcomes.ts';
 import { type DataService, DEFAULT_TTL } from '../../workloads/data/data-service.ts';
 import { topologyOfCases } from '../../workloads/data/data-sweep.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
+import { limitsInWords } from '../../workloads/data/limits-in-words.ts';
 import { LEARNING, storyOfCases } from '../../workloads/data/plan-data.ts';
 import { CUSTOM_LOCK_SERVERS, checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
@@ -81,6 +82,7 @@ export const preflightOfData = async (
   );
   signal.throwIfAborted();
   const { profile: calls } = await outcomesIn(result);
+  for (const sentence of calls ? limitsInWords(calls) : []) context.say(sentence);
   if (calls) return { service: { ...service, calls }, calls, result, execution };
   if (result.failure === undefined) throw new StoppedWorkError(result);
   context.say(`Your program's output is in ${relative('.', join(result.folder, 'logs'))}.`);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import type { VerifyLine } from '../../model/data.ts';
 import { RENEWED, Talk } from '../duties/talk.fixture.ts';
 import { DataCheck } from './data-check.ts';
 
@@ -64,5 +65,46 @@ it.each<[string, Send[], Send[], Send]>([
     expect(
       [[...idling, write], idling].map((underFault) => verdictOf([...before, write], underFault)),
     ).toEqual(['pass', 'info']);
+  },
+);
+
+const judged = (answers: readonly Partial<VerifyLine>[]) => {
+  const check = new DataCheck(new Talk({ work: true }).run);
+  const stamp = { writer: 'conductor', incarnation: 1, seq: 1, at: 0 };
+  const failure = { step: 's', after: 'run', invariant: 'sum', output: 'false' } as const;
+  for (const [index, answer] of answers.entries()) {
+    check.on.verify?.({ ...stamp, type: 'verify', result: 'broken', ...failure, ...answer }, index);
+  }
+  return check.conclude(0, []);
+};
+
+const HOLDS = { result: 'holds', output: 'true' } as const;
+const BROKEN = { result: 'broken', output: 'false' } as const;
+
+it('passes a loop whose invariant holds between its rounds, and shows the failure', () => {
+  expect(judged([{ after: 'turns', betweenRounds: [HOLDS, HOLDS] }])).toMatchObject({
+    verdict: 'pass',
+    measured: { value: '0 of 1 true, 1 discounted' },
+    findings: [{ counts: false, text: expect.stringContaining('held in 2 checks between') }],
+  });
+});
+
+it.each([[[]], [[HOLDS, BROKEN]]])('discounts no failure for the answers %j', (betweenRounds) => {
+  expect(judged([{ after: 'turns', betweenRounds }]).verdict).toBe('fail');
+});
+
+it.each(['broken', 'error'] as const)(
+  'neither passes nor fails the data if a check is %s while instances are at work',
+  (result) => {
+    const atWork = ['c1', 'c2'];
+    expect(
+      judged([
+        { result, atWork },
+        { ...HOLDS, invariant: 'count', atWork },
+      ]),
+    ).toMatchObject({
+      verdict: 'info',
+      findings: [{ counts: false, text: expect.stringContaining('c1 and c2 did not come') }],
+    });
   },
 );

@@ -1,6 +1,11 @@
 /**
- * Runs the trials of the data. Each restores the data, holds back one request of a call, lets a
- * rival try, and asks the invariants.
+ * Runs the *trials* of a test of the data, one after the other on the same servers. A trial
+ * restores the data of `--setup`, and lets one instance (the victim) make a call, such as one run
+ * of `--load`. The test's proxy holds back one request of that call. Meanwhile another instance
+ * (the rival) makes the same call, and a fault may hit the victim or a server. Then the request is
+ * let go, and the user's invariants are checked.
+ *
+ * A *copy* is an instance of the application, and the *nemesis* injects and heals the faults.
  */
 
 import { aimAtRequests, type SprungTrap } from '../../faults/at-request.ts';
@@ -75,7 +80,10 @@ export class DataTrials implements TrialRunner {
     }
   }
 
-  /** A cold story has one trial, which meets the copies and the data as they start. */
+  /**
+   * Warms the instances up with a call each, and restores the data. A story with `cold` has only
+   * one trial, which meets the instances and the data as they start.
+   */
   async #prepare(step: string): Promise<void> {
     await Promise.all(COPIES.map((copy) => this.#calls.caller.ready(copy)));
     if (!this.#profile.restores) return;
@@ -112,8 +120,8 @@ export class DataTrials implements TrialRunner {
     if (!(await this.#nemesis.heal(step))) throw new UnprovedError();
   }
 
-  /** The replicas must miss the lock. */
-  async #beforeCall(step: string, { fault }: Planned): Promise<void> {
+  /** A failover loses the lock only if the replicas have not received it. */
+  async #cutReplicationForFailover(step: string, { fault }: Planned): Promise<void> {
     if (fault === 'failover' && can(this.#nemesis.begin.topology as TopologyKind, 'replication')) {
       await this.#inject(`${step}-cut`, { kind: 'cut-replication' });
     }
@@ -124,14 +132,15 @@ export class DataTrials implements TrialRunner {
     const name = `${step}-${fault}`;
     await this.#inject(name, 'contender' in spec ? { ...spec, contender: victim } : spec);
     if (fault === 'restart') await this.#heal(name);
-    for (const copy of fault === 'kill' ? [victim] : fault === 'restart' ? COPIES : []) {
-      this.#cold.add(copy);
+    if (fault === 'kill') this.#cold.add(victim);
+    if (fault === 'restart') {
+      for (const copy of COPIES) this.#cold.add(copy);
     }
     return () => this.#heal(name);
   }
 
   async #betweenCalls(step: string, trial: Planned): Promise<true> {
-    await this.#beforeCall(step, trial);
+    await this.#cutReplicationForFailover(step, trial);
     await this.#calls.make(step, VICTIM);
     const endFault = await this.#strike(step, trial, VICTIM);
     for (const copy of [RIVAL, RIVAL]) await this.#calls.make(step, copy);
@@ -161,7 +170,10 @@ export class DataTrials implements TrialRunner {
     await this.#bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => trap === held?.trap || trap.lift()));
-    if (!held) return void (await this.#calls.finish(call));
+    if (!held) {
+      await this.#calls.finish(call);
+      return undefined;
+    }
     const aimed = aimAtRequests('late-request', [held], {
       contender: held.copy,
       scope,
@@ -220,7 +232,7 @@ export class DataTrials implements TrialRunner {
     const bed = this.#bed;
     const calls = this.#calls;
     const { fault } = trial;
-    await this.#beforeCall(step, trial);
+    await this.#cutReplicationForFailover(step, trial);
     const held = await this.#hold(step, at, fault === 'cut' ? 'machine' : 'connection');
     if (!held) return false;
     const { copy: victim, call, request } = held;

@@ -1,6 +1,11 @@
-/** Asks the user's invariants, past all faults, and writes their answers into the history. */
+/**
+ * Checks the user's *invariants*, and writes their answers into the run's history. An invariant is
+ * a condition that the data must always meet: a query that must return true (`--verify-sql`), or a
+ * command that must exit with 0 (`--verify`). Both reach the servers directly, so no fault affects
+ * them.
+ */
 
-import { DEFAULT_SETTLE, type VerifyLine } from '../../model/data.ts';
+import { DEFAULT_SETTLE, type InvariantReading, type VerifyLine } from '../../model/data.ts';
 import { abortedAfter, pause } from '../../model/deadline.ts';
 import { firstLineOf, UsageError } from '../../model/errors.ts';
 import type { ServiceOptions } from '../../model/service.ts';
@@ -8,12 +13,14 @@ import type { Millis } from '../../model/time.ts';
 import type { SqlStore } from '../../servers/store.ts';
 import type { Shell, ShellResult } from '../../testbed/shell.ts';
 
+/** How long a command of `--verify` may take. */
 const VERIFIER_LIMIT: Millis = 60_000;
-const ASK_AGAIN: Millis = 200;
+const RETRY_INTERVAL: Millis = 200;
 const LINES_KEPT = 3;
 const LONGEST_OUTPUT = 400;
 /**
- * From here on, the shell reports that it could not start the program, or that a signal ended it.
+ * With exit codes from this one upwards, the shell reports that it could not start the program, or
+ * that a signal ended it.
  */
 const FIRST_CODE_OF_SHELL = 126;
 
@@ -21,16 +28,16 @@ const FIRST_CODE_OF_SHELL = 126;
  * No state of the data causes these errors: the verifier has a typo, lacks a package, or cannot
  * reach its server.
  */
-const OWN_ERROR =
+const VERIFIER_ERROR =
   /\b(?:(?:Name|Reference|ModuleNotFound|Import|Load)Error|ERR_MODULE_NOT_FOUND|ECONNREFUSED|[Cc]onnection refused|too many clients)\b/;
 
-type Reading = Pick<VerifyLine, 'result' | 'output'>;
-export type InvariantAnswer = Pick<VerifyLine, 'invariant'> & Reading;
+export type InvariantAnswer = Omit<VerifyLine, 'type' | 'step' | 'after'>;
 
 /**
- * Further columns are shown with a false answer. Those that are true or false must be true as well.
+ * Judges the result of `--verify-sql`: one row whose first column is true. Further columns are
+ * shown with a false answer. Those that are booleans must be true as well.
  */
-export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): Reading => {
+export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): InvariantReading => {
   const [row, ...more] = rows;
   if (!row) return { result: 'broken', output: 'no row' };
   if (more.length > 0) {
@@ -40,29 +47,31 @@ export const readRows = (rows: Awaited<ReturnType<SqlStore['read']>>): Reading =
   if (value !== null && typeof value !== 'boolean') {
     return { result: 'error', output: 'its first value is neither true nor false' };
   }
-  const output = [String(value), ...row.slice(1).map(([name, other]) => `${name} = ${other}`)].join(
-    ', ',
-  );
+  const output = [
+    String(value),
+    ...row.slice(1).map(([name, columnValue]) => `${name} = ${columnValue}`),
+  ].join(', ');
   return {
-    result: value && row.every(([, other]) => other !== false) ? 'holds' : 'broken',
+    result: value && row.every(([, columnValue]) => columnValue !== false) ? 'holds' : 'broken',
     output,
   };
 };
 
-export const readExit = ({ end, output }: ShellResult): Reading => {
+const resultOfExit = ({ end, output }: ShellResult): InvariantReading['result'] => {
+  if (end === 0) return 'holds';
+  const hasRun = typeof end === 'number' && end < FIRST_CODE_OF_SHELL;
+  return hasRun && !VERIFIER_ERROR.test(output) ? 'broken' : 'error';
+};
+
+/** Judges the end of a command, and describes it with its last lines of output. */
+export const readExit = ({ end, output }: ShellResult): InvariantReading => {
   const lastLines = output
     .trim()
     .split(/\s*\n\s*/)
     .slice(-LINES_KEPT)
     .join(' | ');
-  const result =
-    end === 0
-      ? 'holds'
-      : typeof end === 'number' && end < FIRST_CODE_OF_SHELL && !OWN_ERROR.test(output)
-        ? 'broken'
-        : 'error';
   return {
-    result,
+    result: resultOfExit({ end, output }),
     output: `${typeof end === 'number' ? 'exit code ' : ''}${end}${lastLines && `: ${lastLines}`}`,
   };
 };
@@ -76,6 +85,7 @@ interface InvariantsOptions {
 }
 
 export class Invariants {
+  /** How long a false invariant may take to come true: the value of `--settle`. */
   readonly settle: Millis;
   readonly #options: InvariantsOptions;
 
@@ -85,20 +95,20 @@ export class Invariants {
     this.settle = options.options.settle ?? DEFAULT_SETTLE;
     if (options.options.verifySql && !options.database) {
       throw new UsageError('--verify-sql: no variable has the URL of a database of this test', {
-        hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For other stores, use --verify.",
+        hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For columnValue stores, use --verify.",
       });
     }
   }
 
-  /** Asks each once, and writes nothing. */
+  /** Checks each invariant once, and records nothing. */
   async ask(): Promise<InvariantAnswer[]> {
     const { options, shell, database, signal } = this.#options;
     const answerOf = async (
       invariant: string,
-      reading: Promise<Reading>,
+      reading: Promise<InvariantReading>,
     ): Promise<InvariantAnswer> => {
       const { result, output } = await reading.catch(
-        (error: unknown): Reading => ({ result: 'error', output: firstLineOf(error) }),
+        (error: unknown): InvariantReading => ({ result: 'error', output: firstLineOf(error) }),
       );
       signal.throwIfAborted();
       return { invariant, result, output: output.slice(-LONGEST_OUTPUT) };
@@ -113,13 +123,13 @@ export class Invariants {
     ]);
   }
 
-  /** Asks until all hold. The last question begins after `patience`. */
+  /** Repeats the check until all invariants hold. The last check begins after `patience`. */
   async settled(patience = this.settle): Promise<InvariantAnswer[]> {
     const late = abortedAfter(patience);
     for (let isLast = patience === 0; ; isLast = late.aborted) {
       const answers = await this.ask();
       if (isLast || !failureAmong(answers)) return answers;
-      await pause(ASK_AGAIN, this.#options.signal);
+      await pause(RETRY_INTERVAL, this.#options.signal);
     }
   }
 
@@ -127,7 +137,10 @@ export class Invariants {
     for (const answer of answers) this.#options.write({ type: 'verify', step, after, ...answer });
   }
 
-  /** @returns an invariant that does not hold */
+  /**
+   * Checks as `settled` does, and records the answers.
+   * @returns an invariant that does not hold, or undefined if all do
+   */
   async verify(
     step: string,
     after: VerifyLine['after'],
@@ -139,6 +152,7 @@ export class Invariants {
   }
 }
 
+/** The first false invariant, or else the first one that could not be checked. */
 export const failureAmong = (answers: readonly InvariantAnswer[]): InvariantAnswer | undefined =>
   answers.find(({ result }) => result === 'broken') ??
   answers.find(({ result }) => result === 'error');

@@ -1,6 +1,11 @@
 /**
- * The preflight of the data. Calls in turn show that the invariant holds without a rival, and which
- * requests a call sends.
+ * The first run of a test of the data, for an application that has `--load`. One run of that
+ * command is a *call*. Two instances, `VICTIM` and `RIVAL`, make calls one after the other and
+ * without any fault.
+ *
+ * That shows whether the user's invariants hold without a race, which requests a call sends to the
+ * servers, and whether the data can be restored under the running instances. The result is a
+ * `CallProfile`, from which the later trials are planned.
  */
 
 import { backgroundOf, withoutBackground } from '../../history/background.ts';
@@ -12,47 +17,54 @@ import { UsageError } from '../../model/errors.ts';
 import { type Millis, millis, type Nanos } from '../../model/time.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { RIVAL, VICTIM } from '../../model/trial.ts';
-import type { SavedData } from '../../testbed/stores.ts';
+import { asStoreError, type SavedData, StoreError } from '../../testbed/stores.ts';
 import type { Caller } from './callers.ts';
 import { type AppCall, Calls } from './calls.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
+import { DataChanges } from './data-changes.ts';
 import { failureAmong } from './invariants.ts';
 
-/** A copy that listens may still be filling its pools and caches. */
+/**
+ * The wait before the first call. An instance that listens may still be filling its pools and
+ * caches.
+ */
 const END_OF_START: Millis = 300;
 /**
- * Copies that send anything after a reply are watched for this long at rest, which covers a poll
- * every five seconds.
+ * Instances that send anything after a reply are watched for this long while they are idle. That is
+ * enough to see a poll that comes every five seconds.
  */
 const IDLE_WATCH: Millis = 5_500;
 
-/** Where a trap finds each request in the next call. */
+/**
+ * Describes each request of a call, so that the test's proxy can find it in the next call and hold
+ * it back. `idleKeys` are the families of keys that idle instances use.
+ */
 const callRequestsOf = (
   requests: readonly Exchange[],
   idleKeys: readonly string[],
 ): CallRequest[] => {
-  const ofLocks = locksIn(requests).flatMap(({ acquire, release }) => [acquire, release]);
+  const lockRequests = locksIn(requests).flatMap(({ acquire, release }) => [acquire, release]);
   const placeOf = (request: Exchange): CallRequest => {
     const { by, node, shape, line, keys = [] } = request;
     const notOn =
       keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(request)) : [];
     const alike = requests.filter(
-      (one) =>
-        one.by === by &&
-        one.node === node &&
-        one.shape === shape &&
-        !notOn.includes(keyFamilyOf(one)),
+      (candidate) =>
+        candidate.by === by &&
+        candidate.node === node &&
+        candidate.shape === shape &&
+        !notOn.includes(keyFamilyOf(candidate)),
     );
     return {
       node,
       shape,
-      count: alike.filter((one) => one.line <= line).length,
+      count: alike.filter((candidate) => candidate.line <= line).length,
       ...(notOn.length > 0 && { notOn }),
     };
   };
   return requests.flatMap((request, index) => {
     const writes = useOf(request) !== 'read' &&
-      !ofLocks.includes(request) && { writes: true as const };
+      !lockRequests.includes(request) && { writes: true as const };
     if (useOf(request) !== 'commit') return { ...placeOf(request), ...writes };
     const statement = requests
       .slice(0, index)
@@ -61,18 +73,22 @@ const callRequestsOf = (
   });
 };
 
+/** The longest time without a request, from `from` until the last of `requests`. */
 const longestGap = (from: Nanos, requests: readonly Exchange[]): Millis =>
   Math.ceil(
     millis(Math.max(0, ...requests.map(({ at }, index) => at - (requests[index - 1]?.at ?? from)))),
   );
 
-/** A poll that blocks in the server is never asleep. */
+/**
+ * The longest time from the reply to one poll until the next poll. Time in which a poll blocks in
+ * the server does not count.
+ */
 const longestSleep = (polls: readonly Exchange[]): Millis =>
   Math.ceil(
     millis(Math.max(0, ...polls.map(({ at }, index) => at - (polls[index - 1]?.reply?.at ?? at)))),
   );
 
-/** What one call on the data of `--setup` shows. */
+/** The part of a profile that the requests of one call on the data of `--setup` show. */
 export const profileOfCall = (
   requests: readonly Exchange[],
   idleKeys: readonly string[] = [],
@@ -100,8 +116,9 @@ export const checkSetup = async ({ invariants }: DataBed, step: string): Promise
   );
 };
 
-const checkEffect = (call: AppCall, isUnchanged: boolean): void => {
-  if (call.requests().length > 0 && !isUnchanged) return;
+/** @throws UsageError if the first call has certainly done nothing */
+const checkEffect = (call: AppCall, hasChangedData: boolean | undefined): void => {
+  if (call.requests().length > 0 && hasChangedData !== false) return;
   const what =
     call.requests().length === 0 ? "sent no request to the test's servers" : 'changed no data';
   throw new UsageError(
@@ -112,9 +129,21 @@ const checkEffect = (call: AppCall, isUnchanged: boolean): void => {
   );
 };
 
+interface ObservedCall {
+  readonly from: Nanos;
+  readonly requests: readonly Exchange[];
+}
+
+/** A call on restored data, or the reason why trials cannot rely on a restore. */
+type RestoreOutcome =
+  | { readonly call: ObservedCall; readonly whyNoRestore?: undefined }
+  | { readonly call?: undefined; readonly whyNoRestore: string };
+
 /**
- * Undefined unless both copies do their work again on restored data. An application that caches its
+ * Checks that both instances do their work again on restored data. An application that caches its
  * data does not.
+ * @param writes the signatures of the first call's writes
+ * @throws StoreError
  */
 const callAfterRestore = async (
   bed: DataBed,
@@ -122,42 +151,38 @@ const callAfterRestore = async (
   step: string,
   saved: SavedData,
   writes: readonly string[],
-) => {
-  let made: { from: Nanos; requests: Exchange[] } | undefined;
-  for (const copy of [RIVAL, VICTIM]) {
-    if (
-      !(await saved.restore().then(
-        () => true,
-        () => false,
-      ))
-    ) {
-      return undefined;
-    }
+): Promise<RestoreOutcome> => {
+  const made: ObservedCall[] = [];
+  for (const instance of [RIVAL, VICTIM]) {
+    await saved.restore();
     const before = await bed.stores.fingerprint();
-    const call = await calls.make(step, copy);
-    if (
-      failureAmong(await bed.invariants.settled()) ||
-      before === (await bed.stores.fingerprint())
-    ) {
-      return undefined;
+    const call = await calls.make(step, instance);
+    const failure = failureAmong(await bed.invariants.settled());
+    if (failure) {
+      return {
+        whyNoRestore: `an invariant failed after a call on restored data (${failure.output})`,
+      };
     }
-    if (missingFrom(call.signatures(), writes).length > 0) return undefined;
+    const hasChangedData = before !== (await bed.stores.fingerprint());
+    if (!hasChangedData || missingFrom(call.signatures(), writes).length > 0) {
+      return {
+        whyNoRestore: `${instance} did not repeat its writes on restored data, perhaps because it has a cache`,
+      };
+    }
     await bed.testbed.tap.catchUp();
-    // A request that comes only now and then, such as a renewal, cannot be awaited in a trial.
-    const earlier = made?.requests.map(signatureOf);
-    made = {
-      from: call.from,
-      requests: call
-        .requests()
-        .filter((request) => earlier?.includes(signatureOf(request)) ?? true),
-    };
+    made.push({ from: call.from, requests: call.requests() });
   }
-  return made;
+  const [earlier, last] = made as [ObservedCall, ObservedCall];
+  // A request that comes only now and then, such as a renewal, cannot be awaited in a trial.
+  const usual = earlier.requests.map(signatureOf);
+  const requests = last.requests.filter((request) => usual.includes(signatureOf(request)));
+  return { call: { from: last.from, requests } };
 };
 
 /**
- * Watches the copies after the first reply, and sets the rhythm of all calls. The work of a queue
- * or an outbox may begin until `--settle` is over.
+ * Watches the instances after the first reply, and sets the *rhythm* of all calls: which requests
+ * are background, whether work goes on after the reply, and how long its pauses are. The work of a
+ * queue or an outbox may begin until `--settle` is over.
  */
 const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<void> => {
   const returnedAt = first.returned()?.at ?? 0;
@@ -181,8 +206,8 @@ const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<
 };
 
 /**
- * Undefined if the invariant fails for calls in turn.
- * @throws UsageError
+ * @returns undefined if an invariant fails although the calls were made one after the other
+ * @throws UsageError if an invariant fails after `--setup`, or the first call does nothing
  */
 export const learnCalls = async (
   bed: DataBed,
@@ -190,36 +215,50 @@ export const learnCalls = async (
   step: string,
 ): Promise<CallProfile | undefined> => {
   const { stores, invariants, signal } = bed;
-  await Promise.all(COPIES.map((copy) => caller.ready(copy)));
+  await Promise.all(COPIES.map((instance) => caller.ready(instance)));
   await checkSetup(bed, step);
-  const [saved] = await Promise.all([stores.save(), pause(END_OF_START, signal)]);
+  const [saved] = await Promise.all([
+    stores.save().catch(asStoreError),
+    pause(END_OF_START, signal),
+  ]);
   using calls = new Calls(bed, caller, { background: [], gap: 0, isAsync: false });
+  const changes = new DataChanges(stores);
 
-  const initial = await stores.fingerprint();
+  const hasFirstCallChangedData = await changes.watch();
   const first = await calls.make(step, VICTIM);
   await learnRhythm(bed, calls, first);
-  checkEffect(first, initial !== undefined && initial === (await stores.fingerprint()));
-  const cold = { from: first.from, requests: first.requests() };
+  checkEffect(first, await hasFirstCallChangedData());
+  const firstCall = { from: first.from, requests: first.requests() };
   if (await invariants.verify(step, 'turns')) return undefined;
 
-  const afterFirst = await stores.fingerprint();
+  const hasSecondCallChangedData = await changes.watch();
   const second = (await calls.make(step, RIVAL)).signatures();
-  const repeats = afterFirst !== (await stores.fingerprint());
+  const repeats = (await hasSecondCallChangedData()) === true;
   await calls.make(step, VICTIM);
-  const lags = failureAmong(await invariants.ask()) && { lags: true as const };
+  const lags = failureAmong(await invariants.ask()) !== undefined;
   if (await invariants.verify(step, 'turns')) return undefined;
 
-  const writes = cold.requests.filter((request) => useOf(request) === 'write').map(signatureOf);
-  const warm = saved && (await callAfterRestore(bed, calls, step, saved, writes));
-  const { from, requests } = warm ?? cold;
-  const gap = Math.max(calls.rhythm.gap, longestGap(from, requests));
+  const writes = firstCall.requests
+    .filter((request) => useOf(request) === 'write')
+    .map(signatureOf);
+  const outcome =
+    saved instanceof StoreError
+      ? saved
+      : await callAfterRestore(bed, calls, step, saved, writes).catch(asStoreError);
+  const { call, whyNoRestore }: RestoreOutcome =
+    outcome instanceof StoreError ? { whyNoRestore: outcome.message } : outcome;
+  // The very first call also has the requests that open connections, so a later one is better.
+  const { from, requests } = call ?? firstCall;
+  const { whyNoComparison } = changes;
   return {
     ...calls.rhythm,
     ...profileOfCall(requests, calls.rhythm.idleKeys),
-    ...lags,
-    gap,
+    ...(lags && { lags }),
+    gap: Math.max(calls.rhythm.gap, longestGap(from, requests)),
     second,
     repeats,
-    restores: warm !== undefined,
+    restores: call !== undefined,
+    ...(whyNoRestore && { whyNoRestore }),
+    ...(whyNoComparison && { whyNoComparison }),
   };
 };

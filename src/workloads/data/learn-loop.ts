@@ -1,6 +1,11 @@
 /**
- * The preflight of the data of a self-driven application. One copy works alone, and the test looks
- * for a loop that it can stop between two rounds.
+ * The first run of a test of the data, for a *self-driven* application: one that works by itself,
+ * without `--load`. One instance (`VICTIM`) works alone, and the test looks for a loop in its
+ * requests to the servers.
+ *
+ * For example, a worker repeats BEGIN, SELECT, UPDATE, COMMIT. If the test holds back each BEGIN,
+ * it can let the worker do one round at a time, and later trials treat a round as one call. Without
+ * such a loop, the user's invariants are only checked after each scenario.
  */
 
 import { useOf } from '../../history/call-requests.ts';
@@ -8,24 +13,26 @@ import type { Exchange } from '../../history/traffic.ts';
 import { WORK_LIMIT } from '../../model/application.ts';
 import type { CallProfile, CallRequest } from '../../model/data.ts';
 import { pause } from '../../model/deadline.ts';
-import { UsageError } from '../../model/errors.ts';
+import { CrashError, TooLateError, UsageError } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
 import { duration } from '../../model/phrases.ts';
 import type { Millis } from '../../model/time.ts';
 import { VICTIM } from '../../model/trial.ts';
-import type { SavedData } from '../../testbed/stores.ts';
+import { asStoreError, type SavedData, StoreError } from '../../testbed/stores.ts';
 import { loopCaller } from './callers.ts';
 import { Calls } from './calls.ts';
 import type { DataBed } from './data-bed.ts';
-import { failureAmong } from './invariants.ts';
+import { DataChanges } from './data-changes.ts';
+import { failureAmong, type InvariantAnswer } from './invariants.ts';
 import { checkSetup, profileOfCall } from './learn-calls.ts';
 
-/** The copy is watched for this long after its first change of the data. */
-const WATCH: Millis = 2_500;
+/** The instance is watched for this long after its first change of the data. */
+const WATCH_TIME: Millis = 2_500;
 const SAMPLE_INTERVAL: Millis = 70;
 /** A slower loop would make each trial too long. */
 const ROUND_LIMIT: Millis = 5_000;
-const CANDIDATES = 3;
+/** How many requests are tried as the start of the loop. */
+const MAX_CANDIDATES = 3;
 
 const NO_LOOP: CallProfile = {
   requests: [],
@@ -39,115 +46,191 @@ const NO_LOOP: CallProfile = {
 };
 
 /**
- * The first requests that recur. The start of a transaction is among them, so that a copy does not
- * rest inside one.
+ * The requests with which a round may begin: the earliest ones that recur. The start of a
+ * transaction is among them, so that the instance is not held inside a transaction.
  */
 const candidatesIn = (sent: readonly Exchange[]): CallRequest[] => {
   const kinds = grouped(
-    sent.filter((one) => useOf(one) !== 'chatter' && one.topic !== 'burst'),
+    sent.filter((request) => useOf(request) !== 'chatter' && request.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
   );
   return [...kinds.values()]
     .flatMap(([{ node, shape }, again]) => (again ? { node, shape, count: 1 } : []))
-    .slice(0, CANDIDATES);
+    .slice(0, MAX_CANDIDATES);
+};
+
+interface Loop {
+  readonly profile: CallProfile;
+  /** The answers of all invariants after each of the rounds that were tried. */
+  readonly answers: readonly InvariantAnswer[];
+}
+
+/** The application's work does not repeat from a request. The message says why, as a clause. */
+class NoLoopError extends Error {}
+
+/**
+ * The reason for the user, if this error only shows that the application has no loop that the test
+ * can use. An application may also time out or crash because its request is held back.
+ * @throws any other error, such as a bug of ours
+ */
+export const whyNoLoopIn = (error: unknown): string => {
+  const isExpected =
+    error instanceof NoLoopError ||
+    error instanceof StoreError ||
+    error instanceof TooLateError ||
+    error instanceof CrashError;
+  if (!isExpected) throw error;
+  return error.message;
 };
 
 /**
- * Undefined unless the copy rests at this request, and each round from there does the same work and
- * leaves sound data.
+ * Lets the instance do one round, and checks the invariants while it is held before the next one.
+ * @throws NoLoopError, StoreError
+ */
+const playRound = async (bed: DataBed, calls: Calls, step: string) => {
+  const before = await bed.stores.fingerprint();
+  const began = bed.now;
+  const call = await calls.begin(step, VICTIM);
+  if (!(await bed.until(call.isOver, ROUND_LIMIT))) {
+    throw new NoLoopError(`a round did not end within ${duration(ROUND_LIMIT)}`);
+  }
+  const answers = await bed.invariants.ask();
+  const failure = failureAmong(answers);
+  if (failure) throw new NoLoopError(`an invariant failed between two rounds (${failure.output})`);
+  return {
+    answers,
+    requests: call.requests(),
+    signatures: call.signatures(),
+    took: Math.ceil(bed.since(began)),
+    hasChangedData: before !== (await bed.stores.fingerprint()),
+  };
+};
+
+/**
+ * Checks that the instance stands still while the request `loop` is held back, and that each round
+ * from there does the same work and leaves the invariants true.
+ * @throws an error that `whyNoLoopIn` accepts, if that is not so
  */
 const tryLoop = async (
   bed: DataBed,
   step: string,
   loop: CallRequest,
   saved: SavedData,
-): Promise<CallProfile | undefined> => {
+): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
   using calls = new Calls(bed, caller, NO_LOOP);
-  const round = async () => {
-    const before = await bed.stores.fingerprint();
-    const began = bed.now;
-    const call = await calls.begin(step, VICTIM);
-    const isSound =
-      (await bed.until(call.isOver, ROUND_LIMIT)) && !failureAmong(await bed.invariants.ask());
-    const made = {
-      requests: call.requests(),
-      signatures: call.signatures(),
-      took: Math.ceil(bed.since(began)),
-    };
-    return isSound ? { ...made, changes: before !== (await bed.stores.fingerprint()) } : undefined;
-  };
   await caller.ready(VICTIM);
-  const restedAt = bed.now;
-  await pause(WATCH / 2, bed.signal);
-  if (bed.requestsOf([VICTIM], restedAt).length > 0) return undefined;
-  const first = await saved.restore().then(round);
-  const second = first?.changes && (await round());
-  const again = second && (await saved.restore().then(round));
-  if (!again || again.signatures.join() !== first.signatures.join()) return undefined;
+  const heldAt = bed.now;
+  await pause(WATCH_TIME / 2, bed.signal);
+  if (bed.requestsOf([VICTIM], heldAt).length > 0) {
+    throw new NoLoopError('it sent other requests while one was held back');
+  }
+  await saved.restore();
+  const first = await playRound(bed, calls, step);
+  if (!first.hasChangedData) throw new NoLoopError('a round changed no data');
+  const second = await playRound(bed, calls, step);
+  await saved.restore();
+  const firstAgain = await playRound(bed, calls, step);
+  if (firstAgain.signatures.join() !== first.signatures.join()) {
+    throw new NoLoopError('two rounds on the same data sent different requests');
+  }
   const profile = profileOfCall(first.requests);
+  // The request that begins a round is already held back, so it gets no trial of its own.
   const requests = profile.requests.filter(
     ({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy,
   );
   return {
-    ...NO_LOOP,
-    ...profile,
-    requests,
-    second: second.signatures,
-    repeats: second.changes,
-    gap: first.took,
-    restores: true,
-    loop,
+    profile: {
+      ...NO_LOOP,
+      ...profile,
+      requests,
+      second: second.signatures,
+      repeats: second.hasChangedData,
+      gap: first.took,
+      restores: true,
+      loop,
+    },
+    answers: [first, second, firstAgain].flatMap(({ answers }) => answers),
   };
 };
 
+/** @returns the loop, or the reasons why there is none */
+const findLoop = async (bed: DataBed, step: string, saved: SavedData): Promise<Loop | string> => {
+  const reasons = new Set<string>();
+  for (const candidate of candidatesIn(bed.run.traffic.sentBy(VICTIM, 0, bed.now))) {
+    try {
+      return await tryLoop(bed, step, candidate, saved);
+    } catch (error) {
+      bed.signal.throwIfAborted();
+      reasons.add(whyNoLoopIn(error));
+    }
+  }
+  return [...reasons].join('; ') || `none of its requests recurred within ${duration(WATCH_TIME)}`;
+};
+
 /**
- * Call it before any copy has started. Undefined if one copy alone breaks the invariant.
- * @throws UsageError
+ * Starts the instance, and waits until it has changed the data. If the data cannot be compared, a
+ * request must do as the sign of work, and `changes` keeps the reason.
+ * @throws UsageError if it does no work
+ */
+const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
+  const hasChangedData = await changes.watch();
+  await bed.testbed.contenders.gate(VICTIM, 'acquire', 'open');
+  const hasWorked = async (): Promise<boolean> => {
+    await pause(SAMPLE_INTERVAL, bed.signal);
+    return bed.requestsOf([VICTIM], 0).length > 0 && (await hasChangedData()) !== false;
+  };
+  if (await bed.started(VICTIM, hasWorked, WORK_LIMIT)) return;
+  throw new UsageError(
+    `the application changed no data within ${duration(WORK_LIMIT)}, so no invariant could fail`,
+    { hint: 'Add --load with a call that changes data, or let --setup leave work for it.' },
+  );
+};
+
+/** Whether the invariants hold in every sample that is taken while the instance works. */
+const holdDuringWork = async (bed: DataBed): Promise<boolean> => {
+  const began = bed.now;
+  let haveHeld = true;
+  while (bed.since(began) < WATCH_TIME) {
+    haveHeld &&= !failureAmong(await bed.invariants.ask());
+    await pause(SAMPLE_INTERVAL, bed.signal);
+  }
+  return haveHeld;
+};
+
+/**
+ * An instance that is always at work may meet an invariant only between two rounds. So a failure is
+ * recorded together with the answers from there, and the judge weighs them.
+ */
+const withEvidence = (answer: InvariantAnswer, loop: Loop): InvariantAnswer => {
+  if (answer.result === 'holds') return answer;
+  const betweenRounds = loop.answers
+    .filter(({ invariant }) => invariant === answer.invariant)
+    .map(({ result, output }) => ({ result, output }));
+  return { ...answer, betweenRounds };
+};
+
+/**
+ * Call this before any instance has started.
+ * @returns undefined if one instance alone breaks an invariant
+ * @throws UsageError if an invariant fails after `--setup`, or the application does no work
  */
 export const learnLoop = async (bed: DataBed, step: string): Promise<CallProfile | undefined> => {
-  const { stores, invariants, signal, testbed } = bed;
+  const { stores, invariants } = bed;
   await checkSetup(bed, step);
-  const saved = await stores.save();
-  const initial = await stores.fingerprint();
-  await testbed.contenders.gate(VICTIM, 'acquire', 'open');
-  const hasWorked = async (): Promise<boolean> => {
-    await pause(SAMPLE_INTERVAL, signal);
-    return (
-      bed.requestsOf([VICTIM], 0).length > 0 &&
-      (initial === undefined || initial !== (await stores.fingerprint()))
-    );
-  };
-  if (!(await bed.started(VICTIM, hasWorked, WORK_LIMIT))) {
-    throw new UsageError(
-      `the application changed no data within ${duration(WORK_LIMIT)}, so no invariant could fail`,
-      {
-        hint: 'Add --load with a call that changes data, or let --setup leave work for it.',
-      },
-    );
-  }
-  let isSteady = true;
-  for (const began = bed.now; bed.since(began) < WATCH; await pause(SAMPLE_INTERVAL, signal)) {
-    isSteady &&= !failureAmong(await invariants.ask());
-  }
-  const steady = isSteady && { isSteady: true as const };
+  const saved = await stores.save().catch(asStoreError);
+  const changes = new DataChanges(stores);
+  await startWork(bed, changes);
+  const isSteady = await holdDuringWork(bed);
   const answers = await invariants.settled();
-  for (const loop of candidatesIn(bed.run.traffic.sentBy(VICTIM, 0, bed.now))) {
-    const profile = await (saved &&
-      tryLoop(bed, step, loop, saved).catch(() => void signal.throwIfAborted()));
-    if (!profile) continue;
-    // A copy that is always at work may leave sound data only between two rounds.
-    invariants.record(
-      step,
-      'turns',
-      answers.map((answer) =>
-        answer.result === 'holds'
-          ? answer
-          : { ...answer, result: 'holds', output: 'between two rounds' },
-      ),
-    );
-    return { ...profile, ...steady };
+  const loop = saved instanceof StoreError ? saved.message : await findLoop(bed, step, saved);
+  const { whyNoComparison } = changes;
+  const ofWork = { ...(isSteady && { isSteady }), ...(whyNoComparison && { whyNoComparison }) };
+  if (typeof loop === 'string') {
+    invariants.record(step, 'turns', answers);
+    return failureAmong(answers) ? undefined : { ...NO_LOOP, ...ofWork, whyNoLoop: loop };
   }
-  invariants.record(step, 'turns', answers);
-  return failureAmong(answers) ? undefined : { ...NO_LOOP, ...steady };
+  const answersWithEvidence = answers.map((answer) => withEvidence(answer, loop));
+  invariants.record(step, 'turns', answersWithEvidence);
+  return { ...loop.profile, ...ofWork };
 };

@@ -1,6 +1,10 @@
 /**
- * The rival of a held call. It makes the same call, and tries again for as long as something keeps
- * it out.
+ * The *rival* in a trial of the data. While the test holds back one request of an instance's call,
+ * the rival makes the same call in another instance. Something may keep it out, such as a Redis
+ * lock or a locked row. The server at which that happens is the *barrier*. The rival can then try
+ * again, until it gets past the barrier, for example because the lock has expired.
+ *
+ * Its progress is measured by comparing its requests with those of a usual call, from the profile.
  */
 
 import { doesWorkOf, hasSucceeded, missingFrom, signatureOf } from '../../history/call-requests.ts';

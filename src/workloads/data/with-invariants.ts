@@ -1,16 +1,21 @@
 /**
- * Checks the user's invariants at the end of the runs of another workload. For example, after the
- * scenario `failover` has tested a service's lock, this checks that the stock is not negative.
+ * Adds a check of the user's invariants to the end of each run of another workload. A *workload* is
+ * the thing that a run tests, such as a service's lock. For example, after the scenario `failover`
+ * has tested that lock, this checks that the stock is not negative.
  */
 
 import type { CallProfile } from '../../model/data.ts';
 import { hasTrials } from '../../model/scenario.ts';
+import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
 import type { Workload, WorkloadContext, WorkloadProgram } from '../../run/workload.ts';
 import { DataBed } from './data-bed.ts';
-import { failureAmong } from './invariants.ts';
+import { failureAmong, type InvariantAnswer } from './invariants.ts';
 
-/** Runs with trials are left alone, since the data has trials of its own for single requests. */
+/**
+ * Runs with *trials*, which inject a fault at a single request, are left alone. The data has such
+ * trials of its own.
+ */
 export const withInvariants = <Inner extends Workload>(
   workload: Inner,
   { source }: WorkloadProgram,
@@ -36,7 +41,37 @@ export const withInvariants = <Inner extends Workload>(
   return { ...workload, ...additions };
 };
 
-/** An invariant may be false in the middle of the work. So a failure counts only at rest. */
+/**
+ * The instances that were working or waiting for the lock at that time, shortly before, or since.
+ */
+const instancesAtWork = ({ run }: DataBed, at: Nanos): string[] => {
+  const unfinished = run.turns.all.filter(
+    ({ exited, died }) => ((exited ?? died)?.at ?? at) >= at - BUSY_DELAY / 4,
+  );
+  return [...new Set(unfinished.map((turn) => turn.process))];
+};
+
+/**
+ * Repeats the check until it passes, or fails while all instances are at rest. If neither happens
+ * within `--settle`, the last answers name the instances that were at work.
+ */
+const askAtRest = async (bed: DataBed): Promise<InvariantAnswer[]> => {
+  let answers: InvariantAnswer[] = [];
+  let atWork: string[] = [];
+  const isConclusive = async (): Promise<boolean> => {
+    const askedAt = bed.now;
+    answers = await bed.invariants.ask();
+    atWork = instancesAtWork(bed, askedAt);
+    return !failureAmong(answers) || atWork.length === 0;
+  };
+  if (await bed.until(isConclusive, bed.invariants.settle)) return answers;
+  return answers.map((answer) => ({ ...answer, atWork }));
+};
+
+/**
+ * An invariant may be false in the middle of the work. With `--load`, the test stops that work
+ * first. An application that drives itself cannot be stopped, so the test waits for a pause in it.
+ */
 const checkInvariants = async (
   source: WorkloadProgram['source'],
   calls: CallProfile,
@@ -50,21 +85,7 @@ const checkInvariants = async (
     const instances = bed.run.begin.contenders;
     await Promise.all(instances.map((instance) => contenders.gate(instance, 'acquire', 'closed')));
   }
-  let answers = await invariants.settled();
-  const isAtRest = async (): Promise<boolean> => {
-    const from = bed.now;
-    answers = await invariants.ask();
-    return (
-      !failureAmong(answers) ||
-      bed.run.turns.all.every(
-        ({ exited, died }) => ((exited ?? died)?.at ?? from) < from - BUSY_DELAY / 4,
-      )
-    );
-  };
-  const isCertain =
-    !failureAmong(answers) ||
-    hasLoad ||
-    calls.isSteady ||
-    (await bed.until(isAtRest, invariants.settle));
-  if (isCertain) invariants.record('end', 'run', answers);
+  const answers = await invariants.settled();
+  const mayBeMidWork = failureAmong(answers) && !hasLoad && !calls.isSteady;
+  invariants.record('end', 'run', mayBeMidWork ? await askAtRest(bed) : answers);
 };
