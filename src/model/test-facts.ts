@@ -29,8 +29,17 @@ export interface DataFaultFacts {
   readonly trials: number;
   readonly held: number;
   readonly isBroken?: true;
+  /**
+   * The number of trials without an answer. It is stored only after an ignored bug, where it does
+   * not follow from the other fields. Read it through `trialsLeftIn`.
+   */
+  readonly left?: number;
   readonly skipped?: string;
 }
+
+/** The trials without an answer. A fault needs no more of them after a bug that is not ignored. */
+export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): number =>
+  left ?? (isBroken ? 0 : trials - held);
 
 export interface DataFacts {
   readonly requests: number;

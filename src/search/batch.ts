@@ -4,7 +4,7 @@
  */
 
 import type { Millis } from '../model/time.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 
 interface BatchOptions<Trial> {
   /** The trials that no run has taken. All batches share this set. */

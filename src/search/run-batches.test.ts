@@ -2,7 +2,7 @@ import { EventEmitter, once } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { BypassError } from '../model/errors.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 import { runBatches } from './run-batches.ts';
 import { TrialQueue } from './trial-queue.ts';
 

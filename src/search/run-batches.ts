@@ -3,8 +3,8 @@
  * trials back.
  */
 import { type OnInternalError, reportingTo } from '../model/errors.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 import type { TrialQueue } from './trial-queue.ts';
 
 /** Resolves when another run may start. Disposing of the result frees its place. */

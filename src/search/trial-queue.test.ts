@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 import { TrialQueue } from './trial-queue.ts';
 
 const trialsOf = (count: number, more = (_: number) => ({})) =>
@@ -72,7 +72,7 @@ it('repeats a failed trial twice', () => {
   let tries = 0;
   for (let batch = queue.open(); batch && tries < 10; batch = queue.open()) {
     tries += 1;
-    queue.giveBack([], batch.taken[0]);
+    queue.giveBack([], batch.taken);
   }
   expect(tries).toBe(3);
 });

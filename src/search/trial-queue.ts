@@ -5,15 +5,19 @@
 
 import { availableParallelism } from 'node:os';
 import type { Millis } from '../model/time.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 
-interface QueueOptions<Trial> {
+/** The queue weighs these times to decide whether another run is worth starting. */
+export interface TimeEstimates<Trial> {
   readonly timeOf: (trial: Trial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
   /** How long it then waits before its first trial. */
   readonly warmUp?: Millis;
+}
+
+interface QueueOptions<Trial> extends TimeEstimates<Trial> {
   readonly processors?: number;
 }
 
@@ -105,10 +109,16 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return batch;
   }
 
-  /** `failed`: the trial in which the run ended without an answer. */
-  giveBack(unreached: readonly Trial[], failed: Trial | undefined): void {
+  /**
+   * Takes back the trials that a run has not answered. The `failed` ones began, and so have used up
+   * one of their tries. The `unreached` ones have not.
+   */
+  giveBack(unreached: readonly Trial[], failed: readonly Trial[]): void {
     for (const trial of unreached) this.#waiting.add(trial);
-    if (!failed) return;
+    for (const trial of failed) this.#retry(trial);
+  }
+
+  #retry(failed: Trial): void {
     const failures = (this.#failures.get(failed) ?? 0) + 1;
     this.#failures.set(failed, failures);
     if (failures >= TRIES) return;
@@ -124,7 +134,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     const alone = trials.map((trial) => ({ ...trial, isAlone: true }));
     this.drop((trial) => trials.includes(trial));
     this.#trials = [...this.#trials, ...alone];
-    this.giveBack(alone, undefined);
+    this.giveBack(alone, []);
   }
 
   drop(isNeedless: (trial: Trial) => boolean): void {

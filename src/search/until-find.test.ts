@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Talk } from '../judge/duties/talk.fixture.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 import { TrialQueue } from './trial-queue.ts';
 import { claimUntilFind } from './until-find.ts';
 

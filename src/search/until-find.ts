@@ -5,11 +5,14 @@
 
 import { checkHistory } from '../judge/check-history.ts';
 import { clockFrom, type Nanos, nanos, newOrigin } from '../model/time.ts';
+import type { RunResult } from '../model/verdict.ts';
 import { judgedOutcome } from '../run/conductor/outcome.ts';
-import type { RunFindings } from '../workloads/lock/hunt/cause.ts';
-import type { PlannedTrial } from '../workloads/lock/sweep/plan-trials.ts';
 import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
 import type { StoryRun } from './story-runner.ts';
+
+/** The fields of a result that are known before its run ends. */
+export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
 
 const SHORTEST_INTERVAL: Nanos = nanos(4_000);
 

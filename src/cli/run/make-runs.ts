@@ -44,7 +44,8 @@ export const makeRuns = async (
     : undefined;
   const cells = allCells.filter((cell) => affordable?.has(cell) ?? true);
   const scheduler = new Scheduler(jobs);
-  const signal = AbortSignal.any([context.signal, scheduler.signal]);
+  const failure = new AbortController();
+  const signal = AbortSignal.any([context.signal, failure.signal]);
   const hasTime = (): boolean => !budget || millis(clock.now()) <= budget;
   const printing = new Slots(1);
   const unrun = new Set(allCells);
@@ -93,6 +94,7 @@ export const makeRuns = async (
     cells.flatMap((cell) =>
       (cell.trials ?? allTrials).map((trial) => trialTask(cell, trial, options)),
     ),
+    failure,
   );
 
   record.skip(unfit.values());

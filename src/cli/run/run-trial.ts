@@ -37,8 +37,11 @@ export interface TrialOptions {
   readonly isNeeded: (cell: Cell) => boolean;
   /** Asked before a run is repeated. */
   readonly hasTime: () => boolean;
-  /** A result waits for this, and is dropped if it is false. Default: true. */
-  readonly counts?: Promise<boolean>;
+  /**
+   * For runs that begin before the preflight has ended (see head-start.ts). A result waits for
+   * this, and is dropped if it is false. Default: true.
+   */
+  readonly forecastConfirmed?: Promise<boolean>;
   readonly onResult: (cell: Cell, trial: number, result: RunResult) => Promise<void>;
 }
 
@@ -52,7 +55,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     say,
     isNeeded,
     hasTime,
-    counts = true,
+    forecastConfirmed = true,
     onResult,
   } = options;
   const { scenario, workload } = cell.plan;
@@ -86,7 +89,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         progress,
         onKept,
       });
-      if (!(await counts)) rmSync(result.folder, { recursive: true, force: true });
+      if (!(await forecastConfirmed)) rmSync(result.folder, { recursive: true, force: true });
       return result;
     };
     const runAgain = async (number: number): Promise<RunResult> => {
@@ -106,7 +109,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
-    if (!answered || !(await counts)) return counted.finish(undefined);
+    if (!answered || !(await forecastConfirmed)) return counted.finish(undefined);
     if (answered.tries) writeResult(answered);
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));

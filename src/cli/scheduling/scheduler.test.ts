@@ -29,7 +29,8 @@ const schedule = (least: number, most: number, tasks: Readonly<Record<string, Pa
     work: workOf(name),
     ...task,
   }));
-  const outcome = scheduler.runAll(all).catch((error: unknown) => error);
+  const failure = new AbortController();
+  const outcome = scheduler.runAll(all, failure).catch((error: unknown) => error);
   const after = async (action = (): void => {}): Promise<string> => {
     await setImmediate();
     action();
@@ -38,6 +39,7 @@ const schedule = (least: number, most: number, tasks: Readonly<Record<string, Pa
   };
   return {
     scheduler,
+    failure,
     outcome,
     after,
     goOnAlone: (name: string) => running.get(name)?.goOnAlone(),
@@ -129,11 +131,44 @@ it('lets a task go on alone when the others have ended', async () => {
 });
 
 it('starts no task after a failure, and throws when the running ones have ended', async () => {
-  const { ending, outcome, scheduler } = schedule(2, 2, FIVE);
+  const { ending, outcome, failure } = schedule(2, 2, FIVE);
   const error = new Error('a');
   expect(await ending('a', error)).toBe('b');
-  expect(scheduler.signal.reason).toBe(error);
+  expect(failure.signal.reason).toBe(error);
   expect(await Promise.race([outcome, setImmediate('waiting')])).toBe('waiting');
   expect(await ending('b')).toBe('');
   expect(await outcome).toBe(error);
+});
+
+it('keeps serving others when a list of tasks has been given up', async () => {
+  const { scheduler, ending } = schedule(1, 1, FIVE);
+  await ending('a', new Error('the forecast was wrong'));
+  let hasRun = false;
+  const work = async (): Promise<void> => {
+    hasRun = true;
+  };
+  await scheduler.runAll([{ alone: false, usual: 0, work }], new AbortController());
+  expect(hasRun).toBe(true);
+});
+
+it('does not let two sweeps keep the tasks waiting', async () => {
+  const { scheduler, ending, after } = schedule(1, 1, FIVE);
+  const first = scheduler.admit();
+  await ending('a');
+  await ending('b');
+  const place = await first;
+  const second = scheduler.admit();
+  const third = scheduler.admit();
+  expect(await after(() => place[Symbol.dispose]())).toBe('c');
+  await ending('c');
+  const nextPlace = await Promise.race([second, third]);
+  void scheduler.admit();
+  nextPlace[Symbol.dispose]();
+  const lastPlace = await second;
+  expect(await after(() => lastPlace[Symbol.dispose]())).toBe('d');
+});
+
+it('starts waiting tasks when its limits are raised', async () => {
+  const { scheduler, after } = schedule(1, 1, FIVE);
+  expect(await after(() => scheduler.setLimits({ least: 3, most: 3, whileIdle: 3 }))).toBe('abc');
 });

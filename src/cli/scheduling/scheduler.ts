@@ -1,12 +1,16 @@
 /**
- * Decides when each run starts. A run waits for most of its time, so more runs at once end sooner.
- * But this process injects and proves the faults of all of them. Once it has to wait for a
- * processor, faults land late, and runs prove nothing.
+ * Decides when each run of a command starts. A command has one scheduler, and a run holds one of
+ * its places for as long as its servers and processes exist. `--jobs` fixes the number of places.
+ *
+ * By default that number follows the load of the machine. A run waits for most of its time, so more
+ * runs at once end sooner. But this process injects and proves the faults of all of them. Once it
+ * has to wait for a processor, faults land late, and runs prove nothing.
  */
 import type { Millis } from '../../model/time.ts';
 import type { Jobs } from '../run-flags.ts';
 import { type MachineLoad, measureLoad } from './machine-load.ts';
 
+/** A run that is known beforehand, such as a scenario, with its retries. */
 export interface Task {
   /** No other task runs beside it. */
   readonly alone: boolean;
@@ -14,77 +18,92 @@ export interface Task {
   readonly isUrgent?: boolean;
   /** How long it usually takes. */
   readonly usual: Millis;
-  /** `goOnAlone` resolves when the other tasks have ended. */
+  /** It may call `goOnAlone` between two runs, which resolves when all others have ended. */
   readonly work: (goOnAlone: () => Promise<void>) => Promise<void>;
 }
 
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
+/** What holds a place, or waits for first. */
+interface Occupant {
+  readonly alone: boolean;
+  /** It has asked through `admit`, and is no `Task`. */
+  readonly isUnplanned?: true;
+}
+
 /**
- * So many places stay with the known tasks. Long runs would else keep them waiting on a busy
- * machine, which has few places.
+ * This many places are reserved for tasks. Otherwise the long runs that ask through `admit` would
+ * keep them waiting on a busy machine, which has few places.
  */
 const KEPT_PLACES = 2;
 
 export class Scheduler {
-  readonly #jobs: Limits;
+  #jobs: Limits;
   readonly #measure: typeof measureLoad;
-  readonly #waiting: { readonly task: Pick<Task, 'alone'>; readonly start: () => void }[] = [];
-  readonly #running = new Set<Pick<Task, 'alone'>>();
-  readonly #failure = new AbortController();
+  readonly #waiting: { readonly task: Occupant; readonly start: () => void }[] = [];
+  readonly #running = new Set<Occupant>();
+  /** Cancels the measurement of the load that is under way. */
   #probe = new AbortController();
-  #admitted = 0;
 
   constructor(jobs: Limits, measure = measureLoad) {
     this.#jobs = jobs;
     this.#measure = measure;
   }
 
-  /** Aborts when a task fails. */
-  get signal(): AbortSignal {
-    return this.#failure.signal;
+  /** The default limits depend on the servers and the leases, which `test` learns as it goes. */
+  setLimits(jobs: Limits): void {
+    this.#jobs = jobs;
+    this.#startNext();
   }
 
   /**
    * Starts the longest tasks first, so that none is left over at the end. Tasks that run alone come
    * last. With one job, the order stays.
+   * @param failure is aborted with the error of a task that fails. None of these tasks starts
+   *   after that, but other users of the scheduler are not affected.
    * @throws the first error, once the running tasks have cleaned up
    */
-  async runAll(tasks: readonly Task[]): Promise<void> {
-    const byPriority = (one: Task, other: Task): number =>
-      Number(one.alone) - Number(other.alone) ||
-      Number(!one.isUrgent) - Number(!other.isUrgent) ||
-      other.usual - one.usual;
+  async runAll(tasks: readonly Task[], failure: AbortController): Promise<void> {
+    const byPriority = (first: Task, second: Task): number =>
+      Number(first.alone) - Number(second.alone) ||
+      Number(!first.isUrgent) - Number(!second.isUrgent) ||
+      second.usual - first.usual;
     const ordered = this.#jobs.most === 1 ? tasks : tasks.toSorted(byPriority);
-    const ends = ordered.map((task) => this.#run(task));
+    const ends = ordered.map((task) => this.#run(task, failure));
     this.#startNext();
     await Promise.all(ends);
-    this.signal.throwIfAborted();
+    failure.signal.throwIfAborted();
   }
 
   /**
-   * A place for a run that was not known beforehand. Such runs are long, so they come first, and
-   * short tasks fill the end.
+   * Waits for a place for a run that was not known beforehand, such as a batch of a sweep. Such
+   * runs are long, so they come first, and short tasks fill the end. Whoever holds a place must not
+   * wait for a second one, since there may be only one.
    */
   readonly admit = async (): Promise<Disposable> => {
-    const task = { alone: false };
+    const task: Occupant = { alone: false, isUnplanned: true };
     await new Promise<void>((start) => {
-      const isNext =
-        this.#waiting[0]?.task.alone || this.#running.size - this.#admitted >= KEPT_PLACES;
-      this.#waiting.splice(isNext ? 0 : 1, 0, { task, start });
+      this.#waiting.splice(this.#positionForUnplanned(), 0, { task, start });
       this.#startNext();
     });
-    this.#admitted += 1;
     return {
       [Symbol.dispose]: () => {
-        this.#admitted -= 1;
         this.#running.delete(task);
         this.#startNext();
       },
     };
   };
 
-  async #run(task: Task): Promise<void> {
+  /** Before the first waiting task, or right behind it if the tasks lack their reserved places. */
+  #positionForUnplanned(): number {
+    const firstTask = this.#waiting.findIndex(({ task }) => !task.isUnplanned);
+    if (firstTask === -1) return this.#waiting.length;
+    const runningTasks = [...this.#running].filter(({ isUnplanned }) => !isUnplanned).length;
+    const goesFirst = this.#waiting[firstTask]?.task.alone || runningTasks >= KEPT_PLACES;
+    return goesFirst ? firstTask : firstTask + 1;
+  }
+
+  async #run(task: Task, failure: AbortController): Promise<void> {
     const aloneTask = { ...task, alone: true };
     const goOnAlone = (): Promise<void> =>
       new Promise((start) => {
@@ -96,14 +115,15 @@ export class Scheduler {
         this.#startNext();
       });
     await new Promise<void>((start) => this.#waiting.push({ task, start }));
-    if (!this.signal.aborted) {
-      await task.work(goOnAlone).catch((error: unknown) => this.#failure.abort(error));
+    if (!failure.signal.aborted) {
+      await task.work(goOnAlone).catch((error: unknown) => failure.abort(error));
     }
     this.#running.delete(task);
     this.#running.delete(aloneTask);
     this.#startNext();
   }
 
+  /** Starts what fits under this load. If a lighter load would allow more, it measures the load. */
   #startNext(load: MachineLoad = 'busy'): void {
     this.#probe.abort();
     const [next] = this.#waiting;

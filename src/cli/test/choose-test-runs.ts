@@ -22,10 +22,10 @@ import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { recordSelection } from '../run/choose-runs.ts';
 import { verifiedAfterRuns } from '../run/data-preflight.ts';
-import type { CommandContext } from '../run/run-context.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { cellsOf } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
+import type { TestContext } from './test-context.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
 /** A client that waits for a Sentinel or a cluster may never give up. */
@@ -39,7 +39,7 @@ const FIT_LIMIT: Millis = 30_000;
 const withOneRedis = async (
   lock: LockDefinition,
   catalogue: readonly Scenario[],
-  { flags, say, pool }: CommandContext,
+  { context: { flags, say, pool }, scheduler }: TestContext,
   signal: AbortSignal,
 ): Promise<LockDefinition> => {
   const { on = 'other', traits } = lock.customLock ?? {};
@@ -64,6 +64,7 @@ const withOneRedis = async (
     { workload: workloadOf(widened), topology: 'single' },
     { compose, deployment, environment, pool },
   );
+  using _ = await scheduler.admit();
   using deadline = withDeadline(FIT_LIMIT, signal);
   const result = await runner
     .run({ story, seed: 'fit', signal: deadline.signal })
@@ -99,13 +100,14 @@ const isAskedOfData = (
 export const chooseTestRuns = async (
   customLock: CustomLock,
   catalogue: readonly Scenario[],
-  context: CommandContext,
+  test: TestContext,
   signal: AbortSignal,
   { calls, asked = [] }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
+  const { context } = test;
   const { flags } = context;
   const lock = verifiedAfterRuns(
-    await withOneRedis(customLockDefinition(customLock), catalogue, context, signal),
+    await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     calls,
   );
   const all = await cellsOf(

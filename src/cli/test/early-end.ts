@@ -58,6 +58,8 @@ export const redundantRuns = (
     for (const name of breachesOf(run)) breaches.add(name);
   }
   const cause = breachesOf(ending).length === 0 && huntCauseOf(ending, 'own');
-  if (cause && isReported(cause, breaches, ignored)) redundant.add(ending);
+  // An ignored bug explains no other failure, which could be a second bug.
+  const explanations = new Set([...breaches].filter((name) => !ignored.includes(name)));
+  if (cause && isReported(cause, explanations)) redundant.add(ending);
   return redundant;
 };

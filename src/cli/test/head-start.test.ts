@@ -14,10 +14,10 @@ const play = async (result: Value | Error, failure?: Error): Promise<string[]> =
     if (result instanceof Error) throw result;
     return result;
   };
-  const work = async ({ lease }: Value, { signal, counts }: Start): Promise<void> => {
+  const work = async ({ lease }: Value, { signal, forecastConfirmed }: Start): Promise<void> => {
     steps.push(`began ${lease}`);
     const aborted = once(signal, 'abort');
-    if (!(await counts)) await aborted;
+    if (!(await forecastConfirmed)) await aborted;
     steps.push(`${signal.aborted ? 'dropped' : 'reported'} ${lease}`);
     if (failure) throw failure;
   };

@@ -1,6 +1,8 @@
 /**
- * Begins work on the forecast of a measurement, while that goes on. The work counts only if the
- * result equals the forecast. Otherwise it begins anew.
+ * Lets work begin before the measurement that it depends on has ended. `test` uses it for the
+ * preflight, the first run that learns the traits of a lock. Early on, the preflight can forecast
+ * its result, but it must still wait out a lease to be sure. The scenarios begin on that forecast,
+ * and count only if the result equals it. Otherwise they are aborted, and begin anew.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -8,37 +10,49 @@ import { isDeepStrictEqual } from 'node:util';
 export interface Start {
   /** Aborts if the forecast was wrong. */
   readonly signal: AbortSignal;
-  /** Resolves when the measurement has ended. Until then the work must report nothing. */
-  readonly counts: Promise<boolean>;
+  /** Resolves when the measurement has ended, to whether this work counts. */
+  readonly forecastConfirmed: Promise<boolean>;
+  /**
+   * The work must print and record everything through this. It calls `news` once the forecast is
+   * confirmed, and never if the forecast was wrong.
+   */
+  readonly report: (news: () => void) => Promise<void>;
 }
 
+const startOf = (signal: AbortSignal, forecastConfirmed: Promise<boolean>): Start => ({
+  signal,
+  forecastConfirmed,
+  async report(news) {
+    if (await forecastConfirmed) news();
+  },
+});
+
 /**
- * Only the first forecast is used.
+ * Calls `work` once or twice. Only the first forecast is used. Without any forecast, the work
+ * simply follows the measurement.
  * @throws the error of the measurement, or of the work that counts
  */
 export const withHeadStart = async <Value>(
   measure: (onForecast: (forecast: Value) => void) => Promise<Value>,
   work: (value: Value, start: Start) => Promise<void>,
 ): Promise<void> => {
-  const wrong = new AbortController();
-  let early: { readonly counts: Promise<boolean>; readonly ended: Promise<void> } | undefined;
+  const refutation = new AbortController();
+  let early: { readonly isConfirmed: Promise<boolean>; readonly ended: Promise<void> } | undefined;
   const measured: Promise<Value> = Promise.resolve().then(() =>
     measure((forecast) => {
       if (early) return;
-      const counts = measured.then(
+      const isConfirmed = measured.then(
         (value) => isDeepStrictEqual(value, forecast),
         () => false,
       );
-      early = { counts, ended: work(forecast, { signal: wrong.signal, counts }) };
+      early = { isConfirmed, ended: work(forecast, startOf(refutation.signal, isConfirmed)) };
+      // Its error is thrown below, if the work counts.
       early.ended.catch(() => {});
     }),
   );
   await measured.catch(() => {});
-  if (await early?.counts) return early?.ended;
-  wrong.abort(new Error('the preflight has refuted its forecast'));
+  if (await early?.isConfirmed) return early?.ended;
+  refutation.abort(new Error('the preflight has refuted its forecast'));
   await early?.ended.catch(() => {});
-  await work(await measured, {
-    signal: new AbortController().signal,
-    counts: Promise.resolve(true),
-  });
+  await work(await measured, startOf(new AbortController().signal, Promise.resolve(true)));
 };

@@ -1,6 +1,7 @@
 /**
- * Runs the scenarios and the sweep of `test` on one scheduler, so that each uses the time in which
- * the other waits.
+ * Runs the two parts of a lock's test side by side, so that each uses the time in which the other
+ * waits. The scenarios are named plans of faults from the catalogue. The sweep tries each fault at
+ * each request of the lock.
  */
 
 import { applicationOf } from '../../model/custom-lock.ts';
@@ -17,25 +18,19 @@ import { huntProfileOf } from '../../workloads/lock/hunt/profile.ts';
 import { NOTHING_TRIED } from '../../workloads/lock/hunt/tally.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
 import type { PreparedRuns } from '../run/prepare-runs.ts';
-import type { CommandContext } from '../run/run-context.ts';
 import { type TrialOptions, trialTask } from '../run/run-trial.ts';
-import type { Jobs } from '../run-flags.ts';
-import { measureLoad } from '../scheduling/machine-load.ts';
-import { Scheduler } from '../scheduling/scheduler.ts';
 import type { Start } from './head-start.ts';
-import type { TestRecord } from './test-record.ts';
+import type { TestContext } from './test-context.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
-interface TestSettings extends Pick<Start, 'counts'> {
+/** Its `signal` also aborts at the time limit. */
+interface TestSettings extends Start {
   readonly lock: LockDefinition;
-  readonly jobs: Jobs;
+  /** How often a scenario's run that proved nothing is repeated. */
   readonly retries: number;
-  readonly record: TestRecord;
-  /** Also aborts at the time limit. */
-  readonly signal: AbortSignal;
 }
 
-/** The total shrinks with each fault that fits no request, so the line counts down. */
+/** The total shrinks with each fault that fits no request, so the progress line counts down. */
 const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
   begun < trials
     ? `up to ${plural(trials - begun, 'more fault')}, about ${roughly(timeLeft)} left`
@@ -44,24 +39,14 @@ const progressInWords = ({ begun, trials, timeLeft }: SweepProgress): string =>
 /** @throws the first error, once both parts have cleaned up */
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
-  { lock, jobs, retries, record, counts, ...settings }: TestSettings,
-  context: CommandContext,
+  { lock, retries, forecastConfirmed, report, ...settings }: TestSettings,
+  { context, scheduler, record }: TestContext,
 ): Promise<void> => {
   const { flags, clock, progress, pool } = context;
-  const report = (news: () => void): Promise<void> => counts.then((does) => void (does && news()));
   const onInternalError: OnInternalError = (error) =>
     void report(() => context.onInternalError(error));
-  // A scenario that waits for its start would take the place that the sweep needs next.
-  const scheduler = new Scheduler(jobs, (probe) =>
-    measureLoad(probe).then((load) => (pool.testbedStarts.hasQueue ? 'busy' : load)),
-  );
   const failure = new AbortController();
-  const signal = AbortSignal.any([
-    settings.signal,
-    record.signal,
-    scheduler.signal,
-    failure.signal,
-  ]);
+  const signal = AbortSignal.any([settings.signal, record.signal, failure.signal]);
   const execution = { compose, deployment, environment: flags.env ?? {}, pool, onInternalError };
   using batch = new BatchProgress(progress, { outcomeOf: record.outcomeOf, knowsTimeLeft: false });
 
@@ -111,7 +96,7 @@ export const makeTestRuns = async (
     namesLock: false,
     batch,
     say: (line) => void report(() => progress.detail(line)),
-    counts,
+    forecastConfirmed,
     isNeeded: () => !signal.aborted,
     hasTime: () => !signal.aborted,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
@@ -123,7 +108,7 @@ export const makeTestRuns = async (
     isUrgent: faultsOf(cell.plan.story).length === 0,
   }));
   // Every trial waits for the sweep's first run, so that starts before the scenarios.
-  const parts = [expected, sweep(), pause(0).then(() => scheduler.runAll(tasks))];
+  const parts = [expected, sweep(), pause(0).then(() => scheduler.runAll(tasks, failure))];
   await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
   failure.signal.throwIfAborted();
 };

@@ -1,34 +1,34 @@
 /**
- * `redlock-chaos test`, step by step: one preflight, then the scenarios and the sweep side by side,
- * and one report.
+ * `redlock-chaos test`, step by step. It tests the user's data if the command has an invariant, and
+ * the user's lock. All runs share one scheduler and one time limit, and end in one report.
  */
 
-import type { CustomLock } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
-import { outputOf } from '../output/run-output.ts';
-import { preflightOf } from '../run/choose-runs.ts';
+import { outputOf, type RunOutput } from '../output/run-output.ts';
 import { preflightOfData } from '../run/data-preflight.ts';
-import { prepareRuns } from '../run/prepare-runs.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
-import { chooseScenarios } from '../selection/choose-scenarios.ts';
+import { measureLoad } from '../scheduling/machine-load.ts';
+import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import type { TestFlags } from '../test-options.ts';
-import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
-import { type Start, withHeadStart } from './head-start.ts';
-import { makeTestRuns } from './make-test-runs.ts';
+import type { DataShare } from './choose-test-runs.ts';
+import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
+import { testLock } from './test-lock.ts';
 import { TestRecord } from './test-record.ts';
 
-/** `command`: the program of the lock. Resolves to the exit code. */
+/**
+ * @param command the user's program, which is everything after `--`
+ * @returns the exit code
+ */
 export const testAll = async (
   flags: TestFlags,
   scenarios: readonly Scenario[],
@@ -45,7 +45,7 @@ export const testAll = async (
     });
   }
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
-  const { progress, say, signal } = context;
+  const { progress, signal, pool } = context;
   const output = await options.outputOf(flags, {
     trials: 1,
     isCustomLock: true,
@@ -53,57 +53,23 @@ export const testAll = async (
   });
   using deadline = withDeadline(timeLimit, signal);
   const record = new TestRecord(flags, context);
-  const runFor = async (
-    customLock: CustomLock,
-    data: DataShare,
-    { signal, counts }: Start,
-  ): Promise<void> => {
-    const forgetPlan = context.record.beforePlan();
-    try {
-      const { lock, selection } = await chooseTestRuns(
-        customLock,
-        scenarios,
-        context,
-        signal,
-        data,
-      );
-      const sayLater = (line: string): void => void counts.then((does) => does && say(line));
-      const prepared = await prepareRuns(selection, {
-        flags,
-        record: context.record,
-        signal: context.signal,
-        say: sayLater,
-      });
-      const jobs = jobsIn(
-        prepared.deployment.mode,
-        prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length,
-      );
-      await makeTestRuns(prepared, { lock, jobs, retries, record, signal, counts }, context);
-    } finally {
-      if (!(await counts)) forgetPlan();
-    }
-  };
-  const testLock = async (signal: AbortSignal, data: DataShare = {}): Promise<void> => {
-    const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
-    await withHeadStart<CustomLock>(
-      // One job at a time leaves no room beside the preflight.
-      (onForecast) =>
-        preflightOf(
-          source,
-          chosen.scenarios,
-          context,
-          signal,
-          flags.jobs === 1 ? undefined : onForecast,
-        ),
-      (lock, start) =>
-        runFor(lock, data, { ...start, signal: AbortSignal.any([signal, start.signal]) }),
-    );
-  };
+  const scheduler = new Scheduler(
+    // Until a preflight has shown where the servers run, the lower limits of Docker apply.
+    jobsIn(flags.infra === 'local' ? 'local' : 'docker'),
+    async (probe) => {
+      const load = await measureLoad(probe);
+      // A scenario that waits for its start would take the place that a sweep needs next.
+      return pool.testbedStarts.hasQueue ? 'busy' : load;
+    },
+  );
+  const test = { context, scheduler, record };
+  const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
+    testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
+    // Nothing else has begun, so this run needs no place of the scheduler.
     const data = await preflightOfData(source, context, deadline.signal);
-    await (data
-      ? testData(data, { record, testLock, signal: deadline.signal }, context)
-      : testLock(deadline.signal));
+    if (data) await testData(data, { testLock: testTheLock, signal: deadline.signal }, test);
+    else await testTheLock(deadline.signal);
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) {
@@ -113,17 +79,42 @@ export const testAll = async (
       throw error;
     }
   }
+  return await conclude(test, {
+    command,
+    output,
+    options,
+    hasDeadlinePassed: deadline.signal.aborted,
+  });
+};
 
+interface Conclusion {
+  readonly command: readonly string[];
+  readonly output: RunOutput;
+  readonly options: RunAllOptions;
+  readonly hasDeadlinePassed: boolean;
+}
+
+/** Writes the reports, and removes the unwanted run folders. Resolves to the exit code. */
+const conclude = async (
+  { context, record }: TestContext,
+  { command, output, options, hasDeadlinePassed }: Conclusion,
+): Promise<number> => {
+  const { flags, say, signal } = context;
   const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
-  const made = {
-    ...record.conclude(deadline.signal.aborted && !stopped),
+  const report = {
+    ...record.conclude(hasDeadlinePassed && !stopped),
     ...(stopped && { failure: stopped.message }),
   };
   if (options.isRemembered) {
-    writeLastCommand(command, flags, { seed: context.record.seed, ...made, say });
+    writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
-  const [unwritten] = await output.finish(made);
-  if (!stopped && made.failure !== undefined) say(`Failed: ${made.failure}`);
-  if (flags.folders === 'failed') removeFolders(made.runs);
-  return stopped?.exitCode ?? unwritten ?? scorecardOf(made).test?.exitCode ?? EXIT.infrastructure;
+  const [exitCodeOfUnwrittenReport] = await output.finish(report);
+  if (!stopped && report.failure !== undefined) say(`Failed: ${report.failure}`);
+  if (flags.folders === 'failed') removeFolders(report.runs);
+  return (
+    stopped?.exitCode ??
+    exitCodeOfUnwrittenReport ??
+    scorecardOf(report).test?.exitCode ??
+    EXIT.infrastructure
+  );
 };

@@ -8,20 +8,18 @@ import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
 import { databaseVariables } from '../../servers/data-server.ts';
-import { DataSweep, topologyOfCases } from '../../workloads/data/data-sweep.ts';
+import { DataSweep } from '../../workloads/data/data-sweep.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
+import { topologyOfCases } from '../../workloads/data/plan-data.ts';
 import { MYSQL } from '../data-options.ts';
 import { isNoSecret } from '../hunt/hand-back.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
-import type { CommandContext } from '../run/run-context.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
-import { Scheduler } from '../scheduling/scheduler.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
 import type { DataShare } from './choose-test-runs.ts';
-import type { TestRecord } from './test-record.ts';
+import type { TestContext } from './test-context.ts';
 
 interface DataTestSettings {
-  readonly record: TestRecord;
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
   /** Runs the scenarios and the sweep. */
@@ -49,12 +47,13 @@ const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): strin
 /** @throws the first error, once both parts have cleaned up */
 export const testData = async (
   { service, calls, result, execution }: LearnedData,
-  { record, testLock, ...settings }: DataTestSettings,
-  context: CommandContext,
+  { testLock, ...settings }: DataTestSettings,
+  { context, scheduler, record }: TestContext,
 ): Promise<void> => {
   const { flags, progress, onInternalError } = context;
   const failure = new AbortController();
   const signal = AbortSignal.any([settings.signal, failure.signal]);
+  scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
   record.beginData(result, replayOptions(flags));
   if (calls.requests.length === 0) return await testLock(signal, { calls });
 
@@ -70,7 +69,7 @@ export const testData = async (
     ignored: record.rules.ignored,
     onInternalError,
     signal: AbortSignal.any([signal, record.signal]),
-    admit: new Scheduler(concurrencyOf(flags)(execution.deployment.mode)).admit,
+    admit: scheduler.admit,
     seed: result.seed,
     shard: flags.shard,
     preflight: result,

@@ -45,6 +45,9 @@ export const testFactsSchema = z.object({
             isBroken: z.exactOptional(
               z.literal(true).describe('a trial has broken an invariant, also on fresh servers'),
             ),
+            left: z.exactOptional(
+              count.describe('the trials without an answer; present only after an ignored bug'),
+            ),
             skipped: z.exactOptional(z.string().describe('why this fault was not tried')),
           }),
         ),

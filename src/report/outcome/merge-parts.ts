@@ -9,6 +9,7 @@ import {
   type DataFacts,
   SWEEP_PREFIX,
   type TestFacts,
+  trialsLeftIn,
 } from '../../model/test-facts.ts';
 import type { Runs } from '../report.ts';
 import { titleOf, titlesOf } from './run-in-words.ts';
@@ -134,7 +135,15 @@ const joinData = (one: DataFacts, other: DataFacts): DataFacts => {
     const more = other.faults[fault] ?? { trials: 0, held: 0 };
     return [
       fault,
-      { ...own, ...more, trials: own.trials + more.trials, held: own.held + more.held },
+      {
+        ...own,
+        ...more,
+        trials: own.trials + more.trials,
+        held: own.held + more.held,
+        ...((own.left ?? more.left) !== undefined && {
+          left: trialsLeftIn(own) + trialsLeftIn(more),
+        }),
+      },
     ];
   });
   return { ...other, ...one, faults: Object.fromEntries(faults) };

@@ -4,7 +4,7 @@ import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../..
 import { checkOf } from '../../model/failures.ts';
 import { plural } from '../../model/phrases.ts';
 import type { QuestionId } from '../../model/question.ts';
-import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
+import { type DataFacts, type DataFaultFacts, trialsLeftIn } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 const faultOf = (question: QuestionId | undefined): DataFault | undefined =>
@@ -33,11 +33,14 @@ export const dataSurvives = (
   (question === 'holder-dies' || !data?.faults['race']?.isBroken);
 
 /**
- * For trials that have neither broken the data, nor shown that it survives. If all have held, a
- * race has kept them from some requests.
+ * The reason to give for a fault that has neither broken the data, nor shown that it survives. If
+ * none of its trials is left, a race is to blame: it has kept them from some requests, or it is
+ * ignored and has shown in some of them.
  */
-export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string =>
-  trials?.skipped ?? (hasHeld(trials) ? RACE_FIRST : 'a check of the data gave no answer');
+export const whyDataIsOpen = (trials: DataFaultFacts | undefined): string => {
+  if (trials?.skipped !== undefined) return trials.skipped;
+  return hasHeld(trials) || trials?.left === 0 ? RACE_FIRST : 'a check of the data gave no answer';
+};
 
 /** Holders overlapped, and broke no duty. */
 export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
@@ -67,12 +70,9 @@ export const isJobBug = ({ name }: { readonly name: string }): boolean =>
 export const isApplicationBug = (bug: { readonly name: string }): boolean =>
   isDataBug(bug) || isJobBug(bug);
 
-/** The trials without an answer. A fault that has broken the data needs no more of them. */
+/** The number of trials of all faults that still need an answer. */
 export const dataTrialsLeft = (data: DataFacts | undefined): number =>
-  Object.values(data?.faults ?? {}).reduce(
-    (sum, { trials, held, isBroken }) => sum + (isBroken ? 0 : trials - held),
-    0,
-  );
+  Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);
 
 /** The runs are of an application, and no invariant was asked. */
 export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>

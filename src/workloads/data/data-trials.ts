@@ -42,7 +42,6 @@ export class DataTrials implements TrialRunner {
   readonly #nemesis: TrialsOptions;
   /** Copies that have yet to open their connections and load their code. */
   readonly #cold = new Set<string>(COPIES);
-  readonly #broken = new Set<DataFault>();
   #saved: SavedData | undefined;
 
   constructor(bed: DataBed, calls: Calls, profile: CallProfile, nemesis: TrialsOptions) {
@@ -60,8 +59,6 @@ export class DataTrials implements TrialRunner {
       fault: data.fault,
       spec: typeof fault === 'object' ? fault : undefined,
     };
-    // Another trial would only show the same. The plan needs the outcome of every race.
-    if (trial.fault !== 'race' && this.#broken.has(trial.fault)) return true;
     try {
       await this.#prepare(step);
       const hasCome = await (data.at
@@ -282,7 +279,6 @@ export class DataTrials implements TrialRunner {
       for (const copy of COPIES) await this.#calls.make(step, copy);
     }
     const failure = await invariants.verify(step, 'trial', isFinal || loop ? 0 : undefined);
-    if (failure) this.#broken.add(fault);
     if (
       failure?.result !== 'broken' ||
       callsMade <= VERIFIED_CALLS ||

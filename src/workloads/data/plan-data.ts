@@ -1,4 +1,9 @@
-/** Plans the trials of the data, and turns them into stories. */
+/**
+ * Builds the trials of the data, and turns them into the story that a run plays. Such a trial, here
+ * called a case, holds back one request of a call to the user's service while a second instance
+ * makes the same call. It may also inject a fault meanwhile, such as a pause of the first instance
+ * or a restart of the lock's server.
+ */
 
 import {
   type CallProfile,
@@ -12,17 +17,18 @@ import { holds } from '../../model/expectation.ts';
 import type { FaultSpec } from '../../model/fault-kinds.ts';
 import type { Story } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import { can, type TopologyKind } from '../../model/topology.ts';
+import { can, type TopologyKind, topologiesLike } from '../../model/topology.ts';
 import { type Trial, VICTIM } from '../../model/trial.ts';
-import type { PlannedTrial } from '../lock/sweep/plan-trials.ts';
+import type { PlannedTrial } from '../../search/planned-trial.ts';
 import { COPIES } from './data-bed.ts';
 import type { DataService } from './data-service.ts';
 
+/** How far a clock jump moves the servers' clocks at least. */
 const CLOCK_JUMP: Millis = 60_000;
 
 /**
- * The most requests of a call that get each fault. The others of a fault only repeat what a pause
- * shows, in another way.
+ * How many requests of a call get each fault, at most. Races, pauses and kills find most bugs. The
+ * remaining faults rarely find more, so they get few requests.
  */
 const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
   race: 200,
@@ -37,14 +43,29 @@ const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
 
 export interface DataCase extends PlannedTrial {
   readonly trial: Trial & { readonly data: DataTrial };
+  /** It only measures how soon a second call gets in after a kill. Its invariants do not count. */
+  readonly timesTakeover?: true;
 }
 
+export const KILL_HOLDER: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
+
+/** The only trial of the first run. It makes calls one after the other, to learn their requests. */
 export const LEARNING: DataCase = {
   name: 'calls-in-turn',
   trial: { phase: 'working', data: { fault: 'learn' } },
   isCold: true,
 };
 
+/** Only a failover needs all the servers of `--on`. Other trials run on the fewest of that kind. */
+export const topologyOfCases = (
+  cases: readonly PlannedTrial[],
+  { on }: DataService,
+): TopologyKind => {
+  const hasFailover = cases.some(({ trial }) => trial.data?.fault === 'failover');
+  return topologiesLike(on).at(hasFailover ? 0 : -1) as TopologyKind;
+};
+
+/** The trials make every call, so the times for holding, thinking and retrying are not used. */
 export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataService): Story => ({
   workload: {
     contenders: COPIES.length,
@@ -62,52 +83,62 @@ export const storyOfCases = (cases: readonly PlannedTrial[], { ttl }: DataServic
 });
 
 /** What the races have shown. */
-export interface Terrain {
+export interface RaceResults {
   readonly service: DataService;
-  /** Where every trial but a failover runs. */
+  /** The servers on which every trial but a failover runs. */
   readonly fewestServers: TopologyKind;
   readonly calls: CallProfile;
-  /** The servers at which a rival was kept out. */
+  /** The servers at which a second call was kept out, which are those of the lock. */
   readonly barriers: readonly string[];
 }
 
 /**
- * The fault of the catalogue, if the trial has one. A text is the reason why the fault cannot be
- * tried.
+ * What a trial injects while its request is held back.
+ * @returns undefined if holding the request is the whole fault, and a string with the reason if the
+ *   fault cannot be tried on these servers
  */
-export const faultFor = (
-  fault: DataFault,
-  { service: { on, source }, fewestServers, calls, barriers }: Terrain,
-): FaultSpec | string | undefined => {
-  if (fault === 'pause' || fault === 'kill') {
-    return { kind: fault === 'pause' ? 'stop-contender' : 'kill-contender', contender: VICTIM };
-  }
+export const faultFor = (fault: DataFault, races: RaceResults): FaultSpec | string | undefined => {
+  if (fault === 'pause') return { kind: 'stop-contender', contender: VICTIM };
+  if (fault === 'kill') return KILL_HOLDER;
   if (!isServerFault(fault)) return undefined;
-  const [lockServer] = barriers.filter((node) => node !== DATA_NODE);
+  const [lockServer] = races.barriers.filter((node) => node !== DATA_NODE);
   if (lockServer === undefined) {
-    return barriers.length > 0
+    return races.barriers.length > 0
       ? "its only lock is in the data's own server"
       : 'it has no lock to lose';
   }
-  const hasDataElsewhere =
-    source.data !== undefined ||
-    (on === 'other' && calls.requests.some(({ node, writes }) => writes && node !== lockServer));
-  if (fault === 'clock-jump') {
-    return can(on, 'protocol') && on !== 'kubernetes'
-      ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
-      : 'the test cannot move the clock of these servers';
-  }
-  if (fault === 'failover' && !can(on, 'succession')) return 'no server can take over';
-  const isDurable = on.startsWith('postgresql') || lockServer === 'mysql';
-  if (!hasDataElsewhere && (fault === 'failover' || !isDurable)) {
-    return "the data's own server would lose writes";
-  }
-  if (fault === 'failover') return { kind: 'kill', nodes: 'primary' };
-  return can(fewestServers, 'redis') && can(fewestServers, 'succession')
-    ? 'a restart of the primary is a failover'
-    : { kind: 'kill', nodes: on === 'other' ? lockServer : 'all' };
+  if (fault === 'clock-jump') return clockJumpFor(races);
+  return fault === 'failover' ? failoverFor(lockServer, races) : restartFor(lockServer, races);
 };
 
+const WOULD_LOSE_DATA = "the data's own server would lose writes";
+
+const hasDataElsewhere = (lockServer: string, { service, calls }: RaceResults): boolean =>
+  service.source.data !== undefined ||
+  (service.on === 'other' &&
+    calls.requests.some(({ node, writes }) => writes && node !== lockServer));
+
+const clockJumpFor = ({ service: { on }, calls }: RaceResults): FaultSpec | string =>
+  can(on, 'protocol') && on !== 'kubernetes'
+    ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
+    : 'the test cannot move the clock of these servers';
+
+const failoverFor = (lockServer: string, races: RaceResults): FaultSpec | string => {
+  if (!can(races.service.on, 'succession')) return 'no server can take over';
+  return hasDataElsewhere(lockServer, races) ? { kind: 'kill', nodes: 'primary' } : WOULD_LOSE_DATA;
+};
+
+const restartFor = (lockServer: string, races: RaceResults): FaultSpec | string => {
+  const { service, fewestServers } = races;
+  const isDurable = service.on.startsWith('postgresql') || lockServer === 'mysql';
+  if (!isDurable && !hasDataElsewhere(lockServer, races)) return WOULD_LOSE_DATA;
+  if (can(fewestServers, 'redis') && can(fewestServers, 'succession')) {
+    return 'a restart of the primary is a failover';
+  }
+  return { kind: 'kill', nodes: service.on === 'other' ? lockServer : 'all' };
+};
+
+/** Describes a request in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
 const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
   followedBy
     .replace(/ [\da-f]{6}$/, '')
@@ -117,8 +148,9 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
     .replace(/-$/, '');
 
 /**
- * Writes come first, since a holder does most harm there. A request's number in its call makes the
- * name unique.
+ * One trial of the fault for each of these requests. Writes come first, since a holder that has
+ * lost its lock does most harm there. A request's number in its call makes the name unique.
+ * `patience` is how long a second call that is kept out goes on trying.
  */
 export const casesAt = (
   fault: DataFault,
@@ -127,7 +159,7 @@ export const casesAt = (
   { spec, patience }: { readonly spec?: FaultSpec | undefined; readonly patience?: Millis } = {},
 ): DataCase[] =>
   requests
-    .toSorted((one, other) => Number(!one.writes) - Number(!other.writes))
+    .toSorted((first, second) => Number(!first.writes) - Number(!second.writes))
     .slice(0, MOST_REQUESTS[fault])
     .map((at) => ({
       name: `${fault}-at-${calls.requests.indexOf(at) + 1}-${slugOf(at)}`,
@@ -136,11 +168,14 @@ export const casesAt = (
         data: { fault, at, ...(patience !== undefined && { patience }) },
         ...(spec && { fault: spec }),
       },
+      // The other faults are planned from the outcomes of all races.
+      ...(fault === 'race' && { isEssential: true }),
+      // Data that cannot be restored needs fresh servers for each trial.
       ...((!calls.restores || fault === 'failover') && { isAlone: true }),
       ...(!calls.restores && { isCold: true }),
     }));
 
-/** The same fault between two calls. */
+/** The same fault between two calls, which shows whether it destroys data by itself. */
 export const controlOf = ({ name, trial }: DataCase): DataCase => ({
   name: `${name}-control`,
   trial: { ...trial, data: { fault: trial.data.fault } },

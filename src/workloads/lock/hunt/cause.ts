@@ -11,6 +11,7 @@ import {
   violationNamed,
 } from '../../../model/failures.ts';
 import type { Finding, RunResult } from '../../../model/verdict.ts';
+import type { RunFindings } from '../../../search/until-find.ts';
 
 /** A breach, or a cause of model/failures.ts that no breach has proved. */
 export interface HuntCause {
@@ -40,9 +41,6 @@ const shows = (violation: string, { breach, name }: HuntCause): boolean =>
 
 /** `own`: only failures that the built-in lock of the same kind avoids. `any`: all failures. */
 export type Scope = 'own' | 'any';
-
-/** The fields of a result that are known before its run ends. */
-export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'failure'>;
 
 const failuresIn = (
   { verdict, mistakes = [], checks }: RunFindings,
@@ -84,19 +82,14 @@ const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause):
       (BREACHES[breach].endsLock || name === 'false-grant'));
 
 /**
- * `ids`: of reported causes. A failure without a breach is taken for a reported breach of its
- * group, or for one that explains it, unless that is `accepted`.
+ * Whether the user already knows of this cause. A failure without a breach is also taken for a
+ * reported breach of its group, or for one that can lead to it.
+ * @param reported the ids of the causes that were reported
  */
-export const isReported = (
-  cause: HuntCause,
-  ids: ReadonlySet<string>,
-  accepted: readonly string[] = [],
-): boolean => {
-  const accountsForIt = (other: HuntCause): boolean =>
-    !accepted.includes(idOf(other)) && (other.name === cause.name || explains(other, cause));
-  return CAUSES.some(
-    (other) => ids.has(idOf(other)) && (other === cause || (!cause.breach && accountsForIt(other))),
-  );
+export const isReported = (cause: HuntCause, reported: ReadonlySet<string>): boolean => {
+  const accountsForIt = (known: HuntCause): boolean =>
+    known === cause || (!cause.breach && (known.name === cause.name || explains(known, cause)));
+  return CAUSES.some((known) => reported.has(idOf(known)) && accountsForIt(known));
 };
 
 /** The first finding of a run that shows the cause. */

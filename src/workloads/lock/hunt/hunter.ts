@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { type OnInternalError, reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
-import type { Shard } from '../../../model/shard.ts';
+import { type ShardPart, WHOLE } from '../../../search/planned-trial.ts';
 import { onWorkers } from '../../../search/workers.ts';
 import { type HuntCause, huntCauseOf, idOf, isAmong, isReported } from './cause.ts';
 import {
@@ -32,12 +32,10 @@ export interface HuntOptions extends InvestigationOptions {
   /** What an earlier hunt has done. */
   readonly tally: HuntTally;
   /** The part of the hunt that this machine makes. Default: all of it. */
-  readonly shard?: Pick<Shard, 'index' | 'total'> | undefined;
+  readonly shard?: ShardPart | undefined;
   readonly onInternalError: OnInternalError;
   readonly onTally: (tally: HuntTally) => void;
 }
-
-export const WHOLE = { index: 1, total: 1 } as const;
 
 /** A hunt gives up after this many runs without a single verdict. */
 const HOPELESS = 20;
@@ -55,7 +53,7 @@ const bestOf = (finds: readonly Find[]): Find =>
  * even if it never happens again.
  */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
-  const search = new Search(options);
+  const search = new RandomSearch(options);
   const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
@@ -91,7 +89,7 @@ interface DrawnFailure extends Failure {
 }
 
 /** Draws and runs schedules, several at once. */
-class Search {
+class RandomSearch {
   readonly #options: HuntOptions;
   readonly #ignored: ReadonlySet<string>;
   readonly #reported: Set<string>;

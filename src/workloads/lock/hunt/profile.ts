@@ -35,8 +35,6 @@ export interface HuntProfile {
   readonly canRestartAll: boolean;
   /** Contenders extend their leases on demand. */
   readonly extends: boolean;
-  /** The preflight has seen a holder renew its lease, or keep its lock without one. */
-  readonly renews?: boolean;
   /** The lock runs in the contender's process, which can get another clock, or connect late. */
   readonly isInProcess: boolean;
   /** Waiters stand in a queue on the servers. */
@@ -103,7 +101,6 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
     canPauseAll,
     canRestartAll: canPauseAll && can(topology, 'redis'),
     extends: traits?.extends ?? lock.lease,
-    renews: traits?.renews === true,
     isInProcess: source?.kind !== 'program',
     queues: traits ? traits.queues === true : can(topology, 'queues'),
     contract: lock.contract,

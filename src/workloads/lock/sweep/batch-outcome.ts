@@ -1,37 +1,24 @@
 /** Reads from the run of several trials which of them were judged, and which broke the lock. */
+
 import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import {
-  CAUSES,
-  firstFindingOf,
-  type HuntCause,
-  huntCauseOf,
-  type RunFindings,
-} from '../hunt/cause.ts';
-import type { PlannedTrial } from './plan-trials.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
+import type { BatchOutcome, Suspicion } from '../../../search/search.ts';
+import type { RunFindings } from '../../../search/until-find.ts';
+import { CAUSES, firstFindingOf, type HuntCause, huntCauseOf, idOf } from '../hunt/cause.ts';
 import { hitsServers } from './trial-story.ts';
 
-export interface Suspicion {
+export interface LockSuspicion extends Suspicion<PlannedTrial> {
   readonly cause: HuntCause;
   /** The trials up to the one in which it showed. Empty if it showed in the warm-up. */
   readonly trials: readonly PlannedTrial[];
-  /** The one of them that caused it. */
-  readonly blamed: PlannedTrial | undefined;
 }
 
-export interface BatchOutcome {
+interface LockBatchOutcome extends BatchOutcome<PlannedTrial, LockSuspicion> {
   /** The lock worked without a fault, so the first trial began. */
   readonly isWarm: boolean;
-  /** Trials whose aftermath ended, or showed a cause. */
-  readonly judged: readonly PlannedTrial[];
-  /** Trials whose request did not come, or could not get their error. */
-  readonly absent: readonly PlannedTrial[];
-  /** The trial in which the run ended early, without a cause. */
-  readonly failed: PlannedTrial | undefined;
-  readonly unreached: readonly PlannedTrial[];
-  readonly suspicions: readonly Suspicion[];
 }
 
 /**
@@ -52,7 +39,7 @@ export const causesIn = (
 export const outcomeOfBatch = async (
   result: RunResult,
   trials: readonly PlannedTrial[],
-): Promise<BatchOutcome> => {
+): Promise<LockBatchOutcome> => {
   const firstLines = new Map<string, number>();
   const ends = new Map<string, Milestone['what']>();
   /**
@@ -80,7 +67,12 @@ export const outcomeOfBatch = async (
     const blamedLine = proof.find((line) => line === latestFault) ?? lastLine;
     const begunBy = (line: number): PlannedTrial[] =>
       reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
-    return { cause, trials: begunBy(lastLine), blamed: begunBy(blamedLine).at(-1) };
+    return {
+      bug: idOf(cause),
+      cause,
+      trials: begunBy(lastLine),
+      blamed: begunBy(blamedLine).at(-1),
+    };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] =>
     reached.filter(({ name }) => ends.get(name) === what);
@@ -94,5 +86,5 @@ export const outcomeOfBatch = async (
   const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);
-  return { isWarm, judged, absent, failed, unreached, suspicions };
+  return { isWarm, judged, absent, failed: failed ? [failed] : [], unreached, suspicions };
 };

@@ -3,12 +3,13 @@ import { LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { castOf } from '../../../model/trial.ts';
 import { findByName } from '../../../run/planning/find-by-name.ts';
 import { mistakesIn } from '../../../run/planning/scenario-file/check-scenario.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { planStory } from '../../../search/story-runner.ts';
 import { TrialQueue } from '../../../search/trial-queue.ts';
 import { workloadOf } from '../../catalogue.ts';
 import { huntProfileOf } from '../hunt/profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
-import { furtherTrials, type PlannedTrial, singleFaults } from './plan-trials.ts';
+import { furtherTrials, singleFaults } from './plan-trials.ts';
 import { storyOfTrials } from './trial-story.ts';
 
 const request = (

@@ -19,28 +19,12 @@ import {
   VICTIM,
   victimOf,
 } from '../../../model/trial.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { COPY_ROLES } from './request-roles.ts';
 import { canFail } from './server-errors.ts';
-
-export interface PlannedTrial {
-  /** The name of its step. */
-  readonly name: string;
-  readonly trial: Trial;
-  /** The lease that it needs, if the usual one is too short. */
-  readonly ttl?: Millis;
-  /** It changes the servers or the roles of the contenders, so no other trial shares its run. */
-  readonly isAlone?: true;
-  /**
-   * It needs fresh processes or a further contender, so only trials of its series precede it in a
-   * run. Plain trials, which have no series, may follow.
-   */
-  readonly series?: string;
-  /** It is the first use of the lock on its servers, so nothing warms up before it. */
-  readonly isCold?: true;
-}
 
 /**
  * A fault, and the phases in which it tells something that the others do not. Default: all but
@@ -318,7 +302,7 @@ const longHold = (
 /** The rival keeps the lock for longer than a waiter may be willing to wait. */
 const longWait = (
   lasts: Millis,
-  lock: Pick<LearnedLock, 'renews' | 'ttl'>,
+  lock: LearnedLock,
   profile: HuntProfile,
   links: Pick<Trial, 'fault'> = {},
 ): PlannedTrial[] => {
@@ -329,17 +313,6 @@ const longWait = (
 };
 
 const LONG_WAIT: Millis = 16_000;
-
-/**
- * A lock that does not renew needs a run with a longer lease for the long wait. That run takes
- * longest, and needs none of the lock's requests.
- */
-export const earlyTrialOf = (profile: HuntProfile): PlannedTrial | undefined => {
-  const { renews, ttl, keepsLock } = profile;
-  return renews || profile.extends || keepsLock
-    ? undefined
-    : longWait(LONG_WAIT, { renews: false, ttl }, profile).find((one) => one.ttl !== undefined);
-};
 
 /** There are few, and they are short, so they come early. */
 const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => [

@@ -1,37 +1,33 @@
 /**
- * The sweep learns a lock's requests, and tries each with every fault. Trials share servers and
- * processes for as long as their aftermath is clean. A bug is confirmed on fresh ones, and reported
- * once.
+ * The sweep of a lock. It first learns which requests the lock sends to its servers, from one run
+ * without faults. It then plans a trial for each fault at each request, such as "hold back the
+ * release until the lease has ended". `test` and `hunt` both use it.
+ *
+ * The search (src/search) runs those trials and retries them. This file tells it how a lock's runs
+ * are made and judged, and how a suspected bug is repeated. It also keeps the tally, from which a
+ * hunt can be resumed.
  */
 
-import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { reportingTo } from '../../../model/errors.ts';
 import type { Story } from '../../../model/scenario.ts';
 import { type Clock, type Millis, millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
-import type { Batch } from '../../../search/batch.ts';
-import { EarlyRun } from '../../../search/early-run.ts';
+import { isInShard, type PlannedTrial } from '../../../search/planned-trial.ts';
 import { Repeats } from '../../../search/repeats.ts';
-import { type Admit, runBatches } from '../../../search/run-batches.ts';
+import type { Admit } from '../../../search/run-batches.ts';
+import { type BatchOutcome, Search, type SearchRules } from '../../../search/search.ts';
 import type { StoryRun } from '../../../search/story-runner.ts';
-import { TrialQueue } from '../../../search/trial-queue.ts';
-import { claimUntilFind } from '../../../search/until-find.ts';
-import { type HuntCause, idOf, isAmong, isReported } from '../hunt/cause.ts';
-import { type HuntOptions, WHOLE, withLockOptions } from '../hunt/hunter.ts';
+import { CAUSES, type HuntCause, idOf, isAmong, isReported } from '../hunt/cause.ts';
+import { type HuntOptions, withLockOptions } from '../hunt/hunter.ts';
 import { type Find, nameOfFind } from '../hunt/investigate.ts';
 import type { HuntTally, SweepTally } from '../hunt/tally.ts';
-import { causesIn, outcomeOfBatch, type Suspicion } from './batch-outcome.ts';
+import { causesIn, type LockSuspicion, outcomeOfBatch } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
-import {
-  earlyTrialOf,
-  furtherTrials,
-  type PlannedTrial,
-  singleFaults,
-  timeOf,
-} from './plan-trials.ts';
+import { furtherTrials, singleFaults, timeOf } from './plan-trials.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
+/** `single`: one fault at one request. `further`: pairs of faults, long waits, server faults. */
 export type SweepStage = 'single' | 'further';
 
 export interface SweepProgress {
@@ -43,17 +39,18 @@ export interface SweepProgress {
 
 export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly stages: readonly SweepStage[];
+  /** Waits for a place of the command's scheduler. */
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
   /**
-   * Bugs that are reported, but fail nothing. They explain no other failure, which could be a
-   * second bug.
+   * The bugs of `test --ignore`, which are reported but fail nothing. In contrast, the causes in
+   * `ignored`, which come from `hunt --ignore`, are not reported at all.
    */
   readonly accepted?: readonly string[];
   /**
-   * Its finds are not written as scenario files, so they may come from other servers than the user
-   * has named.
+   * Lets one Redis stand in for Sentinel where the lock allows it. That is only right if the
+   * findings are not written as scenario files, which must name the user's own kind of servers.
    */
   readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
@@ -63,11 +60,19 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
 
 const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
-/** Repeats of a trial in which its bug must show again. */
+/** A suspected bug must show again in one of this many repeats of its trial. */
 const CONFIRMATIONS = 2;
-/** A self-driven program may need several tries to meet the same moment. */
+/**
+ * A program that decides for itself when to lock may need several tries to meet the same moment
+ * again. It needs fewer if a trial can choose whether it acquires, waits, holds or releases.
+ */
 const SELF_DRIVEN_TRIES = 6;
 const PHASED_TRIES = 2;
+
+const triesPerRepeat = ({ ownWork, hasPhases }: SweepOptions['profile']): number => {
+  if (ownWork === undefined) return 1;
+  return hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
+};
 
 const whyUnlearned = (
   { failure, doubts }: RunResult,
@@ -84,29 +89,47 @@ const whyUnlearned = (
   );
 };
 
-/** Each machine learns for itself, so a trial belongs to a part by its name alone. */
-export const isInShard = (
-  trial: string,
-  { index, total }: SweepOptions['shard'] = WHOLE,
-): boolean => createHash('sha1').update(trial).digest().readUInt32BE() % total === index - 1;
-
 export class Sweep {
   readonly #options: SweepOptions;
-  /** Causes that are reported, or being confirmed. */
-  readonly #known: Set<string>;
-  /** The latest confirmation of each cause. */
-  readonly #confirmations = new Map<HuntCause, Promise<unknown>>();
+  readonly #search: Search<PlannedTrial, LockSuspicion>;
   #tally: HuntTally;
-  #early: EarlyRun | undefined;
+  /** Counts the runs, to give each its own seed. */
   #runs = 0;
+  /** The learning run has shown that a holder renews its lease. */
   #renews = false;
   /** One Redis stands in for Sentinel's six servers. */
   #isOnOneRedis = false;
 
   constructor(options: SweepOptions) {
+    const { admit, signal, runner, tally, proved, accepted = [], onInternalError } = options;
     this.#options = options;
-    this.#tally = options.tally;
-    this.#known = new Set(options.tally.sweep?.found);
+    this.#tally = tally;
+    const rules: SearchRules<PlannedTrial, LockSuspicion> = {
+      run: (trials, hooks) => this.#run(trials, hooks),
+      bugsSoFar: (findings, trials) =>
+        causesIn(findings, trials, false)
+          .filter((cause) => this.#isSought(cause))
+          .map(idOf),
+      outcomeOf: (result, trials) => this.#outcomeOf(result, trials),
+      confirm: (suspicion, firstRun) => this.#confirm(suspicion, firstRun),
+      isExplainedBy: (bug, knownBugs) =>
+        CAUSES.some((cause) => idOf(cause) === bug && isReported(cause, knownBugs)),
+    };
+    this.#search = new Search(rules, {
+      admit,
+      signal,
+      ignored: accepted,
+      reported: tally.sweep?.found,
+      provedElsewhere: proved,
+      onInternalError,
+      discard: (result) => runner.discard(result),
+      onNoAnswer: (_, doubt) => this.#setTally({ doubt }),
+      onDecision: (_, decision) => {
+        if (decision === 'not-repeated') {
+          this.#setTally({ unconfirmed: this.#tally.unconfirmed + 1 });
+        }
+      },
+    });
   }
 
   run(): Promise<void> {
@@ -115,47 +138,41 @@ export class Sweep {
 
   async #runStages(): Promise<void> {
     const { profile, stages, signal, shard } = this.#options;
-    const learning = this.#learn();
-    await using early = this.#startEarly();
-    this.#early = early;
-    let { lock, phasesLeft } = await learning;
+    let { lock, phasesLeft } = await this.#learn();
     // Unless a bug explains it, a busy machine may have spoiled that run.
-    if (phasesLeft > 0 && this.#known.size === 0 && !signal.aborted) {
+    if (phasesLeft > 0 && !this.#search.knowsAnyBug && !signal.aborted) {
       ({ lock, phasesLeft } = await this.#learn());
     }
     if (!lock) return;
     this.#renews = lock.renews;
     this.#isOnOneRedis = this.#options.mayUseOneRedis === true && lock.usesOneRedis === true;
     const isMine = ({ name }: PlannedTrial): boolean => isInShard(name, shard);
-    const plans = stages.map(
-      (stage) => [stage, PLANS[stage](lock, profile).filter(isMine)] as const,
-    );
+    const plans = stages.map((stage) => ({
+      stage,
+      trials: PLANS[stage](lock, profile).filter(isMine),
+    }));
+    // A request that concerns neither the lock nor the job has no role, and gets no single faults.
     const requests = lock.requests.filter(
       ({ roles }) => roles?.length !== 0 || stages.includes('further'),
     ).length;
     const leftOut = lock.leftOut + lock.requests.length - requests;
     this.#update({ requests, ...(leftOut > 0 && { leftOut }) });
     // A phase whose requests are not known counts as a fault that is left.
-    for (const [stage, trials] of plans) {
+    for (const { stage, trials } of plans) {
       this.#updateStage(stage, () => ({
         trials: trials.length + phasesLeft,
         tried: trials.filter((trial) => this.#isDone(trial)).length,
       }));
     }
-    for (const [stage, trials] of plans) {
+    for (const { stage, trials } of plans) {
       if (!signal.aborted) await this.#sweep(stage, trials, lock);
     }
   }
 
-  #startEarly(): EarlyRun | undefined {
-    const { profile, stages, shard, admit, signal } = this.#options;
-    const trial = stages.includes('single') ? earlyTrialOf(profile) : undefined;
-    if (!trial || !isInShard(trial.name, shard) || this.#isDone(trial)) return undefined;
-    return new EarlyRun(trial, admit, (needless) =>
-      this.#run([trial], { signal: AbortSignal.any([signal, needless]) }),
-    );
-  }
-
+  /**
+   * Runs each phase of the lock, such as acquiring or waiting, without a fault.
+   * @returns the lock unless nothing was learned, and the number of phases that did not finish
+   */
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
     const { profile, doing, runner, admit } = this.#options;
     using _ = await admit();
@@ -165,7 +182,9 @@ export class Sweep {
     if (!result) return { phasesLeft: trials.length };
     const { judged, suspicions } = await outcomeOfBatch(result, trials);
     const lock = await learnFrom(join(result.folder, 'history.jsonl'), trials, profile.ttl);
-    for (const suspicion of suspicions) await this.#confirm(suspicion, result);
+    for (const suspicion of suspicions) {
+      if (this.#isSought(suspicion.cause)) await this.#search.decide(suspicion, result);
+    }
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
@@ -183,109 +202,64 @@ export class Sweep {
     trials: readonly PlannedTrial[],
     lock: LearnedLock,
   ): Promise<void> {
-    const { admit, signal, clock, onProgress, onInternalError } = this.#options;
+    const { clock, onProgress } = this.#options;
     const open = trials.filter((trial) => !this.#isDone(trial));
-    const queue = new TrialQueue(open, {
+    const began = clock.now();
+    await this.#search.tryAll(open, {
       timeOf: (trial) => timeOf(trial, lock),
       startTime: lock.startTime,
       warmUp: lock.warmUp,
-    });
-    const began = clock.now();
-    const run = (batch: Batch, runsAtOnce: () => number) =>
-      this.#try(stage, batch, queue, () => {
+      onProgress: ({ waiting, timeLeft }) => {
         // As in the summary, a trial whose request never came does not count.
         const { trials: total } = this.#sweepTally[stage];
-        onProgress({
-          stage,
-          begun: total - queue.size,
-          trials: total,
-          timeLeft: queue.timeLeft(runsAtOnce()),
-        });
-      });
-    await runBatches(queue, { admit, signal, run, onInternalError });
+        onProgress({ stage, begun: total - waiting, trials: total, timeLeft });
+      },
+      onDone: ({ tried, absent }) => {
+        const names = [...tried, ...absent].map(({ name }) => name);
+        this.#update({ done: [...this.#sweepTally.done, ...names] });
+        this.#updateStage(stage, (before) => ({
+          trials: before.trials - absent.length,
+          tried: before.tried + tried.length,
+        }));
+      },
+    });
     this.#updateStage(stage, ({ took }) => ({
       took: took + Math.round(millis(clock.now() - began)),
     }));
   }
 
-  async #try(
-    stage: SweepStage,
-    batch: Batch,
-    queue: TrialQueue,
-    onStep: () => void,
-  ): Promise<'done' | 'overloaded'> {
-    const { signal, runner } = this.#options;
-    const isWanted = claimUntilFind(batch, (soFar) =>
-      causesIn(soFar, batch.taken, false).some((cause) => this.#isNew(cause)),
-    );
-    const early = batch.planned.length === 1 ? this.#early?.resultOf(batch.planned[0]) : undefined;
-    const result = await (early ?? this.#run(batch.planned, { onStep, isWanted }));
-    batch.close();
-    if (!result) return 'done';
-    const { isWarm, judged, absent, failed, unreached, suspicions } = await outcomeOfBatch(
-      result,
-      batch.taken,
-    );
+  async #outcomeOf(
+    result: RunResult,
+    trials: readonly PlannedTrial[],
+  ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
+    const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
     // The program may need Sentinel's variables, although it does not use them.
     if (!isWarm) this.#isOnOneRedis = false;
-    queue.giveBack(unreached, failed);
-    if (failed && !signal.aborted) this.#setTally({ doubt: result.failure ?? result.doubts[0] });
-    const undecided = new Set<PlannedTrial | undefined>();
     // The lock has passed the same warm-up alone. If it is too slow here, so many runs at once are
-    // too much for its timeouts. A broken duty has its proof all the same: no timeout excuses a
-    // hang.
-    const credible = suspicions.filter(
-      ({ cause }) => isWarm || !cause.dependsOnTime || cause.breach,
-    );
-    for (const suspicion of credible) {
-      if (!(await this.#confirm(suspicion, result))) undecided.add(suspicion.blamed);
-    }
-    const tried = judged.filter((trial) => !undecided.has(trial));
-    this.#update({
-      done: [...this.#sweepTally.done, ...[...tried, ...absent].map(({ name }) => name)],
-    });
-    this.#updateStage(stage, (before) => ({
-      trials: before.trials - absent.length,
-      tried: before.tried + tried.length,
-    }));
-    runner.discard(result);
-    return isWarm ? 'done' : 'overloaded';
+    // too much for its timeouts. A breach, which is a broken rule that the history proves, counts
+    // all the same: no timeout excuses a hang.
+    const isCredible = ({ dependsOnTime, breach }: HuntCause): boolean =>
+      isWarm || !dependsOnTime || breach !== undefined;
+    return {
+      ...outcome,
+      suspicions: suspicions.filter(({ cause }) => isCredible(cause) && this.#isSought(cause)),
+      isOverloaded: !isWarm,
+    };
   }
 
-  #isNew(cause: HuntCause): boolean {
-    const { ignored, proved = [], accepted } = this.#options;
-    return (
-      !isAmong(cause, new Set(ignored)) &&
-      !isReported(cause, new Set([...this.#known, ...proved]), accepted)
-    );
-  }
-
-  /**
-   * A second sighting waits for the first, and gets its own chance if that one does not repeat.
-   * @returns false if there was no time
-   */
-  #confirm(suspicion: Suspicion, first: RunResult): Promise<boolean> {
-    const confirmation = Promise.resolve(this.#confirmations.get(suspicion.cause)).then(() =>
-      this.#repeat(suspicion, first),
-    );
-    this.#confirmations.set(
-      suspicion.cause,
-      confirmation.catch(() => {}),
-    );
-    return confirmation;
+  /** False for a cause that `hunt --ignore` leaves out. */
+  #isSought(cause: HuntCause): boolean {
+    return !isAmong(cause, new Set(this.#options.ignored));
   }
 
   /**
    * Reports the bug if it shows again: in its trial alone, or else after the trials before it.
-   * @returns false if there was no time
+   * @returns whether it was reported
    */
-  async #repeat({ cause, trials, blamed }: Suspicion, first: RunResult): Promise<boolean> {
+  async #confirm({ cause, trials, blamed }: LockSuspicion, first: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
-    if (!this.#isNew(cause)) return true;
-    this.#known.add(idOf(cause));
     const name = nameOfFind(cause, seed);
-    const tries =
-      profile.ownWork === undefined ? 1 : profile.hasPhases ? PHASED_TRIES : SELF_DRIVEN_TRIES;
+    const tries = triesPerRepeat(profile);
     const alone = trials
       .filter((trial) => trial === blamed)
       .flatMap((trial) =>
@@ -311,12 +285,8 @@ export class Sweep {
     });
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, 1, 1);
     const isRepeatable = isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, 1)));
-    // The record proves a breach that does not depend on time, however seldom it happens.
-    if (!isRepeatable && (!cause.breach || cause.dependsOnTime)) {
-      this.#known.delete(idOf(cause));
-      if (!signal.aborted) this.#setTally({ unconfirmed: this.#tally.unconfirmed + 1 });
-      return !signal.aborted;
-    }
+    // The history proves a breach that does not depend on time, however seldom it happens.
+    if (!isRepeatable && (!cause.breach || cause.dependsOnTime)) return false;
     this.#update({ found: [...this.#sweepTally.found, idOf(cause)] });
     await onFind({
       ...repeats.scoreOf(isShrunk ? aloneStory : batchStory),
@@ -339,7 +309,7 @@ export class Sweep {
 
   #run(
     trials: readonly PlannedTrial[],
-    more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted' | 'signal'>> = {},
+    more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(

@@ -14,9 +14,9 @@ import {
   thirdRoleOf,
   VICTIM,
 } from '../../../model/trial.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
-import type { PlannedTrial } from './plan-trials.ts';
 
 const HELD_UP = [
   'mutual-exclusion:overrun',

@@ -1,0 +1,13 @@
+/** What the parts of one `test` command share, beside the context that every command has. */
+
+import type { CommandContext } from '../run/run-context.ts';
+import type { Scheduler } from '../scheduling/scheduler.ts';
+import type { TestRecord } from './test-record.ts';
+
+export interface TestContext {
+  readonly context: CommandContext;
+  /** Every run that may have another beside it must hold a place of this scheduler. */
+  readonly scheduler: Scheduler;
+  /** Collects the runs and the bugs for the report. */
+  readonly record: TestRecord;
+}

@@ -1,0 +1,84 @@
+/**
+ * The part of `test` that tests the lock. A preflight, which is a first run without faults, finds
+ * the lock's key, lease and abilities. Then the scenarios that fit are chosen, and run beside the
+ * sweep, which tries each fault at each request of the lock.
+ */
+
+import type { CustomLock, Source } from '../../model/custom-lock.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
+import { preflightOf } from '../run/choose-runs.ts';
+import { prepareRuns } from '../run/prepare-runs.ts';
+import { concurrencyOf } from '../run-flags.ts';
+import { chooseScenarios } from '../selection/choose-scenarios.ts';
+import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
+import { type Start, withHeadStart } from './head-start.ts';
+import { makeTestRuns } from './make-test-runs.ts';
+import type { TestContext } from './test-context.ts';
+
+interface LockTestSettings {
+  /** The user's program or module. */
+  readonly source: Source;
+  /** The catalogue of built-in scenarios. */
+  readonly scenarios: readonly Scenario[];
+  /** How often a run that proved nothing is repeated. */
+  readonly retries: number;
+  readonly data: DataShare;
+  /** Also aborts at the time limit. */
+  readonly signal: AbortSignal;
+}
+
+export const testLock = async (settings: LockTestSettings, test: TestContext): Promise<void> => {
+  const { source, scenarios, signal } = settings;
+  const { context, scheduler } = test;
+  const { flags } = context;
+  const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
+  await withHeadStart<CustomLock>(
+    async (onForecast) => {
+      using _ = await scheduler.admit();
+      signal.throwIfAborted();
+      // One job at a time leaves no room beside the preflight.
+      const forecastListener = flags.jobs === 1 ? undefined : onForecast;
+      return await preflightOf(source, chosen.scenarios, context, signal, forecastListener);
+    },
+    (lock, start) =>
+      runAfterPreflight(
+        lock,
+        settings,
+        { ...start, signal: AbortSignal.any([signal, start.signal]) },
+        test,
+      ),
+  );
+};
+
+/** `customLock` may be only a forecast of the preflight. If it is wrong, this leaves no trace. */
+const runAfterPreflight = async (
+  customLock: CustomLock,
+  { scenarios, retries, data }: LockTestSettings,
+  start: Start,
+  test: TestContext,
+): Promise<void> => {
+  const { context, scheduler } = test;
+  const { flags, record, say } = context;
+  const forgetPlan = record.beforePlan();
+  try {
+    const { lock, selection } = await chooseTestRuns(
+      customLock,
+      scenarios,
+      test,
+      start.signal,
+      data,
+    );
+    const prepared = await prepareRuns(selection, {
+      flags,
+      record,
+      signal: context.signal,
+      say: (line) => void start.report(() => say(line)),
+    });
+    const longWaits = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
+    scheduler.setLimits(concurrencyOf(flags)(prepared.deployment.mode, longWaits));
+    await makeTestRuns(prepared, { ...start, lock, retries }, test);
+  } finally {
+    if (!(await start.forecastConfirmed)) forgetPlan();
+  }
+};

@@ -1,0 +1,45 @@
+/**
+ * A trial is one experiment, usually one fault at one request. This file adds what the search needs
+ * to schedule it: its name, and which other trials may share its run, that is, the same servers and
+ * processes.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Shard } from '../model/shard.ts';
+import type { Millis } from '../model/time.ts';
+import type { Trial } from '../model/trial.ts';
+
+export interface PlannedTrial {
+  /** Identifies the trial in its plan. It is also the name of its step in a run's history. */
+  readonly name: string;
+  readonly trial: Trial;
+  /** The lease that it needs, if the usual one is too short. */
+  readonly ttl?: Millis;
+  /** No other trial shares its run, for example because it changes the servers for good. */
+  readonly isAlone?: true;
+  /**
+   * Names a sequence of trials that need fresh processes or a further contender. Only trials of the
+   * same series precede it in a run. Plain trials, which have no series, may follow it.
+   */
+  readonly series?: string;
+  /** It must meet servers that nothing has used yet, so its run has no warm-up. */
+  readonly isCold?: true;
+  /**
+   * Later plans depend on its outcome. So it is run whatever other trials have found, and a bug
+   * does not end a batch that begins with it.
+   */
+  readonly isEssential?: true;
+}
+
+/** The part of the work that one machine does, as in `--shard 2/4`. */
+export type ShardPart = Pick<Shard, 'index' | 'total'>;
+
+/** The only part of a command without `--shard`. */
+export const WHOLE: ShardPart = { index: 1, total: 1 };
+
+/**
+ * Each machine makes its own plan, and those may differ a little. So only the name of a trial
+ * decides which machine runs it.
+ */
+export const isInShard = (trialName: string, { index, total }: ShardPart = WHOLE): boolean =>
+  createHash('sha1').update(trialName).digest().readUInt32BE() % total === index - 1;

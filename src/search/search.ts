@@ -1,0 +1,281 @@
+/**
+ * Runs a list of trials, and decides which of their failures are bugs. A trial is one experiment,
+ * usually one fault at one request. Several trials share a run, and are then called a batch.
+ *
+ * The search retries trials that get no answer, confirms each suspected bug once, applies
+ * `--ignore`, and stops at the time limit. The sweeps of the lock and of the data both use it, and
+ * supply what is their own as `SearchRules`. README.md in this folder has an example.
+ */
+
+import type { OnInternalError } from '../model/errors.ts';
+import type { Millis } from '../model/time.ts';
+import type { RunResult } from '../model/verdict.ts';
+import type { Batch } from './batch.ts';
+import type { PlannedTrial } from './planned-trial.ts';
+import { type Admit, runBatches } from './run-batches.ts';
+import type { StoryRun } from './story-runner.ts';
+import { type TimeEstimates, TrialQueue } from './trial-queue.ts';
+import { claimUntilFind, type RunFindings } from './until-find.ts';
+
+/** A bug that one run has shown, and that is not confirmed yet. */
+export interface Suspicion<Trial> {
+  /** The name of the bug, such as `data:race`. */
+  readonly bug: string;
+  /** The trial that caused it. Undefined if the bug showed before the first trial. */
+  readonly blamed: Trial | undefined;
+}
+
+/** What a finished run says of the trials that it has taken. */
+export interface BatchOutcome<Trial, Suspected> {
+  /** These have an answer: they passed, or showed a suspected bug. */
+  readonly judged: readonly Trial[];
+  /** These turned out not to apply, for example because their request never comes. */
+  readonly absent: readonly Trial[];
+  /** These began and got no answer. Each has used up one of its tries. */
+  readonly failed: readonly Trial[];
+  /** The run ended before these began, so they keep all their tries. */
+  readonly unreached: readonly Trial[];
+  /** They are confirmed in this order. */
+  readonly suspicions: readonly Suspected[];
+  /** The program under test could not bear so many runs at once, so fewer should be started. */
+  readonly isOverloaded?: boolean;
+}
+
+/**
+ * What became of a suspicion.
+ * - `bug`: it is confirmed, by its own repeat or by an earlier one.
+ * - `ignored-bug`: the same, for a bug that the user has chosen to ignore.
+ * - `not-repeated`: it did not show again.
+ * - `control-failed`: the control fails too, so the program under test is not to blame.
+ * - `needless`: another trial of its group has settled the matter.
+ * - `undecided`: the time ran out, or the control gave no answer.
+ */
+export type Decision =
+  | 'bug'
+  | 'ignored-bug'
+  | 'not-repeated'
+  | 'control-failed'
+  | 'needless'
+  | 'undecided';
+
+/** The run of a batch must pass these on to the `StoryRunner`. */
+export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;
+
+/**
+ * What a workload supplies. The search calls `run`, `control` and `confirm` only while it holds a
+ * place of the scheduler. So they must not ask for another place, and must make one run at a time.
+ */
+export interface SearchRules<Trial, Suspected> {
+  /** Makes one run whose story lists these trials. Resolves to undefined if it was cut short. */
+  run(trials: readonly Trial[], hooks: BatchHooks): Promise<RunResult | undefined>;
+  /** The names of the bugs that a run shows while it is still going on. */
+  bugsSoFar(findings: RunFindings, trials: readonly Trial[]): readonly string[];
+  outcomeOf(result: RunResult, trials: readonly Trial[]): Promise<BatchOutcome<Trial, Suspected>>;
+  /**
+   * Repeats a suspicion on fresh servers, and reports the bug to the user if that proves it.
+   * @returns whether the bug was reported
+   */
+  confirm(suspicion: Suspected, firstRun: RunResult): Promise<boolean>;
+  /**
+   * Makes a control run, in which a correct and a faulty program would behave alike.
+   * @returns undefined if that run gave no answer
+   */
+  control?(suspicion: Suspected): Promise<'passes' | 'fails' | undefined>;
+  /** Whether a bug is only a consequence of some known ones, and needs no report of its own. */
+  isExplainedBy?(bug: string, knownBugs: ReadonlySet<string>): boolean;
+  /**
+   * Trials of one group ask the same question, and share one control. A bug that is not ignored, or
+   * a failed control, settles the group, and its remaining trials are dropped. Without this method,
+   * every trial is run.
+   */
+  groupOf?(trial: Trial): string;
+}
+
+export interface SearchOptions<Trial, Suspected> {
+  /** Waits for a place of the command's scheduler. */
+  readonly admit: Admit;
+  /** Aborts at the time limit, and when the command ends. */
+  readonly signal: AbortSignal;
+  /**
+   * The bugs of `--ignore`. Each is confirmed and reported once, but it explains no other failure
+   * and settles no group, since a second bug could hide behind it.
+   */
+  readonly ignored: readonly string[];
+  /** The bugs that were reported before this search, as when a hunt is resumed. */
+  readonly reported?: readonly string[] | undefined;
+  /** The bugs that other runs of the command have proved. The set may grow during the search. */
+  readonly provedElsewhere?: ReadonlySet<string> | undefined;
+  /** Removes the folder of a run, unless it has been kept as evidence. */
+  readonly discard: (result: RunResult) => void;
+  readonly onInternalError: OnInternalError;
+  /**
+   * Is called after each try of a trial that got no answer, with the run's reason if it has one.
+   */
+  readonly onNoAnswer: (trial: Trial, reason: string | undefined) => void;
+  readonly onDecision?: (suspicion: Suspected, decision: Decision) => void;
+}
+
+export interface RoundOptions<Trial> extends TimeEstimates<Trial> {
+  /** Is called at each step of a run. `waiting` counts the trials that no run has taken yet. */
+  readonly onProgress?: (progress: { readonly waiting: number; readonly timeLeft: Millis }) => void;
+  /** Gets the trials of a batch that need no further run, once its suspicions are decided. */
+  readonly onDone?: (trials: {
+    readonly tried: readonly Trial[];
+    readonly absent: readonly Trial[];
+  }) => void;
+}
+
+export class Search<Trial extends PlannedTrial, Suspected extends Suspicion<Trial>> {
+  readonly #rules: SearchRules<Trial, Suspected>;
+  readonly #options: SearchOptions<Trial, Suspected>;
+  /** The bugs that are reported, or are being confirmed right now. */
+  readonly #knownBugs: Set<string>;
+  /** For each bug, the decision on its latest suspicion. */
+  readonly #latestDecisions = new Map<string, Promise<unknown>>();
+  readonly #settledGroups = new Set<string | undefined>();
+  readonly #groupsWithPassedControl = new Set<string | undefined>();
+
+  constructor(rules: SearchRules<Trial, Suspected>, options: SearchOptions<Trial, Suspected>) {
+    this.#rules = rules;
+    this.#options = options;
+    this.#knownBugs = new Set(options.reported);
+  }
+
+  get knowsAnyBug(): boolean {
+    return this.#knownBugs.size > 0;
+  }
+
+  /**
+   * Runs one round of trials, until each has an answer or no tries left, or the signal aborts. What
+   * the search has learned about bugs carries over to the next round.
+   * @throws the first error that is not internal, once all runs have cleaned up
+   */
+  async tryAll(trials: readonly Trial[], round: RoundOptions<Trial>): Promise<void> {
+    const { admit, signal, onInternalError } = this.#options;
+    const queue = new TrialQueue(trials, round);
+    await runBatches(queue, {
+      admit,
+      signal,
+      onInternalError,
+      run: (batch, runsAtOnce) => this.#tryBatch(batch, queue, round, runsAtOnce),
+    });
+  }
+
+  /**
+   * Decides on a suspicion. The caller must hold a place of the scheduler, which the repeats use. A
+   * second sighting of a bug waits for the first, and gets its own chance if that does not repeat.
+   */
+  decide(suspicion: Suspected, firstRun: RunResult): Promise<Decision> {
+    const earlier = this.#latestDecisions.get(suspicion.bug);
+    const decided = Promise.resolve(earlier).then(async () => {
+      const decision = await this.#examine(suspicion, firstRun);
+      const group = this.#groupOf(suspicion.blamed);
+      if (group !== undefined && (decision === 'bug' || decision === 'control-failed')) {
+        this.#settledGroups.add(group);
+      }
+      this.#options.onDecision?.(suspicion, decision);
+      return decision;
+    });
+    this.#latestDecisions.set(
+      suspicion.bug,
+      decided.catch(() => {}),
+    );
+    return decided;
+  }
+
+  async #tryBatch(
+    batch: Batch<Trial>,
+    queue: TrialQueue<Trial>,
+    { onProgress, onDone }: RoundOptions<Trial>,
+    runsAtOnce: () => number,
+  ): Promise<'done' | 'overloaded'> {
+    const { signal, discard, onNoAnswer } = this.#options;
+    const result = await this.#rules.run(batch.planned, {
+      onStep: () => onProgress?.({ waiting: queue.size, timeLeft: queue.timeLeft(runsAtOnce()) }),
+      isWanted: this.#stepFilterOf(batch),
+    });
+    batch.close();
+    if (!result) return 'done';
+
+    const { judged, absent, failed, unreached, suspicions, isOverloaded } =
+      await this.#rules.outcomeOf(result, batch.taken);
+    const dropNeedlessTrials = (): void =>
+      queue.drop((trial) => !trial.isEssential && this.#isSettled(trial));
+    queue.giveBack(unreached, failed);
+    dropNeedlessTrials();
+    if (!signal.aborted) {
+      for (const trial of failed) onNoAnswer(trial, result.failure ?? result.doubts[0]);
+    }
+
+    const undecided = new Set<Trial | undefined>();
+    for (const suspicion of suspicions) {
+      if ((await this.decide(suspicion, result)) === 'undecided') undecided.add(suspicion.blamed);
+      dropNeedlessTrials();
+    }
+    onDone?.({ tried: judged.filter((trial) => !undecided.has(trial)), absent });
+    discard(result);
+    return isOverloaded ? 'overloaded' : 'done';
+  }
+
+  /** Tells a run, before each step of its story, whether to play that step. */
+  #stepFilterOf(batch: Batch<Trial>): BatchHooks['isWanted'] {
+    if (batch.taken[0]?.isEssential) return async (step) => batch.claim(step);
+    return claimUntilFind(batch, (findings) =>
+      this.#rules.bugsSoFar(findings, batch.taken).some((bug) => this.#endsBatch(bug)),
+    );
+  }
+
+  /**
+   * A batch ends early for a new bug, so that it is confirmed soon, and for one that may settle a
+   * group. An ignored bug therefore ends batches only until its confirmation has begun.
+   */
+  #endsBatch(bug: string): boolean {
+    const maySettleGroup = this.#rules.groupOf !== undefined && !this.#isIgnored(bug);
+    return maySettleGroup || this.#isNew(bug);
+  }
+
+  async #examine(suspicion: Suspected, firstRun: RunResult): Promise<Decision> {
+    const { bug, blamed } = suspicion;
+    if (this.#isSettled(blamed)) return 'needless';
+
+    const control = await this.#control(suspicion);
+    if (control === undefined) return 'undecided';
+    if (control === 'fails') return 'control-failed';
+
+    if (this.#isNew(bug)) {
+      this.#knownBugs.add(bug);
+      if (!(await this.#rules.confirm(suspicion, firstRun))) {
+        this.#knownBugs.delete(bug);
+        return this.#options.signal.aborted ? 'undecided' : 'not-repeated';
+      }
+    }
+    return this.#isIgnored(bug) ? 'ignored-bug' : 'bug';
+  }
+
+  async #control(suspicion: Suspected): Promise<'passes' | 'fails' | undefined> {
+    const group = this.#groupOf(suspicion.blamed);
+    if (!this.#rules.control || this.#groupsWithPassedControl.has(group)) return 'passes';
+    const outcome = await this.#rules.control(suspicion);
+    if (outcome === 'passes' && group !== undefined) this.#groupsWithPassedControl.add(group);
+    return outcome;
+  }
+
+  #isNew(bug: string): boolean {
+    const known = [...this.#knownBugs, ...(this.#options.provedElsewhere ?? [])];
+    if (known.includes(bug)) return false;
+    const explanations = new Set(known.filter((name) => !this.#isIgnored(name)));
+    return !this.#rules.isExplainedBy?.(bug, explanations);
+  }
+
+  #isIgnored(bug: string): boolean {
+    return this.#options.ignored.includes(bug);
+  }
+
+  #isSettled(trial: Trial | undefined): boolean {
+    return this.#settledGroups.has(this.#groupOf(trial));
+  }
+
+  #groupOf(trial: Trial | undefined): string | undefined {
+    return trial && this.#rules.groupOf?.(trial);
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Keeps count of the trials of the data: which were planned for each fault, and what the search
+ * decided about their failures. The report of `test` is made from the resulting `DataFacts`.
+ */
+
+import { DATA_FAULT_NAMES, type DataFault, RACE_FIRST } from '../../model/data.ts';
+import type { DataFacts, DataFaultFacts } from '../../model/test-facts.ts';
+import { isInShard, type ShardPart } from '../../search/planned-trial.ts';
+import type { Decision } from '../../search/search.ts';
+import type { CaseOutcome } from './case-outcomes.ts';
+import type { DataSuspicion } from './data-search.ts';
+import type { DataCase } from './plan-data.ts';
+import type { FaultPlan } from './plan-faults.ts';
+
+const RACE = 'data:race';
+
+export class DataTally {
+  /** Why the latest trial without an answer has none. */
+  doubt: string | undefined;
+  readonly #outcomes: ReadonlyMap<string, CaseOutcome>;
+  readonly #shard: ShardPart | undefined;
+  readonly #plans = new Map<DataFault, FaultPlan>();
+  /** The faults that break the data with a bug that is not ignored. They need no more trials. */
+  readonly #faultsWithBug = new Set<DataFault>();
+  readonly #faultsWithIgnoredBug = new Set<DataFault>();
+  /** The names of the trials that showed an ignored bug. They have their answer. */
+  readonly #ignoredTrials = new Set<string>();
+  #hasRace = false;
+
+  /** `outcomes` has the latest outcome of each trial by its name, and grows during the search. */
+  constructor(outcomes: ReadonlyMap<string, CaseOutcome>, shard: ShardPart | undefined) {
+    this.#outcomes = outcomes;
+    this.#shard = shard;
+  }
+
+  /** Two calls at once break the data, and the user has not ignored that bug. */
+  get hasRace(): boolean {
+    return this.#hasRace;
+  }
+
+  get faults(): DataFacts['faults'] {
+    return Object.fromEntries(DATA_FAULT_NAMES.map((fault) => [fault, this.#factsOf(fault)]));
+  }
+
+  setPlan(fault: DataFault, plan: FaultPlan): void {
+    this.#plans.set(fault, plan);
+  }
+
+  /** The trials of a fault that this machine is to run. */
+  casesToRun(fault: DataFault): DataCase[] {
+    const plan = this.#plans.get(fault);
+    return plan && plan.skipped === undefined ? this.#ownCasesOf(plan) : [];
+  }
+
+  addDecision({ bug, blamed }: DataSuspicion, decision: Decision): void {
+    const fault = blamed.trial.data.fault as DataFault;
+    // A race may show in any trial, and says nothing about that trial's fault.
+    const culprit = bug === RACE ? 'race' : fault;
+    if (decision === 'bug') {
+      this.#faultsWithBug.add(culprit);
+      this.#hasRace ||= bug === RACE;
+      if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
+    } else if (decision === 'ignored-bug') {
+      this.#faultsWithIgnoredBug.add(culprit);
+      this.#ignoredTrials.add(blamed.name);
+    } else if (decision === 'control-failed') {
+      const skipped = 'this fault destroys data on its server, whatever the lock does';
+      this.setPlan(fault, { cases: [], skipped });
+    } else if (decision === 'not-repeated') {
+      this.doubt = `The invariant failed once in ${blamed.name}, and not again on fresh servers.`;
+    }
+  }
+
+  #factsOf(fault: DataFault): DataFaultFacts {
+    const plan = this.#plans.get(fault);
+    // The test has ended before this fault was planned. One open trial keeps it from passing.
+    if (!plan) return { trials: 1, held: 0 };
+    const names = this.#ownCasesOf(plan).map(({ name }) => name);
+    const trials = names.length;
+    if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
+
+    const held = names.filter((name) => this.#outcomes.get(name)?.result === 'holds').length;
+    if (this.#faultsWithBug.has(fault)) return { trials, held, isBroken: true };
+    const ignored = names.filter((name) => this.#ignoredTrials.has(name)).length;
+    const left = trials - held - ignored;
+    if (this.#faultsWithIgnoredBug.has(fault)) return { trials, held, isBroken: true, left };
+    return ignored > 0 ? { trials, held, left } : { trials, held };
+  }
+
+  #ownCasesOf({ cases }: FaultPlan): DataCase[] {
+    return cases.filter(({ name }) => isInShard(name, this.#shard));
+  }
+}

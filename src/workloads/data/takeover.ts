@@ -1,0 +1,73 @@
+/**
+ * Measures how long a dead instance keeps others from its work. The sweep of the data needs that
+ * time, since a pause shows a stale holder only if it outlasts the holder's lock.
+ *
+ * The measurement kills an instance at a request where a second call was kept out, and waits until
+ * that call gets in: the takeover. Two things can keep it out. One is a lock. The other is a claim,
+ * such as a row that marks a job as taken, which makes the second call think the work is done.
+ */
+
+import { WORK_LIMIT } from '../../model/application.ts';
+import type { CallProfile } from '../../model/data.ts';
+import type { Millis } from '../../model/time.ts';
+import type { CaseOutcome } from './case-outcomes.ts';
+import type { DataService } from './data-service.ts';
+import { casesAt, type DataCase, KILL_HOLDER } from './plan-data.ts';
+import { RIVAL_DELAY, type SoundRequest, type Takeover } from './plan-faults.ts';
+
+/** The longest wait for a takeover, unless a server shows the lease or `--ttl` states it. */
+const TAKEOVER_LIMIT: Millis = 35_000;
+
+/** What a trial that times a takeover has shown, or else why it has no answer. */
+export type TimingOutcome = CaseOutcome['race'] | string;
+
+/** A server shows the lease, and `--ttl` has not agreed to wait for so long. */
+export const isLeaseTooLong = ({ lease = 0 }: CallProfile, { ttl }: DataService): boolean =>
+  lease > Math.max(WORK_LIMIT, 2 * ttl);
+
+/**
+ * @param guarded the requests at which a second call was kept out
+ * @param tryAll runs these trials, and resolves to a function that looks up their outcomes
+ */
+export const measureTakeover = async (
+  guarded: readonly SoundRequest[],
+  calls: CallProfile,
+  service: DataService,
+  tryAll: (cases: readonly DataCase[]) => Promise<(timing: DataCase) => TimingOutcome>,
+): Promise<Takeover> => {
+  const { lease } = calls;
+  if (guarded.length === 0) return { kind: 'after', delay: Math.min(lease ?? 0, WORK_LIMIT) };
+  if (isLeaseTooLong(calls, service)) return { kind: 'never' };
+
+  const patience = Math.max(TAKEOVER_LIMIT, 2 * service.ttl);
+  const timingAt = (place: SoundRequest | undefined): DataCase[] =>
+    casesAt('kill', place ? [place.at] : [], calls, { spec: KILL_HOLDER, patience }).map(
+      (kill) => ({ ...kill, name: `timed-${kill.name}`, isAlone: true, timesTakeover: true }),
+    );
+  // A lease that a server shows needs no timing.
+  const locked = lease === undefined ? guarded.find(({ foundDone }) => !foundDone) : undefined;
+  // A second call that finds the work done, although the first has yet to write, faces a claim.
+  const claimed = guarded.find(({ foundDone, at }) => foundDone && at.writes);
+  const [lockTiming] = timingAt(locked);
+  const [claimTiming] = timingAt(claimed);
+  const outcomeOf = await tryAll([lockTiming, claimTiming].flatMap((timing) => timing ?? []));
+
+  const ofLock = lockTiming ? takeoverIn(outcomeOf(lockTiming)) : after(lease ?? 0);
+  const ofClaim = claimTiming ? takeoverIn(outcomeOf(claimTiming)) : after(0);
+  // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
+  if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: patience };
+  if (ofLock.kind !== 'after') return ofLock;
+  return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
+};
+
+const after = (delay: Millis): Takeover => ({ kind: 'after', delay });
+
+const takeoverIn = (outcome: TimingOutcome): Takeover => {
+  if (typeof outcome !== 'object') {
+    return { kind: 'unmeasured', cause: outcome ?? 'its run gave no answer' };
+  }
+  const { barrier, enteredAfter } = outcome;
+  // The lock has ended with its holder, so nothing kept the second call out.
+  if (barrier === undefined) return after(0);
+  return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
+};
