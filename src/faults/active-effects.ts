@@ -1,12 +1,16 @@
 /**
- * Combines the effects of several faults on one target, such as the steps of one node's clock. Each
- * fault adds its own effect, and removes it when it is healed. The effects of the others stay.
+ * Lets several faults act on one target at the same time, and be healed (undone) in any order. For
+ * example, two faults step the clock of one server by +3 s and +2 s, so it is 5 s ahead. When the
+ * first is healed, it must still be 2 s ahead. Each fault adds or removes only its own value, and
+ * the target is then set from all values that remain.
  */
+
+/** An object, so that two effects with the same value stay distinct in a set. */
 interface Effect {
   readonly value: number;
 }
 
-/** Each may be called again after a failure. */
+/** `inject` adds the effect, and `heal` removes it. Each may be called again after a failure. */
 interface EffectActions {
   inject(): Promise<void>;
   heal(): Promise<void>;
@@ -14,8 +18,11 @@ interface EffectActions {
 
 export class ActiveEffects {
   readonly #effects = new Map<string, ReadonlySet<Effect>>();
-  /** Changes of a target are applied one after the other, so that the last one stays. */
-  readonly #last = new Map<string, Promise<void>>();
+  /**
+   * By target: the latest change. Changes are applied one after the other, so that the last one
+   * wins.
+   */
+  readonly #lastChange = new Map<string, Promise<void>>();
 
   /** The values of all effects on the target. */
   valuesFor(target: string): number[] {
@@ -23,8 +30,8 @@ export class ActiveEffects {
   }
 
   /**
-   * The effect of one fault. `apply` gets the values of all effects, and sets the target
-   * accordingly.
+   * Prepares the effect of one fault. After each injection and healing, `apply` gets the values of
+   * all effects on the target, and must set it accordingly.
    */
   add(
     target: string,
@@ -34,13 +41,13 @@ export class ActiveEffects {
     const own: Effect = { value };
     const change = (effects: ReadonlySet<Effect>): Promise<void> => {
       this.#effects.set(target, effects);
-      const before = this.#last.get(target) ?? Promise.resolve();
+      const before = this.#lastChange.get(target) ?? Promise.resolve();
       const applied = before.catch(() => {}).then(() => apply(this.valuesFor(target)));
-      this.#last.set(target, applied);
+      this.#lastChange.set(target, applied);
       return applied;
     };
     const otherEffects = (): Effect[] =>
-      [...(this.#effects.get(target) ?? [])].filter((one) => one !== own);
+      [...(this.#effects.get(target) ?? [])].filter((effect) => effect !== own);
     return {
       inject: () => change(new Set([...otherEffects(), own])),
       heal: () => change(new Set(otherEffects())),

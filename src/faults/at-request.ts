@@ -1,6 +1,9 @@
 /**
- * The faults of the tap. Each acts on the request that has sprung a trap, and the trap's own report
- * is its proof.
+ * The faults that hit one exact request: delay it or its reply, close its connection, or answer it
+ * with an error. The tap, which is the proxy between the processes under test and their servers,
+ * has already caught the request in a trap and holds it back. This file wraps such sprung traps as
+ * an ordinary fault, which can be injected, proved and healed. The proof needs no measurement,
+ * since the trap has reported the request.
  */
 import type { FaultKind } from '../model/fault-kinds.ts';
 import {
@@ -13,6 +16,7 @@ import {
 import type { RequestFault } from '../model/trial.ts';
 import type { AimedFault } from './fault.ts';
 
+/** A trap, and the request that it has caught. */
 export interface SprungTrap {
   readonly trap: Trap;
   readonly request: TrappedRequest;
@@ -21,6 +25,7 @@ export interface SprungTrap {
 export const isServerError = (fault: unknown): fault is ServerError =>
   SERVER_ERRORS.some((error) => error === fault);
 
+/** What the trap must hold back for this fault: the request, or its reply. */
 export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 
@@ -39,20 +44,22 @@ const wordsOf = (fault: RequestFault, request: string, isWholeLink: boolean): st
     : `answer ${request} with ${fault}`;
 };
 
-/** `nodes`: the servers whose links it hits. */
+/** Makes a fault of the caught requests. `nodes` are the servers whose connections it hits. */
 export const aimAtRequests = (
   fault: RequestFault,
   sprung: readonly SprungTrap[],
   { contender, scope, nodes }: Pick<Required<TrapSpec>, 'contender' | 'scope' | 'nodes'>,
 ): AimedFault => {
-  const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> =>
-    void (await Promise.all(sprung.map(({ trap }) => act(trap))));
+  const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> => {
+    await Promise.all(sprung.map(({ trap }) => act(trap)));
+  };
   const requests = sprung.map(({ request }) => request.id).join(', ');
   return {
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
     words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope !== 'connection'),
     async inject() {
+      // A delay needs no action here: the trap holds the traffic back until it is lifted.
       if (isServerError(fault)) await onEach((trap) => trap.fail(fault));
       else if (fault.startsWith('close')) await onEach((trap) => trap.close());
     },

@@ -1,4 +1,8 @@
-/** Limits how many bytes a second pass a link. */
+/**
+ * The `bandwidth` fault: limits how many bytes a second pass between the contenders (the processes
+ * that compete for the lock) and a Redis. It adds a toxic to their link, which is a Toxiproxy
+ * proxy. To prove that the limit works, it times a large echo before and during the fault.
+ */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { type Millis, millis } from '../model/time.ts';
@@ -7,10 +11,13 @@ import { aimAtLinks, direction, linkNeeds, linkParameters } from './link-fault.t
 import { proveSlower, usualTimes } from './slower.ts';
 import { eachWay, withToxics } from './toxics.ts';
 
-/** A payload that takes so long at that rate, each way that is limited. */
-const PAYLOAD: Millis = 100;
-/** No lock would notice more, and a machine may not carry more by itself. */
-const HIGHEST_RATE = 100_000;
+/** The echo is sized so that it takes this long at the limited rate, in each limited direction. */
+const PAYLOAD_TIME: Millis = 100;
+/**
+ * In KB/s. No lock would notice a higher limit, and a machine may be slower than that without any
+ * fault.
+ */
+const MAX_RATE = 100_000;
 
 const parameters = z.strictObject({
   kind: z.literal('bandwidth'),
@@ -20,7 +27,7 @@ const parameters = z.strictObject({
     .number()
     .int()
     .positive()
-    .max(HIGHEST_RATE, `at most ${HIGHEST_RATE} KB/s, or it cannot be proved`)
+    .max(MAX_RATE, `at most ${MAX_RATE} KB/s, or it cannot be proved`)
     .describe('Kilobytes a second.'),
 });
 
@@ -32,28 +39,29 @@ export const bandwidth = defineFault({
   aim: ({ rate, ...spec }, context) =>
     aimAtLinks(context, spec, `allow ${rate} KB/s for`, async ({ link, node, probe, floor }) => {
       const { clock } = context;
-      const bytes = rate * PAYLOAD;
+      // One kilobyte a second is one byte a millisecond.
+      const bytes = rate * PAYLOAD_TIME;
       if (!probe.echo) {
         throw new UsageError(
           `bandwidth: ${node.name} sends nothing back that is large enough to show it`,
         );
       }
-      const carry = probe.echo.bind(probe);
+      const echo = probe.echo.bind(probe);
       const send = async (): Promise<Millis> => {
         const sent = clock.now();
-        await carry(bytes);
+        await echo(bytes);
         return millis(clock.now() - sent);
       };
       const usual = await usualTimes(clock, send);
-      const ways = eachWay(spec.direction, (stream) => ({
+      const toxics = eachWay(spec.direction, (stream) => ({
         name: `bandwidth-${stream}`,
         type: 'bandwidth',
         direction: stream,
         attributes: { rate },
       }));
-      const slowing = { usual, slow: floor + (ways.length * PAYLOAD) / 2 };
-      // The rate of a payload, against the same just before: a PING passes any limit.
-      return withToxics([link], ways, () =>
+      const slowing = { usual, slow: floor + (toxics.length * PAYLOAD_TIME) / 2 };
+      // The proof needs a large payload, since a PING passes any limit.
+      return withToxics([link], toxics, () =>
         proveSlower(clock, `${bytes} bytes over ${link.name}`, slowing, send),
       );
     }),

@@ -1,13 +1,21 @@
-/** Blocks contenders' event loops: the process runs, but handles no timer and no answer. */
+/**
+ * The `block-loop` fault: keeps the event loop of a contender (a process that competes for the
+ * lock) busy. The process runs, but handles no timer and no reply, so it cannot renew its lease.
+ * The block ends by itself, and the contender then records a `gap` event, which is the proof.
+ */
 import { z } from 'zod';
 import { type Millis, millis, nanos } from '../model/time.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { contenderSelector } from './target.ts';
 
-/** On a busy machine the block may begin and end late. */
-const SLACK: Millis = 5_000;
-const LATE: Millis = 250;
+/**
+ * How much longer than the block the proof waits. On a busy machine the block may begin and end
+ * late.
+ */
+const EXTRA_WAIT: Millis = 5_000;
+/** The gap may exceed one and a half times the block by this much. */
+const MAX_LATE_END: Millis = 250;
 
 const parameters = z.strictObject({
   kind: z.literal('block-loop'),
@@ -35,8 +43,8 @@ export const blockLoop = defineFault({
             contenders.block(name, duration);
           },
           /**
-           * The contender reports gaps of its event loop. Ours is long enough, and ended that long
-           * after the request.
+           * The contender reports every gap of its event loop. This fault's gap is at least as long
+           * as the block, and ends at least that long after the request.
            */
           async prove(): Promise<Proof> {
             const gap = await context
@@ -46,7 +54,7 @@ export const blockLoop = defineFault({
                   event.writer === name &&
                   millis(event.to - event.from) >= duration &&
                   event.to >= requestedAt + nanos(duration),
-                duration + SLACK,
+                duration + EXTRA_WAIT,
               )
               .catch(() => undefined);
             if (gap?.type !== 'gap') {
@@ -55,9 +63,9 @@ export const blockLoop = defineFault({
             const length = millis(gap.to - gap.from);
             const busy = millis(gap.cpu);
             return {
-              // A stopped process uses no CPU. On a loaded machine a blocked one gets a small
-              // share, and ends a little late.
-              proved: length <= 1.5 * duration + LATE && busy >= duration / 20,
+              // The CPU time tells a blocked process from a stopped one, which uses none. On a
+              // loaded machine a blocked one gets only a small share, and ends a little late.
+              proved: length <= 1.5 * duration + MAX_LATE_END && busy >= duration / 20,
               detail: `the event loop of ${name} did not run for ${length.toFixed(0)} ms, of which it used the CPU for ${busy.toFixed(0)} ms`,
             };
           },

@@ -1,6 +1,8 @@
 /**
- * Cancels an acquire or a release, as a timeout or a shutdown would: by an interrupt, a context, a
- * task or an AbortSignal.
+ * The `cancel` fault: cancels a pending acquire or release of a contender (a process that competes
+ * for the lock), as a timeout or a shutdown would. Depending on the lock's language, that is an
+ * interrupt, a context, a task or an AbortSignal. The target may be one asker, which is a thread or
+ * task of the contender, such as `c1/2`.
  */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
@@ -10,9 +12,9 @@ import type { Millis } from '../model/time.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';
 import { defineFault, type Proof } from './fault.ts';
 
-/** How long the fault waits for such an operation. */
-const LIMIT: Millis = 5_000;
-const INTERVAL: Millis = 5;
+/** How long the fault keeps trying until there is such an operation to cancel. */
+const WAIT_LIMIT: Millis = 5_000;
+const RETRY_INTERVAL: Millis = 5;
 
 const parameters = z.strictObject({
   kind: z.literal('cancel'),
@@ -40,11 +42,11 @@ export const cancel = defineFault({
       return {
         async inject() {
           isCancelled = await until(
-            LIMIT,
+            WAIT_LIMIT,
             `${asker}'s ${operation}`,
             attempt,
             signal,
-            INTERVAL,
+            RETRY_INTERVAL,
           ).catch(() => false);
         },
         async prove(): Promise<Proof> {

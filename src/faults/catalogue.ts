@@ -1,4 +1,8 @@
-/** The faults that scenarios can name. */
+/**
+ * The list of all faults that a scenario can name in a step, such as
+ * `{ kind: 'kill', nodes: 'primary' }`. Nodes are servers, contenders are the processes that
+ * compete for the lock, and links are the proxies between them.
+ */
 
 import { UsageError } from '../model/errors.ts';
 import type { FaultSpec } from '../model/scenario.ts';
@@ -64,7 +68,10 @@ export const FAULTS: readonly Fault[] = [
   holdRequest,
 ];
 
-/** @throws UsageError naming the unknown fault or the wrong parameter. */
+/**
+ * Finds the fault of this kind, and validates its parameters.
+ * @throws UsageError naming the unknown fault or the wrong parameter
+ */
 export const checkFault = (spec: FaultSpec): CheckedFault => {
   const fault = FAULTS.find(({ kind }) => kind === spec.kind);
   if (!fault) {

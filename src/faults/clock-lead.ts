@@ -1,19 +1,23 @@
 /**
- * How far one clock is ahead of another. The result is a range: a reading takes time, and the clock
- * may have been read at any moment of it.
+ * Proves that a fault has stepped a clock, by measuring how far it is ahead of a reference clock. A
+ * reading takes time, so the clock is read between two readings of the reference. That gives a
+ * range for its lead, such as 2,998 to 3,004 ms, which must contain the expected lead.
  */
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { ClockReading } from '../servers/server.ts';
 import type { Proof } from './fault.ts';
 
-/** A smaller step could be hidden by the width of that range. */
+/** The smallest step that can be proved. A smaller one could hide in the width of the range. */
 export const LEAST_STEP: Millis = 100;
 
-/** A slower reading leaves the range too wide for a small step. It is then repeated. */
-const QUICK: Millis = 40;
-const QUICK_ENOUGH: Millis = 500;
-const LIMIT: Millis = 5_000;
+/**
+ * A measurement may take a quarter of the step, within these bounds. A slower one leaves the range
+ * too wide, and is repeated.
+ */
+const MIN_READING_LIMIT: Millis = 40;
+const MAX_READING_LIMIT: Millis = 500;
+const RETRY_LIMIT: Millis = 5_000;
 /** Some clocks are read in whole milliseconds. */
 const ROUNDING: Millis = 2;
 
@@ -29,7 +33,7 @@ interface ClockComparison {
   readonly by: Millis;
 }
 
-/** @throws TooLateError where no reading is quick enough. */
+/** @throws TooLateError if no measurement is quick enough */
 export const proveLead = async ({
   label,
   clock,
@@ -37,18 +41,20 @@ export const proveLead = async ({
   expected,
   by,
 }: ClockComparison): Promise<Proof> => {
-  const longest = Math.max(QUICK, Math.min(QUICK_ENOUGH, Math.abs(by) / 4));
-  const { least, most } = await until(LIMIT, `a quick reading of ${label}`, async () => {
+  const readingLimit = Math.max(MIN_READING_LIMIT, Math.min(MAX_READING_LIMIT, Math.abs(by) / 4));
+  const { minLead, maxLead } = await until(RETRY_LIMIT, `a quick reading of ${label}`, async () => {
     const before = await reference();
-    const there = await clock();
+    const reading = await clock();
     const after = await reference();
-    return after.to - before.from > longest
+    return after.to - before.from > readingLimit
       ? undefined
-      : { least: there.from - after.to, most: there.to - before.from };
+      : { minLead: reading.from - after.to, maxLead: reading.to - before.from };
   });
   return {
     proved:
-      most - least < Math.abs(by) && least - ROUNDING <= expected && expected <= most + ROUNDING,
-    detail: `${label} is ${least.toFixed(0)} to ${most.toFixed(0)} ms off`,
+      maxLead - minLead < Math.abs(by) &&
+      minLead - ROUNDING <= expected &&
+      expected <= maxLead + ROUNDING,
+    detail: `${label} is ${minLead.toFixed(0)} to ${maxLead.toFixed(0)} ms off`,
   };
 };

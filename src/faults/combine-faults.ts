@@ -1,12 +1,13 @@
 /**
- * Makes one fault of several: all are injected at once and healed at once, and it is proved if each
- * of them is.
+ * Combines several faults into one, for a step that hits several servers or processes. They are
+ * injected together and healed (undone) together. The combined fault is proved, which means seen to
+ * take effect, if each of them is.
  */
 import type { AimedFault, Proof } from './fault.ts';
 
 /**
- * If some are not proved, the detail names the first and counts the others: they mostly fail for
- * the same reason.
+ * Proved if all of them are. Otherwise the detail describes the first failure and counts the
+ * others, since they mostly fail for the same reason.
  */
 export const combineProofs = async (proofs: readonly Promise<Proof>[]): Promise<Proof> => {
   const all = await Promise.all(proofs);
@@ -19,6 +20,7 @@ export const combineProofs = async (proofs: readonly Promise<Proof>[]): Promise<
   };
 };
 
+/** `words` describes the combined fault in reports. */
 export const combineFaults = (faults: readonly AimedFault[], words: string): AimedFault => ({
   targets: faults.flatMap(({ targets }) => targets),
   nodes: [...new Set(faults.flatMap(({ nodes }) => nodes))],

@@ -1,4 +1,8 @@
-/** What all faults on contenders share: how they find their targets. */
+/**
+ * Shared code for the faults that hit contenders, which are the processes that compete for the
+ * lock. It finds the contenders that a scenario selects, such as `c1` or `the holder`, and combines
+ * the actions on each of them into one fault.
+ */
 import { InfrastructureError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';
@@ -6,7 +10,11 @@ import { combineFaults } from './combine-faults.ts';
 import type { AimedFault, FaultActions, FaultContext } from './fault.ts';
 import { findContenders } from './target.ts';
 
-/** @throws InfrastructureError if one of the contenders is not alive now */
+/**
+ * `verb` begins the fault's description, as in `kill c1`. `actions` says how to inject, prove and
+ * heal it for one contender.
+ * @throws InfrastructureError if one of the contenders is not alive now
+ */
 export const aimAtContenders = (
   context: FaultContext,
   wanted: NodeSelector,
@@ -25,14 +33,17 @@ export const aimAtContenders = (
   return combineFaults(faults, `${verb} ${list(names)}`);
 };
 
-/** Whether all its processes are stopped, or it has ended. */
+/**
+ * Whether all of the contender's processes are stopped (state `T`, as after SIGSTOP), or it has
+ * ended.
+ */
 export const isStopped = ({ contenders }: FaultContext, name: string): boolean =>
   contenders.supervisionOf?.(name)?.isSuspended !== false &&
   contenders.states(name).every((state) => state === 'T');
 
 /**
- * For faults that only a running contender can show.
- * @throws InfrastructureError
+ * A guard for faults whose effect can only be seen in a running contender.
+ * @throws InfrastructureError if the contender is stopped
  */
 export const mustRun = (context: FaultContext, name: string): void => {
   if (isStopped(context, name)) {

@@ -1,5 +1,10 @@
 /**
- * Drops the data from the primary to its replicas, or in both directions. Connections stay open.
+ * The `cut-replication` fault: drops the data that the primary sends to its replicas, and
+ * optionally their acknowledgements too. Connections stay open, and clients notice nothing. A lock
+ * that is granted now is missing on the replicas, so a later failover loses it.
+ *
+ * The data is dropped at the links, which are proxies between the servers. As proof, a marker is
+ * written on the primary and must not reach the replicas.
  */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
@@ -46,10 +51,10 @@ export const cutReplication = defineFault({
         `there is no replication link to ${primary.name}${to ? ` from ${to.join(', ')} alone` : ''}`,
       );
     }
-    const usual = await awaitReplicas(primary, replicas, context);
+    const usualDelay = await awaitReplicas(primary, replicas, context);
     return {
       ...blackHole(links, 'cut-replication', direction, () =>
-        proveReplicationCut(primary, replicas, usual, context),
+        proveReplicationCut(primary, replicas, usualDelay, context),
       ),
       targets: links.map(({ name }) => name),
       nodes: [primary.name, ...replicas.map(({ name }) => name)],

@@ -1,6 +1,8 @@
 /**
- * Cuts sentinels off from healthy nodes. Clients and replicas stay connected, and the sentinels may
- * replace a healthy primary.
+ * The `cut-sentinels` fault: cuts the Redis sentinels off from healthy servers (nodes), by dropping
+ * all traffic on the proxies (links) between them. Clients and replicas stay connected, so the
+ * sentinels may replace a primary that still grants locks. The fault is proved if the sentinels
+ * hear nothing of the node, while it still answers the test's own connection (the admin link).
  */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';

@@ -1,6 +1,8 @@
 /**
- * Cuts contenders' links to nodes in one direction or both. Connections stay open, and nothing
- * passes.
+ * The `cut` fault: a network partition between contenders (the processes that compete for the lock)
+ * and servers (nodes), in one direction or both. Nothing passes the link, which is the proxy
+ * between them, but connections stay open. The data arrives when the fault is healed. The proof
+ * uses a probe, which is a connection of the test over the same link.
  */
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
@@ -18,6 +20,8 @@ export const cut = defineFault({
   needs: (spec) => ({
     ...linkNeeds(spec),
     outages: true,
+    // Proving a cut of one direction needs the server's protocol, to see whether a command has
+    // arrived.
     abilities: spec.direction === 'both' ? [] : ['protocol'],
   }),
   aim: async (spec, context) => ({

@@ -1,4 +1,7 @@
-/** Expects a fault to be proved, or not to be. A failure shows the detail of the proof. */
+/**
+ * Asserts that a fault was proved (seen to take effect), or that it was not. If the assertion
+ * fails, its message says what was seen.
+ */
 import { expect } from 'vitest';
 import type { Proof } from './fault.ts';
 

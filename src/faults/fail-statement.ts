@@ -1,4 +1,12 @@
-/** Makes one statement of a contender time out on PostgreSQL, which also aborts its transaction. */
+/**
+ * The `fail-statement` fault: answers one PostgreSQL statement of a contender (an instance of the
+ * program under test) with a statement timeout, which also aborts its transaction. This tests
+ * whether the lock is released after failed work.
+ *
+ * The statement is chosen by its shape, which is its text without values. Injecting sets a trap for
+ * it in the tap, the proxy that the contender's queries pass. The error is sent in `prove`, once
+ * the trap has caught the statement.
+ */
 
 import { z } from 'zod';
 import type { Trap } from '../model/trap.ts';

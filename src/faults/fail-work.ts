@@ -1,4 +1,9 @@
-/** Makes the work of an application's holder fail, with all its retries. */
+/**
+ * The `fail-work` fault: makes the work of a lock's holder fail, to test whether the lock is
+ * released afterwards. It is for applications whose work is a call to the work address, an HTTP
+ * endpoint of the test. The open call fails, and so do its retries, until another instance has
+ * taken over or `atMost` has passed.
+ */
 
 import { z } from 'zod';
 import { aimAtContenders } from './contender-fault.ts';

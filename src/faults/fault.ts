@@ -1,6 +1,14 @@
 /**
- * What every fault is. When its step is triggered it is aimed at the targets of that moment,
- * injected, and proved. Later it is healed, and the healing is proved.
+ * The interface of all faults, and `defineFault`, with which each file of this folder declares one.
+ * A fault goes through these stages:
+ *
+ * 1. `check` validates its parameters from the scenario, before any server starts.
+ * 2. `aim` finds its targets when its step is triggered, such as the current primary.
+ * 3. `inject` causes the fault, and `prove` checks that it has really taken effect.
+ * 4. `heal` undoes it, and `proveHealed` checks that too.
+ *
+ * The targets are nodes (servers), contenders (the processes that compete for the lock), and links
+ * (the proxies between them). The nemesis, which executes a scenario's steps, calls the stages.
  */
 import type { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
@@ -16,8 +24,9 @@ import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { ActiveEffects } from './active-effects.ts';
 
 /**
- * Fails a copy's open call to the work address, and its retries until the result is disposed of.
- * Undefined if it has no open call.
+ * Fails an instance's open call to the work address (the test's HTTP endpoint that stands for the
+ * protected work), and its retries until the result is disposed of. It returns undefined if there
+ * is no open call.
  */
 export type FailWork = (copy: string, how: 'status' | 'reset') => Disposable | undefined;
 
@@ -27,11 +36,12 @@ export type FailWork = (copy: string, how: 'status' | 'reset') => Disposable | u
 export interface FaultContext {
   readonly cluster: Cluster;
   readonly contenders: ContenderControl;
+  /** The proxy that records the contenders' requests, and can catch a single one. */
   readonly tap: TapControl;
   /** Only for an application that calls the work address. */
   readonly failWork?: FailWork | undefined;
   readonly clock: Clock;
-  /** Draws from the run's seed. */
+  /** Random numbers from the run's seed. */
   readonly random: () => number;
   /** Aborts when the run is to end. Healing ignores it. */
   readonly signal: AbortSignal;
@@ -45,8 +55,8 @@ export interface FaultContext {
   /** The effects of all faults in force, so that faults on one target can be combined. */
   readonly activeEffects: ActiveEffects;
   /**
-   * Resolves with the first such event since the step was armed. It may be older than the fault, so
-   * check its time.
+   * Resolves with the first matching event of the history since the step began to wait for its
+   * trigger. The event may be older than the fault, so check its time.
    * @throws InfrastructureError after `limit`
    */
   next(wanted: (event: HistoryEvent) => boolean, limit: Millis): Promise<HistoryEvent>;
@@ -75,6 +85,7 @@ export interface FaultActions {
   readonly healLimit?: Millis;
 }
 
+/** A fault whose targets have been found, so that it is ready to be injected. */
 export interface AimedFault extends FaultActions {
   /** Nodes, links or contenders acted on. */
   readonly targets: readonly string[];
@@ -93,17 +104,21 @@ export interface FaultNeeds {
   readonly contenders: readonly string[] | 'all';
   /** Contenders' links that can be taken down (src/servers/links/outage.ts). */
   readonly outages: boolean;
-  /** Servers whose processes we may end, stop or slow: those that we started. */
+  /**
+   * It ends, stops or slows server processes, which is only allowed for servers that we started.
+   */
   readonly processes: boolean;
   /** It works only on servers that store keys, so not on sentinels. */
   readonly keyServers: boolean;
   /** What the servers must be able to do. */
   readonly abilities: readonly Ability[];
-  /** Servers run with native/preload.c. */
+  /**
+   * The servers must run with native/preload.c, which can step their clocks and slow their disks.
+   */
   readonly processControls: boolean;
   /** Contenders whose wall clock can be stepped (src/testbed/contender/clock-steps.ts). */
   readonly contenderClocks: boolean;
-  /** A count of how often a server was throttled. */
+  /** The system must report how often a server's CPU was throttled. */
   readonly throttleCounts: boolean;
 }
 

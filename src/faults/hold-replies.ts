@@ -1,6 +1,10 @@
 /**
- * Delays every answer of a node to contenders until it is healed. So a fault can come in the middle
- * of a lock's operation.
+ * The `hold-replies` fault: holds back every reply of a server (node) to the contenders, which are
+ * the processes that compete for the lock, until it is healed. Their commands still arrive and are
+ * applied. So another fault can be placed in the middle of a lock's operation, such as after the
+ * server has set the key and before the client knows it.
+ *
+ * It is a very long latency toxic on the link, which is a Toxiproxy proxy.
  */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
@@ -10,18 +14,18 @@ import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
 import { arrivalInWords, prepareArrival } from './probed-link.ts';
 import { wholeMillis, withToxics } from './toxics.ts';
 
-/** Longer than any run. Removing the toxic delivers what it held at once. */
-const LONG: Millis = 3_600_000;
+/** Longer than any run. Removing the toxic delivers the held replies at once. */
+const DEFAULT_HOLD: Millis = 3_600_000;
 
 /** The proof takes up to a second to see that no answer comes. */
-const SHORTEST: Millis = 2_000;
+const MIN_HOLD: Millis = 2_000;
 
 const parameters = z.strictObject({
   kind: z.literal('hold-replies'),
   ...linkParameters,
   atMost: wholeMillis
-    .min(SHORTEST, `at least ${SHORTEST} ms, or it cannot be proved`)
-    .default(LONG)
+    .min(MIN_HOLD, `at least ${MIN_HOLD} ms, or it cannot be proved`)
+    .default(DEFAULT_HOLD)
     .describe('Milliseconds after which an answer goes on by itself.'),
 });
 

@@ -1,6 +1,10 @@
 /**
- * Holds one request of a contender back, so that a rival can overtake it between its check and its
- * lock.
+ * The `hold-request` fault: holds back one request of a contender (an instance of the program under
+ * test) until it is healed. This lets another instance overtake it, for example between checking
+ * that a job is due and taking the lock.
+ *
+ * The request is chosen by its shape, which is its text without values. A trap for it is set in the
+ * tap, the proxy that the contender's requests pass.
  */
 
 import { z } from 'zod';
@@ -39,6 +43,8 @@ export const holdRequest = defineFault({
             holds: 'request',
             scope: 'connection',
           });
+          // The contender may have been kept waiting, so that it could not send the request before
+          // the trap was set.
           await context.contenders.gate(name, 'acquire', 'open');
         },
         async prove(): Promise<Proof> {

@@ -1,6 +1,11 @@
 /**
- * Cuts the primary off from all other servers, but not from clients. Another server replaces it,
- * and clients may not notice.
+ * The `isolate-primary` fault: cuts the primary off from all other servers, but not from its
+ * clients. Another server replaces it, while clients may go on using the old one, so two primaries
+ * may grant the same lock.
+ *
+ * The traffic is dropped at the links, which are proxies between the servers. The fault is proved
+ * if the others hear nothing of the primary, while it still answers the test's own connection (the
+ * admin link).
  */
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
@@ -17,7 +22,7 @@ export const isolatePrimary = defineFault({
   needs: () => ({ abilities: ['succession', 'server-links'] }),
   async aim(_, context) {
     const { cluster } = context;
-    const who = cluster.withRole('sentinel').length > 0 ? 'sentinels' : 'the others';
+    const observers = cluster.withRole('sentinel').length > 0 ? 'sentinels' : 'the others';
     const primary = await findPrimary(context);
     const replicas = await findNodes(context, 'replicas');
     const { replication } = primary.server;
@@ -27,23 +32,23 @@ export const isolatePrimary = defineFault({
       ({ from, to, ofContenders }) =>
         !ofContenders && (to === primary.name || (!replication && from === primary.name)),
     );
-    const usual = replication ? await awaitReplicas(primary, replicas, context) : 0;
+    const usualDelay = replication ? await awaitReplicas(primary, replicas, context) : 0;
     const prove = async (): Promise<Proof> => {
       const cut = replication
-        ? await proveReplicationCut(primary, replicas, usual, context)
+        ? await proveReplicationCut(primary, replicas, usualDelay, context)
         : undefined;
       const silent = await successionOf(context).isIsolated(primary.name, context.signal);
       const answers = await primary.server.answers();
       return {
         proved: cut?.proved !== false && silent && answers,
-        detail: `${cut ? `${cut.detail}; ` : ''}${who} ${silent ? 'hear nothing of' : 'still hear'} it; ${primary.name} ${answers ? 'answers' : 'does not answer'} its admin link`,
+        detail: `${cut ? `${cut.detail}; ` : ''}${observers} ${silent ? 'hear nothing of' : 'still hear'} it; ${primary.name} ${answers ? 'answers' : 'does not answer'} its admin link`,
       };
     };
     return {
       ...blackHole(links, 'isolate-primary', 'both', prove),
       targets: links.map(({ name }) => name),
       nodes: [primary.name],
-      words: `cut ${primary.name} off from ${who === 'sentinels' ? 'sentinels and replicas' : who}`,
+      words: `cut ${primary.name} off from ${observers === 'sentinels' ? 'sentinels and replicas' : observers}`,
     };
   },
 });

@@ -1,4 +1,8 @@
-/** Cuts all links of nodes: the node runs, and only we can reach it. */
+/**
+ * The `isolate` fault: cuts all links (proxies) to and from some servers (nodes), in both
+ * directions. Such a node keeps running, but only the test can reach it, over its own admin link.
+ * As proof, a probe connection over each client link must get no answer and deliver no command.
+ */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import type { Node } from '../servers/cluster.ts';
@@ -13,18 +17,19 @@ import { blackHole } from './toxics.ts';
 const parameters = z.strictObject({ kind: z.literal('isolate'), nodes: selector });
 
 /**
- * Sentinels share their links, and so do replicas that no fault names.
+ * Checks that a node which connects to other servers has links of its own. Sentinels share theirs,
+ * and so do replicas that no fault names. Cutting a shared link would hit other nodes too.
  * @throws UsageError if the node has no links of its own to cut
  */
-const refuseShared = async (
+const assertHasOwnLinks = async (
   { name, role }: Node,
   links: readonly Link[],
   { cluster }: FaultContext,
 ): Promise<void> => {
-  const ownLinks = links.some(({ from }) => from === name);
-  const asks =
+  const hasOwnLinks = links.some(({ from }) => from === name);
+  const connectsToOthers =
     role === 'sentinel' || (role === 'replica' && (await cluster.succession?.primary()) !== name);
-  if (asks && !ownLinks) {
+  if (connectsToOthers && !hasOwnLinks) {
     throw new UsageError(`isolate: ${name} shares its own links with others`, {
       hint: 'A replica gets links of its own where it is named (nodes: redis-7); a sentinel can be paused or killed.',
     });
@@ -52,7 +57,7 @@ export const isolate = defineFault({
         const links = context.cluster.links.filter(
           ({ to, from }) => to === node.name || from === node.name,
         );
-        await refuseShared(node, links, context);
+        await assertHasOwnLinks(node, links, context);
         const probed = await Promise.all(
           links
             .filter(({ ofContenders }) => ofContenders)
@@ -61,13 +66,13 @@ export const isolate = defineFault({
         const arrivals = await Promise.all(probed.map(prepareArrival));
         const prove = async (): Promise<Proof> => {
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
-          const through = seen.filter(
+          const leakingProbes = seen.filter(
             ({ stood, answered, arrived }) => !stood || answered || arrived,
           ).length;
-          const direct = await node.server.answers();
+          const answersDirectly = await node.server.answers();
           return {
-            proved: through === 0 && direct,
-            detail: `${through} of ${probed.length} probes to ${node.name} got through or lost their connection; it ${direct ? 'answers' : 'does not answer'} its admin link`,
+            proved: leakingProbes === 0 && answersDirectly,
+            detail: `${leakingProbes} of ${probed.length} probes to ${node.name} got through or lost their connection; it ${answersDirectly ? 'answers' : 'does not answer'} its admin link`,
           };
         };
         return {

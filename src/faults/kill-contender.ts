@@ -1,6 +1,8 @@
 /**
- * Kills contenders with all their processes, or their machines with them. Healing starts the next
- * incarnation of each.
+ * The `kill-contender` fault: kills contenders (the processes that compete for the lock) with
+ * SIGKILL, including their child processes. Healing restarts each of them. With `unnoticed`, their
+ * network links are cut first, as if their machines had lost power, so that the servers do not see
+ * their connections close.
  */
 import { z } from 'zod';
 import type { NodeSelector } from '../model/scenario.ts';
@@ -32,6 +34,7 @@ export const killContender = defineFault({
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {
       const effect = `death of ${name}`;
+      // Several faults may kill one contender. It restarts when the last of them is healed.
       return {
         ...activeEffects.add(effect, 1, (all) =>
           all.length > 0
@@ -59,8 +62,9 @@ export const killContender = defineFault({
 });
 
 /**
- * The links are cut before the death, or the system would close the connections. Its proof would
- * take a while, and the holder might leave meanwhile.
+ * Combines the kill with a cut of the contender's links. The cut comes first, or the operating
+ * system would close the connections. The kill does not wait for the proof of the cut, since that
+ * takes a while, and the holder might leave meanwhile.
  */
 const behindCutLinks = async (
   death: AimedFault,

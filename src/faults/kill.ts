@@ -1,6 +1,10 @@
 /**
- * Ends nodes. Healing starts them again, with what they have on disk. Contenders reach an
- * independent node again only after we have counted its keys.
+ * The `kill` fault: ends the processes of servers (nodes). Healing starts them again with what they
+ * have on disk, optionally after removing some of that, as a power loss would.
+ *
+ * The test checks both steps over its own connection, the admin link. A restarted independent Redis
+ * without persistence must be empty. So the contenders (the processes that compete for the lock)
+ * are kept away from it until its keys have been counted.
  */
 import { z } from 'zod';
 import { pause } from '../model/deadline.ts';
@@ -20,8 +24,8 @@ import { aimAtNodes, mustPersist } from './node-fault.ts';
 import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
 
-const STATE_INTERVAL: Millis = 1_000;
-const SILENCE: Millis = 100;
+const STATE_POLL_INTERVAL: Millis = 1_000;
+const ANSWER_LIMIT: Millis = 100;
 /** As for a first start: a server on Java takes long on a busy machine. */
 const RESTART_LIMIT: Millis = 30_000;
 
@@ -39,8 +43,8 @@ const parameters = z.strictObject({
 });
 
 /**
- * Keeps contenders out during `work`, if the node is independent. A replica gets its keys from the
- * primary, so counting them proves nothing.
+ * Closes the contenders' links to the node during `work`, if the node is independent. A replica
+ * gets its keys from the primary, so counting them would prove nothing.
  */
 const behindClosedLinks = async (
   context: FaultContext,
@@ -59,20 +63,23 @@ const behindClosedLinks = async (
   }
 };
 
+/** Whether the node must be empty after a restart. */
 const isVolatile = async ({ server, role }: Node): Promise<boolean> =>
   role === 'independent' &&
   server.persistence !== undefined &&
   !(await server.persistence.isEnabled());
 
 /**
- * @throws InfrastructureError with the last line of its log, within a second if the server has
- *   ended again. UsageError for a server of the user's
+ * Waits until the restarted server answers. If it exits again, that is noticed within a second.
+ * @throws InfrastructureError with the last line of its log, or UsageError if the user has defined
+ *   the server
  */
 const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Promise<void> => {
   const settled = new AbortController();
   const failure = async (): Promise<never> => {
-    do await pause(STATE_INTERVAL, settled.signal);
-    while ((await runtime.state(name)) !== 'exited');
+    do {
+      await pause(STATE_POLL_INTERVAL, settled.signal);
+    } while ((await runtime.state(name)) !== 'exited');
     const line = (await runtime.logs()).get(name)?.trimEnd().split('\n').at(-1);
     if (role === 'other') {
       throw new UsageError(
@@ -105,24 +112,26 @@ const endNode = async (
   const before = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
   let after: ServerProcess = before;
-  let lost = '';
+  let lossInWords = '';
   /** The node already ran when it was to be healed. */
-  let early = false;
+  let wasAlreadyRunning = false;
+  // `heal` may be called again after a failure, and must not start the node twice.
   let started = false;
   return {
     inject: () => runtime.kill(node.name, how === 'kill' ? 'SIGKILL' : 'SIGTERM'),
     async prove(): Promise<Proof> {
       const state = await runtime.state(node.name);
-      const answers = await node.server.answers(SILENCE);
+      const answers = await node.server.answers(ANSWER_LIMIT);
       return {
         proved: state === 'exited' && !answers,
         detail: `${node.name}: process ${state}, ${answers ? 'still answers' : 'silent on its admin link'}`,
       };
     },
     async heal(): Promise<void> {
-      early = !started && ['running', 'stopped'].includes(await runtime.state(node.name));
-      if (early) return;
-      if (lose && !started) lost = `, ${await node.server.loseData?.(runtime, lose)}`;
+      wasAlreadyRunning =
+        !started && ['running', 'stopped'].includes(await runtime.state(node.name));
+      if (wasAlreadyRunning) return;
+      if (lose && !started) lossInWords = `, ${await node.server.loseData?.(runtime, lose)}`;
       await behindClosedLinks(context, node, async () => {
         if (!started) await runtime.start(node.name);
         started = true;
@@ -132,24 +141,24 @@ const endNode = async (
     },
     healLimit: RESTART_LIMIT + 5_000,
     async proveHealed(): Promise<Proof> {
-      if (early) {
+      if (wasAlreadyRunning) {
         return {
           proved: false,
           detail: `${node.name} ran before it was healed: it had not ended, or somebody has started it again`,
         };
       }
-      const again = after.id !== before.id;
+      const isNewProcess = after.id !== before.id;
       return {
-        proved: again && (!mustBeEmpty || after.keys === 0),
-        detail: `${node.name}: ${again ? 'another' : 'the same'} process${after.keys === undefined ? '' : `, ${after.keys} keys`}${lost}`,
+        proved: isNewProcess && (!mustBeEmpty || after.keys === 0),
+        detail: `${node.name}: ${isNewProcess ? 'another' : 'the same'} process${after.keys === undefined ? '' : `, ${after.keys} keys`}${lossInWords}`,
       };
     },
   };
 };
 
 /**
- * Servers that have all lost their data are set up again. Otherwise the remaining ones know the
- * setup.
+ * If all servers lose all their data, the user's setup command runs again after the healing.
+ * Otherwise the remaining servers still have what it set up.
  */
 const withSetup = (
   fault: AimedFault,

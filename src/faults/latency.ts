@@ -1,7 +1,11 @@
 /**
- * Delays what passes a link, by a fixed time or with jitter. Toxiproxy draws the jitter for each
- * chunk of data, and takes no seed. We cannot draw it ourselves either: each change of the latency
- * would release what is delayed at that moment.
+ * The `latency` fault: delays the traffic between contenders (the processes that compete for the
+ * lock) and servers, by a fixed time or with jitter. It adds a toxic to their link, which is a
+ * Toxiproxy proxy. As proof, the round trips of a probe connection must be slower than before.
+ *
+ * The jitter does not follow the run's seed. Toxiproxy picks it for each chunk of data, and takes
+ * no seed. We cannot pick it ourselves either, because each change of the latency would release the
+ * data that is delayed at that moment.
  */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
@@ -17,6 +21,7 @@ import { type ProbedLink, timeAnswer } from './probed-link.ts';
 import { proveSlower } from './slower.ts';
 import { delay, eachWay, wholeMillis, withToxics } from './toxics.ts';
 
+/** How much longer than expected a probe may take before it counts as unanswered. */
 const SLACK: Millis = 2_000;
 
 const parameters = z.strictObject({
@@ -30,8 +35,9 @@ const parameters = z.strictObject({
 type LatencyParameters = z.infer<typeof parameters>;
 
 /**
- * `late`: an answer that takes as long counts as delayed, for each direction. `percent`: how many
- * answers are, since jitter makes some early.
+ * What the proof should expect. `late` is the delay, for each direction, from which an answer
+ * counts as slowed. `percent` is the share of answers that will be that slow, since jitter lets
+ * some through early.
  */
 const lateness = (
   { latency, jitter }: LatencyParameters,
@@ -64,7 +70,8 @@ const slowDown = (
     direction: stream,
     attributes: { latency, jitter },
   }));
-  // Over a connection from before the fault, compared with the answers just before it.
+  // The probe's connection was opened before the fault, and its times are compared with those from
+  // just before it.
   return withToxics([link], toxics, () =>
     proveSlower(clock, `a probe over ${link.name}`, slowing, () =>
       timeAnswer(probed, clock, limit),

@@ -1,6 +1,8 @@
 /**
- * What all faults on contenders' links share: how they find the links, and a probe over each that
- * proves the fault and its healing.
+ * Shared code for the faults on links. A link is the proxy between contenders (the processes that
+ * compete for the lock) and one server (node). This file finds the links that a scenario selects,
+ * and opens a probe over each: a connection of the test, which shows the fault's effect and later
+ * its healing. Each fault supplies only what it does to one link.
  */
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
@@ -27,6 +29,10 @@ interface LinkParameters {
   readonly from: NodeSelector;
 }
 
+/**
+ * A fault that hits only some contenders needs separate links for them. Otherwise all may share
+ * one.
+ */
 export const linkNeeds = ({ from }: Pick<LinkParameters, 'from'>): Partial<FaultNeeds> => {
   const names = typeof from === 'string' ? [from] : from;
   if (names.includes('contenders')) return {};
@@ -35,16 +41,18 @@ export const linkNeeds = ({ from }: Pick<LinkParameters, 'from'>): Partial<Fault
 
 /** What one kind of fault does to one link. */
 export interface LinkFaultActions extends Omit<FaultActions, 'proveHealed'> {
-  /** Adds to the proof of the healing, in words. */
+  /** More detail for the proof of the healing. */
   healed?(): string;
 }
 
+/** A filter for the links of these contenders. */
 const linksFrom = (context: FaultContext, from: NodeSelector): ((link: Link) => boolean) => {
   if ([from].flat().includes('contenders')) return ({ ofContenders }) => ofContenders;
   const names = findContenders(context, from);
   return (link) => names.includes(link.from);
 };
 
+/** Describes the affected traffic, for each direction. */
 const TRAFFIC = {
   both: (clients: string, servers: string) => `the link from ${clients} to ${servers}`,
   upstream: (clients: string, servers: string) => `requests from ${clients} to ${servers}`,
@@ -52,7 +60,10 @@ const TRAFFIC = {
 };
 
 /**
- * @throws UsageError if contenders have no such link, InfrastructureError if one is blocked already
+ * Finds the links, and combines the `actions` on each into one fault. `verb` begins its
+ * description, as in `cut the link from c1 to redis-1`.
+ * @throws UsageError if the contenders have no such link, InfrastructureError if one is blocked
+ *   already
  */
 export const aimAtLinks = async (
   context: FaultContext,

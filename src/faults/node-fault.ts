@@ -1,4 +1,8 @@
-/** What all faults on nodes share: how they find their targets, which must run. */
+/**
+ * Shared code for the faults that hit servers (nodes). It finds the nodes that a scenario selects,
+ * such as `redis-1` or `primary`, and combines the actions on each into one fault. The actions
+ * inject the fault, prove that it has taken effect, heal (undo) it, and prove that too.
+ */
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';
@@ -10,7 +14,10 @@ import { findNodes } from './target.ts';
 /** `targets`: what it acts on, if not the node itself. */
 type NodeFaultActions = FaultActions & Partial<Pick<AimedFault, 'targets'>>;
 
-/** @throws InfrastructureError if one of the nodes does not run now */
+/**
+ * `inWords` describes the fault for some node names, as in `kill redis-1 and redis-2`.
+ * @throws InfrastructureError if one of the nodes does not run now
+ */
 export const aimAtNodes = async (
   context: FaultContext,
   wanted: NodeSelector,
@@ -34,7 +41,7 @@ export const aimAtNodes = async (
 };
 
 /**
- * `fault`: in words.
+ * A guard for faults that need data on disk. `fault` names the fault in the error.
  * @throws UsageError for a Redis that keeps its data in memory only
  */
 export const mustPersist = async ({ name, server }: Node, fault: string): Promise<void> => {

@@ -1,12 +1,16 @@
-/** Stops nodes without ending them: connections stay open, and data waits in their sockets. */
+/**
+ * The `pause` fault: freezes servers (nodes) without ending them. Their connections stay open, and
+ * data waits in their sockets until the fault is healed. It is proved if the process is stopped,
+ * and does not answer the test's own connection (the admin link).
+ */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { aimAtNodes } from './node-fault.ts';
 import { selector } from './target.ts';
 
-const SILENCE: Millis = 100;
-const THAW_LIMIT: Millis = 5_000;
+const ANSWER_LIMIT: Millis = 100;
+const RESUME_LIMIT: Millis = 5_000;
 
 const parameters = z.strictObject({
   kind: z.literal('pause'),
@@ -32,7 +36,7 @@ export const pauseFault = defineFault({
         inject: () => runtime.pause(name, how),
         async prove(): Promise<Proof> {
           const state = await runtime.state(name);
-          const answers = await server.answers(SILENCE);
+          const answers = await server.answers(ANSWER_LIMIT);
           return {
             proved: state === 'stopped' && !answers,
             detail: `${name}: process ${state}, ${answers ? 'still answers' : 'silent on its admin link'}`,
@@ -40,7 +44,7 @@ export const pauseFault = defineFault({
         },
         heal: () => runtime.resume(name, how),
         async proveHealed(): Promise<Proof> {
-          await server.answered(THAW_LIMIT);
+          await server.answered(RESUME_LIMIT);
           return { proved: true, detail: `${name} answers its admin link` };
         },
       }),

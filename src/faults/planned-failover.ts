@@ -1,4 +1,8 @@
-/** Promotes another server, as an operator does before maintenance, or when the primary is gone. */
+/**
+ * The `planned-failover` fault: promotes another server to primary, as an operator does before
+ * maintenance, or when the primary is gone. It is proved once another server is the primary.
+ * `Succession` is the interface through which each kind of server reports and replaces its primary.
+ */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { messageOf } from '../model/errors.ts';
@@ -7,8 +11,8 @@ import { SUCCESSION_INTERVAL } from '../servers/server.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { successionOf } from './target.ts';
 
-/** A step's own limit may be shorter. */
-const LIMIT: Millis = 60_000;
+/** How long the proof waits for a new primary. A step's own limit may be shorter. */
+const FAILOVER_LIMIT: Millis = 60_000;
 
 const parameters = z.strictObject({ kind: z.literal('planned-failover') });
 
@@ -21,14 +25,16 @@ export const plannedFailover = defineFault({
   async aim(_, context) {
     const { cluster, signal } = context;
     const succession = successionOf(context);
-    const before = await succession.primary();
+    const oldPrimary = await succession.primary();
     let refusal: string | undefined;
     const nodes = cluster.lockNodes.map(({ name }) => name);
     return {
-      targets: before === undefined ? nodes : [before],
+      targets: oldPrimary === undefined ? nodes : [oldPrimary],
       nodes,
-      words: `planned failover${before === undefined ? '' : ` from ${before}`}`,
-      /** Sentinels refuse if no replica is fit. */
+      words: `planned failover${oldPrimary === undefined ? '' : ` from ${oldPrimary}`}`,
+      /**
+       * Sentinels refuse if no replica is fit. That leaves the fault unproved, and is not an error.
+       */
       async inject(): Promise<void> {
         await succession.handOver?.().catch((error: unknown) => {
           refusal = messageOf(error);
@@ -36,23 +42,23 @@ export const plannedFailover = defineFault({
       },
       async prove(): Promise<Proof> {
         if (refusal !== undefined) return { proved: false, detail: refusal };
-        const moved = async (): Promise<string | undefined> => {
-          const now = await succession.primary();
-          return now === before ? undefined : now;
+        const newPrimary = async (): Promise<string | undefined> => {
+          const primary = await succession.primary();
+          return primary === oldPrimary ? undefined : primary;
         };
-        const now = await until(
-          LIMIT,
+        const primary = await until(
+          FAILOVER_LIMIT,
           'the planned failover',
-          moved,
+          newPrimary,
           signal,
           SUCCESSION_INTERVAL,
         ).catch(() => undefined);
         return {
-          proved: now !== undefined,
+          proved: primary !== undefined,
           detail:
-            now === undefined
-              ? `${before ?? 'none'} is still the ${succession.title}`
-              : succession.proof(now),
+            primary === undefined
+              ? `${oldPrimary ?? 'none'} is still the ${succession.title}`
+              : succession.proof(primary),
         };
       },
       // The new primary stays: an operator would not undo a failover either.

@@ -1,6 +1,8 @@
 /**
- * A contenders' link with a connection of ours over it, the probe. It shows how long answers take,
- * and whether commands arrive.
+ * Measures a link from the outside, to prove that a network fault has taken effect or is healed. A
+ * link is the proxy between the contenders (the processes that compete for the lock) and a server
+ * (node). The probe is a connection of the test over that link, opened before the fault. It shows
+ * how long answers take, and whether commands arrive.
  */
 
 import { until } from '../model/deadline.ts';
@@ -13,23 +15,29 @@ import type { FaultContext, Proof } from './fault.ts';
 import { usualTimes } from './slower.ts';
 
 const CONNECT_LIMIT: Millis = 5_000;
-/** An answer on loopback takes a millisecond, and on a busy machine some more. */
-const SILENCE: Millis = 150;
-/** The fault lasts while we wait, and a short one must stay shorter than a lease. */
-const LONGEST_SILENCE: Millis = 1_000;
+/**
+ * The minimum wait for an answer. One takes a millisecond on loopback, and longer on a busy
+ * machine.
+ */
+const MIN_SILENCE: Millis = 150;
+/**
+ * The maximum wait. The fault lasts while we wait, and a short fault must stay shorter than a
+ * lease.
+ */
+const MAX_SILENCE: Millis = 1_000;
 
 /**
  * How long to wait before an answer counts as missing, given how long answers took before the
  * fault.
  */
 export const silenceAfter = (usual: readonly Millis[]): Millis =>
-  Math.min(LONGEST_SILENCE, SILENCE + 3 * Math.max(...usual));
+  Math.min(MAX_SILENCE, MIN_SILENCE + 3 * Math.max(...usual));
 
 /**
- * Few answers can be measured under another fault. On a busy machine later ones may be quicker, by
- * this factor at most.
+ * Scales the fastest measured answer down to the `floor`. Few answers can be measured under another
+ * fault, and on a busy machine later ones may be quicker, by this factor at most.
  */
-const LEAST_SHARE = 0.9;
+const FLOOR_FACTOR = 0.9;
 
 export interface ProbedLink {
   readonly link: Link;
@@ -69,13 +77,15 @@ const answered = async (probe: Probe, limit: Millis, signal?: AbortSignal): Prom
     },
   );
 
+/** The names of the faults that are on the link now. */
 const otherFaultsOn = async (link: Link): Promise<string[]> => [
   ...(await link.toxics()),
   ...((await link.isClosed()) ? ['refuse'] : []),
 ];
 
 /**
- * @throws InfrastructureError if the link is blocked already: then a further fault would show no
+ * Opens a probe over the link, and measures its usual round trips.
+ * @throws InfrastructureError if the link is blocked already, since a further fault would show no
  *   effect
  */
 export const probeLink = async (
@@ -87,13 +97,13 @@ export const probeLink = async (
   const probe = cluster.probe(link);
   if (!(await answered(probe, CONNECT_LIMIT, signal))) {
     await probe[Symbol.asyncDispose]();
-    const inTheWay = (await otherFaultsOn(link)).join(', ');
+    const blockers = (await otherFaultsOn(link)).join(', ');
     throw new InfrastructureError(
-      `nothing comes through ${link.name}${inTheWay && `: other faults are on it (${inTheWay})`}`,
+      `nothing comes through ${link.name}${blockers && `: other faults are on it (${blockers})`}`,
     );
   }
   const usual = await usualTimes(clock, () => timeAnswer({ link, probe }, clock, CONNECT_LIMIT));
-  const floor = (await otherFaultsOn(link)).length === 0 ? 0 : LEAST_SHARE * Math.min(...usual);
+  const floor = (await otherFaultsOn(link)).length === 0 ? 0 : FLOOR_FACTOR * Math.min(...usual);
   return { link, node, probe, usual, floor, silence: silenceAfter(usual) };
 };
 
@@ -102,19 +112,19 @@ export const probeLink = async (
  * counts as healed of this one.
  */
 export const proveWhole = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
-  const left = await otherFaultsOn(link);
-  const whole =
-    (await node.runs()) && (await answered(probe, left.length > 0 ? SILENCE : CONNECT_LIMIT));
+  const otherFaults = await otherFaultsOn(link);
+  const works =
+    (await node.runs()) &&
+    (await answered(probe, otherFaults.length > 0 ? MIN_SILENCE : CONNECT_LIMIT));
   await probe[Symbol.asyncDispose]();
-  const runs = whole || (await node.runs());
-  const seen = whole
-    ? `a probe over ${link.name} is answered`
-    : runs
-      ? `a probe over ${link.name} is not answered`
-      : `${node.name} does not run`;
+  const runs = works || (await node.runs());
+  const seen = runs
+    ? `a probe over ${link.name} is ${works ? 'answered' : 'not answered'}`
+    : `${node.name} does not run`;
   return {
-    proved: whole || !runs || left.length > 0,
-    detail: left.length > 0 ? `${seen}, other faults are on it: ${left.join(', ')}` : seen,
+    proved: works || !runs || otherFaults.length > 0,
+    detail:
+      otherFaults.length > 0 ? `${seen}, other faults are on it: ${otherFaults.join(', ')}` : seen,
   };
 };
 
@@ -143,6 +153,12 @@ export const prepareArrival = async ({
   };
 };
 
-/** In words, for the proof. */
-export const arrivalInWords = ({ link }: ProbedLink, seen: ObservedArrival): string =>
-  `a probe over ${link.name} was ${seen.answered ? 'answered' : 'not answered'}${seen.arrived === undefined ? '' : ` and its command ${seen.arrived ? 'arrived' : 'did not arrive'}`}${seen.stood ? '' : ', but its connection had been closed'}`;
+/** Describes what the probe saw, for the detail of a proof. */
+export const arrivalInWords = ({ link }: ProbedLink, seen: ObservedArrival): string => {
+  let words = `a probe over ${link.name} was ${seen.answered ? 'answered' : 'not answered'}`;
+  if (seen.arrived !== undefined) {
+    words += ` and its command ${seen.arrived ? 'arrived' : 'did not arrive'}`;
+  }
+  if (!seen.stood) words += ', but its connection had been closed';
+  return words;
+};

@@ -1,4 +1,7 @@
-/** Injects one fault after the other into a cluster, and expects each to be proved and healed. */
+/**
+ * A shared test for each kind of server: it injects one fault after the other into a real cluster,
+ * and expects each to be proved (seen to take effect) and healed.
+ */
 import { expect } from 'vitest';
 import type { FaultSpec } from '../model/scenario.ts';
 import type { Cluster } from '../servers/cluster.ts';
@@ -6,7 +9,7 @@ import { checkFault } from './catalogue.ts';
 import type { Proof } from './fault.ts';
 import { faultContextOn } from './fault-context.fixture.ts';
 
-/** What every server can show that has a clock to be stepped. */
+/** The faults that work on every kind of server whose clock can be stepped. */
 export const COMMON_FAULTS: readonly FaultSpec[] = [
   { kind: 'cut', direction: 'upstream' },
   { kind: 'cut', direction: 'downstream' },
@@ -19,12 +22,13 @@ export const COMMON_FAULTS: readonly FaultSpec[] = [
   { kind: 'kill' },
 ];
 
-/** These find their target themselves. */
+/** These faults find their target themselves, and take no `nodes`. */
 const OF_THE_PRIMARY = ['cut-replication', 'isolate-primary', 'planned-failover'];
 
+/** True, or else the detail, so that a failing test shows what was seen. */
 const seenIn = ({ proved, detail }: Proof): true | string => proved || detail;
 
-/** `nodes`: the target of all other faults. */
+/** `nodes` selects the target of the faults that need one. */
 export const expectProvedAndHealed = async (
   cluster: Cluster,
   nodes: string,

@@ -1,4 +1,9 @@
-/** Disables contenders' links: connections are closed, and new ones refused. */
+/**
+ * The `refuse` fault: turns off the link (the proxy) between contenders, which compete for the
+ * lock, and a server. Open connections are closed, and new ones are refused. It is proved if a
+ * probe connection over the link fails, while the server still answers the test's direct connection
+ * (the admin link).
+ */
 import { z } from 'zod';
 import type { Link } from '../servers/links/links.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';
@@ -26,15 +31,15 @@ export const refuse = defineFault({
       ...closeLink(context, link),
       async prove(): Promise<Proof> {
         // If the link were open, the probe would have connected again by then.
-        const through = await probe.answered(silence).then(
+        const isProbeAnswered = await probe.answered(silence).then(
           () => true,
           () => false,
         );
-        const direct = await node.server.answers();
+        const answersDirectly = await node.server.answers();
         const isClosed = await link.isClosed();
         return {
-          proved: !through && direct && isClosed,
-          detail: `a probe over ${link.name} was ${through ? 'answered' : 'refused'}; ${node.name} ${direct ? 'answers' : 'does not answer'} its admin link`,
+          proved: !isProbeAnswered && answersDirectly && isClosed,
+          detail: `a probe over ${link.name} was ${isProbeAnswered ? 'answered' : 'refused'}; ${node.name} ${answersDirectly ? 'answers' : 'does not answer'} its admin link`,
         };
       },
     })),

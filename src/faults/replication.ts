@@ -1,4 +1,9 @@
-/** Proves that replication is cut: a marker written on the primary does not reach its replicas. */
+/**
+ * Proves that replication is cut, for the faults that separate a primary from its replicas. The
+ * test writes a marker on the primary, notes the primary's position in its log, and checks that no
+ * replica reaches that position. Before the fault it does the same, to learn how long that usually
+ * takes.
+ */
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
@@ -9,8 +14,11 @@ import type { FaultContext, Proof } from './fault.ts';
 
 const IN_SYNC_LIMIT: Millis = 5_000;
 const ANSWER_LIMIT: Millis = 5_000;
-/** A marker that is on its way arrives within a few milliseconds, and on a busy machine later. */
-const WATCH: Millis = 100;
+/**
+ * The minimum wait for a marker. One that is on its way arrives within a few milliseconds, and
+ * later on a busy machine.
+ */
+const MIN_WAIT: Millis = 100;
 
 /**
  * Repeats the question until it is answered: a replica closes its connections when it is made to
@@ -37,19 +45,19 @@ const ask = async <T>(
  * Writes a marker on the primary.
  * @returns the position in its log
  */
-const mark = async (primary: Node, signal: AbortSignal): Promise<string> => {
+const writeMarker = async (primary: Node, signal: AbortSignal): Promise<string> => {
   await ask(primary, (replication) => replication.writeMarker(), signal);
   return ask(primary, (replication) => replication.position(), signal);
 };
 
 /** The names of the replicas that have everything up to that position. */
-const reached = async (
+const replicasThatReached = async (
   replicas: readonly Node[],
-  written: string,
+  position: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> => {
   const have = await Promise.all(
-    replicas.map((node) => ask(node, (replication) => replication.hasReached(written), signal)),
+    replicas.map((node) => ask(node, (replication) => replication.hasReached(position), signal)),
   );
   return replicas.filter((_, index) => have[index]).map(({ name }) => name);
 };
@@ -66,16 +74,16 @@ export const awaitReplicas = async (
   { clock, signal }: FaultContext,
 ): Promise<Millis> => {
   const began = clock.now();
-  const written = await mark(primary, signal);
-  const all = async (): Promise<true | undefined> =>
-    (await reached(replicas, written, signal)).length === replicas.length || undefined;
-  await until(IN_SYNC_LIMIT, 'replicas in sync before the cut', all, signal);
+  const position = await writeMarker(primary, signal);
+  const allInSync = async (): Promise<true | undefined> =>
+    (await replicasThatReached(replicas, position, signal)).length === replicas.length || undefined;
+  await until(IN_SYNC_LIMIT, 'replicas in sync before the cut', allInSync, signal);
   return millis(clock.now() - began);
 };
 
 /**
- * `lag` and `state` of Redis prove nothing: while ACKs arrive they look healthy. `usual`: how long
- * a marker took before the cut.
+ * `usual` is how long a marker took before the cut. Redis's own `lag` and `state` would prove
+ * nothing, because they look healthy while acknowledgements arrive.
  */
 export const proveReplicationCut = async (
   primary: Node,
@@ -83,9 +91,9 @@ export const proveReplicationCut = async (
   usual: Millis,
   { signal }: FaultContext,
 ): Promise<Proof> => {
-  const written = await mark(primary, signal);
-  await pause(WATCH + 3 * usual, signal);
-  const names = await reached(replicas, written, signal);
+  const position = await writeMarker(primary, signal);
+  await pause(MIN_WAIT + 3 * usual, signal);
+  const names = await replicasThatReached(replicas, position, signal);
   return {
     proved: names.length === 0,
     detail: `a marker written on ${primary.name} reached ${list(names) || 'no replica'}`,

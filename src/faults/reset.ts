@@ -1,6 +1,9 @@
 /**
- * Ends connections as soon as data moves on them. Toxiproxy closes those from before the fault, and
- * resets new ones. Idle connections stay open, and the proof of the healing counts them.
+ * The `reset` fault: ends connections between contenders (the processes that compete for the lock)
+ * and a server as soon as data moves on them. It adds a toxic to their link, which is a Toxiproxy
+ * proxy. Toxiproxy closes the connections from before the fault, and resets new ones. Idle
+ * connections stay open, so the proof of the healing says how many the fault has missed. The probe
+ * is the test's own connection over the link.
  */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
@@ -18,7 +21,13 @@ const parameters = z.strictObject({
 });
 
 const ANSWER_LIMIT: Millis = 1_000;
+/** How long the server may take to notice that a connection has ended. */
 const GONE_LIMIT: Millis = 1_000;
+
+const probeResultInWords = (wasAnswered: boolean, hasEnded: boolean): string => {
+  if (wasAnswered) return 'was answered';
+  return hasEnded ? 'ended its connection' : 'was not answered, and its connection stands';
+};
 
 export const reset = defineFault({
   kind: 'reset',
@@ -37,11 +46,11 @@ export const reset = defineFault({
         direction: spec.direction,
         attributes: { timeout: 0 },
       };
-      /** Undefined if the node does not answer. */
+      /** How many connections have survived the fault. Undefined if the server does not answer. */
       let idle: number | undefined;
       const countIdle = async (): Promise<number> => {
-        // The node notices the end of a connection later than the client. The probe's connection
-        // was the last to end.
+        // The server notices the end of a connection later than the client. The probe's connection
+        // was the last to end, so wait until that one is gone.
         const settled = async (): Promise<readonly string[] | undefined> => {
           const now = (await server.connections?.()) ?? [];
           return probeId !== undefined && now.includes(probeId) ? undefined : now;
@@ -59,11 +68,7 @@ export const reset = defineFault({
         const connection = probe.connection;
         const answered = await probe.answers(ANSWER_LIMIT);
         const ended = connection !== undefined && probe.connection !== connection;
-        const seen = answered
-          ? 'was answered'
-          : ended
-            ? 'ended its connection'
-            : 'was not answered, and its connection stands';
+        const seen = probeResultInWords(answered, ended);
         return { proved: !answered && ended, detail: `a probe over ${link.name} ${seen}` };
       });
       return {

@@ -1,4 +1,8 @@
-/** Delays the end of connections: clients learn late that the node has closed them. */
+/**
+ * The `slow-close` fault: delays the end of connections, so that clients learn late that Redis has
+ * closed them. It adds a toxic to the link, which is the Toxiproxy proxy between the two. As proof,
+ * it times how long a connection takes to end after QUIT, before and during the fault.
+ */
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { z } from 'zod';
@@ -11,6 +15,7 @@ import { aimAtLinks, linkNeeds, linkParameters } from './link-fault.ts';
 import { proveSlower, usualTimes } from './slower.ts';
 import { delay, withToxics } from './toxics.ts';
 
+/** How much longer than the delay a measurement may take. */
 const SLACK: Millis = 3_000;
 
 const parameters = z.strictObject({
@@ -20,7 +25,7 @@ const parameters = z.strictObject({
 });
 
 /** The time from the node's answer to QUIT to the end of the connection. */
-const closing = async (address: Address, clock: Clock, limit: Millis): Promise<Millis> => {
+const timeClose = async (address: Address, clock: Clock, limit: Millis): Promise<Millis> => {
   const socket = connect(address.port, address.host);
   try {
     socket.write('QUIT\r\n');
@@ -45,8 +50,10 @@ export const slowClose = defineFault({
       `delay the end of connections by ${spec.delay} ms on`,
       async ({ link, floor }) => {
         const { clock } = context;
-        const close = (): Promise<Millis> => closing(link.address, clock, spec.delay + SLACK);
+        const close = (): Promise<Millis> => timeClose(link.address, clock, spec.delay + SLACK);
         const usual = await usualTimes(clock, close);
+        // `floor` is above 0 if other faults slow the link already. Their delay must not count as
+        // this one's.
         const slowing = { usual, slow: (floor > 0 ? Math.min(...usual) : 0) + spec.delay / 2 };
         const toxic: Toxic = {
           name: 'slow-close',

@@ -1,6 +1,8 @@
 /**
- * Delays a node's fdatasync. With `appendfsync everysec` Redis then postpones writes that it has
- * acknowledged.
+ * The `slow-disk` fault: delays each fdatasync of a Redis server (node). With
+ * `appendfsync everysec`, Redis then postpones writes that it has already acknowledged, so a crash
+ * can lose a granted lock. As proof, the test polls the server until it sees one fdatasync last for
+ * half of the delay.
  */
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
@@ -14,9 +16,9 @@ import { aimAtNodes, mustPersist, provedIfItRuns } from './node-fault.ts';
 import { selector } from './target.ts';
 
 /** Redis syncs once a second at most. */
-const SYNC_EVERY: Millis = 1_000;
+const SYNC_INTERVAL: Millis = 1_000;
 const SYNC_LIMIT: Millis = 3_000;
-const LOOK_EVERY: Millis = 5;
+const POLL_INTERVAL: Millis = 5;
 
 const parameters = z.strictObject({
   kind: z.literal('slow-disk'),
@@ -29,8 +31,8 @@ const persistenceOf = ({ name, server }: Node): Persistence => {
   throw new UsageError(`slow-disk: what ${name} writes to its disk cannot be seen`);
 };
 
-/** Delays of several faults add up. */
-const slow = async (
+/** The fault for one node. The delays of several faults add up. */
+const slowDiskOf = async (
   node: Node,
   delay: Millis,
   { cluster, clock, activeEffects }: FaultContext,
@@ -39,33 +41,38 @@ const slow = async (
   const disk = `disk of ${node.name}`;
   const persistence = persistenceOf(node);
   /**
-   * The longest fdatasync seen so far; stops at `enough`. Writes, so that Redis has something to
-   * sync.
+   * Returns the longest fdatasync that it sees within `limit`, and stops early at `enough`. It
+   * writes to the server, so that there is something to sync.
    */
-  const longest = async (enough: Millis, limit: Millis): Promise<Millis> => {
+  const measureLongestSync = async (enough: Millis, limit: Millis): Promise<Millis> => {
     // A replica takes writes from its primary only.
     const writes = persistenceOf(cluster.node((await cluster.succession?.primary()) ?? node.name));
     const began = clock.now();
-    let [most, since]: [Millis, number | undefined] = [0, undefined];
-    while (most < enough && (since !== undefined || millis(clock.now() - began) < limit)) {
-      if (since === undefined) await writes.write();
+    let longest: Millis = 0;
+    // When the fdatasync in progress was first seen.
+    let syncingSince: number | undefined;
+    while (
+      longest < enough &&
+      (syncingSince !== undefined || millis(clock.now() - began) < limit)
+    ) {
+      if (syncingSince === undefined) await writes.write();
       const now = clock.now();
-      since = (await persistence.isSyncing()) ? (since ?? now) : undefined;
-      if (since !== undefined) most = Math.max(most, millis(now - since));
-      await pause(LOOK_EVERY);
+      syncingSince = (await persistence.isSyncing()) ? (syncingSince ?? now) : undefined;
+      if (syncingSince !== undefined) longest = Math.max(longest, millis(now - syncingSince));
+      await pause(POLL_INTERVAL);
     }
-    return most;
+    return longest;
   };
   return {
     ...activeEffects.add(disk, delay, (all) =>
       cluster.runtime.setProcessControl(node.name, 'fdatasync', sum(all)),
     ),
     /**
-     * The usual duration is measured after the healing. Before the fault that would take more than
-     * a second, and the step would come late.
+     * The normal duration, for comparison, is measured after the healing. Measuring it before the
+     * fault would take more than a second, and the fault would come late.
      */
     async prove(): Promise<Proof> {
-      const took = await longest(delay / 2, SYNC_LIMIT);
+      const took = await measureLongestSync(delay / 2, SYNC_LIMIT);
       return {
         proved: took >= delay / 2,
         detail: `an fdatasync of ${node.name} was seen under way for ${took.toFixed(0)} ms`,
@@ -79,7 +86,7 @@ const slow = async (
         await until(delay + SYNC_LIMIT, `no fdatasync of ${node.name} under way`, async () =>
           (await persistence.isSyncing()) ? undefined : true,
         );
-        const took = await longest(delay / 2, 1.2 * SYNC_EVERY);
+        const took = await measureLongestSync(delay / 2, 1.2 * SYNC_INTERVAL);
         return {
           proved: took < delay / 2,
           detail:
@@ -102,6 +109,6 @@ export const slowDisk = defineFault({
       context,
       nodes,
       (names) => `slow the disk of ${names} by ${delay} ms`,
-      (node) => slow(node, delay, context),
+      (node) => slowDiskOf(node, delay, context),
     ),
 });

@@ -1,43 +1,51 @@
 /**
- * Whether something takes longer than before the fault. One slow answer proves nothing, since a
- * busy machine is slow by itself. So we measure until chance is ruled out, with Wald's sequential
- * probability ratio test.
+ * Decides whether an injected fault has really made something slower, such as a round trip. One
+ * slow measurement proves nothing, since a busy machine is slow by itself. So we take a baseline
+ * before the fault, and then measure until chance is ruled out, with Wald's sequential probability
+ * ratio test.
  */
 import { type Clock, type Millis, millis } from '../model/time.ts';
 import type { Proof } from './fault.ts';
 
-/** A shorter delay could be an ordinary hiccup of the machine. */
+/**
+ * The shortest delay that can be proved. A shorter one could be an ordinary hiccup of the machine.
+ */
 export const LEAST_DELAY: Millis = 5;
 
-/** Fewer measurements say too little; more would delay the fault, whose step has been triggered. */
-const USUAL_TIMES = 30;
-const LEAST_TIMES = 3;
-const USUAL_LIMIT: Millis = 500;
+/**
+ * The size of the baseline. Fewer measurements say too little, and more would delay the fault,
+ * whose step has already been triggered.
+ */
+const MAX_BASELINE_SAMPLES = 30;
+const MIN_BASELINE_SAMPLES = 3;
+const BASELINE_LIMIT: Millis = 500;
 
 /**
- * Odds of 100 to 1 prove the fault. To rule it out takes more, since jitter lets some answers
- * through early.
+ * The thresholds for the log-likelihood ratio. Odds of 100 to 1 prove the fault. Ruling it out
+ * takes higher odds, since jitter lets some answers through early.
  */
-const YES = Math.log(100);
-const NO = -Math.log(100_000);
-const LIMIT: Millis = 6_000;
+const PROVED_AT = Math.log(100);
+const DISPROVED_AT = -Math.log(100_000);
+const PROOF_LIMIT: Millis = 6_000;
 
 export type Measure = () => Promise<Millis>;
 
-/** Measures without the fault. Must be called just before the injection. */
+/** Measures the baseline. Call it just before the injection. */
 export const usualTimes = async (clock: Clock, measure: Measure): Promise<readonly Millis[]> => {
   const began = clock.now();
   const times: Millis[] = [];
   while (
-    times.length < LEAST_TIMES ||
-    (times.length < USUAL_TIMES && millis(clock.now() - began) < USUAL_LIMIT)
+    times.length < MIN_BASELINE_SAMPLES ||
+    (times.length < MAX_BASELINE_SAMPLES && millis(clock.now() - began) < BASELINE_LIMIT)
   ) {
     times.push(await measure());
   }
   return times;
 };
 
+/** What the fault is expected to change. */
 export interface Slowing {
+  /** The baseline. */
   readonly usual: readonly Millis[];
   /** A measurement of at least this counts as slow. */
   readonly slow: Millis;
@@ -46,31 +54,40 @@ export interface Slowing {
 }
 
 /**
- * Sums up the log-likelihood ratio of each measurement: under the fault, against no change. The
- * probability of a slow one without the fault is estimated from all measurements so far (rule of
- * succession). Undefined while chance is not ruled out.
+ * Whether these times are slower than the baseline; undefined while chance is not ruled out.
+ *
+ * It sums up the log-likelihood ratio of each measurement: under the fault, against no change. The
+ * probability of a slow one without the fault is estimated from all measurements so far, by
+ * Laplace's rule of succession.
  */
 export const isSlower = (
   times: readonly Millis[],
   { usual, slow, percent = 97 }: Slowing,
 ): boolean | undefined => {
-  const now = percent / 100;
-  let seen = usual.length;
-  let late = usual.filter((time) => time >= slow).length;
+  const chanceWithFault = percent / 100;
+  let count = usual.length;
+  let slowCount = usual.filter((time) => time >= slow).length;
   let evidence = 0;
   for (const time of times) {
-    const before = (late + 1) / (seen + 2);
-    evidence += time >= slow ? Math.log(now / before) : Math.log((1 - now) / (1 - before));
-    seen += 1;
-    if (time >= slow) late += 1;
+    const chanceWithoutFault = (slowCount + 1) / (count + 2);
+    evidence +=
+      time >= slow
+        ? Math.log(chanceWithFault / chanceWithoutFault)
+        : Math.log((1 - chanceWithFault) / (1 - chanceWithoutFault));
+    count += 1;
+    if (time >= slow) slowCount += 1;
   }
-  return evidence >= YES ? true : evidence <= NO ? false : undefined;
+  if (evidence >= PROVED_AT) return true;
+  return evidence <= DISPROVED_AT ? false : undefined;
 };
 
 const inWords = (times: readonly Millis[]): string =>
   `${Math.min(...times).toFixed(1)} to ${Math.max(...times).toFixed(1)} ms`;
 
-/** Measures until the result is certain, or the limit is reached. `what` is measured, in words. */
+/**
+ * Measures until the result is certain, or the time limit is reached. `what` names the measurement
+ * in the proof.
+ */
 export const proveSlower = async (
   clock: Clock,
   what: string,
@@ -80,7 +97,10 @@ export const proveSlower = async (
   const began = clock.now();
   const times: Millis[] = [];
   let slower: boolean | undefined;
-  while (slower === undefined && (times.length === 0 || millis(clock.now() - began) < LIMIT)) {
+  while (
+    slower === undefined &&
+    (times.length === 0 || millis(clock.now() - began) < PROOF_LIMIT)
+  ) {
     times.push(await measure());
     slower = isSlower(times, slowing);
   }

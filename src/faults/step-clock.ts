@@ -1,6 +1,7 @@
 /**
- * Steps nodes' wall clocks while they run. Keys expire by the wall clock, so leases end early or
- * late.
+ * The `step-clock` fault: moves the wall clock of running servers (nodes) forward or back. Keys
+ * expire by the wall clock, so leases end early or late. As proof, the node's time is compared with
+ * that of the ledger, which is the test's own server and is never hit by a fault.
  */
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
@@ -23,7 +24,7 @@ const parameters = z.strictObject({
   by: clockStep,
 });
 
-/** The steps of several faults add up. */
+/** The fault for one node. The steps of several faults add up. */
 const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext): FaultActions => {
   const clock = `clock of ${node.name}`;
   const prove = (): Promise<Proof> =>
@@ -43,6 +44,7 @@ const step = (node: Node, by: Millis, { cluster, activeEffects }: FaultContext):
   };
 };
 
+/** A step with its sign, such as `+3 s`. */
 export const inSeconds = (by: Millis): string => `${by > 0 ? '+' : '-'}${Math.abs(by) / 1_000} s`;
 
 export const stepClock = defineFault({

@@ -1,6 +1,7 @@
 /**
- * Steps contenders' wall clocks. A lock that measures its lease with the monotonic clock is not
- * affected.
+ * The `step-contender-clock` fault: moves the wall clock of contenders (the processes that compete
+ * for the lock) forward or back. A lock that measures its lease with the monotonic clock is not
+ * affected. As proof, the contender's time is compared with that of this process.
  */
 import { z } from 'zod';
 import { exactReading } from '../servers/server.ts';
@@ -30,17 +31,17 @@ export const stepContenderClock = defineFault({
     );
     return aimAtContenders(context, contender, `step the clock (${inSeconds(by)}) of`, (name) => {
       mustRun(context, name);
-      const own = `clock of ${name}`;
+      const effectTarget = `clock of ${name}`;
       const prove = (): Promise<Proof> =>
         proveLead({
           label: `the wall clock of ${name}, against ours,`,
           clock: async () => exactReading(await contenders.wall(name)),
           reference: async () => exactReading(clock.wall()),
-          expected: sum(activeEffects.valuesFor(own)),
+          expected: sum(activeEffects.valuesFor(effectTarget)),
           by,
         });
       return {
-        ...activeEffects.add(own, by, (all) => contenders.setClock(name, sum(all))),
+        ...activeEffects.add(effectTarget, by, (all) => contenders.setClock(name, sum(all))),
         prove,
         proveHealed: async () =>
           isStopped(context, name) ? { proved: true, detail: `${name} does not run` } : prove(),

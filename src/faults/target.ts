@@ -1,6 +1,10 @@
 /**
- * Finds the nodes and contenders that a scenario names directly, or by a word such as `primary` or
- * `the holder`.
+ * Finds the targets of a fault. A scenario selects servers (nodes) and contenders (the processes
+ * that compete for the lock) by name, or by a word such as `primary` or `the holder`. A word is
+ * resolved when the fault is about to be injected, since its meaning changes during a run.
+ *
+ * The "votes" of a holder are the nodes that granted it the lock, as in Redlock. So `a vote` picks
+ * one of those nodes.
  */
 import { z } from 'zod';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
@@ -14,21 +18,26 @@ import type { FaultContext } from './fault.ts';
 
 const CONTENDER_WORDS = ['the holder', 'all'];
 
+/** The schema of a parameter that selects one contender or several. */
 export const contenderSelector = (...extraWords: readonly string[]) => {
   const words = [...CONTENDER_WORDS, ...extraWords];
   const message = `a contender such as c1, or one of: ${words.join(', ')}`;
-  const one = z.union([z.enum(words), z.string().regex(CONTENDER_NAME, message)]);
+  const single = z.union([z.enum(words), z.string().regex(CONTENDER_NAME, message)]);
   return z
-    .union([one, z.array(one).min(1)], message)
+    .union([single, z.array(single).min(1)], message)
     .describe(`Contenders: names such as c1, or ${words.join(', ')}.`);
 };
 
+/** The nodes that are running now. */
 export const running = async (nodes: readonly Node[]): Promise<Node[]> => {
   const runs = await Promise.all(nodes.map((node) => node.runs()));
   return nodes.filter((_, index) => runs[index]);
 };
 
-/** @throws UsageError if these servers have no primary that can be replaced */
+/**
+ * The interface for finding and replacing the primary.
+ * @throws UsageError if these servers have no primary that can be replaced
+ */
 export const successionOf = ({ cluster }: FaultContext): Succession => {
   if (cluster.succession) return cluster.succession;
   throw new UsageError('there is no primary here that could be replaced', {
@@ -58,10 +67,11 @@ const votes = (context: FaultContext, contender: string | undefined): readonly N
     : names.map((name) => context.cluster.node(name));
 };
 
-/** The largest minority of so many nodes. */
-const sparable = (nodes: number): number => Math.floor((nodes - 1) / 2);
-const spared = ({ cluster: { lockNodes } }: FaultContext, of: readonly Node[]): Node[] =>
-  of.slice(0, sparable(lockNodes.length));
+/** The size of the largest minority among this many nodes. */
+const largestMinority = (nodes: number): number => Math.floor((nodes - 1) / 2);
+/** The first of these nodes, as many as a minority of all the lock's nodes has. */
+const minorityOf = ({ cluster: { lockNodes } }: FaultContext, nodes: readonly Node[]): Node[] =>
+  nodes.slice(0, largestMinority(lockNodes.length));
 
 const runningVotes = async (context: FaultContext): Promise<Node[]> => {
   const alive = await running(votes(context, context.holder));
@@ -86,7 +96,10 @@ interface TargetWord {
 /** The words that may replace a node's name; `votes of c1` is another. */
 const WORDS: Readonly<Record<string, TargetWord>> = {
   all: { find: ({ cluster }) => cluster.lockNodes },
-  minority: { find: (context) => spared(context, context.cluster.lockNodes), needs: 'a minority' },
+  minority: {
+    find: (context) => minorityOf(context, context.cluster.lockNodes),
+    needs: 'a minority',
+  },
   majority: {
     find: ({ cluster: { lockNodes } }) => lockNodes.slice(0, Math.floor(lockNodes.length / 2) + 1),
   },
@@ -95,7 +108,7 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
   },
   votes: { find: runningVotes, ofVotes: true },
   'minority of votes': {
-    find: async (context) => spared(context, await runningVotes(context)),
+    find: async (context) => minorityOf(context, await runningVotes(context)),
     needs: 'a minority',
     ofVotes: true,
   },
@@ -112,42 +125,46 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
   sentinels: { find: ({ cluster }) => cluster.withRole('sentinel'), needs: 'sentinel' },
 };
 
-/** Nodes, by names or words. The user's own compose file may have other names. */
+/**
+ * The schema of a parameter that selects nodes. It accepts any string, since the user's own compose
+ * file may have other names.
+ */
 export const selector = z.union([z.string(), z.array(z.string()).min(1)]).meta({
   description: 'Nodes: names such as redis-1, or words such as a vote, primary or all.',
   examples: [...Object.keys(WORDS), 'votes of c1'],
 });
 
 /**
- * Finds a node by its name. Faults never act on the ledger.
+ * Finds a node by its name. The ledger, which stores the test's own data, is never a target.
  * @throws UsageError if there is no such node
  */
 const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
   const known = [...nodes].filter(({ role }) => role !== 'ledger');
-  const node = known.find((one) => one.name === name);
+  const node = known.find((candidate) => candidate.name === name);
   if (node) return node;
   throw new UsageError(`a step names the node ${name}, which this topology does not have`, {
-    hint: `It has: ${known.map((one) => one.name).join(', ')}. Words: ${Object.keys(WORDS).join(', ')}, votes of c1.`,
+    hint: `It has: ${known.map((candidate) => candidate.name).join(', ')}. Words: ${Object.keys(WORDS).join(', ')}, votes of c1.`,
   });
 };
 
-const votesOf = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
+/** The contender in `votes of c1`; undefined for any other word. */
+const voterIn = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
 
 export const isAboutVotes = (word: string): boolean =>
-  WORDS[word]?.ofVotes === true || votesOf(word) !== undefined;
+  WORDS[word]?.ofVotes === true || voterIn(word) !== undefined;
 
 export const needsMinority = (word: string): boolean => WORDS[word]?.needs === 'a minority';
 
 /** The names in a selector, without the words. */
 export const nodeNamesIn = (wanted: NodeSelector): string[] =>
-  [wanted].flat().filter((one) => !Object.hasOwn(WORDS, one) && !votesOf(one));
+  [wanted].flat().filter((name) => !Object.hasOwn(WORDS, name) && !voterIn(name));
 
-const isThere = (
+const hasWhatIsNeeded = (
   needed: NonNullable<TargetWord['needs']>,
   nodes: readonly Pick<Node, 'role'>[],
 ): boolean => {
   if (needed === 'a minority') {
-    return sparable(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
+    return largestMinority(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
   }
   return nodes.some(({ role }) =>
     needed === 'a primary' ? roleDefinition(role).canLead : role === needed,
@@ -157,7 +174,7 @@ const isThere = (
 /** False for a word that none of these nodes can match, such as `primary` on one Redis. */
 export const isAvailable = (word: string, nodes: readonly Pick<Node, 'role'>[]): boolean => {
   const needs = WORDS[word]?.needs;
-  return needs === undefined || isThere(needs, nodes);
+  return needs === undefined || hasWhatIsNeeded(needs, nodes);
 };
 
 export const nodeWordsFor = (nodes: readonly Pick<Node, 'role'>[]): string[] =>
@@ -167,10 +184,10 @@ const findEach = async (context: FaultContext, wanted: string): Promise<readonly
   // The user may have a service called `primary`.
   const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
-  const of = votesOf(wanted);
-  return of === undefined
+  const contender = voterIn(wanted);
+  return contender === undefined
     ? [nodeNamed(wanted, context.cluster.nodes.values())]
-    : votes(context, of);
+    : votes(context, contender);
 };
 
 /**
@@ -178,7 +195,7 @@ const findEach = async (context: FaultContext, wanted: string): Promise<readonly
  * @throws UsageError for an unknown name, InfrastructureError if a word matches no node now
  */
 export const findNodes = async (context: FaultContext, wanted: NodeSelector): Promise<Node[]> => {
-  const found = (await Promise.all([wanted].flat().map((one) => findEach(context, one)))).flat();
+  const found = (await Promise.all([wanted].flat().map((name) => findEach(context, name)))).flat();
   if (found.length === 0) {
     throw new InfrastructureError(`there is no node now that is "${String(wanted)}"`);
   }

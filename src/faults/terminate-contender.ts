@@ -1,6 +1,7 @@
 /**
- * Shuts a contender's program down as Kubernetes does: SIGTERM to its first process, and SIGKILL to
- * all if it does not exit.
+ * The `terminate-contender` fault: shuts the program of a contender (one instance under test) down
+ * as Kubernetes does in a deploy. Injecting sends SIGTERM to its first process. Healing waits for
+ * it to exit, and otherwise sends SIGKILL to all its processes and restarts it.
  */
 
 import { readFileSync, readlinkSync } from 'node:fs';
@@ -29,16 +30,18 @@ const parameters = z.strictObject({
     .describe('How long the healing waits for the program to exit, before SIGKILL.'),
 });
 
-/** The name of the process, if it is a shell without a trap for SIGTERM. */
+/**
+ * Detects a shell that would not pass SIGTERM on to the program that it has started.
+ * @returns the name of the shell, if this process is one and has no handler for SIGTERM
+ */
 export const deafShellAt = (pid: number): string | undefined => {
   try {
-    const caught = BigInt(
-      `0x${/^SigCgt:\s*(\w+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]}`,
-    );
-    const hasTrap = (caught >> BigInt(constants.signals.SIGTERM - 1)) & 1n;
-    return hasTrap
-      ? undefined
-      : /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
+    const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+    // SigCgt is a hexadecimal mask of the signals that have a handler. Signal 1 is its lowest bit.
+    const caughtSignals = BigInt(`0x${/^SigCgt:\s*(\w+)/m.exec(status)?.[1]}`);
+    const hasHandler = (caughtSignals >> BigInt(constants.signals.SIGTERM - 1)) & 1n;
+    if (hasHandler) return undefined;
+    return /\/((?:ba|da|a|k|z)?sh)$/.exec(readlinkSync(`/proc/${pid}/exe`))?.[1];
   } catch {
     return undefined; // it has ended, or there is no /proc
   }
@@ -72,9 +75,14 @@ export const terminateContender = defineFault({
         inject: async () => kill(pid, 'SIGTERM'),
         prove: async () => ({ proved: true, detail: `process ${pid} has the signal` }),
         async heal() {
-          isKilled = !(await until(exitWithin, name, hasExited, signal, EXIT_INTERVAL).catch(
-            () => false,
-          ));
+          const exitedInTime = await until(
+            exitWithin,
+            name,
+            hasExited,
+            signal,
+            EXIT_INTERVAL,
+          ).catch(() => false);
+          isKilled = !exitedInTime;
           if (!isKilled) return;
           await contenders.kill(name, 'its grace period has ended');
           if (!contenders.alive.includes(name)) await contenders.restart(name);

@@ -1,4 +1,8 @@
-/** Limits nodes to a share of one CPU. */
+/**
+ * The `throttle` fault: limits servers (nodes) to a share of one CPU. The kernel only throttles a
+ * process that wants to run. So the proof makes the server do some work, and checks that it was
+ * throttled meanwhile.
+ */
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
@@ -9,7 +13,7 @@ import { defineFault, type FaultActions, type FaultContext, type Proof } from '.
 import { aimAtNodes, provedIfItRuns } from './node-fault.ts';
 import { selector } from './target.ts';
 
-const SHOWN_LIMIT: Millis = 3_000;
+const PROOF_LIMIT: Millis = 3_000;
 
 const parameters = z.strictObject({
   kind: z.literal('throttle'),
@@ -17,8 +21,8 @@ const parameters = z.strictObject({
   share: z.number().min(0.01).max(0.9).describe('The share of one CPU that is left, such as 0.1.'),
 });
 
-/** If several faults throttle a node, the smallest share of CPU applies. */
-const slow = (
+/** The fault for one node. If several faults throttle it, the smallest share applies. */
+const throttleNode = (
   node: Node,
   share: number,
   { cluster: { runtime }, clock, activeEffects }: FaultContext,
@@ -27,15 +31,15 @@ const slow = (
   if (!server.doWork || !server.cpuTime) {
     throw new UsageError(`throttle: ${node.name} does not tell how much it works`);
   }
-  const effort = server.doWork.bind(server);
+  const doWork = server.doWork.bind(server);
   const cpuTime = server.cpuTime.bind(server);
   const cpu = `CPU of ${node.name}`;
   const effect = activeEffects.add(cpu, share, (all) =>
     runtime.throttle(node.name, Math.min(1, ...all)),
   );
   /**
-   * Makes the node work. `took`: elapsed time, which a loaded machine lengthens. `used`: CPU time,
-   * which it does not.
+   * Makes the node work. `took` is the elapsed time, which a loaded machine lengthens. `used` is
+   * the CPU time, which it does not.
    */
   const work = async (): Promise<{ readonly took: Millis; readonly used: Millis }> => {
     const began = clock.now();
@@ -43,20 +47,24 @@ const slow = (
     let used = 0;
     // Enough work to use up the share, at whichever point of a period it begins.
     while (used < THROTTLE_PERIOD) {
-      await effort();
+      await doWork();
       used = (await cpuTime()) - before;
     }
     return { took: millis(clock.now() - began), used };
   };
-  /** Repeats `look` until it proves something: throttling shows only while the node works. */
-  const shown = async (what: string, look: () => Promise<Proof>): Promise<Proof> => {
+  /**
+   * Repeats `attempt` until it gives a proof, or the time is up. Throttling shows only while the
+   * node works.
+   */
+  const retryUntilProved = async (what: string, attempt: () => Promise<Proof>): Promise<Proof> => {
     let last: Proof = { proved: false, detail: `${node.name} did not end its work` };
     const proved = async (): Promise<Proof | undefined> => {
-      last = await look();
+      last = await attempt();
       return last.proved ? last : undefined;
     };
-    return until(SHOWN_LIMIT, what, proved).catch(() => last);
+    return until(PROOF_LIMIT, what, proved).catch(() => last);
   };
+  // How often the node had been throttled before the fault.
   let before = 0;
   return {
     async inject() {
@@ -64,16 +72,16 @@ const slow = (
       await effect.inject();
     },
     /**
-     * The kernel throttled it, which load alone does not cause, and the work took longer than its
-     * CPU time.
+     * Two things must hold. The kernel has throttled the node, which load alone does not cause. And
+     * the work took longer than its CPU time.
      */
     prove: () =>
-      shown('throttling', async () => {
+      retryUntilProved('throttling', async () => {
         const { took, used } = await work();
-        const times = (await runtime.throttled(node.name)) - before;
+        const periods = (await runtime.throttled(node.name)) - before;
         return {
-          proved: times > 0 && took * (1 + share) > 2 * used,
-          detail: `${node.name} was throttled in ${times} periods; ${used.toFixed(0)} ms of work took ${took.toFixed(0)} ms`,
+          proved: periods > 0 && took * (1 + share) > 2 * used,
+          detail: `${node.name} was throttled in ${periods} periods; ${used.toFixed(0)} ms of work took ${took.toFixed(0)} ms`,
         };
       }),
     heal: effect.heal,
@@ -82,13 +90,13 @@ const slow = (
         return { proved: true, detail: `other faults still hold ${node.name} back` };
       }
       return provedIfItRuns(node, () =>
-        shown('no throttling', async () => {
+        retryUntilProved('no throttling', async () => {
           const earlier = await runtime.throttled(node.name);
           const { took } = await work();
-          const times = (await runtime.throttled(node.name)) - earlier;
+          const periods = (await runtime.throttled(node.name)) - earlier;
           return {
-            proved: times === 0,
-            detail: `${node.name} was throttled in ${times} periods during ${took.toFixed(0)} ms of work`,
+            proved: periods === 0,
+            detail: `${node.name} was throttled in ${periods} periods during ${took.toFixed(0)} ms of work`,
           };
         }),
       );
@@ -106,6 +114,6 @@ export const throttle = defineFault({
       context,
       nodes,
       (names) => `throttle ${names} to ${Math.round(share * 100)} %`,
-      (node) => slow(node, share, context),
+      (node) => throttleNode(node, share, context),
     ),
 });

@@ -1,6 +1,7 @@
 /**
- * Makes a fault of toxics. Injecting adds them to links, healing removes them, and the proof
- * requires that they are still there.
+ * Builds network faults from toxics. A toxic is Toxiproxy's term for one impairment, such as a
+ * latency, on a link (a proxy in front of a server). Injecting adds the toxics to the links, and
+ * healing removes them. The proof requires both their effect, and that they are still there.
  */
 import { z } from 'zod';
 import type { Direction, Link, Toxic } from '../servers/links/links.ts';
@@ -14,7 +15,7 @@ export const delay = wholeMillis.min(
   `at least ${LEAST_DELAY} ms, or it cannot be proved`,
 );
 
-/** `toxics`: the same for every link, or a function of the link. `prove`: shows their effect. */
+/** `toxics` is one list for every link, or a function of the link. `prove` checks their effect. */
 export const withToxics = (
   links: readonly Link[],
   toxics: readonly Toxic[] | ((link: Link) => readonly Toxic[]),
@@ -22,21 +23,23 @@ export const withToxics = (
 ): FaultActions => {
   /** The names of the added toxics, by link. */
   const added = new Map<Link, string[]>(links.map((link) => [link, []]));
-  const everywhere = async (act: (link: Link, names: string[]) => Promise<void>): Promise<void> => {
+  const onEachLink = async (act: (link: Link, names: string[]) => Promise<void>): Promise<void> => {
     await Promise.all([...added].map(([link, names]) => act(link, names)));
   };
   return {
     inject: () =>
-      everywhere(async (link, names) => {
+      onEachLink(async (link, names) => {
         const all = typeof toxics === 'function' ? toxics(link) : toxics;
         await Promise.all(all.map(async (toxic) => names.push(await link.add(toxic))));
       }),
     async prove() {
       const gone: string[] = [];
-      const listed = everywhere(async (link, names) => {
-        const there = await link.toxics();
+      const listed = onEachLink(async (link, names) => {
+        const present = await link.toxics();
         gone.push(
-          ...names.filter((name) => !there.includes(name)).map((name) => `${name} on ${link.name}`),
+          ...names
+            .filter((name) => !present.includes(name))
+            .map((name) => `${name} on ${link.name}`),
         );
       });
       const [proof] = await Promise.all([prove(), listed]);
@@ -46,7 +49,7 @@ export const withToxics = (
     },
     // Toxics that could not be removed stay in the list, for another try.
     heal: () =>
-      everywhere(async (link, names) => {
+      onEachLink(async (link, names) => {
         for (const name of [...names]) {
           await link.remove(name);
           names.shift();
@@ -63,9 +66,9 @@ export const eachWay = (way: Direction | 'both', toxic: (stream: Direction) => T
   (way === 'both' ? (['upstream', 'downstream'] as const) : [way]).map(toxic);
 
 /**
- * Nothing passes, and connections stay open. Data between contenders and nodes arrives after the
- * healing. Data between servers is lost: otherwise a replica would receive the very key that the
- * fault was to keep from it.
+ * Lets nothing pass, and keeps connections open. Data between the lock's clients (contenders) and
+ * servers arrives after the healing. Data between servers is lost, because otherwise a replica
+ * would receive the very key that the fault was meant to keep from it.
  */
 export const blackHole = (
   links: readonly Link[],

@@ -1,4 +1,8 @@
-/** What faults may use where only servers run, and no contenders. */
+/**
+ * A `FaultContext` for injecting faults where only servers run, without any contenders (the
+ * processes that compete for the lock in a test run). Faults on servers and on their proxies work
+ * as usual. Anything that needs a contender throws.
+ */
 import { InfrastructureError } from '../model/errors.ts';
 import { randomFrom } from '../model/random.ts';
 import { clockFrom, newOrigin } from '../model/time.ts';
@@ -7,28 +11,28 @@ import type { ContenderControl } from '../testbed/contender-control.ts';
 import { ActiveEffects } from './active-effects.ts';
 import type { FaultContext } from './fault.ts';
 
-const nobody = (): never => {
+const throwNoContenders = (): never => {
   throw new InfrastructureError('there are no contenders here');
 };
 
 const NO_CONTENDERS: ContenderControl = {
   alive: [],
   askers: [],
-  gate: nobody,
-  cancel: nobody,
-  recover: nobody,
-  states: nobody,
-  stop: nobody,
-  resume: nobody,
-  kill: nobody,
-  restart: nobody,
-  block: nobody,
-  wall: nobody,
-  setClock: nobody,
-  checkClock: nobody,
+  gate: throwNoContenders,
+  cancel: throwNoContenders,
+  recover: throwNoContenders,
+  states: throwNoContenders,
+  stop: throwNoContenders,
+  resume: throwNoContenders,
+  kill: throwNoContenders,
+  restart: throwNoContenders,
+  block: throwNoContenders,
+  wall: throwNoContenders,
+  setClock: throwNoContenders,
+  checkClock: throwNoContenders,
 };
 
-/** `seed`: for targets that are drawn, such as `a replica`. */
+/** `seed` decides random targets, such as `a replica`. */
 export const withoutContenders = (
   cluster: Cluster,
   seed: string,
@@ -36,12 +40,12 @@ export const withoutContenders = (
 ): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
-  tap: { setTrap: nobody },
+  tap: { setTrap: throwNoContenders },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),
   signal,
   holder: undefined,
   votesOf: () => [],
   activeEffects: new ActiveEffects(),
-  next: nobody,
+  next: throwNoContenders,
 });

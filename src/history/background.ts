@@ -1,5 +1,8 @@
 /**
- * Tells the requests of a call from polls, heartbeats and other traffic that idle copies send too.
+ * Separates the requests that a call causes from background traffic. A call is one request of the
+ * test to the user's service; the requests here are the queries and commands that the service then
+ * sends to its servers. Background traffic is what an idle instance sends too, such as polls and
+ * heartbeats. It is learnt once from the first call, and filtered out of later ones.
  */
 
 import type { CallProfile } from '../model/data.ts';
@@ -9,25 +12,32 @@ import { keyFamilyOf } from '../model/trap.ts';
 import { signatureOf, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
 
+/**
+ * What identifies background traffic: the signatures of its requests (see `signatureOf`), and the
+ * patterns of their keys, such as `worker:*:alive`.
+ */
 export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 
-/** The first call. By `settledAt`, its work is over. */
+/** When the first call was sent, when it was answered, and when all of its work was over. */
 type CallTimes = Readonly<Record<'from' | 'returnedAt' | 'settledAt', Nanos>>;
 
 /**
- * Background traffic recurs after the call's reply, and also comes when the call cannot have caused
- * it.
+ * Learns the background traffic from the requests around the first call. A kind of request counts
+ * as background if it comes more than once after the call's reply, and also comes at a time when
+ * the call cannot have caused it.
  */
 export const backgroundOf = (
   requests: readonly Exchange[],
   { from, returnedAt, settledAt }: CallTimes,
 ): Background => {
-  const kinds = [...grouped(requests, (one) => `${signatureOf(one)} ${keyFamilyOf(one)}`).values()];
+  const kinds = [
+    ...grouped(requests, (request) => `${signatureOf(request)} ${keyFamilyOf(request)}`).values(),
+  ];
   const recurring = kinds
     .filter(
-      (same) =>
-        same.filter(({ at }) => at > returnedAt).length > 1 &&
-        same.some(({ at }) => at < from || at > settledAt),
+      (ofKind) =>
+        ofKind.filter(({ at }) => at > returnedAt).length > 1 &&
+        ofKind.some(({ at }) => at < from || at > settledAt),
     )
     .flat();
   return {
@@ -36,24 +46,30 @@ export const backgroundOf = (
   };
 };
 
-/** Also leaves out commits without work. A poll counts once it has found something. */
+/**
+ * Removes the background traffic, and the commits of transactions that had no other requests. A
+ * poll that has found something is kept, because its reply gives it another signature.
+ */
 export const withoutBackground = (
   requests: readonly Exchange[],
   { background, idleKeys = [] }: Background = { background: [] },
 ): Exchange[] => {
-  const working = new Set<number>();
-  const idle = new Set(
+  const connectionsWithWork = new Set<number>();
+  // A signature ends with the outcome, and a background request may still lack its reply.
+  const idleSignatures = new Set(
     background.flatMap((signature) => [signature, signature.replace(/\w+$/, 'pending')]),
   );
   return requests.filter((request) => {
-    if (useOf(request) === 'commit') return working.delete(request.connection);
-    if (
-      request.topic !== 'burst' &&
-      idle.has(signatureOf(request)) &&
-      ['', ...idleKeys].includes(keyFamilyOf(request))
-    ) {
-      return false;
+    if (useOf(request) === 'commit') {
+      const hadWork = connectionsWithWork.delete(request.connection);
+      return hadWork;
     }
-    return working.add(request.connection);
+    const isBackground =
+      request.topic !== 'burst' &&
+      idleSignatures.has(signatureOf(request)) &&
+      ['', ...idleKeys].includes(keyFamilyOf(request));
+    if (isBackground) return false;
+    connectionsWithWork.add(request.connection);
+    return true;
   });
 };

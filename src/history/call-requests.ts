@@ -1,13 +1,22 @@
-/** What the requests of a call do, as far as their shapes and effects show it. */
+/**
+ * Classifies the SQL queries and Redis commands that the user's service sends while it handles one
+ * call from the test: which of them read, write or commit, and which take a lock. The tests of the
+ * user's data need this to compare two calls, and to choose where to inject a fault.
+ *
+ * An `Exchange` is a recorded request with its reply. Its `shape` is its text without the values,
+ * such as `SET NX` or `UPDATE stock 3f2a1b`.
+ */
 
 import { namesKey } from '../model/conversation.ts';
 import type { Millis } from '../model/time.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
+ * What a request is used for, where the name does not say it:
  * - `chatter`: it sets up or tests a connection.
- * - `control`: it begins, marks or abandons a transaction.
- * - `unknown`: it may read or write, as a script, a function or a burst does.
+ * - `control`: it begins a transaction, sets a savepoint, or rolls back.
+ * - `unknown`: it may read or write, as a script or a function does, or bytes in a protocol that
+ *   the proxy cannot parse.
  */
 export type RequestUse = 'chatter' | 'control' | 'commit' | 'read' | 'write' | 'unknown';
 
@@ -15,7 +24,7 @@ export type RequestUse = 'chatter' | 'control' | 'commit' | 'read' | 'write' | '
 const STATEMENT = /^([A-Z]+) (?:(\S+) )?[\da-f]{6}$/;
 const CHATTER =
   /^(?:connect|disconnect|prepare|cancel|SET|RESET|SHOW|SELECT|CREATE|ALTER|DROP|PREPARE|DEALLOCATE|AUTH|HELLO|INFO|QUIT|ECHO|ROLE|CLIENT|COMMAND|CONFIG|CLUSTER|SCRIPT)\b/;
-/** A driver or an ORM reads these tables at its first use. */
+/** PostgreSQL's system tables, which a driver or an ORM reads when it is first used. */
 const CATALOGUE =
   /^"?(?:information_schema|pg_(?:catalog|type|class|attribute|index|range|enum|namespace|constraint))\b/;
 const CONTROL = /^(?:BEGIN|START|SAVEPOINT|RELEASE|ROLLBACK|ABORT|MULTI|DISCARD|UNWATCH)\b/;
@@ -27,21 +36,25 @@ const REDIS_WRITE =
 const SQL_LOCK = /^(?:pg_(?:try_)?advisory_(?:xact_)?lock|get_lock)/;
 const SQL_UNLOCK = /^(?:pg_advisory_unlock|release_lock)/;
 
+const useOfStatement = (verb: string): RequestUse => {
+  if (SQL_WRITE.test(verb)) return 'write';
+  return verb === 'SELECT' ? 'read' : 'unknown';
+};
+
 export const useOf = ({ topic, shape, commits }: Exchange): RequestUse => {
   const [, verb, subject = ''] = STATEMENT.exec(shape) ?? [];
   if (CATALOGUE.test(subject)) return 'chatter';
-  if (verb !== undefined) {
-    return SQL_WRITE.test(verb) ? 'write' : verb === 'SELECT' ? 'read' : 'unknown';
-  }
+  if (verb !== undefined) return useOfStatement(verb);
   if (commits) return 'commit';
   if (topic === 'heartbeat' || (topic === 'other' && CHATTER.test(shape))) return 'chatter';
   if (CONTROL.test(shape)) return 'control';
-  return REDIS_READ.test(shape) ? 'read' : REDIS_WRITE.test(shape) ? 'write' : 'unknown';
+  if (REDIS_READ.test(shape)) return 'read';
+  return REDIS_WRITE.test(shape) ? 'write' : 'unknown';
 };
 
 /**
- * Whether it may read or change data. A request that the client must repeat with its script has
- * done neither.
+ * Whether the request may have read or changed data. One that Redis has answered with NOSCRIPT has
+ * done neither: the client must send it again with the script.
  */
 export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) &&
@@ -49,43 +62,55 @@ export const isWork = (exchange: Exchange): boolean =>
 
 export const isSqlWork = ({ shape }: Exchange): boolean => STATEMENT.test(shape);
 
-/** The table, function or key that it names. */
+/** The table, function or key that the request names. */
 export const subjectOf = ({ shape, keys }: Exchange): string | undefined =>
   keys?.[0] ?? STATEMENT.exec(shape)?.[2];
 
 export const hasSucceeded = ({ reply }: Exchange): boolean =>
   reply !== undefined && !reply.error && !reply.refused;
 
-/**
- * Equal for requests that do the same with the same success, such as
- * `write data UPDATE stock 3f2a1b: done`.
- */
-export const signatureOf = (exchange: Exchange): string => {
-  const { node, shape, reply } = exchange;
-  return `${useOf(exchange)} ${node} ${shape}: ${!reply ? 'pending' : reply.error ? 'failed' : reply.refused ? 'empty' : 'done'}`;
-};
-
-/** The signatures that `others` lacks. Each of its signatures stands for one. */
-export const missingFrom = (others: readonly string[], signatures: readonly string[]): string[] => {
-  const left = [...others];
-  return signatures.filter(
-    (signature) =>
-      !left.includes(signature) || left.splice(left.indexOf(signature), 1).length === 0,
-  );
+const outcomeOf = ({ reply }: Exchange): string => {
+  if (!reply) return 'pending';
+  if (reply.error) return 'failed';
+  return reply.refused ? 'empty' : 'done';
 };
 
 /**
- * Whether a call has done the work of `model`. Reads may differ, as with a cache, unless no request
- * is known to write.
+ * A text that is equal for requests that do the same thing with the same outcome. It has the use,
+ * the server, the shape and the outcome: `write data UPDATE stock 3f2a1b: done`.
  */
-export const doesWorkOf = (model: readonly string[], signatures: readonly string[]): boolean => {
-  const writes = model.filter((signature) => /^(?:write|unknown|commit) /.test(signature));
-  return (
-    missingFrom(
-      signatures,
-      writes.some((signature) => !signature.startsWith('commit ')) ? writes : model,
-    ).length === 0
-  );
+export const signatureOf = (exchange: Exchange): string =>
+  `${useOf(exchange)} ${exchange.node} ${exchange.shape}: ${outcomeOf(exchange)}`;
+
+/**
+ * The `signatures` that `available` lacks. Duplicates count: `[a, a]` against `[a]` gives `[a]`.
+ */
+export const missingFrom = (
+  available: readonly string[],
+  signatures: readonly string[],
+): string[] => {
+  const unmatched = [...available];
+  const missing: string[] = [];
+  for (const signature of signatures) {
+    const index = unmatched.indexOf(signature);
+    if (index === -1) missing.push(signature);
+    else unmatched.splice(index, 1);
+  }
+  return missing;
+};
+
+/**
+ * Whether a call with these `signatures` has done the same work as a reference call. Only writes
+ * and commits must match, since a cache may save a read. If no request of the reference is known to
+ * write, all of them must match.
+ */
+export const doesWorkOf = (
+  reference: readonly string[],
+  signatures: readonly string[],
+): boolean => {
+  const writes = reference.filter((signature) => /^(?:write|unknown|commit) /.test(signature));
+  const hasWrites = writes.some((signature) => !signature.startsWith('commit '));
+  return missingFrom(signatures, hasWrites ? writes : reference).length === 0;
 };
 
 /** A lock that one call has taken. */
@@ -93,25 +118,30 @@ export interface CallLock {
   readonly acquire: Exchange;
   /** Absent if the lock ends with its transaction. */
   readonly release: Exchange | undefined;
-  /** Absent in SQL, where it is a parameter. */
+  /** Undefined for an SQL lock, whose name is a parameter of the statement. */
   readonly key: string | undefined;
   readonly lease: Millis | undefined;
 }
 
+/** The lock that this request takes, as a list of one. Empty if the request takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { shape, changes, node, keys } = acquire;
   if (hasSucceeded(acquire) && SQL_LOCK.test(subjectOf(acquire) ?? '')) {
     const release = shape.includes('_xact_')
       ? undefined
-      : later.find((one) => SQL_UNLOCK.test(subjectOf(one) ?? ''));
+      : later.find((request) => SQL_UNLOCK.test(subjectOf(request) ?? ''));
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
   const created =
     useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
   const key = /^SET ?NX/.test(shape) && hasSucceeded(acquire) ? keys?.[0] : created?.key;
-  // A key that the call never gives back is a marker, or data.
+  // A key that the call never releases is a marker or data, and not a lock.
   const release = later.findLast(
-    (one) => one.node === node && key !== undefined && namesKey(one, key) && useOf(one) !== 'read',
+    (request) =>
+      request.node === node &&
+      key !== undefined &&
+      namesKey(request, key) &&
+      useOf(request) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   return release && (useOf(release) === 'unknown' || /^(?:DEL|UNLINK)/.test(release.shape))
@@ -119,6 +149,6 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
     : [];
 };
 
-/** `requests`: those of one copy, in order. */
+/** The locks that were taken in `requests`, which are those of one instance, in order. */
 export const locksIn = (requests: readonly Exchange[]): CallLock[] =>
-  requests.flatMap((one, index) => lockAt(one, requests.slice(index + 1)));
+  requests.flatMap((request, index) => lockAt(request, requests.slice(index + 1)));

@@ -1,5 +1,19 @@
-/** The kinds of damage to a history file. A damaged history never gets the verdict `holds`. */
+/**
+ * Collects what is wrong with a history file (the JSON Lines record of a run), such as a missing or
+ * unreadable line. The reader fills the log, and the judge reports it. A run with a damaged history
+ * never passes.
+ */
 
+/**
+ * - `empty`: the file has no lines.
+ * - `unreadable`: a line is not an event in JSON. `torn`: the last line is cut off.
+ * - `lost`, `doubled`, `moved`: a line is missing, repeated or out of order.
+ * - `no-begin`, `no-end`, `after-end`: the `begin` or `end` line is missing, or a line follows
+ *   `end`.
+ * - `count`: a writer has another number of lines than `end` states.
+ * - `version`: the file has another version of the format.
+ * - `more`: stands for the damage that is not listed.
+ */
 export type DamageKind =
   | 'empty'
   | 'unreadable'
@@ -14,7 +28,7 @@ export type DamageKind =
   | 'version'
   | 'more';
 
-/** One piece of damage, with the line number where it shows (0 where it belongs to no line). */
+/** One defect, with the number of the line where it shows (0 if it belongs to no line). */
 export interface Damage {
   readonly kind: DamageKind;
   readonly line: number;
@@ -24,8 +38,8 @@ export interface Damage {
 const MOST_LISTED = 100;
 
 /**
- * Lists the first hundred pieces and counts the rest, since a file that is no history has one in
- * every line.
+ * Lists the first hundred defects and only counts the rest, since a file that is not a history has
+ * a defect in every line.
  */
 export class DamageLog {
   readonly #listed: Damage[] = [];

@@ -1,4 +1,7 @@
-/** Converts a text file in any common encoding to UTF-8. */
+/**
+ * Converts a text file from UTF-16, or from UTF-8 with a byte-order mark, to plain UTF-8. Histories
+ * and logs may have been saved by other tools, so their readers pass them through here.
+ */
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { encodingOf } from '../model/text-encoding.ts';
@@ -17,6 +20,7 @@ export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
       continue;
     }
     head = Buffer.concat([head, chunk]);
+    // Three bytes are enough to recognise the encoding.
     if (head.length < 3) continue;
     isDetected = true;
     const { encoding, mark } = encodingOf(head);
@@ -28,12 +32,13 @@ export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator
 }
 
 const REPLACEMENT = '\ufffd';
-const oneByteEach = new TextDecoder('windows-1252');
+const singleByteDecoder = new TextDecoder('windows-1252');
 
 /**
- * Decodes invalid UTF-8 with one character for each byte, so that different names stay different.
+ * Decodes a line as UTF-8. An invalid line is decoded with one character for each byte instead,
+ * because replacement characters would make different names look equal.
  */
 export const textOf = (line: Buffer): string => {
   const text = line.toString('utf8');
-  return text.includes(REPLACEMENT) && !isUtf8(line) ? oneByteEach.decode(line) : text;
+  return text.includes(REPLACEMENT) && !isUtf8(line) ? singleByteDecoder.decode(line) : text;
 };

@@ -1,7 +1,12 @@
 /**
- * Which entry was on which server, whose it was, and until when, as the watches of the servers
- * report it. An entry is a key, a field, a member or a place in a queue. It ends when it is
- * removed, gets another owner, or is marked as free. Where nothing watches, snapshots.ts stands in.
+ * Reconstructs what the lock had stored on each server over time, so that the judge can ask who
+ * owned a key at any moment.
+ *
+ * An entry is one stored item of the lock: a key, a hash field, a set member or a place in a queue.
+ * It ends when it is removed, gets another owner, or is marked as free. The input is the `change`
+ * lines of the tap (the proxy that records the contenders' requests). They are complete only during
+ * a watch, which is a time in which the tap follows all changes on a server. Where there is no
+ * watch, snapshots.ts is the fallback.
  */
 import { TAP } from '../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
@@ -21,10 +26,11 @@ import type { Change, Traffic } from './traffic.ts';
 import { isKeyOf, type Turn } from './turns.ts';
 
 export interface Entry {
-  /** `STORE` where the servers keep one store by consensus. */
+  /** The server, or `STORE` if the servers keep one shared store by consensus. */
   readonly node: string;
   /**
-   * The lock's first key, also for an entry of its other keys. `created` has the key on the server.
+   * The key that the entry counts for. If a lock has several keys, this is always the first one,
+   * and `created.key` is the real key on the server.
    */
   readonly key: string;
   /** The process that wrote it, if the tap can tell. */
@@ -35,30 +41,35 @@ export interface Entry {
   /** Its owner has replaced its value. */
   isRewritten?: true;
   /**
-   * Absent if it was still there when the watch ended. A write that marks it as free counts as
-   * `deleted`.
+   * The change that ended the entry. Absent if it was still there when the watch ended. A write
+   * that marks the lock as free counts as `deleted`.
    */
   ended?: Change;
   /**
-   * What its owner's fields of the key said when one of them was last written. Absent if no value
-   * is recorded.
+   * The holder and the lease that are encoded in the owner's fields of this key, as of the last
+   * write to one of them. Absent if no value is recorded.
    */
   stored?: StoredLock & { readonly at: Nanos };
   readonly from: Nanos;
   to: Nanos;
 }
 
+/** The server name for the one store that a consensus cluster, such as etcd, shares. */
 export const STORE = '';
 
+/** Redis commands that write a key whoever owns it. */
 const PLAIN_WRITES = ['SET', 'SETEX', 'PSETEX'];
 
-const latestOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
+const latestChangeOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
 
-/** The owner's own updates. */
+/** The updates that the entry's owner made itself. */
 export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
   updates.filter(({ by }) => by === owner);
 
-/** The change by which its owner removed it. */
+/**
+ * The change by which the owner removed the entry. Undefined if it ended in another way, or not at
+ * all.
+ */
 export const releaseOf = ({ ended, owner }: Entry): Change | undefined =>
   ended?.what === 'deleted' && ended.by === owner ? ended : undefined;
 
@@ -66,44 +77,59 @@ export const releaseOf = ({ ended, owner }: Entry): Change | undefined =>
 export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;
 
-/** No contender's request ended it. Its lease or its session ran out, or its server lost it. */
+/**
+ * Whether the entry ended without any contender's request: its lease or its session ran out, or its
+ * server lost it.
+ */
 export const endedWithoutRequest = ({ ended }: Entry): boolean =>
   ended !== undefined && ended.by === undefined;
 
+/** The names of the servers that have these entries. */
 export const storesOf = (entries: readonly Entry[]): Set<string> =>
   new Set(entries.map(({ node }) => node));
 
-/** When its time to live runs out. Heartbeats prolong the entry of a session without a change. */
+/**
+ * When the entry's time to live runs out. `NEVER` if it has none, or if it belongs to a session,
+ * because heartbeats prolong a session without a recorded change.
+ */
 export const expiryOf = (entry: Entry): Nanos => {
-  const { at, ttl } = latestOf(entry);
+  const { at, ttl } = latestChangeOf(entry);
   return ttl === undefined || entry.created.ephemeral ? NEVER : at + nanos(ttl);
 };
 
-/** A busy watch reports a write late, so its time to live may run out as early as this. */
+/**
+ * The earliest time at which the time to live may run out. It is earlier than `expiryOf`, because a
+ * busy watch reports a write late.
+ */
 export const earliestExpiryOf = (entry: Entry): Nanos => {
-  const { at, earliestAt } = latestOf(entry);
+  const { at, earliestAt } = latestChangeOf(entry);
   return expiryOf(entry) - (at - earliestAt);
 };
 
-/** When the lease in its value ends. No server knows of that end. */
+/**
+ * The end of the lease that is written in the entry's value, if any. The server does not enforce
+ * that end.
+ */
 export const storedEndOf = (entry: Entry): Nanos | undefined => {
   const { stored } = entry;
-  return stored?.end && isLease(stored.end, latestOf(entry).ttl)
+  return stored?.end && isLease(stored.end, latestChangeOf(entry).ttl)
     ? stored.at + nanos(stored.end.ahead)
     : undefined;
 };
 
 /**
- * A new watch lists entries without their owners. A place in a queue is recognised by its name, and
- * any other entry by its value and expiry.
+ * Whether `listed` is the same entry as one from an earlier watch. A new watch lists the existing
+ * entries without their owners, so a place in a queue is recognised by its name, and any other
+ * entry by its value and expiry.
  */
 const isListedAgain = (listed: Change, entry: Entry): boolean => {
-  const { at, ttl, value } = latestOf(entry);
+  const { at, ttl, value } = latestChangeOf(entry);
   if (listed.queued) return true;
   if (ttl === undefined || listed.ttl === undefined || listed.value !== value) return false;
   return Math.abs(listed.at + nanos(listed.ttl) - at - nanos(ttl)) < CLOCK_ERROR;
 };
 
+/** The written value as named fields, in the form that `decodeLock` reads. */
 const fieldsIn = ({ entry, value, score }: Change): StoredFields => {
   if (score !== undefined) return { '': score };
   if (value === undefined) return {};
@@ -113,6 +139,7 @@ const fieldsIn = ({ entry, value, score }: Change): StoredFields => {
 /** The open entries of one key on one server, by their names. */
 type OpenEntries = Map<string | undefined, Entry>;
 
+/** All entries of a run. Feed it each line of the history through `see`. */
 export class Entries {
   /** In the order of their creation, and without the copies that replicas keep. */
   readonly all: Entry[] = [];
@@ -120,22 +147,22 @@ export class Entries {
   end: Nanos = NEVER;
   readonly #nodes: readonly string[];
   readonly #firstKeyOf: (key: string) => string;
-  /** Whether a new entry only shares its key with the lock. */
+  /** Whether a new entry is the user's data, which only shares a hash with the lock. */
   readonly #isData: (created: Change) => boolean;
   readonly #wallAtOrigin: number;
   readonly #traffic: Traffic;
   readonly #pauses: Pauses;
   readonly #byKey = new SpanIndex<Entry>();
   readonly #byOwner = new SpanIndex<Entry>();
-  /** By key: the entries that no contender wrote on their server. */
+  /** By key: the entries that no contender wrote on that server, such as those of a replica. */
   readonly #copies = new SpanIndex<Entry>();
   /** By server: the times in which its changes were recorded. */
   readonly #watches = new Map<string, { readonly from: Nanos; to: Nanos }[]>();
   /** By watched server, then by key. */
   readonly #open = new Map<string, Map<string, OpenEntries>>();
-  /** The entries that were open when their watch ended. */
+  /** By `placeOf`: the entries that were open when their watch ended. */
   readonly #unwatched = new Map<string, Entry>();
-  #lastOfTap = { seq: 0, at: 0 };
+  #lastTapLine = { seq: 0, at: 0 };
 
   constructor(
     { nodes, keys, otherKeys = [], contract, startedAt, foundLock }: Begin,
@@ -154,7 +181,7 @@ export class Entries {
     this.#pauses = pauses;
   }
 
-  /** The servers as the watches name them. */
+  /** The names under which the servers are watched: one for each, or only `STORE`. */
   get stores(): readonly string[] {
     return this.#watches.has(STORE) ? [STORE] : this.#nodes;
   }
@@ -171,6 +198,7 @@ export class Entries {
     return entries.filter(({ created }) => !created.replicated);
   }
 
+  /** The entries of this key that existed at some time between `from` and `to`. */
   ofKey(key: string, from: Nanos, to: Nanos = from): Entry[] {
     return this.#byKey.touching(key, from, to);
   }
@@ -179,7 +207,10 @@ export class Entries {
     return this.#byOwner.touching(process, from, to);
   }
 
-  /** The entries of the turn's process for its key. */
+  /**
+   * The entries that the turn's process had for the turn's key. A turn is one attempt to take the
+   * lock, with its hold and release.
+   */
   ofTurn(turn: Turn, from: Nanos, to: Nanos = from): Entry[] {
     return this.ofProcess(turn.process, from, to).filter(({ key }) => isKeyOf(turn, key));
   }
@@ -192,7 +223,7 @@ export class Entries {
     return this.#copies.touching(key, from, to).filter((entry) => entry.node === node);
   }
 
-  /** Since when this server has been watched at this time; `NEVER` if it is not. */
+  /** The start of the watch that covers this server at this time; `NEVER` if none does. */
   watchedSince(store: string, at: Nanos): Nanos {
     return (
       this.#watches.get(store)?.find(({ from, to }) => from <= at && to >= Math.min(at, this.end))
@@ -202,9 +233,9 @@ export class Entries {
 
   see(event: HistoryEvent, line: number): void {
     if (event.writer !== TAP) return;
-    // A missing line may have been a change.
-    if (event.seq > this.#lastOfTap.seq + 1) this.#endWatches(this.#lastOfTap.at);
-    this.#lastOfTap = event;
+    // A missing line may have been a change, so the watches are no longer complete.
+    if (event.seq > this.#lastTapLine.seq + 1) this.#endWatches(this.#lastTapLine.at);
+    this.#lastTapLine = event;
     if (event.type === 'change') this.#changed(event, line);
     else if (event.type === 'watch') this.#watched(event);
     else if (event.type === 'tap-full') this.finish(event.at);
@@ -245,13 +276,13 @@ export class Entries {
     const earliestAt =
       exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(TAP, at - 2 * RECORDING_LAG, at);
     const open: OpenEntries = keys.get(key) ?? new Map();
-    // Holders may all write the same value. Then a watch takes one's write over another's key for a
-    // renewal.
+    // If all holders write the same value, a watch reports a write over another holder's key as a
+    // renewal. It is really a takeover.
     const present = open.get(event.entry);
     const startsLease =
       present?.owner !== undefined &&
       present.owner !== event.by &&
-      (event.ttl ?? 0) >= (latestOf(present).ttl ?? 0);
+      (event.ttl ?? 0) >= (latestChangeOf(present).ttl ?? 0);
     const isTakenOver =
       event.what === 'renewed' && startsLease && PLAIN_WRITES.includes(exchange?.shape ?? '');
     const change: Change = {
@@ -267,25 +298,23 @@ export class Entries {
     else keys.delete(key);
   }
 
+  /** Ends, updates or creates the entry that the change names. */
   #apply(change: Change, open: OpenEntries): void {
-    const { what, by, adds, score, entry: name } = change;
+    const { what, entry: name } = change;
     const entry = open.get(name);
     if (!entry && this.#isData(change)) return;
-    const isUpdate =
-      entry && (what === 'renewed' || (what === 'overwritten' && (by === entry.owner || adds)));
     const isWrite = what === 'created' || what === 'overwritten';
     if (isWrite && isFreeing(change)) {
-      for (const own of [...open.values()]) {
-        if (own.owner === entry?.owner) close(own, { ...change, what: 'deleted' }, open);
-      }
+      closeAllOf(entry?.owner, change, open);
       return;
     }
-    const hasNewContent =
-      isWrite || (entry !== undefined && score !== undefined && score !== latestOf(entry).score);
-    if (isUpdate && isWrite && !adds) entry.isRewritten = true;
-    if (isUpdate) entry.updates.push(change);
-    else if (entry) close(entry, change, open);
-    if (isWrite && !isUpdate) open.set(name, this.#create(change));
+    const hasNewContent = isWrite || hasNewScore(entry, change);
+    if (entry && isUpdateOf(entry, change)) {
+      update(entry, change);
+    } else {
+      if (entry) close(entry, change, open);
+      if (isWrite) open.set(name, this.#create(change));
+    }
     if (hasNewContent) this.#decode(change, open);
   }
 
@@ -305,8 +334,8 @@ export class Entries {
   }
 
   /**
-   * The fields that one owner has in a key form one record. Each member of a sorted set is a record
-   * of its own.
+   * Updates `stored` after a write. The fields that one owner has in a key are decoded together, as
+   * one record. Each member of a sorted set is a record of its own.
    */
   #decode({ entry: name, at, value, score }: Change, open: OpenEntries): void {
     const written = open.get(name);
@@ -317,16 +346,37 @@ export class Entries {
         : [written];
     const fields: StoredFields = Object.assign(
       {},
-      ...record.map((entry) => fieldsIn(latestOf(entry))),
+      ...record.map((entry) => fieldsIn(latestChangeOf(entry))),
     );
     const stored = { ...decodeLock(fields, this.#wallAtOrigin + millis(at)), at };
     for (const entry of record) entry.stored = stored;
   }
 }
 
+/** Identifies an entry across watches. */
 const placeOf = ({ node, key, entry }: Change): string => JSON.stringify([node, key, entry]);
 
+/** Whether the written value marks the lock as free, for example with an empty holder. */
 const isFreeing = (change: Change): boolean => decodeLock(fieldsIn(change), 0).isFree;
+
+/** Whether the change leaves the entry with its owner. */
+const isUpdateOf = (entry: Entry, { what, by, adds }: Change): boolean =>
+  what === 'renewed' || (what === 'overwritten' && (by === entry.owner || Boolean(adds)));
+
+const hasNewScore = (entry: Entry | undefined, { score }: Change): boolean =>
+  entry !== undefined && score !== undefined && score !== latestChangeOf(entry).score;
+
+/** Ends all of this owner's entries of one key, as if the write had deleted them. */
+const closeAllOf = (owner: string | undefined, write: Change, open: OpenEntries): void => {
+  for (const entry of [...open.values()]) {
+    if (entry.owner === owner) close(entry, { ...write, what: 'deleted' }, open);
+  }
+};
+
+const update = (entry: Entry, change: Change): void => {
+ if (change.what === 'overwritten' && !change.adds) entry.isRewritten = true;
+ entry.updates.push(change);
+};
 
 const close = (entry: Entry, change: Change, open: OpenEntries): void => {
   entry.ended = change;

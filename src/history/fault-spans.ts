@@ -1,4 +1,12 @@
-/** Joins the lines about a fault's phases (inject, proved, heal, healed) into one span of time. */
+/**
+ * Tracks the faults of a run, so that the judge can ask what may have disturbed a contender (a
+ * process that competes for the lock) at some time.
+ *
+ * The history has a line for each phase of a fault: `inject` before it acts, `proved` once a check
+ * has shown its effect, `heal` before it is undone, and `healed` afterwards. These lines are joined
+ * into one span. The fault may act from `inject` to `healed`, and certainly acts from `proved` to
+ * `heal`.
+ */
 
 import type { EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -7,8 +15,9 @@ import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import { longestWithin, NEVER } from './time-span.ts';
 
-/** A phase that has not happened has the time `Infinity`. */
+/** One fault. A phase that has not happened has the time `Infinity`. */
 export interface FaultSpan {
+  /** The name of the scenario's step that injected it. */
   readonly step: string;
   /** `kill`, `cut-replication`, … */
   readonly kind: string;
@@ -16,17 +25,18 @@ export interface FaultSpan {
   readonly words: string;
   /** Nodes whose keys it can affect; none for a fault of a contender. */
   readonly nodes: readonly string[];
+  /** The servers, contenders or links that it acts on. A link is named `c1>redis-2`. */
   readonly targets: readonly string[];
-  /** How long it was to last, if the story says so. */
+  /** How long it was planned to last, if the scenario says so. */
   readonly meantFor: Millis | undefined;
   /** Only a cut has a direction. */
   readonly direction: EventOf<'fault'>['direction'];
   /** From here on the fault may act. */
   readonly injectAt: Nanos;
   readonly injectLine: number;
-  /** From here on it certainly acts, */
+  /** From here on the fault certainly acts. */
   provedAt: Nanos;
-  /** until here. */
+  /** Until here the fault certainly acts. */
   healAt: Nanos;
   /** From here on it certainly does not act. */
   healedAt: Nanos;
@@ -38,7 +48,10 @@ export interface FaultSpan {
 /** The start of a link such as `c1>redis-2`. Any other target is returned as it is. */
 export const sourceOf = (target: string): string => target.split('>')[0] ?? target;
 
-/** Empty unless the fault hits nothing but links of single contenders. */
+/**
+ * The contenders whose links the fault hits. Empty if it also hits anything else, such as a server
+ * or a shared link.
+ */
 export const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
   const areOwnLinks = targets.every(
     (target) => target.includes('>') && isContenderName(sourceOf(target)),
@@ -59,17 +72,17 @@ export const longestOf = (faults: readonly FaultSpan[], from: Nanos, to: Nanos):
   );
 
 /**
- * How far from a process a fault may be to count as its disturbance. Each reach includes the ones
- * before it.
- * - `process`: the process itself, with all its askers.
- * - `links`: its links to the lock's servers.
- * - `servers`: everything but other contenders and their links.
+ * Which faults count as disturbing a process. Each value includes the ones before it.
+ * - `process`: faults of the process itself, with all of its threads.
+ * - `links`: faults of its links to the lock's servers.
+ * - `servers`: all faults except those of other contenders and their links.
  */
 export type Reach = 'process' | 'links' | 'servers';
 
 export class FaultSpans {
   /** In the order in which they began. */
   readonly all: FaultSpan[] = [];
+  /** By step: the faults that are not healed yet. */
   readonly #lasting = new Map<string, FaultSpan>();
   readonly #nodes: readonly string[];
 
@@ -117,7 +130,7 @@ export class FaultSpans {
     );
   }
 
-  /** The SIGTERM that this process was acting on at this time. */
+  /** The fault that had sent SIGTERM to this process and still lasted at this time, if any. */
   shutdownOf(process: string, at: Nanos): FaultSpan | undefined {
     return this.all.find(
       ({ kind, targets, injectAt, healedAt }) =>
@@ -135,7 +148,10 @@ export class FaultSpans {
     );
   }
 
-  /** @returns the fault that this line is about */
+  /**
+   * Applies a `fault` line.
+   * @returns the fault that the line is about; undefined if its `inject` line is unknown
+   */
   see(event: EventOf<'fault'>, line: number): FaultSpan | undefined {
     const { step, phase, at } = event;
     if (phase === 'inject') this.#inject(event, line);
@@ -147,7 +163,7 @@ export class FaultSpans {
     if (phase === 'healed') {
       fault.healedAt = at;
       fault.healedLine = line;
-      // The line before it may be missing.
+      // The `heal` line may be missing.
       fault.healAt = Math.min(fault.healAt, at);
       this.#lasting.delete(step);
     }

@@ -1,6 +1,11 @@
 /**
- * A grant (a successful acquire) and the hold that follows it: what the lines read so far say about
- * both.
+ * The types for a grant (a successful acquire) and for the hold that follows it (the holder's time
+ * in the critical section), with functions that compute when the lease ends. holds.ts fills them in
+ * while it reads a history, and the judge uses them to decide whether two holders had the lock at
+ * once.
+ *
+ * A contender records an acquire as an `invoke` line and an `ok` line, and a hold as an `enter`
+ * line and an `exit` line. Fields that end in `Line` are line numbers in the history.
  */
 import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
@@ -20,13 +25,17 @@ export interface Theft {
   readonly line: number;
 }
 
+/** One attempt to extend a lease. */
 export interface LeaseExtension {
-  /** Absent if only a watch saw it. */
+  /**
+   * The number of the operation. Absent if the lock did not report it, and it was only seen on the
+   * servers.
+   */
   readonly op?: number;
   readonly sentAt: Nanos;
   /** The end of the lease if the extension took effect. */
   end: Nanos;
-  /** The lock reported success. Otherwise too few servers have answered. */
+  /** Whether the lock reported success. If false, too few servers have answered. */
   confirmed: boolean;
   /** When it was confirmed. */
   answeredAt?: Nanos;
@@ -36,9 +45,12 @@ export interface LeaseExtension {
 /** A successful acquire. Only holds.ts writes to it. */
 export interface Grant {
   readonly contender: string;
+  /** 1 for the contender's first process, 2 after a restart, and so on. */
   readonly incarnation: number;
+  /** The number of the acquire among the operations of that process. */
   readonly op: number;
   readonly key: string;
+  /** The value that identifies the holder in its key. Empty if the lock reports none. */
   readonly token: string;
   readonly fencing: string | undefined;
   /**
@@ -49,6 +61,7 @@ export interface Grant {
   readonly invokeLine: number;
   readonly okAt: Nanos;
   readonly okLine: number;
+  /** What each server replied. */
   readonly answers: readonly NodeAnswer[];
   /** The end of the lease as the lock reports it, if it does. */
   readonly until: Nanos | undefined;
@@ -58,8 +71,8 @@ export interface Grant {
    */
   start: Nanos;
   /**
-   * The lock reports `start`. Otherwise a pause between `invoke` and the first request counts as
-   * part of the attempt.
+   * Whether the lock reported `start`. If it did not, a pause between `invoke` and the first
+   * request counts as part of the attempt.
    */
   readonly startReported: boolean;
   /** Lease end at the `ok`: start + ttl, or `until` if that is earlier. `Infinity`: no ttl. */
@@ -74,7 +87,10 @@ export interface Grant {
    */
   pausedInAcquire: boolean;
   readonly thefts: Theft[];
-  /** The snapshots of its key, until its hold has ended and another grant has followed. */
+  /**
+   * The readings of its key from the servers, until its hold has ended and another grant has
+   * followed.
+   */
   readonly snapshots: Snapshot[];
   /** Undefined until its contender enters. */
   hold: Hold | undefined;
@@ -101,7 +117,10 @@ export interface Hold extends Claim {
   readonly keylessSince: Nanos | undefined;
   readonly enterAt: Nanos;
   readonly enterLine: number;
-  /** The last line that proves the contender inside: its own, or a `kill` line about it. */
+  /**
+   * The last line that proves that the contender was inside: a line of its own, or a `kill` line
+   * about it.
+   */
   readonly certainLine: number;
   readonly certainAt: Nanos;
   /**
@@ -117,8 +136,8 @@ export interface Hold extends Claim {
    */
   readonly leaseEnd: Nanos | undefined;
   /**
-   * Its `exit` came at an unknown time after the program had left. `killed`: a fault was killing
-   * the program, and it hung up first.
+   * Set if the `exit` was written at an unknown time after the program had left. `killed`: a fault
+   * was killing the program, and its connection closed first.
    */
   readonly abandoned: 'left' | 'killed' | undefined;
   /** The snapshots that may show its key. For a hold with a grant, those of the grant. */
@@ -128,7 +147,8 @@ export interface Hold extends Claim {
 }
 
 /**
- * The latest possible end of the lease, as of `moment`. Later extensions cannot have kept it alive.
+ * The latest possible end of the lease, as of `moment`. Extensions that were sent after `moment` do
+ * not count.
  */
 export const possibleLeaseEnd = ({ firstLeaseEnd, extensions }: Grant, moment: Nanos): Nanos =>
   leaseEndWith(extensions, moment, firstLeaseEnd);
@@ -163,8 +183,9 @@ export const leaseEndAt = (
 };
 
 /**
- * Times of the first and the last reply. Without recorded replies, `first` is the latest possible
- * time and `last` the earliest, so `first` is after `last`: callers need these extremes.
+ * The times of the first and the last reply to the acquire. If no replies are recorded, `first` is
+ * the latest possible time and `last` the earliest. So `first` is then after `last`, which is
+ * deliberate: callers need these extremes.
  */
 export const replies = ({
   answers,
@@ -176,13 +197,13 @@ export const replies = ({
   return { first: Math.min(...times), last: Math.max(...times) };
 };
 
-/** Whether a pause of the process hides when the attempt began or was decided. */
+/** Whether this pause of the process (a `gap` line) hides when the attempt began or was decided. */
 export const isPausedBy = (grant: Grant, gap: EventOf<'gap'>): boolean => {
   const { first, last } = replies(grant);
-  // A shorter pause may be an artefact of the gap monitor's ticks.
-  const within = (from: Nanos, to: Nanos): boolean =>
+  // A shorter overlap may only come from the sampling interval of the monitor that detects pauses.
+  const overlaps = (from: Nanos, to: Nanos): boolean =>
     Math.min(gap.to, to) - Math.max(gap.from, from) > SHORTEST_GAP / 2;
-  return within(last, grant.okAt) || (!grant.startReported && within(grant.invokedAt, first));
+  return overlaps(last, grant.okAt) || (!grant.startReported && overlaps(grant.invokedAt, first));
 };
 
 /** When the lock decided to grant, and the lease end at that moment. */
@@ -192,9 +213,9 @@ export interface GrantDecision {
 }
 
 /**
- * The lock decides with its `ok` at the latest. If its process was paused during the acquire, it
- * may have decided as early as the last reply, and its lease may have begun as late as the first
- * one.
+ * The earliest or the latest moment at which the lock can have decided to grant. The latest is its
+ * `ok`. If its process was paused during the acquire, it may have decided as early as the last
+ * reply, and its lease may have begun as late as the first reply.
  */
 export const decisionOf = (grant: Grant, when: 'earliest' | 'latest'): GrantDecision => {
   const {

@@ -1,6 +1,10 @@
 /**
- * The key on which a hold rests: its entries where the servers are watched, and its sightings in
- * snapshots.
+ * Connects a hold (a holder's time in the critical section) with the key that the holder had on the
+ * servers, so that the judge can tell when its lease began, was renewed and ended.
+ *
+ * There are two sources. Where a watch records every change on a server, the key is a list of
+ * entries (stored items with an owner and a lifetime, see entries.ts). Elsewhere there are only
+ * snapshots, which are occasional readings of the key.
  */
 
 import type { Begin } from '../model/event.ts';
@@ -13,7 +17,7 @@ import { isStored, keysWith } from './snapshots.ts';
 import { NEVER } from './time-span.ts';
 import type { Turns } from './turns.ts';
 
-/** The parts of the record that tie a hold to its key. */
+/** The parts of `RunState` that this file needs. */
 interface KeyRecord {
   readonly begin: Begin;
   readonly turns: Turns;
@@ -23,19 +27,20 @@ interface KeyRecord {
 
 /**
  * The entries with which the servers granted this hold, even if they had ended before its `enter`.
- * Empty without a watch.
+ * Empty if the servers were not watched.
  */
 export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
-  // A change may be written late, and the request behind it never is. So a grant is an entry whose
-  // request was sent before the `enter`.
-  const sentBy = (moment: Nanos): Entry[] => {
+  // A change may be recorded late, but the request behind it never is. So an entry belongs to the
+  // grant if its request was sent before the `enter`.
+  const requestedBy = (moment: Nanos): Entry[] => {
     const until = Math.max(moment, turn.to);
     const ofKey = entries.ofKey(key, earliestGrant, until).filter(({ owner }) => owner === process);
-    const own = (
-      ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until)
-    ).filter(
+    // A program that reports no attempts may use another name for the key than the servers do.
+    const candidates =
+      ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until);
+    const own = candidates.filter(
       ({ created, ended, to }) =>
         created.earliestAt <= moment &&
         (created.earliestAt >= earliestGrant || (ended?.earliestAt ?? to) >= entered.at),
@@ -44,10 +49,11 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
     // An attempt may try several times. Only its last try on each server counts.
     return own.filter(({ node, ended }) => !ended || ended.line > (lastCreation.get(node) ?? 0));
   };
-  const granted = sentBy(entered.at);
-  // A log dates its lines by the wall clock.
+  const granted = requestedBy(entered.at);
+  // If the hold is known from the service's log, its time comes from the wall clock and may be a
+  // little early.
   return begin.witness === 'log' && granted.every(({ to }) => to < entered.at)
-    ? sentBy(entered.at + CLOCK_ERROR)
+    ? requestedBy(entered.at + CLOCK_ERROR)
     : granted;
 };
 
@@ -66,12 +72,12 @@ const endOfLease = (entry: Entry): Nanos =>
     ? Math.min(entry.to, expiryOf(entry))
     : expiryOf(entry);
 
-/** Undefined if no watch saw the grant. */
+/** The lease of a hold. Undefined if no watch saw the grant. */
 export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined => {
   const granted = grantedEntriesOf(hold, run);
   if (granted.length === 0) return undefined;
   const renewals = granted.flatMap((entry) => {
-    // The second request of a grant may give the key its first expiry.
+    // A lock may set the expiry in a second request, as in SETNX and EXPIRE. That is not a renewal.
     const firstExpiry = [entry.created, ...entry.updates].find(({ ttl }) => ttl !== undefined);
     return renewalsOf(entry).flatMap((change) =>
       change !== firstExpiry && change.earliestAt > hold.enterAt ? change.at : [],
@@ -80,7 +86,7 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
   return {
     grantedAt: Math.min(...granted.map(({ from }) => from)),
     end: Math.max(...granted.map(endOfLease)),
-    renewals: renewals.toSorted((one, other) => one - other),
+    renewals: renewals.toSorted((a, b) => a - b),
   };
 };
 
@@ -89,12 +95,12 @@ export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined =>
  * follows its lease by the value of its grant, so only the watches see these renewals.
  */
 export const rewrittenLeaseEndOf = (hold: Hold, run: KeyRecord): Nanos | undefined => {
-  const kept = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
-  if (!kept.some(({ isRewritten }) => isRewritten)) return undefined;
-  const ends = new Map(kept.map((entry) => [entry.node, expiryOf(entry)]));
-  const end = [...ends.values()].toSorted((one, other) => other - one)[
-    run.servers.grantsNeeded - 1
-  ];
+  const openEntries = grantedEntriesOf(hold, run).filter(({ to }) => to === NEVER);
+  if (!openEntries.some(({ isRewritten }) => isRewritten)) return undefined;
+  const ends = new Map(openEntries.map((entry) => [entry.node, expiryOf(entry)]));
+  // The lease lasts for as long as enough servers have the key.
+  const latestFirst = [...ends.values()].toSorted((a, b) => b - a);
+  const end = latestFirst[run.servers.grantsNeeded - 1];
   return end === NEVER ? undefined : end;
 };
 
@@ -104,8 +110,8 @@ export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos 
     ?.sentAt ?? leaseOf(hold, run)?.renewals.findLast((at) => at < before);
 
 /**
- * The value of the holder's key. A self-driven program reports none, so the first value that a
- * snapshot shows is taken for its own.
+ * The value of the holder's key. A program that takes its locks by itself has no recorded grant, so
+ * the first value that a snapshot shows is assumed to be its own.
  */
 export const tokenOf = ({ grant, snapshots }: Hold): string | undefined =>
   grant
@@ -124,11 +130,10 @@ export interface KeySighting {
 /** The last snapshot that showed the holder's key. */
 export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const token = tokenOf(hold);
-  const snapshot = hold.snapshots.findLast((one) => keysWith(one, token).length > 0);
+  const snapshot = hold.snapshots.findLast((candidate) => keysWith(candidate, token).length > 0);
   if (!snapshot) return undefined;
   const pttl = keysWith(snapshot, token).findLast((key) => key.pttl !== undefined)?.pttl;
-  return {
-    at: snapshot.from,
-    expiry: pttl === undefined ? undefined : pttl < 0 ? NEVER : snapshot.from + nanos(pttl),
-  };
+  if (pttl === undefined) return { at: snapshot.from, expiry: undefined };
+  // A negative PTTL means that the key never expires.
+  return { at: snapshot.from, expiry: pttl < 0 ? NEVER : snapshot.from + nanos(pttl) };
 };

@@ -1,14 +1,17 @@
 /**
- * Builds a history for a test, line by line in file order. It fills in numbers, times and the `end`
- * line.
+ * Builds a history (the event log of a run) for a unit test, line by line in file order. It fills
+ * in sequence numbers, times and the `end` line. For example, two holders at once are `new
+ * HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c2').exit('c1').finish()`.
  */
 import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';
 
 export const KEY = 'lock:orders';
+/** The expectation that nothing is violated. */
 export const HOLDS: Expectation = { kind: 'violations', required: [], allowed: [] };
 
+/** Fields of the `begin` line, which `Begin` explains. `ttl: null` is a lock without a lease. */
 interface HistoryBuilderOptions {
   readonly thresholds?: readonly string[];
   readonly topology?: Begin['topology'];
@@ -97,6 +100,7 @@ export class HistoryBuilder {
     return this.#now;
   }
 
+  /** Appends any line. `at` defaults to the builder's clock. */
   line(writer: string, body: Body, at?: Nanos): this {
     const incarnation = this.#incarnations.get(writer) ?? 1;
     const name = `${writer}#${incarnation}`;
@@ -170,6 +174,7 @@ export class HistoryBuilder {
     });
   }
 
+  /** The `op` number of the writer's last successful acquire, or 0. */
   #acquireOf(writer: string): number {
     const incarnation = this.#incarnations.get(writer) ?? 1;
     const ok = this.events.findLast(
@@ -221,8 +226,8 @@ export class HistoryBuilder {
     nodes: Readonly<Record<string, string | null | { readonly error: string }>>,
     pttl = 1_000,
   ): this {
-    const looks = Object.entries(nodes).map(
-      ([node, look]) => [node, typeof look === 'string' ? { value: look, pttl } : look] as const,
+    const keys = Object.entries(nodes).map(
+      ([node, key]) => [node, typeof key === 'string' ? { value: key, pttl } : key] as const,
     );
     const from = this.#now + nanos(1);
     return this.line('conductor', {
@@ -230,7 +235,7 @@ export class HistoryBuilder {
       on: 'test',
       key: KEY,
       from,
-      nodes: Object.fromEntries(looks),
+      nodes: Object.fromEntries(keys),
     });
   }
 

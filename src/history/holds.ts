@@ -1,10 +1,15 @@
 /**
- * Follows grants and holds line by line: who was granted which key, until when, and how long each
- * holder was certainly in the critical section.
+ * Follows grants and holds through a history, line by line: who was granted which key, until when,
+ * and how long each holder was certainly in the critical section. The checks for mutual exclusion
+ * are built on this.
+ *
+ * A grant is a successful acquire, a hold is the time in the critical section, and a contender is a
+ * process that competes for the lock. A self-driven program takes its locks by itself and reports
+ * only `enter` and `exit`, so its holds have no grants.
  *
  * An `enter` opens a hold. It is closed in one of four ways:
  * - `#exit`: its contender writes `exit`. This is the only regular end.
- * - `#death`: the conductor records the death of its contender.
+ * - `#death`: the test records the death of its contender.
  * - `#closeAfterMissingLine`: a line of its contender is missing, which may have been the `exit`.
  * - `#closeSuperseded`: its contender enters the same key again, so the `exit` is missing.
  */
@@ -55,11 +60,14 @@ export interface HoldChange {
   readonly closed?: readonly Hold[];
 }
 
+/** What is known about one process of a contender. A restart begins a new state. */
 interface ContenderState {
   readonly pending: PendingOperations;
+  /** The times in which the process did not run. */
   readonly gaps: EventOf<'gap'>[];
   /** Its grants, the latest last. */
   readonly grants: Grant[];
+  /** By key. */
   readonly latestGrants: Map<string, Grant>;
   /** Its open holds by key. A second `enter` of a key ends the first hold. */
   readonly holds: Map<string, OpenHold>;
@@ -68,7 +76,9 @@ interface ContenderState {
    * hold.
    */
   supersededHold: OpenHold | undefined;
-  /** Shared by its open holds, of which it may have thousands. */
+  /**
+   * Its last sign of life. All its open holds, of which it may have thousands, share this object.
+   */
   readonly sign: LastSign;
   lastSeq: number | undefined;
   /** When it began to acquire the lock that it still waits for. */
@@ -90,7 +100,7 @@ interface KeyState {
 
 const NONE: readonly Hold[] = [];
 
-/** `items`: in the order of their ends. */
+/** The items that end at or after `moment`. `items` must be sorted by their ends. */
 const endingAfter = <T>(items: readonly T[], moment: Nanos, endOf: (item: T) => Nanos): T[] =>
   items.slice(items.findLastIndex((item) => endOf(item) < moment) + 1);
 
@@ -105,8 +115,8 @@ export class Holds {
   readonly #ttl: Millis | undefined;
   readonly #contenders = new Map<string, ContenderState>();
   readonly #keys = new Map<string, KeyState>();
-  /** Lines have sequence numbers, as ours do. */
-  #numbered = false;
+  /** Whether the lines have sequence numbers. Those of other tools have none. */
+  #hasSequenceNumbers = false;
   #now: Nanos = 0;
 
   /** If the last line was an outcome: the operation that it ended. */
@@ -122,10 +132,14 @@ export class Holds {
   readonly #selfDriven: boolean;
   readonly #faults: FaultSpans;
   readonly #servers: ServerState;
-  readonly #callsUnderConnectionLock: boolean;
+  /**
+   * Each hold is a call to the work address (the test's HTTP endpoint that stands for the protected
+   * work), and the lock may end with its connection.
+   */
+  readonly #isCallUnderConnectionLock: boolean;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
-    this.#callsUnderConnectionLock =
+    this.#isCallUnderConnectionLock =
       begin.witness === 'work' && lockModelOf(begin).mayEndWithConnection;
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
@@ -145,12 +159,14 @@ export class Holds {
     return this.#contenders.get(incarnationName(writer, incarnation))?.latestGrants.get(key);
   }
 
-  /** The open holds that the contract forbids beside this one. */
+  /** The open holds that must not coexist with this one, by what the lock promises. */
   rivalsOf(hold: Hold): readonly Hold[] {
     return blockersOf(this.#contract, hold, this.open(hold.key));
   }
 
-  /** Whether the open holds of a key leave room for one more. By default that one is exclusive. */
+  /**
+   * Whether the open holds of a key leave room for one more hold, which by default is exclusive.
+   */
   isFree(key: string, { shared }: Pick<Claim, 'shared'> = {}): boolean {
     const open = this.open(key);
     if (open.length === 0) return true;
@@ -168,7 +184,7 @@ export class Holds {
     return (this.#keys.get(key)?.tokens.get(value) ?? contender) !== contender;
   }
 
-  /** Adds a renewal that a watch saw, unless the lock has reported it. */
+  /** Adds a renewal that was seen on the servers, unless the lock has reported it already. */
   renewed(
     grant: Grant,
     renewal: Required<Pick<LeaseExtension, 'sentAt' | 'answeredAt' | 'end'>>,
@@ -191,11 +207,14 @@ export class Holds {
     };
   }
 
-  /** @returns what this line changed, if anything. */
+  /**
+   * Applies the next line of the history.
+   * @returns what the line changed, if anything
+   */
   observe(event: HistoryEvent, line: number): HoldChange | undefined {
     const { type, writer, incarnation, seq, at } = event;
     this.endedOperation = undefined;
-    this.#numbered ||= seq !== 0;
+    this.#hasSequenceNumbers ||= seq !== 0;
     this.#now = at;
     if (type === 'kill') return this.#kill(event, line);
     if (type === 'death') return this.#death(event, line);
@@ -232,6 +251,7 @@ export class Holds {
     return holds;
   }
 
+  /** Passes the line to the handler for its type. */
   #change(state: ContenderState, event: HistoryEvent, line: number): HoldChange | undefined {
     switch (event.type) {
       case 'invoke':
@@ -416,6 +436,7 @@ export class Holds {
     if (state.holds.has(key)) grant.leaseEnd = Math.min(grant.leaseEnd, at);
   }
 
+  /** Records the keys of other contenders that this release or extension has changed. */
   #findThefts(
     state: ContenderState,
     event: Outcome,
@@ -432,12 +453,17 @@ export class Holds {
     this.thefts.push(...stolen);
   }
 
-  /** Programs report their own `enter` and `exit`, and nothing else. */
+  /**
+   * Whether the holders are programs that report their own `enter` and `exit`, and nothing else.
+   */
   get #isSelfReported(): boolean {
-    return this.#selfDriven || !this.#numbered;
+    return this.#selfDriven || !this.#hasSequenceNumbers;
   }
 
-  /** When it began to acquire, if too few servers have run since then to grant anything. */
+  /**
+   * When the contender began to acquire, if too few servers have been running since then to grant a
+   * lock. Otherwise undefined.
+   */
   #acquiringWithoutServers({ acquiringSince }: ContenderState): Nanos | undefined {
     const since = this.#servers.tooFewSince;
     return acquiringSince !== undefined && since !== undefined && acquiringSince > since
@@ -458,8 +484,8 @@ export class Holds {
       selfReported: this.#isSelfReported,
       period: this.periods?.numberOf(event),
     };
-    // `selfReported`: such a program may fail in the middle of its work unnoticed, so only its
-    // `exit` proves that it was inside until then.
+    // A self-reporting program may fail unnoticed in the middle of its work, so only its `exit`
+    // proves that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);
@@ -489,7 +515,8 @@ export class Holds {
       return undefined;
     }
     hold.lossReported = event.lost === true;
-    // The contender does not know of renewals that only a watch saw.
+    // The lease end in the `exit` line is ignored after a renewal that only the servers showed,
+    // because the contender does not know of that renewal.
     if (!hold.grant?.extensions.some(({ op }) => op === undefined)) hold.leaseEnd = event.leaseEnd;
     if (event.left) hold.abandoned = this.#isBeingKilled(event) ? 'killed' : 'left';
     if (!event.left || this.#hungUpAfterItsLock(hold, event)) {
@@ -502,13 +529,14 @@ export class Holds {
   }
 
   /**
-   * A hang-up may be seen after the release that followed it, so it usually proves nothing. But a
-   * lock that ends with its connection is free before its holder can know. The work address then
-   * has both calls open, as a real API would.
+   * Whether a holder that hung up on the work address still counts as inside until then. Usually it
+   * does not, because the hang-up may be seen after the release that followed it. But if a fault
+   * closes the connection that holds the lock, the lock is free before its holder can know. The
+   * work address then has two calls open at once, as a real API would.
    */
   #hungUpAfterItsLock({ enterAt }: OpenHold, { writer, at }: EventOf<'exit'>): boolean {
     return (
-      this.#callsUnderConnectionLock &&
+      this.#isCallUnderConnectionLock &&
       this.#faults
         .disturbing(writer, 'links', enterAt, at)
         .some(({ kind }) => effectsOf(kind).closesConnections)
@@ -546,8 +574,8 @@ export class Holds {
   }
 
   /**
-   * Gives a snapshot to the holds that it may show. The last grant is included, since its holder
-   * may have left before the snapshot was written.
+   * Adds a snapshot (a reading of the key from all servers) to the holds that it may show. The last
+   * grant is included, since its holder may have left before the snapshot was written.
    */
   attach(snapshot: Snapshot): void {
     const { open = [], lastGrant } = this.#keys.get(snapshot.key) ?? {};
@@ -569,8 +597,9 @@ export class Holds {
   }
 
   /**
-   * A lock that retries internally may not report which attempt won. Unless its key was extended,
-   * it was set one ttl before it expires.
+   * Corrects the start of a grant from the expiry of its key. A lock that retries internally may
+   * not report which attempt won. Unless its key was extended, it was set one ttl before it
+   * expires.
    */
   #dateByExpiry(grant: Grant, expiry: Nanos): void {
     if (

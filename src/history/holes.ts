@@ -1,11 +1,12 @@
 /**
- * Remembers where lines are missing or damaged. A finding that may depend on such a line does not
- * count.
+ * Remembers the holes in a history: the places where lines are missing or damaged. The judge does
+ * not count a finding that such a line could refute. For example, two holds only seem to overlap if
+ * the `exit` of the first one is missing.
  */
 
 /**
- * A missing line between these two. `writer` is undefined in logs without sequence numbers, where
- * it may be anybody's line.
+ * A missing line between the line numbers `from` and `to`. `writer` is the process whose line is
+ * missing. It is undefined in logs without sequence numbers, where the line may be anybody's.
  */
 export interface Hole {
   readonly writer: string | undefined;
@@ -19,28 +20,31 @@ interface Basis {
   readonly lines: readonly number[];
 }
 
-/** For each writer. Once there are more, the last hole grows. */
-const MOST_HOLES = 100;
+/** The limit for each writer. Beyond it, the last hole grows instead. */
+const MAX_HOLES = 100;
 
-/** Their lines concern every later line, such as a moved clock or a healed fault. */
-const CONCERN_ALL = ['conductor', 'nemesis'];
+/**
+ * The test's own writers: the conductor leads the run, and the nemesis injects faults. Their lines,
+ * such as a moved clock or a healed fault, affect every later line, so their holes never end.
+ */
+const GLOBAL_WRITERS = ['conductor', 'nemesis'];
 
 export class Holes {
   readonly #byWriter = new Map<string | undefined, Hole[]>();
 
-  /** @returns the hole, which may grow. */
+  /** @returns the stored hole, whose `to` the caller may extend */
   add({ writer, from, to }: Hole): Hole {
     const holes = this.#byWriter.get(writer) ?? [];
     this.#byWriter.set(writer, holes);
     const last = holes.at(-1);
-    if (last && (holes.length >= MOST_HOLES || from < last.to)) {
+    if (last && (holes.length >= MAX_HOLES || from < last.to)) {
       last.to = Math.max(last.to, to);
       return last;
     }
     const hole: Hole = {
       writer,
       from,
-      to: CONCERN_ALL.includes(writer ?? '') ? Number.POSITIVE_INFINITY : to,
+      to: GLOBAL_WRITERS.includes(writer ?? '') ? Number.POSITIVE_INFINITY : to,
     };
     holes.push(hole);
     return hole;
@@ -51,7 +55,7 @@ export class Holes {
     const first = Math.min(...lines);
     const last = Math.max(...lines);
     const relevant =
-      writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...CONCERN_ALL, ...writers];
+      writers === 'all' ? [...this.#byWriter.keys()] : [undefined, ...GLOBAL_WRITERS, ...writers];
     return relevant.some((writer) =>
       this.#byWriter.get(writer)?.some(({ from, to }) => from <= last && to >= first),
     );

@@ -1,6 +1,6 @@
 /**
  * Detects an ignored handshake: a starting ZooKeeper may accept a connection, and neither answer
- * nor close it.
+ * nor close it. The judge uses this to explain why a process did not get the lock in that time.
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -18,12 +18,12 @@ export const awaitsHandshake = (
   to: Nanos,
   { traffic, faults }: RunState,
 ): boolean => {
-  // The end of a run closes every connection.
+  // The end of a run closes every connection, so the last moments are left out.
   const end = to - BUSY_DELAY;
-  const last = traffic.sentBy(process, 0, end).at(-1);
-  if (last?.shape !== 'connect' || last.reply || last.at > from) return false;
+  const lastRequest = traffic.sentBy(process, 0, end).at(-1);
+  if (lastRequest?.shape !== 'connect' || lastRequest.reply || lastRequest.at > from) return false;
   const wasCut = faults.all.some(
-    ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= last.at,
+    ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= lastRequest.at,
   );
-  return !wasCut && traffic.disconnectsOf(process, last.at, end).length === 0;
+  return !wasCut && traffic.disconnectsOf(process, lastRequest.at, end).length === 0;
 };

@@ -1,6 +1,7 @@
 /**
- * Whether a line is a grant: a successful acquire, or the `enter` of a self-driven program, which
- * does not report its acquires.
+ * Whether a line of the history shows that a process got the lock. That is the `ok` of an acquire.
+ * A program that takes its locks by itself (`work`) does not report its acquires, so its `enter`
+ * counts instead.
  */
 import type { Begin, HistoryEvent } from '../model/event.ts';
 

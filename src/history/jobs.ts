@@ -1,6 +1,7 @@
 /**
- * The jobs of an application, and how long each had to wait. The run asks this to know when to stop
- * waiting, and the judge to count.
+ * Lists the jobs of an application that works off a queue, and computes how long each had to wait.
+ * A run uses this to know when to stop waiting for jobs, and the judge uses it to find overdue
+ * ones. A try is one attempt of an instance to do a job.
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -15,15 +16,16 @@ import { type Piece, withEffect } from './work-record.ts';
 
 export interface QueuedJob {
   readonly key: string;
-  /** Empty if it never began. */
+  /** The attempts to do the job. Empty if it never began. */
   readonly tries: readonly Piece[];
   /** When the test submitted it, or else when it first began. */
   readonly known: Moment;
 }
 
 /**
- * A submitted job has begun if the key of some work contains its number. If no key has any, the
- * numbers do not reach the work.
+ * All jobs that began, and those that the test submitted and that never began. A submitted job has
+ * begun if the key of some work contains its number. If that is true of no job, the application
+ * does not pass the numbers on, so the submissions are left out.
  */
 export const jobsOf = ({ work: { pieces, submissions } }: RunState): QueuedJob[] => {
   const begun = [...grouped(pieces, ({ key }) => key)].map(([key, tries]) => ({
@@ -31,13 +33,9 @@ export const jobsOf = ({ work: { pieces, submissions } }: RunState): QueuedJob[]
     tries,
     known: tries[0].began,
   }));
-  const unbegun = submissions.filter(({ job }) => !begun.some(({ key }) => key.includes(job)));
-  return [
-    ...begun,
-    ...(unbegun.length < submissions.length
-      ? unbegun.map((known) => ({ key: known.job, tries: [], known }))
-      : []),
-  ];
+  const notBegun = submissions.filter(({ job }) => !begun.some(({ key }) => key.includes(job)));
+  if (notBegun.length === submissions.length) return begun;
+  return [...begun, ...notBegun.map((known) => ({ key: known.job, tries: [], known }))];
 };
 
 export const hasOutcome = ({ tries }: QueuedJob, wanted: Piece['outcome']): boolean =>
@@ -53,17 +51,15 @@ export const dataLossIn = (
     const { losesKeys, deposesPrimary, handsOver } = effectsOf(kind);
     const isVolatile = isRedis(begin) || begin.topology === 'other';
     const mayLag = servers.promotions.length > 0 && !servers.isReplicatedQuorum;
-    return (
-      ((losesKeys && isVolatile) || ((deposesPrimary || handsOver) && mayLag)) &&
-      injectAt <= to &&
-      healedAt + BUSY_DELAY >= from
-    );
+    const mayLoseData = (losesKeys && isVolatile) || ((deposesPrimary || handsOver) && mayLag);
+    return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
 
 /**
- * The time in which a job waited for a try, although nothing hindered the queue: since its last
- * interruption, or since the backlog last moved. Undefined for a job that needed no such try, and
- * for one that the test made fail.
+ * The time in which a job waited for a try, as of `now`. It counts from the job's last interrupted
+ * try, or else from when the queue last moved on, and at the earliest from the last injection or
+ * healing of a fault that hinders the queue. Undefined for a job that began and was not
+ * interrupted, and for one that the test made fail.
  */
 export const waitOf = (
   job: QueuedJob,
@@ -71,11 +67,11 @@ export const waitOf = (
   { work, faults }: RunState,
 ): TimeSpan | undefined => {
   const { tries, known } = job;
-  const last = tries.findLast(
+  const lastInterrupted = tries.findLast(
     ({ outcome, ended }) =>
       (outcome === 'interrupted' || outcome === 'fenced') && (ended?.at ?? NEVER) < now,
   );
-  if (hasOutcome(job, 'failed') || (tries.length > 0 && !last)) return undefined;
+  if (hasOutcome(job, 'failed') || (tries.length > 0 && !lastInterrupted)) return undefined;
   const next = tries.find(
     ({ outcome, ended }) => outcome === 'done' || (ended?.at ?? NEVER) >= now,
   );
@@ -83,10 +79,11 @@ export const waitOf = (
   const isSubmitted = ({ key, began }: Piece): boolean =>
     began.at < now && work.submissions.some(({ job }) => key.includes(job));
   const since =
-    last?.ended?.at ??
+    lastInterrupted?.ended?.at ??
     Math.max(known.at, withEffect(work.pieces).findLast(isSubmitted)?.began.at ?? 0);
-  const calm = faults.all.flatMap(({ kind, injectAt, healAt }) =>
-    effectsOf(kind).sparesLock || injectAt > to ? [] : healAt < to ? healAt : injectAt,
-  );
-  return { from: Math.min(to, Math.max(since, ...calm)), to };
+  const faultTimes = faults.all.flatMap(({ kind, injectAt, healAt }) => {
+    if (effectsOf(kind).sparesLock || injectAt > to) return [];
+    return healAt < to ? healAt : injectAt;
+  });
+  return { from: Math.min(to, Math.max(since, ...faultTimes)), to };
 };

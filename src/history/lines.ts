@@ -1,6 +1,12 @@
-/** Splits a stream of bytes into lines. */
+/**
+ * Splits a stream of bytes into lines, for the readers of histories and logs. These files can be
+ * very large, so a line is passed on as a range of the chunk, and copied only if it spans chunks.
+ */
 
-/** `cut`: the last line, without a newline. `too-long`: the bytes were dropped. */
+/**
+ * How a line ended. `whole`: with a newline. `cut`: it is the last line, and has no newline.
+ * `too-long`: it exceeded the limit, and its bytes were dropped.
+ */
 export type LineEnd = 'whole' | 'cut' | 'too-long';
 
 /**
@@ -17,18 +23,21 @@ const NEWLINE = 0x0a;
 const LONGEST_LINE = 16 << 20;
 
 /** Resolves after the last line. */
-export const eachLine = async (chunks: AsyncIterable<Uint8Array>, see: EachLine): Promise<void> => {
-  const splitter = new LineSplitter(see);
+export const eachLine = async (
+  chunks: AsyncIterable<Uint8Array>,
+  onLine: EachLine,
+): Promise<void> => {
+  const splitter = new LineSplitter(onLine);
   for await (const chunk of chunks) splitter.push(chunk);
   splitter.end();
 };
 
 export class LineSplitter {
-  readonly #see: EachLine;
+  readonly #onLine: EachLine;
   readonly #partial = new PartialLine();
 
-  constructor(see: EachLine) {
-    this.#see = see;
+  constructor(onLine: EachLine) {
+    this.#onLine = onLine;
   }
 
   push(chunk: Uint8Array): void {
@@ -36,10 +45,10 @@ export class LineSplitter {
     let from = 0;
     for (let to = data.indexOf(NEWLINE); to !== -1; to = data.indexOf(NEWLINE, from)) {
       if (this.#partial.length === 0) {
-        this.#see(data, from, to, 'whole');
+        this.#onLine(data, from, to, 'whole');
       } else {
         this.#partial.add(data.subarray(from, to));
-        this.#partial.end(this.#see, 'whole');
+        this.#partial.end(this.#onLine, 'whole');
       }
       from = to + 1;
     }
@@ -48,7 +57,7 @@ export class LineSplitter {
 
   /** Call it after the last chunk. */
   end(): void {
-    if (this.#partial.length > 0) this.#partial.end(this.#see, 'cut');
+    if (this.#partial.length > 0) this.#partial.end(this.#onLine, 'cut');
   }
 }
 
@@ -63,11 +72,11 @@ class PartialLine {
     else if (part.length > 0) this.#parts.push(Buffer.from(part));
   }
 
-  end(see: EachLine, end: LineEnd): void {
+  end(onLine: EachLine, end: LineEnd): void {
     const tooLong = this.length > LONGEST_LINE;
     const line = Buffer.concat(this.#parts);
     this.#parts = [];
     this.length = 0;
-    see(line, 0, line.length, tooLong ? 'too-long' : end);
+    onLine(line, 0, line.length, tooLong ? 'too-long' : end);
   }
 }

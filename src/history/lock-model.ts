@@ -1,6 +1,9 @@
 /**
- * How the lock of a run ends, and what the history can show of it. The first line says so in many
- * optional fields; this is their meaning.
+ * Interprets the `begin` line of a history: how the lock under test ends, and how much the history
+ * can show of it. That line has many optional fields, so the judge reads this summary instead.
+ *
+ * A lock may end with a lease (a time to live), with a session (which the client keeps alive by
+ * heartbeats), with its connection, or never.
  */
 
 import { certainLeaseOf } from '../model/application.ts';
@@ -10,9 +13,11 @@ import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
 import { arrangementOf, isRedis } from './quorum.ts';
 
 /**
- * `grants`: attempts are recorded, and the servers show the lock. `unseen`: attempts are recorded,
- * but no server shows the holder: its protocol is unknown, or the key has several holders.
- * `self-driven`: programs record only their `enter` and `exit`.
+ * What the history records about the lock.
+ * - `grants`: the attempts are recorded, and the servers show the lock.
+ * - `unseen`: the attempts are recorded, but no server shows the holder, because its protocol is
+ *   unknown or the key has several holders.
+ * - `self-driven`: programs take their locks by themselves, and record only `enter` and `exit`.
  */
 export type HoldSource = 'grants' | 'unseen' | 'self-driven';
 
@@ -23,8 +28,8 @@ export interface LockModel {
   /** How long a session lasts without a sign of its owner. On unknown servers it is an estimate. */
   readonly session: Nanos | undefined;
   /**
-   * The lock cannot have expired before this age. A session that was measured by its next holder
-   * may be half as long.
+   * The lock cannot have expired before this age. If a session was measured by timing the next
+   * holder's takeover, the real one may be half as long.
    */
   readonly earliestExpiry: Nanos;
   /** The lease or the session; undefined if a silent holder keeps the lock. */
@@ -34,26 +39,29 @@ export interface LockModel {
    * that ends with its connection, or never.
    */
   readonly outlivesOwner: Nanos;
-  /** The lease that a lock keeps in the value of its key. */
+  /** The lease that a lock keeps in the value of its key, where the server does not enforce it. */
   readonly hiddenLease: Nanos | undefined;
-  /** It has neither a lease nor a session, and its servers can tie a lock to a connection. */
+  /** The lock has neither a lease nor a session, and its servers can tie a lock to a connection. */
   readonly mayEndWithConnection: boolean;
   /**
    * How long a waiter may leave a free lock alone. A failed attempt may leave a key behind, and
    * then the waiter may back off.
    */
   readonly longestWait: Nanos;
-  /** The preflight saw a holder renew the lock. */
+  /** The preflight (the first, exploring run) saw a holder renew the lock. */
   readonly renews: boolean;
 }
 
 /**
- * A stated session may be an estimate, from the time that the next holder took. It is certain only
- * for a shared key on servers that we know.
+ * Whether `begin.session` may be an estimate, made by timing the next holder's takeover. It is
+ * certain only for a lock that is not a plain mutex, on servers whose protocol we know.
  */
 const mayBeEstimate = ({ topology, contract }: Begin): boolean => topology === 'other' || !contract;
 
-/** Consul honours a session for twice its length, and a new leader of ZooKeeper starts it anew. */
+/**
+ * See `LockModel.outlivesOwner`. A session counts at least twice, because Consul honours it for
+ * twice its length, and a new leader of ZooKeeper starts it again.
+ */
 const outlivesOwner = (begin: Begin): Millis => {
   const { ttl, session, unseen, lockDelay, topology } = begin;
   if (session === undefined || (unseen && (mayBeEstimate(begin) || isRedis(begin)))) {
@@ -67,15 +75,21 @@ const outlivesOwner = (begin: Begin): Millis => {
 const inNanos = (length: Millis | undefined): Nanos | undefined =>
   length === undefined ? undefined : nanos(length);
 
-const earliestExpiryOf = (begin: Begin): Nanos =>
-  begin.application
-    ? nanos(certainLeaseOf({ ...begin.application, lease: begin.session }))
-    : (mayBeEstimate(begin) ? leastRemaining : nearlyAll)(
-        nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY),
-      );
+const earliestExpiryOf = (begin: Begin): Nanos => {
+  if (begin.application) {
+    return nanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
+  }
+  const timeout = nanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY);
+  return mayBeEstimate(begin) ? leastRemaining(timeout) : nearlyAll(timeout);
+};
+
+const evidenceOf = ({ work, unseen }: Begin): HoldSource => {
+  if (work) return 'self-driven';
+  return unseen ? 'unseen' : 'grants';
+};
 
 export const lockModelOf = (begin: Begin): LockModel => ({
-  evidence: begin.work ? 'self-driven' : begin.unseen ? 'unseen' : 'grants',
+  evidence: evidenceOf(begin),
   lease: inNanos(begin.ttl),
   session: inNanos(begin.session),
   earliestExpiry: earliestExpiryOf(begin),

@@ -1,9 +1,15 @@
 /**
- * Decides whether a holder lost its key, and when. No other file does. The end of each watched
- * entry, and each snapshot, gives a view of the servers. The key is lost in the first view in which
- * the deciding servers lack it.
+ * Decides whether a holder lost its key on the servers while it was in the critical section (its
+ * hold), and when. All of the judge's rules take that answer from here.
+ *
+ * The method is to collect views. A view says for one moment which servers have the holder's key.
+ * There is one for the end of each entry (a stored key or field, recorded while a server is
+ * watched), for each restart or promotion of a Redis, and for each snapshot (a reading of the key
+ * from all servers). The key is lost in the first view in which the deciding servers lack it: a
+ * majority of independent servers, a consensus cluster, or the primary.
  */
 
+import type { ObservedKey } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { processOf } from '../model/life.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
@@ -16,6 +22,7 @@ import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
 import { keysWith } from './snapshots.ts';
 import { type Moment, NEVER } from './time-span.ts';
+import type { Change } from './traffic.ts';
 
 export interface Loss extends Moment {
   /**
@@ -34,8 +41,12 @@ export interface Loss extends Moment {
 }
 
 /**
- * `gone`: the server had the holder's key. `absent`: it was never seen there. `unreached`: the
- * server was out of sight, and granted nothing.
+ * Whether a server has the holder's key.
+ * - `own`: it has the key.
+ * - `gone`: it had the key, and no longer has it.
+ * - `absent`: the key was never seen there.
+ * - `unreached`: the server was not watched, and granted nothing.
+ * - `unknown`: the history cannot tell.
  */
 type Presence = 'own' | 'gone' | 'absent' | 'unreached' | 'unknown';
 
@@ -43,19 +54,23 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
   readonly servers: ReadonlyMap<string, Presence>;
 }
 
-/** The loss may precede the `enter`. A release is no loss, unless the holder was still inside. */
+/**
+ * How the holder lost its key; undefined if it did not. The loss may precede the `enter`. A release
+ * is not a loss, unless the holder was still inside.
+ */
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
-  // The watch of PostgreSQL polls for an expiry. A snapshot may show it a moment sooner, but names
-  // no entry.
+  // The watch of PostgreSQL polls for an expiry. A snapshot may show the expiry a moment sooner,
+  // but names no entry, so it is sorted after the watch's view.
   const order = ({ at, entry }: View): Nanos =>
     !entry && lockNameOf(hold.key) ? at + RECORDING_LAG : at;
-  for (const { servers, ...view } of [
+  const views = [
     ...watchedViews(hold, run),
     ...takeoverViews(hold, run),
     ...snapshotViews(hold, run),
-  ].toSorted((one, other) => order(one) - order(other))) {
+  ].toSorted((a, b) => order(a) - order(b));
+  for (const { servers, ...view } of views) {
     const promoted = promotionSince(hold, view.at, run);
-    const without = lacking(servers, promoted, view.line, run);
+    const without = decidingServersWithoutKey(servers, promoted, view.line, run);
     if (without && !outlivedServerClock(hold, view, run)) {
       return { ...view, without, promoted: promoted !== undefined };
     }
@@ -64,8 +79,9 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
 };
 
 /**
- * The end in a row is read by the server's clock, and the lock may go by its clients' clocks. Then
- * a step of the former frees it for no rival.
+ * Whether a lease in a PostgreSQL row only seems to have ended, because a fault moved the server's
+ * clock. The test reads the row's end by that clock, but the lock may use its clients' clocks. That
+ * shows when other contenders ask for the lock, and none of them gets it.
  */
 const outlivedServerClock = (
   hold: Hold,
@@ -74,21 +90,21 @@ const outlivedServerClock = (
 ): boolean => {
   if (how === 'removed' || lockNameOf(turns.of(hold).key)?.form !== 'lease-row') return false;
   const { process, from, exited } = turns.of(hold);
-  if (
-    !faults
-      .disturbing(process, 'servers', from, at)
-      .some(({ kind }) => effectsOf(kind).movesNodeClock)
-  ) {
-    return false;
-  }
+  const wasClockMoved = faults
+    .disturbing(process, 'servers', from, at)
+    .some(({ kind }) => effectsOf(kind).movesNodeClock);
+  if (!wasClockMoved) return false;
   const until = exited?.at ?? entries.end;
-  const ofRivals = begin.contenders.flatMap((rival) =>
+  const rivalRequests = begin.contenders.flatMap((rival) =>
     rival === process ? [] : traffic.lockRequestsOf(rival, hold.enterAt, until),
   );
-  const isTaken = ofRivals.some(({ changes }) => changes.some((change) => change.at < until));
-  return entries.wereWatched && !isTaken && ofRivals.some(({ reply }) => reply && !reply.error);
+  const isTaken = rivalRequests.some(({ changes }) => changes.some((change) => change.at < until));
+  return (
+    entries.wereWatched && !isTaken && rivalRequests.some(({ reply }) => reply && !reply.error)
+  );
 };
 
+/** The server that was last promoted to primary between the grant and `until`, if any. */
 const promotionSince = (
   { grant, enterAt }: Hold,
   until: Nanos,
@@ -99,47 +115,68 @@ const promotionSince = (
     ?.node;
 };
 
-/** The deciding servers without the key, if that costs the lock. */
-const lacking = (
+const serversIn = (view: View['servers'], presences: readonly Presence[]): string[] =>
+  [...view].flatMap(([node, presence]) => (presences.includes(presence) ? node : []));
+
+/** As `decidingServersWithoutKey`, for servers that replicate by majority, such as etcd. */
+const clusterWithoutKey = (
+  view: View['servers'],
+  nodes: readonly string[],
+): readonly string[] | undefined => {
+  const isOneStore = view.has(STORE);
+  // Only `gone` counts, since a server that never had the key may just lag behind.
+  const gone = isOneStore ? nodes : serversIn(view, ['gone']);
+  const mayHaveKey = serversIn(view, isOneStore ? ['own', 'unknown'] : ['own']);
+  return mayHaveKey.length === 0 && gone.length > view.size / 2 ? gone : undefined;
+};
+
+/** The deciding servers that lack the key. Undefined if the holder may still have the lock. */
+const decidingServersWithoutKey = (
   view: View['servers'],
   promoted: string | undefined,
   line: number,
   { servers, faults }: RunState,
 ): readonly string[] | undefined => {
-  const where = (...presences: Presence[]): string[] =>
-    [...view].flatMap(([node, presence]) => (presences.includes(presence) ? node : []));
-  const without = where('gone', 'absent');
+  const without = serversIn(view, ['gone', 'absent']);
   if (servers.areIndependent) {
-    return where('own', 'unknown').length < view.size / 2 ? without : undefined;
+    return serversIn(view, ['own', 'unknown']).length < view.size / 2 ? without : undefined;
   }
-  // A server that never had the key may just lag behind.
-  if (servers.isReplicatedQuorum) {
-    const gone = view.has(STORE) ? servers.nodes : where('gone');
-    return where('own', ...(view.has(STORE) ? (['unknown'] as const) : [])).length === 0 &&
-      gone.length > view.size / 2
-      ? gone
-      : undefined;
-  }
+  if (servers.isReplicatedQuorum) return clusterWithoutKey(view, servers.nodes);
   // The history does not say which server is the primary, so all of them must lack the key.
   if (promoted === undefined) {
-    return where('own', 'unknown').length === 0 && without.length > 0 ? without : undefined;
+    return serversIn(view, ['own', 'unknown']).length === 0 && without.length > 0
+      ? without
+      : undefined;
   }
-  // The old primary goes on granting until it learns of the promotion, unless the others have lost
-  // it.
-  const isApart = (node: string): boolean =>
+  // The old primary goes on granting until it learns of the promotion. So its key still counts,
+  // unless a fault has separated it from the other servers.
+  const isDeposed = (node: string): boolean =>
     faults
       .between(line, line)
       .some(({ kind, nodes }) => effectsOf(kind).deposesPrimary && nodes.includes(node));
-  return without.includes(promoted) && where('own').every(isApart) ? [promoted] : undefined;
+  return without.includes(promoted) && serversIn(view, ['own']).every(isDeposed)
+    ? [promoted]
+    : undefined;
 };
 
 type EntryEnd = Pick<Loss, 'at' | 'line' | 'how'>;
 
-/** Undefined if the entry outlasted its watch. */
-const endOf = (entry: Entry, { lock, faults }: RunState): EntryEnd | undefined => {
-  const { ended, owner = '', from, to, created } = entry;
+/**
+ * Whether a request removed the entry because it was too old. That is how a lock enforces a lease
+ * that the server does not know.
+ */
+const wasRemovedByAge = (entry: Entry, ended: Change, { lock }: RunState): boolean => {
+  const { owner = '', to, created } = entry;
+  if (ended.by === undefined || created.ephemeral) return false;
+  const isOld = to - lastWrite(entry, to).earliestAt >= nearlyAll(lock.hiddenLease ?? NEVER);
+  return ended.what === 'expired' || (ended.by !== owner && isOld);
+};
+
+/** When and how the entry stopped protecting its owner. Undefined if it outlasted its watch. */
+const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
+  const { ended, owner = '', from, to } = entry;
   const line = ended?.line ?? lastWrite(entry, to).line;
-  const isClockMoved = faults.movedClockFor(ended?.by ?? owner, from, to);
+  const isClockMoved = run.faults.movedClockFor(ended?.by ?? owner, from, to);
   const storedEnd = storedEndOf(entry);
   if (!isClockMoved && storedEnd !== undefined && storedEnd <= to + (ended ? CLOCK_ERROR : 0)) {
     return { at: Math.min(storedEnd, to), line, how: 'lapsed' };
@@ -147,22 +184,19 @@ const endOf = (entry: Entry, { lock, faults }: RunState): EntryEnd | undefined =
   // A server may report an expiry long after it was due.
   if (expiryOf(entry) < to) return { at: expiryOf(entry), line, how: 'expired' };
   if (!ended) return undefined;
-  const isOld = to - lastWrite(entry, to).earliestAt >= nearlyAll(lock.hiddenLease ?? NEVER);
-  const isRemovedByAge =
-    ended.by !== undefined &&
-    !created.ephemeral &&
-    (ended.what === 'expired' || (ended.by !== owner && isOld));
-  if (isRemovedByAge && !isClockMoved && storedEnd === undefined) {
-    return { at: to, line, how: 'lapsed' };
+  if (wasRemovedByAge(entry, ended, run)) {
+    const hasLapsed = !isClockMoved && storedEnd === undefined;
+    return { at: to, line, how: hasLapsed ? 'lapsed' : 'removed' };
   }
-  return { at: to, line, how: ended.what === 'expired' && !isRemovedByAge ? 'expired' : 'removed' };
+  return { at: to, line, how: ended.what === 'expired' ? 'expired' : 'removed' };
 };
 
+/** One view for each of the holder's entries that ended before the hold did. */
 const watchedViews = (hold: Hold, run: RunState): View[] => {
   const { turns, entries, servers } = run;
   const granted = grantedEntriesOf(hold, run);
-  // The tap cannot name the author of every entry. If a snapshot shows the key after all known
-  // entries had ended, the grant was another one.
+  // The proxy cannot name the author of every entry. If a snapshot shows the key after all known
+  // entries had ended, the hold rests on a grant that is not among them.
   const isOtherGrant =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
   if (storesOf(granted).size < servers.grantsNeeded || isOtherGrant) return [];
@@ -175,50 +209,40 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const promoted = promotionSince(hold, NEVER, run);
 
   const presenceOn = (store: string, { key, ended }: Entry, { at, line }: EntryEnd): Presence => {
-    // A request may replace an entry.
-    const hasBegun = (other: Entry): boolean =>
-      granted.includes(other) ||
-      other.from < at ||
-      (ended?.request !== undefined && other.created.request === ended.request);
+    // One request may end an entry and create its successor, which then counts as present.
+    const hasBegun = (entry: Entry): boolean =>
+      granted.includes(entry) ||
+      entry.from < at ||
+      (ended?.request !== undefined && entry.created.request === ended.request);
     const onStore = own.filter(({ entry }) => entry.node === store && hasBegun(entry));
-    if (
-      onStore.some(({ entry, end }) =>
-        end ? end.at > at || (end.at === at && end.line > line) : entry.to >= at,
-      )
-    ) {
-      return 'own';
-    }
+    const isStillThere = onStore.some(({ entry, end }) =>
+      end ? end.at > at || (end.at === at && end.line > line) : entry.to >= at,
+    );
+    if (isStillThere) return 'own';
     // An independent server may still have an entry that outlasted its watch. A new primary may
     // have a copy.
     if (servers.areIndependent && onStore.some(({ end }) => !end)) return 'unknown';
     if (store === promoted && entries.copiesOn(store, key, at).length > 0) return 'unknown';
-    return onStore.length > 0
-      ? 'gone'
-      : entries.watchedSince(store, at) === NEVER
-        ? 'unreached'
-        : 'absent';
+    if (onStore.length > 0) return 'gone';
+    return entries.watchedSince(store, at) === NEVER ? 'unreached' : 'absent';
   };
-  return own
-    .flatMap(({ entry, end }) =>
-      end && end.at < until
-        ? [
-            {
-              ...end,
-              entry,
-              servers: new Map(
-                entries.stores.map((store) => [store, presenceOn(store, entry, end)]),
-              ),
-            },
-          ]
-        : [],
-    )
-    .toSorted((one, other) => one.line - other.line);
+  const views: View[] = [];
+  for (const { entry, end } of own) {
+    if (end && end.at < until) {
+      const presences = new Map(
+        entries.stores.map((store) => [store, presenceOn(store, entry, end)]),
+      );
+      views.push({ ...end, entry, servers: presences });
+    }
+  }
+  return views.toSorted((a, b) => a.line - b.line);
 };
 
 /**
- * A Redis that restarts or is promoted without a key reports no removal, but its watch shows that
- * the key is missing. A program with an events file needs this, since the test cannot send a rival
- * for its key.
+ * One view for each restart or promotion of a Redis during the hold. Such a server reports no
+ * removal of a key that it has lost, but its watch shows that the key is missing. This is needed
+ * for a program that reports its holds in an events file, since the test cannot make another
+ * contender ask for its key.
  */
 const takeoverViews = (hold: Hold, run: RunState): View[] => {
   const { begin, entries, servers } = run;
@@ -249,6 +273,7 @@ const takeoverViews = (hold: Hold, run: RunState): View[] => {
     }));
 };
 
+/** One view for each snapshot of the hold. */
 const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
   const token = tokenOf(hold);
   if (token === undefined) return [];
@@ -261,28 +286,23 @@ const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =
       ({ kind, nodes, healedAt }) =>
         effectsOf(kind).losesKeys && nodes.includes(node) && healedAt >= from && healedAt <= to,
     );
+  const presenceOf = (node: string, key: ObservedKey, at: Nanos): Presence => {
+    if (key !== null && 'error' in key) return 'unknown';
+    if (key?.value === token) return 'own';
+    const lastSeenAt = seenAt.get(node);
+    if (lastSeenAt === undefined) return 'absent';
+    // Some locks change their value, so a new value may be the holder's too, unless a rival was
+    // granted it.
+    const isGone =
+      !key || holds.isRivalToken(key.value, hold) || hasRestarted(node, lastSeenAt, at);
+    return isGone ? 'gone' : 'unknown';
+  };
   return hold.snapshots.flatMap(({ nodes, from, at, line }) => {
     const servers = new Map<string, Presence>();
     for (const [node, key] of Object.entries(nodes)) {
-      const lastSeenAt = seenAt.get(node);
-      if (key !== null && 'error' in key) {
-        servers.set(node, 'unknown');
-      } else if (key?.value === token) {
-        servers.set(node, 'own');
-      } else if (lastSeenAt === undefined) {
-        servers.set(node, 'absent');
-      }
-      // Some locks change their value, so a new one is the holder's too, unless a rival was granted
-      // it.
-      else {
-        servers.set(
-          node,
-          !key || holds.isRivalToken(key.value, hold) || hasRestarted(node, lastSeenAt, at)
-            ? 'gone'
-            : 'unknown',
-        );
-      }
-      if (servers.get(node) === 'own') seenAt.set(node, from);
+      const presence = presenceOf(node, key, at);
+      servers.set(node, presence);
+      if (presence === 'own') seenAt.set(node, from);
     }
     // A missing token means nothing unless the lock is known to store its tokens.
     const isComparable = hold.grant ? holds.storesTokensSince <= line : seenAt.size > 0;
@@ -297,9 +317,9 @@ export const lapseOf = (hold: Hold, run: RunState): Nanos => {
 };
 
 /**
- * The latest end of a lease that no server shows, if the preflight has timed it and nothing renews
- * it; otherwise `NEVER`. A rival may enter much later, as when one of its abandoned requests takes
- * the lock first.
+ * The latest end of a lease that no server shows, if the preflight (the first, exploring run) has
+ * timed it and nothing renews it; otherwise `NEVER`. The next `enter` would be a poor estimate: a
+ * rival may enter much later, as when one of its abandoned requests takes the lock first.
  */
 export const timedExpiryOf = (
   { grant }: Hold,
@@ -335,8 +355,8 @@ export const earlyLossOf = (hold: Hold, run: RunState): Loss | undefined => {
 };
 
 /**
- * A lock without a ttl ends with its holder's session or connection. That is to be expected, unless
- * a fault had hit a server.
+ * Whether the loss was the normal end of a session or a connection. A lock without a ttl is
+ * expected to end with those, unless a fault had hit a server.
  */
 const endedWithItsSession = (
   hold: Hold,
@@ -347,13 +367,10 @@ const endedWithItsSession = (
   if (!grant || grant.firstLeaseEnd < NEVER || grant.thefts.some((theft) => theft.at <= at)) {
     return false;
   }
-  if (
-    faults
-      .disturbing(contender, 'servers', grant.invokedAt, at)
-      .some(({ targets }) => targets.some((target) => servers.nodes.includes(target)))
-  ) {
-    return false;
-  }
+  const wasServerHit = faults
+    .disturbing(contender, 'servers', grant.invokedAt, at)
+    .some(({ targets }) => targets.some((target) => servers.nodes.includes(target)));
+  if (wasServerHit) return false;
   const sighting = lastSightingOf(hold);
   const hasSession = entry
     ? entry.created.ephemeral === true && entry.ended?.by === undefined
@@ -364,17 +381,17 @@ const endedWithItsSession = (
 };
 
 /**
- * When a snapshot last showed the holder's unexpired key on a majority. A lock may renew its key
- * without reporting it. A key that is back after its loss does not count.
+ * When a snapshot last showed the holder's unexpired key on a majority of the servers; 0 if none
+ * did. This matters because a lock may renew its key without reporting it. A key that is back after
+ * its loss does not count.
  */
 export const lastSeenAlive = (hold: Hold, run: RunState): Nanos => {
   const lostAt = lossOf(hold, run)?.at ?? NEVER;
   const isAlive = (snapshot: Hold['snapshots'][number]): boolean =>
     2 * keysWith(snapshot, tokenOf(hold)).filter(({ pttl = 0 }) => pttl > 0).length >
     Object.keys(snapshot.nodes).length;
+  if (run.lock.lease === undefined) return 0;
   return (
-    (run.lock.lease !== undefined &&
-      hold.snapshots.findLast((snapshot) => snapshot.from < lostAt && isAlive(snapshot))?.from) ||
-    0
+    hold.snapshots.findLast((snapshot) => snapshot.from < lostAt && isAlive(snapshot))?.from ?? 0
   );
 };

@@ -1,14 +1,19 @@
 /**
- * Older versions of the tap wrote only a text for people. This derives the facts of today's lines
- * from that text, and is its only reader outside the reports. The wording that it parses is frozen
- * in stored runs.
+ * Upgrades the lines of histories that older versions recorded, so that stored runs can still be
+ * judged. There, the proxy described a Redis request or reply only by a text for people, such as
+ * `WAIT 2 100`. Current lines have fields for such facts (`replicas: 2`), and this file derives
+ * them from the text. Apart from the reports, nothing else reads that text. The wording that is
+ * parsed here is frozen in stored runs.
  */
 import type { ErrorKind } from '../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 
 const WAIT = /^WAIT ([1-9]\d*)/i;
+/** Errors of a Redis that cannot serve any client at the moment. */
 const UNREADY = /^(LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|TRYAGAIN|OOM|MISCONF|BUSY)/;
+/** Commands that change a part of a value, such as a count or a list, and do not replace it. */
 const ADDING = /^(H?INCR|DECR|ZINCR|APPEND|SETRANGE|SETBIT|[LR]P(USH|OP)|LREM)/i;
+/** A ZADD of one member. It captures the score. */
 const SCORING = /^ZADD \S+ (?:[A-Z]{2} )*([\d.]+) \S+$/i;
 
 /** Any word after the command may be a key. A word with a space stands in quotes. */
@@ -17,8 +22,10 @@ const wordsIn = (text: string): string[] =>
     .slice(1)
     .map((word) => word.replace(/^"(.*)"$/, '$1').replaceAll('\\"', '"'));
 
-const errorKindOf = (text: string): ErrorKind | undefined =>
-  UNREADY.test(text) ? 'unready' : text.startsWith('NOSCRIPT') ? 'unknown-script' : undefined;
+const errorKindOf = (text: string): ErrorKind | undefined => {
+  if (UNREADY.test(text)) return 'unready';
+  return text.startsWith('NOSCRIPT') ? 'unknown-script' : undefined;
+};
 
 const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>> => {
   const replicas = Number(WAIT.exec(text)?.[1]);
@@ -48,15 +55,15 @@ const changeFacts = (command: string): Partial<EventOf<'change'>> => {
 };
 
 /**
- * The line's own fields win. A spread of both objects would take three times as long as parsing the
- * line.
+ * Merges the derived facts with the line, whose own fields win. A spread of both objects would take
+ * three times as long as parsing the line.
  */
 const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
   Object.assign(facts, event);
 
 /**
- * @returns a function for the lines of one history, in their order. It leaves today's lines as they
- *   are.
+ * Returns a function that upgrades the lines of one history. Call it for each line in order, since
+ * it remembers the requests for their replies. It leaves current lines as they are.
  */
 export const upgradeOfLines = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();

@@ -1,6 +1,8 @@
 /**
- * A hold that is being read from the history: certain up to the last line that proves its contender
- * alive.
+ * The mutable form of a hold (a holder's time in the critical section), which holds.ts updates
+ * while it reads a history. If a process dies inside, nobody knows exactly when it left. So a hold
+ * counts as certain only up to the last line that proves that its contender (the competing process)
+ * was alive. Overlaps are judged by that certain part.
  */
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
@@ -8,7 +10,10 @@ import type { Grant, Hold } from './grant.ts';
 import type { Snapshot } from './snapshots.ts';
 import type { Moment } from './time-span.ts';
 
-/** The last line that proves a contender alive: one of its own, or a `kill` line about it. */
+/**
+ * The last sign of life of a contender: a line of its own, or a `kill` line about it, which is
+ * written before the signal is sent.
+ */
 export class LastSign implements Moment {
   line = 0;
   at: Nanos = 0;
@@ -31,11 +36,12 @@ export class LastSign implements Moment {
 }
 
 /** What the lines before an `enter` say about it. */
-interface EntryContext {
+interface EnterContext {
   readonly grant: Grant | undefined;
   readonly keylessSince: Nanos | undefined;
   /** The program reports its own `enter` and `exit`, and nothing else. */
   readonly selfReported: boolean;
+  /** The number of the calendar period, for work that is due once in each. */
   readonly period: number | undefined;
 }
 
@@ -58,7 +64,10 @@ export class OpenHold implements Hold {
   readonly snapshots: Snapshot[];
   endAt: Nanos;
   endLine: number;
-  /** While the hold is open, the sign of its contender, which moves on with every line. */
+  /**
+   * The end of the certain part. While the hold is open, this is the contender's own `LastSign`, so
+   * it advances with every line without an update here.
+   */
   #sign: Moment;
   /**
    * The contender runs a program and checks on it now and then. Only those checks prove that the
@@ -70,7 +79,7 @@ export class OpenHold implements Hold {
     { writer, incarnation, key, op, at, program, shared, permits }: EventOf<'enter'>,
     line: number,
     sign: LastSign,
-    { grant, keylessSince, selfReported, period }: EntryContext,
+    { grant, keylessSince, selfReported, period }: EnterContext,
   ) {
     this.contender = writer;
     this.incarnation = incarnation;
@@ -98,7 +107,7 @@ export class OpenHold implements Hold {
     return this.#sign.at;
   }
 
-  /** The program was inside when this was written. */
+  /** Extends the certain part of a program's hold to a line that proves that it was inside. */
   provenUntil({ insideLine, insideAt }: Pick<LastSign, 'insideLine' | 'insideAt'>): void {
     if (this.#isProgram) {
       this.#sign = {
@@ -109,6 +118,7 @@ export class OpenHold implements Hold {
   }
 
   close(end: 'exit' | 'death', { line, at }: Moment): void {
+    // Copy the sign, so that later lines of the contender no longer move it.
     this.#sign = { line: this.certainLine, at: this.certainAt };
     this.end = end;
     this.endAt = at;

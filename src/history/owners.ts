@@ -1,6 +1,8 @@
 /**
- * Finds contenders that removed or extended another's key, from the nodes' answers alone. So it
- * also works where nothing watches the servers.
+ * Detects thefts: a contender (a process that competes for the lock) releases or extends a key that
+ * belongs to another. It uses only the servers' answers that the lock has reported, so it also
+ * works where the test cannot watch the servers. For example, if redis-1 has granted the key to c2,
+ * and then answers 1 to c1's release while c2's lease is running, c1 has deleted c2's key.
  */
 import type { EventOf, Outcome } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
@@ -13,51 +15,53 @@ type Attempt = Grant | EventOf<'fail' | 'info'>;
 const isGrant = (attempt: Attempt): attempt is Grant => 'thefts' in attempt;
 
 /** Whether two nodes share one key, as all nodes of a replicated quorum do. */
-type SharesKey = (one: string, other: string) => boolean;
+type SharesKey = (nodeA: string, nodeB: string) => boolean;
 
+/** When the node answered this attempt; `Infinity` if it did not. */
 const answeredAt = ({ answers = [] }: Attempt, node: string, sharesKey: SharesKey): Nanos =>
   answers.find((answer) => sharesKey(answer.node, node))?.at ?? Number.POSITIVE_INFINITY;
 
+/** Tracks who owns one key on each node. */
 export class Owners {
+  /** By `#slotOf`: the last attempt that the node granted. */
   readonly #byNode = new Map<string, Attempt>();
-  /** By contender: when the tap last saw it delete the key. */
+  /** By contender: when the recording proxy last saw it delete the key. */
   readonly #deletions = new Map<string, Nanos>();
   readonly #isReplicatedQuorum: boolean;
   readonly #sharesKey: SharesKey;
 
   constructor(isReplicatedQuorum: boolean) {
     this.#isReplicatedQuorum = isReplicatedQuorum;
-    this.#sharesKey = (one, other) => isReplicatedQuorum || one === other;
+    this.#sharesKey = (nodeA, nodeB) => isReplicatedQuorum || nodeA === nodeB;
   }
 
   /** The primary, and when it became one. */
   #promoted: { readonly node: string; readonly at: Nanos } | undefined;
 
   /**
-   * While another server was the primary, this one had its keys from there. So what it had granted
-   * before is over.
+   * Records that the node has become the primary. While another server was the primary, this one
+   * copied its keys from there, so any grant that it made before that is forgotten.
    */
   promoted(node: string, at: Nanos): void {
-    const since = this.#promoted;
-    const before = this.#byNode.get(this.#slotOf(node));
-    if (
-      since &&
-      since.node !== node &&
-      before &&
-      answeredAt(before, node, this.#sharesKey) < since.at
-    ) {
-      this.#byNode.delete(this.#slotOf(node));
-    }
+    const previousPrimary = this.#promoted;
+    const owner = this.#byNode.get(this.#slotOf(node));
+    const isOutdated =
+      previousPrimary &&
+      previousPrimary.node !== node &&
+      owner &&
+      answeredAt(owner, node, this.#sharesKey) < previousPrimary.at;
+    if (isOutdated) this.#byNode.delete(this.#slotOf(node));
     this.#promoted = { node, at };
   }
 
+  /** The nodes of a replicated quorum share one key, and so one slot. */
   #slotOf(node: string): string {
     return this.#isReplicatedQuorum ? '' : node;
   }
 
   /**
-   * Two contenders may write their lines in either order, so the later answer decides who owns the
-   * key.
+   * Records an acquire attempt. Two contenders may write their lines in either order, so the later
+   * answer decides who owns the key.
    */
   attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {
@@ -74,8 +78,9 @@ export class Owners {
   }
 
   /**
-   * The answer to a custom lock's release only says that the key went meanwhile. The tap may have
-   * seen another contender delete it.
+   * Whether the proxy saw only other contenders delete the key during this release. For a custom
+   * lock, the answer to a release only says that the key disappeared meanwhile, and not who removed
+   * it.
    */
   #wasDeletedByOthers({ f, writer }: Outcome, since: Nanos): boolean {
     const deleters = [...this.#deletions].flatMap(([by, at]) => (at >= since ? by : []));

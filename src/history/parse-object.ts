@@ -1,13 +1,16 @@
-/** Parses an object in JSON that another program has written. */
+/**
+ * Parses a JSON object that another program has written, such as a log line or the value of a lock.
+ * Numbers of 16 digits or more become strings, so that long IDs keep all their digits.
+ */
 import { isRecord } from '../model/is-record.ts';
 
 /**
- * JSON.parse would round longer numbers, and could give two workers the same name. It cannot match
- * inside a string, where quotes are escaped.
+ * Matches a field whose value is a long integer. JSON.parse would round it, and could give two
+ * workers the same name. The pattern cannot match inside a string, where quotes are escaped.
  */
 const LONG_NUMBERS = /("[^"\\]*"\s*:\s*)(-?\d{16,})(?=\s*[,}\]])/g;
 
-/** @returns undefined if the text is no object in JSON */
+/** @returns undefined if the text is not a JSON object */
 export const parseObject = (text: string): object | undefined => {
   try {
     const value: unknown = JSON.parse(

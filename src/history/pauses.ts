@@ -1,13 +1,23 @@
-/** The times in which contenders, or their programs, did not run. */
+/**
+ * Collects the pauses of a run: the times in which a process did not run, because it was stopped,
+ * blocked or short of CPU time. Each is a `gap` line in the history. The judge uses them to tell a
+ * slow machine from a faulty lock.
+ *
+ * Pauses are recorded for contenders (the processes that compete for the lock), for the programs
+ * that they run, and for the tap (the proxy that all their requests pass).
+ */
 import { TAP } from '../model/conversation.ts';
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { lengthWithin, longestWithin } from './time-span.ts';
 
-/** Only pauses of some length are recorded, so this share stands for a much slower link. */
-const STARVED = 1 / 5;
+/**
+ * The share of time above which a pausing tap counts as starved. Short pauses are not recorded, so
+ * this share stands for a much slower link.
+ */
+const STARVED_SHARE = 1 / 5;
 
-/** The process used little CPU time, so its own work did not cause the pause. */
+/** Whether the process used little CPU time in the pause, so that its own work did not cause it. */
 export const isIdle = ({ cpu, from, to }: EventOf<'gap'>): boolean => cpu < (to - from) / 2;
 
 export class Pauses {
@@ -23,6 +33,7 @@ export class Pauses {
     return this.#byContender.get(contender) ?? [];
   }
 
+  /** The longest part of a single pause that lies between `from` and `to`. */
   longest(contender: string, from: Nanos, to: Nanos): Nanos {
     return longestWithin(this.of(contender), from, to);
   }
@@ -43,11 +54,11 @@ export class Pauses {
   }
 
   /**
-   * Whether the machine kept the tap from running for much of this time. All requests of the
-   * contenders pass it.
+   * Whether the machine kept the tap from running for much of this time, which delays every
+   * request.
    */
   starvedTap(from: Nanos, to: Nanos): boolean {
-    return this.total(TAP, from, to) > STARVED * (to - from);
+    return this.total(TAP, from, to) > STARVED_SHARE * (to - from);
   }
 
   /** The total time in which the contender's own process did not run. */

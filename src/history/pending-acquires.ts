@@ -1,6 +1,10 @@
 /**
- * Tracks which contenders are asking for a lock, and since when: from the first attempt until a
- * grant, a pause or the end of the contender.
+ * Tracks which contenders (the processes that compete for the lock) are waiting for it, and since
+ * when. The judge uses this to measure waits, and to notice a lock that stops granting.
+ *
+ * A wait may span many refused attempts. It lasts from the first attempt until the contender is
+ * granted the lock, is held back by the test before its next attempt (at its acquire gate), stops
+ * or dies.
  */
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
@@ -38,8 +42,8 @@ export interface AcquireWait extends PendingAcquire {
 }
 
 /**
- * One for each contender, reused for every attempt: allocating a new one each time would dominate
- * the cost of this class.
+ * The mutable state of one contender. It is reused for every attempt, because allocating a new one
+ * each time would dominate the cost of this class.
  */
 interface Slot {
   readonly contender: string;
@@ -53,13 +57,17 @@ interface Slot {
 export class PendingAcquires {
   readonly #slots = new Map<string, Slot>();
   readonly #longestPause: Nanos;
+  /** How many slots are pending. */
   #count = 0;
 
   constructor(ttl: Millis | undefined) {
     this.#longestPause = longestPause(ttl);
   }
 
-  /** @returns the wait that this line ends, if any */
+  /**
+   * Applies the next line of the history.
+   * @returns the wait that this line ends, if any
+   */
   observe(event: HistoryEvent): AcquireWait | undefined {
     if ('f' in event && event.f !== 'acquire') return undefined;
     if (
@@ -95,11 +103,11 @@ export class PendingAcquires {
 
   #invoked(event: EventOf<'invoke'>): void {
     const { writer, key, at } = event;
-    const life = incarnationOf(event);
-    const slot = this.#slots.get(life);
+    const processName = incarnationOf(event);
+    const slot = this.#slots.get(processName);
     if (!slot) {
       this.#count += 1;
-      this.#slots.set(life, {
+      this.#slots.set(processName, {
         contender: writer,
         isPending: true,
         key,
@@ -138,20 +146,22 @@ export class PendingAcquires {
     return waitOf(slot, event.at, event.type === 'ok');
   }
 
-  /** A death ends a wait at an unknown time, so that no wait is measured. */
+  /** A death ends a wait at an unknown time, so the wait is dropped and not measured. */
   #died(event: EventOf<'death'>): void {
-    const life = endedIncarnation(event);
-    if (this.#slots.get(life)?.isPending) this.#count -= 1;
-    this.#slots.delete(life);
+    const processName = endedIncarnation(event);
+    if (this.#slots.get(processName)?.isPending) this.#count -= 1;
+    this.#slots.delete(processName);
   }
 
-  /** The contender's process did not run, so that it could not ask. */
+  /**
+   * The contender's process did not run and could not ask, so that time does not count as waiting.
+   */
   #paused(event: EventOf<'gap'>): void {
     const slot = this.#slots.get(incarnationOf(event));
     if (slot?.isPending) slot.since += event.to - event.from;
   }
 
-  /** The waits that the end of the file breaks off. */
+  /** The waits that are still open at the end of the history, cut off at `at`. */
   remaining(at: Nanos): readonly AcquireWait[] {
     return this.all.map((pending) => waitOf(pending, at, false));
   }

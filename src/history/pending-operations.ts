@@ -1,6 +1,7 @@
 /**
- * The operations of one contender that have no outcome yet: usually one, and two during an
- * extension.
+ * Matches the outcome of an operation (`ok`, `fail` or `info`) with the `invoke` line that began
+ * it, while a history is read. One instance serves one contender, which is a process that competes
+ * for the lock. It usually has one pending operation, and two while it extends its lease.
  */
 import type { EventOf, Outcome } from '../model/event.ts';
 
@@ -12,7 +13,8 @@ export interface InvokedOperation {
 
 export class PendingOperations {
   /**
-   * Kept outside the list: filling and emptying a list for each operation costs more than the rest.
+   * The latest operation is kept outside the list for speed: filling and emptying a list for each
+   * operation would cost more than the rest of this class.
    */
   #latest: InvokedOperation | undefined;
   readonly #earlier: InvokedOperation[] = [];

@@ -1,6 +1,8 @@
 /**
- * Reads a line that a program with work of its own has written:
- * `{"who":"c1/job-7","type":"enter","key":"orders"}`.
+ * Parses a line of the events file. A program that takes its locks by itself appends such a line
+ * when it enters or leaves the critical section:
+ * `{"who":"c1/job-7","type":"enter","key":"orders"}`. An `enter` may also say that the key is a
+ * semaphore (`permits`), or that the holder is a reader (`shared`).
  */
 
 import { type StatedClaim, statedClaim } from '../model/contract.ts';
@@ -8,15 +10,17 @@ import type { Safeguards } from '../model/delivery.ts';
 import { parseObject } from './parse-object.ts';
 
 export interface ProgramLine extends StatedClaim, Safeguards {
+  /** The worker: its process, optionally followed by a slash and the name of a thread or job. */
   readonly who: string;
   readonly type: 'enter' | 'exit';
   readonly key: string;
 }
 
-/** @returns undefined if the line is anything else */
+/** @returns undefined if the line is not a valid `enter` or `exit` */
 export const readProgramLine = (line: string): ProgramLine | undefined => {
   const fields: Readonly<Record<string, unknown>> = { ...parseObject(line) };
   const claim = statedClaim(fields);
+  // A string describes an invalid detail, such as `permits=0`.
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
   const worker = nameIn(who);
@@ -28,7 +32,7 @@ export const readProgramLine = (line: string): ProgramLine | undefined => {
   return { who: worker, type: change, key: name, ...(change === 'enter' && claim) };
 };
 
-/** Names may be numbers. */
+/** Reads a name, which may be a number. Undefined for any other type. */
 const nameIn = (value: unknown): string | undefined => {
   if (typeof value === 'string') return value.trim();
   return typeof value === 'number' ? String(value) : undefined;

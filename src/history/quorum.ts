@@ -1,18 +1,21 @@
 /**
- * How many servers must agree to grant a lock. Old histories lack the field `deciding`; there it
- * follows from `topology`.
+ * Answers questions about the servers of a recorded run, above all how many must agree to grant a
+ * lock. The `begin` line of a history names the arrangement of servers in `topology`, such as
+ * `sentinel`, and states the quorum rule in `deciding`. Old histories lack that field, so there the
+ * rule is looked up by the topology.
  */
 import type { Begin } from '../model/event.ts';
 import { ARRANGEMENTS, type Arrangement, type QuorumRule } from '../model/topology.ts';
 
 export type ServersOfHistory = Pick<Begin, 'topology' | 'deciding'>;
 
+/** Undefined for a name that this version does not know. */
 export const arrangementOf = (topology: string): Arrangement | undefined =>
   Object.hasOwn(ARRANGEMENTS, topology)
     ? ARRANGEMENTS[topology as keyof typeof ARRANGEMENTS]
     : undefined;
 
-/** Undefined if the history is damaged. */
+/** The quorum rule. Undefined if the history is damaged. */
 export const decidingOf = ({ topology, deciding }: ServersOfHistory): QuorumRule | undefined =>
   deciding ?? arrangementOf(topology);
 

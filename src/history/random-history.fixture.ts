@@ -1,5 +1,8 @@
 /**
- * Generates a random history from a seed, with interleaved contenders, failures, pauses and deaths.
+ * Generates a random history (the event log of a run) from a seed, for property tests. Several
+ * contenders take the lock, fail, pause and die. Each is a generator that yields between its lines,
+ * and a scheduler interleaves them at random. The result says how many overlaps were planted, so
+ * that a test can compare that with what the judge finds.
  */
 import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
@@ -47,8 +50,8 @@ export const randomHistory = (
   { early, deaths, unusual = false }: RandomHistoryOptions,
 ): RandomHistory => {
   const random = randomFrom('story', seed);
-  const chance = (likely: number): boolean => random() < likely;
-  const story = new HistoryBuilder({ ttl: drawOne(random, TTLS), nodes: NODES });
+  const chance = (probability: number): boolean => random() < probability;
+  const builder = new HistoryBuilder({ ttl: drawOne(random, TTLS), nodes: NODES });
   let turns = 4 + Math.floor(random() * 30);
 
   /** The answers of some nodes, at random times since the request. */
@@ -56,26 +59,26 @@ export const randomHistory = (
     NODES.filter(() => chance(0.7)).map((node) => ({
       node,
       said,
-      at: since + random() * (story.now - since),
+      at: since + random() * (builder.now - since),
     }));
   /** The lease end that some locks report. */
   const claim = (): { readonly until?: Nanos } =>
-    chance(0.2) ? { until: story.now + nanos(100 * random()) } : {};
-  const stops = (name: string): void => {
-    const from = story.now;
-    story.wait(60 + 60 * random()).line(name, { type: 'gap', from, to: story.now, cpu: 0 });
+    chance(0.2) ? { until: builder.now + nanos(100 * random()) } : {};
+  const addPause = (name: string): void => {
+    const from = builder.now;
+    builder.wait(60 + 60 * random()).line(name, { type: 'gap', from, to: builder.now, cpu: 0 });
   };
 
   /** An operation of a holder, with a random outcome or none. */
   function* operation(name: string, f: 'extend' | 'release' | 'read', key: string): LineGenerator {
-    const op = story.invoke(name, f, { key, token: name });
-    const sent = story.now;
+    const op = builder.invoke(name, f, { key, token: name });
+    const sent = builder.now;
     yield ANYTHING;
     if (chance(0.1)) return;
     if (chance(0.7)) {
-      story.line(name, { type: 'ok', op, f, key, ...claim(), answers: answers('1', sent) });
+      builder.line(name, { type: 'ok', op, f, key, ...claim(), answers: answers('1', sent) });
     } else {
-      story.line(name, {
+      builder.line(name, {
         type: chance(0.5) ? 'fail' : 'info',
         op,
         f,
@@ -87,26 +90,34 @@ export const randomHistory = (
     yield ANYTHING;
   }
 
+  /**
+   * An acquire that is refused or has an unknown outcome, although some nodes may have granted it.
+   */
+  const failAcquire = (name: string, op: number, key: string, granted: NodeAnswer[]): void => {
+    builder.line(name, {
+      type: chance(0.8) ? 'fail' : 'info',
+      op,
+      f: 'acquire',
+      key,
+      reason: 'held by another',
+      ...(unusual && chance(0.3) && { answers: granted }),
+    });
+  };
+
+  /** One attempt, followed by a hold and a release if it succeeds. */
   function* turn(name: string, key: string): LineGenerator {
-    const op = story.invoke(name, 'acquire', { key });
-    const start = chance(0.3) ? { start: story.now } : {};
+    const op = builder.invoke(name, 'acquire', { key });
+    const start = chance(0.3) ? { start: builder.now } : {};
     yield ANYTHING;
-    if (chance(0.03)) stops(name);
-    const granted = answers('granted', story.now);
-    if (chance(0.03)) stops(name);
+    if (chance(0.03)) addPause(name);
+    const granted = answers('granted', builder.now);
+    if (chance(0.03)) addPause(name);
     if (chance(0.2)) {
-      story.line(name, {
-        type: chance(0.8) ? 'fail' : 'info',
-        op,
-        f: 'acquire',
-        key,
-        reason: 'held by another',
-        ...(unusual && chance(0.3) && { answers: granted }),
-      });
+      failAcquire(name, op, key, granted);
       yield ANYTHING;
       return;
     }
-    story.line(name, {
+    builder.line(name, {
       type: 'ok',
       op,
       f: 'acquire',
@@ -116,8 +127,12 @@ export const randomHistory = (
       ...claim(),
       answers: granted,
     });
+    yield* holdAndRelease(name, op, key);
+  }
+
+  function* holdAndRelease(name: string, op: number, key: string): LineGenerator {
     yield { line: 'enter', key };
-    story.line(name, { type: 'enter', op, key });
+    builder.line(name, { type: 'enter', op, key });
     yield ANYTHING;
     for (const f of ['read', 'extend'] as const) {
       if (chance(0.3)) yield* operation(name, f, key);
@@ -125,7 +140,7 @@ export const randomHistory = (
     if (key === KEY && chance(0.1)) yield* turn(name, STOCK);
     if (unusual && chance(0.1)) yield* operation(name, 'release', key);
     yield { line: 'exit', key };
-    story.line(name, { type: 'exit', op: unusual && chance(0.2) ? op + 1_000 : op, key });
+    builder.line(name, { type: 'exit', op: unusual && chance(0.2) ? op + 1_000 : op, key });
     yield ANYTHING;
     yield* operation(name, 'release', key);
   }
@@ -142,38 +157,38 @@ export const randomHistory = (
   const insideOf = ({ next }: RandomContender): number => inside.get(next.key)?.size ?? 0;
   let planted = 0;
 
-  const goesOn = (contender: RandomContender): void => {
+  const advance = (contender: RandomContender): void => {
     const { line, key } = contender.next;
     if (line === 'enter') {
       planted += insideOf(contender);
       inside.get(key)?.add(contender);
     }
     if (line === 'exit') inside.get(key)?.delete(contender);
-    story.wait(chance(0.05) ? 150 * random() : random());
+    builder.wait(chance(0.05) ? 150 * random() : random());
     const { value, done } = contender.lines.next();
     if (done) alive.delete(contender);
     else contender.next = value;
   };
-  const dies = (contender: RandomContender): void => {
+  const die = (contender: RandomContender): void => {
     for (const holders of inside.values()) holders.delete(contender);
-    if (chance(0.5)) story.kill(contender.name);
+    if (chance(0.5)) builder.kill(contender.name);
     alive.delete(contender);
     dying.push(contender);
   };
-  const livesAgain = (contender: RandomContender): void => {
-    story.death(contender.name).restart(contender.name);
+  const restart = (contender: RandomContender): void => {
+    builder.death(contender.name).restart(contender.name);
     alive.add({ ...contender, lines: life(contender.name), next: ANYTHING });
   };
 
   while (alive.size + dying.length > 0) {
-    const able = [...alive].filter(
-      (one) => one.next.line !== 'enter' || insideOf(one) === 0 || chance(early),
+    const runnable = [...alive].filter(
+      (contender) => contender.next.line !== 'enter' || insideOf(contender) === 0 || chance(early),
     );
     const [dead] = dying;
-    if (dead && (able.length === 0 || chance(0.2))) livesAgain(dying.shift() as RandomContender);
-    else if (able.length === 0) continue;
-    else if (deaths && chance(0.02)) dies(drawOne(random, able));
-    else goesOn(drawOne(random, able));
+    if (dead && (runnable.length === 0 || chance(0.2))) restart(dying.shift() as RandomContender);
+    else if (runnable.length === 0) continue;
+    else if (deaths && chance(0.02)) die(drawOne(random, runnable));
+    else advance(drawOne(random, runnable));
   }
-  return { events: story.finish(), overlaps: planted };
+  return { events: builder.finish(), overlaps: planted };
 };

@@ -1,6 +1,7 @@
 /**
- * Reads a history line by line and records its damage. It never throws for damaged bytes, and never
- * drops a line silently.
+ * Reads a history, which is the JSON Lines file with every event of a run, from `begin` to `end`.
+ * It passes each valid line to the caller, and records all damage, such as unreadable, missing or
+ * repeated lines. It never throws for damaged bytes, and never drops a line silently.
  */
 import { createReadStream } from 'node:fs';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
@@ -12,7 +13,7 @@ import { upgradeOfLines } from './older-lines.ts';
 import { SequenceNumbers } from './sequence-numbers.ts';
 import { isHistoryEvent } from './validate.ts';
 
-const CHUNK = 256 * 1_024;
+const CHUNK_BYTES = 256 * 1_024;
 
 /** A file's path, or its bytes. */
 export type HistorySource = string | AsyncIterable<Uint8Array>;
@@ -20,7 +21,7 @@ export type HistorySource = string | AsyncIterable<Uint8Array>;
 export class HistoryReader {
   readonly #source: HistorySource;
   readonly #damage = new DamageLog();
-  /** Missing and unreadable lines. */
+  /** Where lines are missing, so that the judge can discount findings that depend on them. */
   readonly holes = new Holes();
   readonly #sequenceNumbers = new SequenceNumbers(this.holes);
   #line = 0;
@@ -38,7 +39,7 @@ export class HistoryReader {
   async read(see: (event: HistoryEvent, line: number) => void): Promise<void> {
     const chunks =
       typeof this.#source === 'string'
-        ? createReadStream(this.#source, { highWaterMark: CHUNK })
+        ? createReadStream(this.#source, { highWaterMark: CHUNK_BYTES })
         : this.#source;
     const upgrade = upgradeOfLines();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
@@ -50,9 +51,9 @@ export class HistoryReader {
       if (this.#isInPlace(event, isFirst)) see(upgrade(event), this.#line);
     });
     if (!this.#begun && this.#damage.all.length === 0) {
-      this.#note('empty', 'the history is empty');
+      this.#addDamage('empty', 'the history is empty');
     } else if (this.#begun && !this.#end) {
-      this.#note(
+      this.#addDamage(
         'no-end',
         'the history has no `end`: the run was interrupted, or the file was cut off',
       );
@@ -69,18 +70,22 @@ export class HistoryReader {
     if (misplaced) this.#damage.add(misplaced);
     const { type } = event;
     if (isFirst || this.#end || type === 'begin' || type === 'end') {
-      this.#examineFrame(event, isFirst);
+      this.#checkBeginAndEnd(event, isFirst);
     }
     return misplaced === undefined;
   }
 
-  #examineFrame(event: HistoryEvent, isFirst: boolean): void {
-    if (isFirst && event.type !== 'begin') this.#note('no-begin', 'the first line is not `begin`');
-    if (event.type === 'begin' && !isFirst) this.#note('moved', '`begin` is not the first line');
-    if (event.type === 'begin' && event.version !== HISTORY_VERSION) {
-      this.#note('version', `version ${event.version}; this program reads ${HISTORY_VERSION}`);
+  #checkBeginAndEnd(event: HistoryEvent, isFirst: boolean): void {
+    if (isFirst && event.type !== 'begin') {
+      this.#addDamage('no-begin', 'the first line is not `begin`');
     }
-    if (this.#end) this.#note('after-end', 'a line after `end`');
+    if (event.type === 'begin' && !isFirst) {
+      this.#addDamage('moved', '`begin` is not the first line');
+    }
+    if (event.type === 'begin' && event.version !== HISTORY_VERSION) {
+      this.#addDamage('version', `version ${event.version}; this program reads ${HISTORY_VERSION}`);
+    }
+    if (this.#end) this.#addDamage('after-end', 'a line after `end`');
     if (event.type === 'end') this.#end = { event, line: this.#line };
   }
 
@@ -89,6 +94,7 @@ export class HistoryReader {
     return this.#damage.all;
   }
 
+  /** The number of lines read so far. */
   get count(): number {
     return this.#line;
   }
@@ -110,12 +116,12 @@ export class HistoryReader {
     return isHistoryEvent(value) ? value : this.#unreadable('not a line of a history');
   }
 
-  /** The gap in the sequence numbers shows later whose line it was. */
+  /** Records an unreadable line. The gap in the sequence numbers shows later whose line it was. */
   #unreadable(text: string, kind: Damage['kind'] = 'unreadable'): undefined {
-    this.#note(kind, text);
+    this.#addDamage(kind, text);
   }
 
-  #note(kind: Damage['kind'], text: string): void {
+  #addDamage(kind: Damage['kind'], text: string): void {
     this.#damage.add({ kind, line: this.#line, text });
   }
 }

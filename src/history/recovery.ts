@@ -1,11 +1,13 @@
 /**
- * The `milestone` line about a missed recovery. Its numbers are in its text, which also tells it
- * from a scenario's own step with the same name.
+ * Writes and parses the text of a missed recovery. After its faults, a run waits for some more
+ * grants to show that the lock works again. If they do not come, it records a `milestone` line with
+ * a text such as `1 of 3 grants within 5000 ms`. The numbers exist only in that text, and its form
+ * also distinguishes the line from a scenario's own step with the same name.
  */
 import type { Milestone } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 
-/** The `step` of that line. */
+/** The `step` of the lines about the recovery. */
 export const RECOVERY = 'recovery';
 
 /** The `step` of the lines about filling a semaphore at the end of a run. */

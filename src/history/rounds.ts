@@ -1,4 +1,9 @@
-/** The rounds of the probes in a run. Each lasts from its milestone to the next one. */
+/**
+ * Records when each round of a probe began and ended. A probe is an experiment that tests a lock by
+ * its behaviour alone, for example by timing how soon another process takes over from a killed
+ * holder. It has several rounds, which the judge compares. A round lasts from the `milestone` line
+ * that names it to the next milestone.
+ */
 
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
@@ -19,7 +24,7 @@ export class Rounds {
     this.#open = round && { kind: round, from: at };
   }
 
-  /** A round that was cut short is left out. */
+  /** The finished rounds of this kind. A round that was cut short is left out. */
   of(kind: RoundKind): Round[] {
     return this.#ended.filter((round) => round.kind === kind);
   }

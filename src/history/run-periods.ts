@@ -1,4 +1,9 @@
-/** Numbers the periods of a run whose work is due once in each. They follow the calendar in UTC. */
+/**
+ * Converts between the times of a run and calendar periods, for a job that is due once in each
+ * period (`--once-per 1m`). Times in a history count from the start of the run, while periods
+ * follow the calendar in UTC and are numbered from 1970. A timer may fire slightly early, so each
+ * period is taken to begin `TIMER_ERROR` sooner.
+ */
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
 import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';
@@ -6,6 +11,7 @@ import { TIMER_ERROR } from '../model/tolerances.ts';
 
 export class RunPeriods {
   readonly period: Period;
+  /** The wall-clock time at which the run's own clock was zero. */
   readonly #wallAtOrigin: Millis;
 
   constructor(period: Period, { startedAt }: Pick<Begin, 'startedAt'>) {
@@ -17,7 +23,10 @@ export class RunPeriods {
     return periodOf(this.#wallAtOrigin + millis(at + TIMER_ERROR), this.period);
   }
 
-  /** `NaN` if the line may have been written in an earlier period. That equals no other period. */
+  /**
+   * The period of an `enter`. If its line was read late and may belong to an earlier period, the
+   * result is `NaN`, which equals no other period.
+   */
   numberOf({ at, since = at }: EventOf<'enter'>): number {
     return this.numberAt(since) === this.numberAt(at) ? this.numberAt(at) : Number.NaN;
   }

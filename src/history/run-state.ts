@@ -1,10 +1,14 @@
 /**
- * The record of a run, as far as its history has been read. Every rule asks it, and it answers
- * three questions:
- * - Who asked, and who was inside? `turns`, and `holds` for the proof of each hold.
- * - Which entry was on which server, whose was it, and until when? `entries` where the servers are
- *   watched, and else `snapshots`. loss.ts reads both.
+ * Everything that is known about a run, as far as its history (its event log) has been read. Feed
+ * it each line through `observe`. The judge's rules query it, mainly for three things:
+ * - Who asked for the lock, and who was in the critical section? `turns` has each attempt, and
+ *   `holds` has the proof of each time inside.
+ * - What was stored on which server, whose was it, and until when? `entries` knows that where every
+ *   change was recorded, and `snapshots` has occasional readings. loss.ts combines both.
  * - What disturbed a process? `faults.disturbing` and `pauses`.
+ *
+ * A contender is a process that competes for the lock. An application is a user's service that
+ * decides for itself when to take it.
  */
 
 import { type Contract, MUTEX } from '../model/contract.ts';
@@ -58,21 +62,22 @@ export class RunState {
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
-  /** Empty unless the contenders have work of their own. */
+  /** The jobs of an application. Empty unless the contenders have work of their own. */
   readonly work: WorkRecord;
   readonly rounds = new Rounds();
   readonly traffic = new Traffic();
   readonly entries: Entries;
   readonly snapshots = new Snapshots();
-  /** Contenders that the conductor killed at the end of the run. Their deaths explain nothing. */
+  /** Contenders that the test killed at the end of the run. Their deaths explain no finding. */
   readonly killedAtEnd = new Set<string>();
-  /** When the copies of an application had all started. */
+  /** When all instances of an application had started. */
   readyAt: Nanos = 0;
   /**
-   * For each hold of an application: when a server had last answered its copy. It was granted its
-   * lock no later.
+   * For each hold of an application: when a server had last answered its process. The lock cannot
+   * have been granted later than that.
    */
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
+  /** By process: the time of the last reply from a server. */
   readonly #answeredAt = new Map<string, Nanos>();
 
   constructor(begin: Begin = UNKNOWN_RUN) {
@@ -120,6 +125,7 @@ export class RunState {
     if (foundLock) inferTurns(foundLock, contenders, this);
   }
 
+  /** Extends the lease of a holder that has renewed it by writing a new value to its key. */
   #followRenewal({ key, by, request, at }: EventOf<'change'>): void {
     for (const hold of this.holds.open(key)) {
       if (!hold.grant || processOf(hold.contender) !== by) continue;
@@ -144,6 +150,7 @@ export class RunState {
     }
   }
 
+  /** Whether the kill is part of the clean-up, and not of a fault. */
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {
     return (
       writer === 'conductor' &&

@@ -1,4 +1,9 @@
-/** Checks the sequence numbers of every writer, which show lost, duplicated and moved lines. */
+/**
+ * Finds lost, duplicated and moved lines in a history (the event log of a run). Several processes
+ * append to the file, and each such writer numbers its own lines 1, 2, 3, … A restarted process
+ * begins again at 1, under a new name such as `c1#2`. The `end` line states how many lines each
+ * wrote, which reveals missing last lines too.
+ */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { incarnationName } from '../model/life.ts';
@@ -6,24 +11,27 @@ import type { Damage } from './damage.ts';
 import type { Hole, Holes } from './holes.ts';
 
 /**
- * Beyond this number, missing lines are only counted: if one of them turns up later, it passes for
- * a duplicate.
+ * How many missing numbers are remembered for each writer. Further ones are only counted, so if one
+ * of those turns up later, it is reported as a duplicate.
  */
-const MISSING_KEPT = 1_000;
+const MAX_REMEMBERED_MISSING = 1_000;
 
 interface WriterState {
   readonly writer: string;
+  /** The writer with the number of its process, such as `c1#2`. */
   readonly name: string;
+  /** Its highest sequence number so far. */
   last: number;
   /** The line of the file with that number. */
   lastLine: number;
   lines: number;
   /** Skipped numbers, each with the line that revealed it. */
   readonly missing: Map<number, number>;
+  /** How many skipped numbers did not fit into `missing`. */
   missingDropped: number;
   /**
-   * Set from a missing line until the next acquire: its current operation may have begun in the
-   * missing line.
+   * The range of lines that a missing line makes unreliable. It grows until the writer's next
+   * acquire, since the current operation may have begun in the missing line.
    */
   hole: Hole | undefined;
 }
@@ -45,7 +53,7 @@ export class SequenceNumbers {
     const state =
       this.#latest?.name === name
         ? this.#latest
-        : (this.#writers.get(name) ?? this.#begin(writer, name));
+        : (this.#writers.get(name) ?? this.#addWriter(writer, name));
     this.#latest = state;
     state.lines += 1;
     if (seq <= state.last) {
@@ -58,17 +66,17 @@ export class SequenceNumbers {
       }
       return { kind: 'doubled', line, text: `line ${seq} of ${name} stands here again` };
     }
-    if (seq > state.last + 1) this.#skip(state, seq, line);
+    if (seq > state.last + 1) this.#recordSkipped(state, seq, line);
     state.last = seq;
     state.lastLine = line;
     if (state.hole) this.#growHole(state, state.hole, event);
     return undefined;
   }
 
-  #skip(state: WriterState, seq: number, line: number): void {
+  #recordSkipped(state: WriterState, seq: number, line: number): void {
     state.hole = this.#holes.add({ writer: state.writer, from: state.lastLine, to: line });
     const first = state.last + 1;
-    const remembered = Math.min(seq - first, MISSING_KEPT - state.missing.size);
+    const remembered = Math.min(seq - first, MAX_REMEMBERED_MISSING - state.missing.size);
     for (let number = first; number < first + remembered; number += 1) {
       state.missing.set(number, line);
     }
@@ -80,7 +88,7 @@ export class SequenceNumbers {
     if (event.type === 'invoke' && event.f === 'acquire') state.hole = undefined;
   }
 
-  #begin(writer: string, name: string): WriterState {
+  #addWriter(writer: string, name: string): WriterState {
     const state: WriterState = {
       writer,
       name,

@@ -1,7 +1,10 @@
 /**
- * The servers as the faults leave them. Two rules say whether they can grant a lock. A stall needs
- * `enoughSince`: no fault can have been in the way. An entry without a grant needs `tooFewSince`:
- * the servers were certainly down. Between the two, the history does not know.
+ * Tracks whether the servers can grant a lock, given the faults and promotions so far in a history.
+ *
+ * There are two answers, because each accusation needs its own certainty. To blame a lock for
+ * stalling, no fault may have been in its way: that is `enoughSince`. To blame it for entering
+ * without a grant, the servers must certainly have been down: that is `tooFewSince`. If neither is
+ * set, the history cannot tell.
  */
 import type { Begin, EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -11,6 +14,7 @@ import type { QuorumRule } from '../model/topology.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
 
+/** A replica has become the primary. */
 export interface Promotion {
   readonly node: string;
   readonly at: Nanos;
@@ -56,6 +60,7 @@ export class ServerState {
     return this.promotions.at(-1);
   }
 
+  /** Whether enough servers are free of faults now. */
   get enough(): boolean {
     return this.enoughSince !== undefined;
   }
@@ -66,8 +71,8 @@ export class ServerState {
   }
 
   /**
-   * Whether contenders can use the node promoted last. It grants locks while its replicas are cut
-   * off.
+   * Whether contenders can use the node that was promoted last. A cut of the replication does not
+   * count, since a primary still grants locks then.
    */
   get primaryServes(): boolean {
     const { primary } = this;
@@ -76,15 +81,16 @@ export class ServerState {
   }
 
   /**
-   * A fault of the sentinels concerns every node, since clients cannot find the primary without
-   * them.
+   * The nodes that a fault affects. A fault of the sentinels affects every node, since clients
+   * cannot find the primary without them.
    */
   hitBy({ nodes, targets }: FaultSpan): readonly string[] {
     return nodes.length === 0 && !targets.every(isContenderName) ? this.nodes : nodes;
   }
 
+  /** Applies a `fault` line. */
   fault({ phase, at }: EventOf<'fault'>, fault: FaultSpan | undefined): void {
-    // Another node may be promoted without a `milestone` line.
+    // After a fault of the primary, another node may be promoted without a `milestone` line.
     if (
       fault &&
       phase === 'inject' &&
@@ -96,6 +102,7 @@ export class ServerState {
     this.#update(at);
   }
 
+  /** Applies a `milestone` line. Only promotions matter here. */
   milestone({ what, node, at }: EventOf<'milestone'>, line: number): void {
     if (what !== 'promoted' || node === undefined) return;
     this.promotions.push({ node, at, line });

@@ -1,20 +1,24 @@
 /**
- * The lock's keys as the conductor read them from all servers. They stand in for entries.ts where
- * nothing watches, and show what a restart or a failover left.
+ * Stores the snapshots of a run. A snapshot is a reading of the lock's key from all servers, which
+ * the test takes over its own connections, for example when a holder enters or a fault begins.
+ * Snapshots are the only evidence where the servers' changes are not recorded (see entries.ts), and
+ * they show what a restart or a failover has left.
  */
 import type { EventOf, ObservedKey } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
 import type { Moment, TimeSpan } from './time-span.ts';
 
-/** Its span lasts from its first request to its last answer. */
+/** One reading. `from` is the time of its first request, and `to` that of its last answer. */
 export interface Snapshot extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, TimeSpan, Moment {}
 
+/** A key that the server had, as opposed to a missing key or an error. */
 export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 
 export const isStored = (key: ObservedKey | undefined): key is StoredKey =>
   key !== null && key !== undefined && 'value' in key;
 
+/** Whether this server had the key with this value. */
 export const hasKey = ({ nodes }: Snapshot, node: string, token: string | undefined): boolean => {
   const key = nodes[node];
   return isStored(key) && key.value === token;

@@ -1,7 +1,11 @@
 /**
- * Decodes what a lock stores: whose it is, and until when. So a record may stay when it is free,
- * and may carry its lease in its value. A record is a set of named fields: a row, a hash, a
- * Kubernetes Lease, or a JSON object in a string. Any other value is one field without a name.
+ * Guesses from the data that a lock has stored who holds it, and until when. Some locks keep their
+ * record when they are free, or write the end of their lease into the value. For example,
+ * `{"owner":"c1","expiresAt":1767225603000}` is held until that time, and `{"owner":""}` is free.
+ *
+ * A record is a set of named fields: a row, a hash, a Kubernetes Lease, or a JSON object in a
+ * string. Any other value is treated as one field without a name. Fields are recognised by their
+ * names, and times by their form.
  */
 import { type Millis, millis } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
@@ -10,24 +14,24 @@ import { parseObject } from './parse-object.ts';
 export type StoredFields = Readonly<Record<string, unknown>>;
 
 export interface StoredTime {
-  /** Negative for a time in the past. */
+  /** How far the time lies in the future. Negative for a time in the past. */
   readonly ahead: Millis;
   readonly isWholeSeconds: boolean;
 }
 
 export interface StoredLock {
   /**
-   * Tells its holder from others, and stays the same when it is renewed: all names and values,
-   * without times and counters.
+   * A text that identifies the holder, and stays the same when the lock is renewed. It has all
+   * field names and values, except for times and counters.
    */
   readonly owner: string;
-  /** Its holder or its end was cleared. */
+  /** The field for the holder, or else that for the end, was cleared. */
   readonly isFree: boolean;
   /** The end of its lease, if it states one. */
   readonly end: StoredTime | undefined;
   /**
-   * It has some time in it. That may be the last renewal, from which a lease of unknown length
-   * counts.
+   * The record contains some time. That may be the last renewal, from which a lease of unknown
+   * length counts.
    */
   readonly isDated: boolean;
 }
@@ -37,6 +41,7 @@ const OWNER =
   /^(?:lock|lease|current)?(?:owner|holder|leader|token|lockedby|heldby|claimedby)(?:id|identity|name|token)?$/;
 const END =
   /^(?:lock(?:ed)?|leased?|valid|held)?(?:until|ends?|expires?|expiry|expiration|deadline)(?:at|time)?(?:ms)?$/;
+/** A Kubernetes Lease states its last renewal and its duration, in place of an end. */
 const RENEWED = /^(?:renewtime|renewedat)$/;
 const DURATION = /^leasedurationseconds$/;
 
@@ -47,14 +52,17 @@ const DURATION = /^leasedurationseconds$/;
 const UNIX_TIME = /(?<![\dA-Za-z.])(\d{10})(?:\.(\d+)|((?:\d{3}){1,3}))?(?![\dA-Za-z])/g;
 const ISO_TIME = /\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?(?:Z|[+-]\d\d:\d\d)/g;
 
-/** A number that is further from the present is no time of a lock. */
-const FURTHEST: Millis = 3_600_000;
-/** A time to live only cleans up if it is so many times as long as the lease in the value. */
-const CLEAN_UP = 1.5;
+/** A number that is further than this from the present is not taken for a time. */
+const MAX_TIME_DISTANCE: Millis = 3_600_000;
+/**
+ * If a key's time to live is at least this many times the lease in its value, it only serves to
+ * clean up.
+ */
+const CLEAN_UP_FACTOR = 1.5;
 
-const wordOf = (name: string): string => name.toLowerCase().replaceAll(/[ _-]/g, '');
+const normalizeName = (name: string): string => name.toLowerCase().replaceAll(/[ _-]/g, '');
 
-export const namesOwner = (field: string): boolean => OWNER.test(wordOf(field));
+export const namesOwner = (field: string): boolean => OWNER.test(normalizeName(field));
 
 const textOf = (value: unknown): string =>
   typeof value === 'object' && value !== null ? JSON.stringify(value) : String(value ?? '');
@@ -69,7 +77,7 @@ const timesIn = (text: string, now: number): StoredTime[] =>
       ahead: Date.parse(time) - now,
       isWholeSeconds: fraction === undefined,
     })),
-  ].filter(({ ahead }) => Math.abs(ahead) <= FURTHEST);
+  ].filter(({ ahead }) => Math.abs(ahead) <= MAX_TIME_DISTANCE);
 
 /** The parts of a field that `decodeLock` reads as times. */
 export const timeTextsIn = (field: unknown, now: number): string[] =>
@@ -77,33 +85,37 @@ export const timeTextsIn = (field: unknown, now: number): string[] =>
     .flatMap((pattern) => textOf(field).match(pattern) ?? [])
     .filter((text) => timesIn(text, now).length > 0);
 
-/** Whole seconds may have been rounded up. */
+/** How far ahead the time lies at least, since whole seconds may have been rounded up. */
 export const certainlyAhead = ({ ahead, isWholeSeconds }: StoredTime): Millis =>
   ahead - (isWholeSeconds ? 1_000 : 0);
 
 export const fieldsOf = (value: string): StoredFields =>
   (value.startsWith('{') && (parseObject(value) as StoredFields | undefined)) || { '': value };
 
-/** `now`: in Unix milliseconds. */
+/**
+ * Reads the holder and the lease from a record. `now` is the time of the write, in Unix
+ * milliseconds.
+ */
 export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const named = Object.entries(fields).map(([name, value]) => ({
     name,
-    word: wordOf(name),
+    word: normalizeName(name),
     text: textOf(value),
   }));
   const textsOf = (pattern: RegExp): string[] =>
     named.filter(({ word }) => pattern.test(word)).map(({ text }) => text);
   const timesOf = (texts: readonly string[]): StoredTime[] =>
-    texts.flatMap((text) => timesIn(text, now)).toSorted((one, other) => one.ahead - other.ahead);
+    texts.flatMap((text) => timesIn(text, now)).toSorted((a, b) => a.ahead - b.ahead);
   const owners = textsOf(OWNER);
   const ends = textsOf(END);
   const times = timesOf(named.map(({ text }) => text));
   const [renewed] = timesOf(textsOf(RENEWED));
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
-  const stated =
+  const statedEnds =
     renewed && duration > 0 ? [{ ...renewed, ahead: renewed.ahead + duration }] : timesOf(ends);
-  const marks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
-  // Without a field for the holder, a number may be all that names it.
+  const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
+  // Times and counters change with each renewal. But without a field for the holder, a number may
+  // be all that identifies it.
   const isChanging = ({ word, text }: (typeof named)[number]): boolean =>
     !OWNER.test(word) &&
     (timesIn(text, now).length > 0 || (owners.length > 0 && Number.isFinite(Number(text))));
@@ -111,10 +123,11 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
     owner: named
       .flatMap((field) => (isChanging(field) ? [field.name] : [field.name, field.text]))
       .join(' '),
-    isFree: marks.length > 0 && marks.every((text) => text === ''),
-    // Unless its name says so, a time is no end if it may be that of the grant.
+    isFree: holderMarks.length > 0 && holderMarks.every((text) => text === ''),
+    // A time in any other field counts as the end only if it is too far ahead to be the time of the
+    // grant.
     end:
-      stated.find(({ ahead }) => ahead > 0) ??
+      statedEnds.find(({ ahead }) => ahead > 0) ??
       times.find((time) => certainlyAhead(time) > millis(RECORDING_LAG)),
     isDated: times.length > 0,
   };
@@ -127,4 +140,4 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
 export const isLease = (
   { ahead }: StoredTime,
   timeToLive: Millis = Number.POSITIVE_INFINITY,
-): boolean => timeToLive >= CLEAN_UP * ahead;
+): boolean => timeToLive >= CLEAN_UP_FACTOR * ahead;

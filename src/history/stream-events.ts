@@ -1,6 +1,7 @@
 /**
- * Streams a history with backpressure: the next chunk of the file is read once the consumer has
- * taken the events of the last one.
+ * Turns the callback-based `HistoryReader` into an async generator with backpressure: the next
+ * chunk of the file is read only when the consumer has taken the events of the last one. So a slow
+ * consumer can go through a large history (the event log of a run) without holding it in memory.
  */
 import type { HistoryEvent } from '../model/event.ts';
 import { HistoryReader } from './read-history.ts';
@@ -11,14 +12,16 @@ export async function* streamEvents(
 ): AsyncGenerator<readonly (readonly [event: HistoryEvent, line: number])[]> {
   let batch: (readonly [HistoryEvent, number])[] = [];
   let isDone = false;
-  let isRead = (): void => {};
-  let isTaken = (): void => {};
+  // The reader and the consumer take turns. Each stores a function here with which the other wakes
+  // it.
+  let wakeConsumer = (): void => {};
+  let wakeReader = (): void => {};
   async function* paced(): AsyncGenerator<Uint8Array> {
     for await (const chunk of bytes) {
       yield chunk;
       await new Promise<void>((resolve) => {
-        isTaken = resolve;
-        isRead();
+        wakeReader = resolve;
+        wakeConsumer();
       });
     }
   }
@@ -26,12 +29,12 @@ export async function* streamEvents(
     .read((event, line) => batch.push([event, line]))
     .finally(() => {
       isDone = true;
-      isRead();
+      wakeConsumer();
     });
   while (!isDone) {
     await new Promise<void>((resolve) => {
-      isRead = resolve;
-      isTaken();
+      wakeConsumer = resolve;
+      wakeReader();
     });
     yield batch;
     batch = [];

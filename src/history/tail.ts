@@ -1,17 +1,21 @@
-/** Follows a growing file: each call returns the lines completed since the last call. */
+/**
+ * Follows a growing file, as `tail -f` does: each call returns the lines that were completed since
+ * the last call. A run uses it to react to its own history (its event log) while other processes
+ * append to it.
+ */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { TAP } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';
 
-const CHUNK = 64 * 1024;
-const TAP_LINE = `{"writer":"${TAP}",`;
+const CHUNK_BYTES = 64 * 1024;
+const TAP_LINE_PREFIX = `{"writer":"${TAP}",`;
 
-/** Tells by the beginning of a line, without parsing it. */
-export const isTapLine = (line: string): boolean => line.startsWith(TAP_LINE);
+/** Whether the tap (the proxy that records requests) wrote this line. The line is not parsed. */
+export const isTapLine = (line: string): boolean => line.startsWith(TAP_LINE_PREFIX);
 
 export class Tail implements Disposable {
   readonly #fd: number;
-  readonly #buffer = Buffer.alloc(CHUNK);
+  readonly #buffer = Buffer.alloc(CHUNK_BYTES);
   /** The beginning of a line that is not complete. */
   readonly #rest: Buffer[] = [];
   #isClosed = false;
@@ -28,14 +32,14 @@ export class Tail implements Disposable {
     return this.lines().flatMap(parse);
   }
 
-  /** The same without the tap's lines, which are most of a history and are not even parsed. */
+  /** Like `read`, but skips the tap's lines without parsing them. They are most of a history. */
   readWithoutTap(): HistoryEvent[] {
     return this.lines().flatMap((line) => (isTapLine(line) ? [] : parse(line)));
   }
 
   /**
-   * A timer may outlive its run. By then the number of the descriptor may belong to another file or
-   * a socket.
+   * The new lines as text. After disposal there are none: a timer may outlive its run, and by then
+   * the number of the descriptor may belong to another file or a socket.
    */
   lines(): string[] {
     if (this.#isClosed) return [];
@@ -60,6 +64,7 @@ export class Tail implements Disposable {
   }
 }
 
+/** The event as a list of one, or an empty list if the line is unreadable. */
 const parse = (line: string): HistoryEvent[] => {
   try {
     const value = JSON.parse(line);

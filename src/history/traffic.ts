@@ -1,6 +1,8 @@
 /**
- * What each process sent through the tap: its requests with their replies and effects, and its
- * connections.
+ * Indexes the traffic in a history by process and time, so that the judge can look up what a
+ * process sent to the servers. The lines come from the tap, which is the proxy between the
+ * processes and the servers. Each request is joined with its reply, and entries.ts adds the changes
+ * that it made to the lock's keys.
  */
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
@@ -14,15 +16,19 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly changes: Change[];
 }
 
+/** A change of a lock's key on a server. */
 export interface Change extends EventOf<'change'> {
   readonly line: number;
-  /** The request that made it. */
+  /** The request that made the change, if it is known. */
   readonly exchange: Exchange | undefined;
   /** The earliest time at which it can have happened. `at` is the latest. */
   readonly earliestAt: Nanos;
 }
 
-/** The shapes of the requests that made these changes. */
+/**
+ * The shapes of the requests that made these changes. A shape is a request without its values, such
+ * as `SET NX`.
+ */
 export const shapesOf = (
   changes: readonly (Change | undefined)[],
   except: readonly string[] = [],
@@ -62,6 +68,7 @@ export class Traffic {
     return this.#exchanges.touching(process, from, to);
   }
 
+  /** The requests of the process in this time that concern the lock. */
   lockRequestsOf(process: string, from: Nanos, to: Nanos): Exchange[] {
     return this.sentBy(process, from, to).filter(({ topic }) => topic === 'lock');
   }

@@ -1,6 +1,12 @@
 /**
- * Who asked for the lock, and who was inside. In one turn an asker asks, may hold the lock, and
- * releases it.
+ * Follows who asked for the lock and who was inside, through the lines of a history. The judge's
+ * rules use this to put a request into context, and a running test uses it to see who is inside
+ * now.
+ *
+ * A turn is one attempt to take the lock, followed by the hold (the time in the critical section)
+ * and the release if the attempt succeeds. An asker is the thread or task that takes turns: `c1/2`
+ * is the second asker of the process c1. A self-driven program takes its locks by itself and
+ * reports only its holds, so its turns have no `asked`, unless inferred/ supplies that afterwards.
  */
 
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
@@ -15,7 +21,7 @@ import type { Exchange } from './traffic.ts';
 
 export interface Turn {
   readonly asker: string;
-  /** The asker's contender, whose connections it uses. */
+  /** The process that the asker runs in, and whose connections it uses. */
   readonly process: string;
   readonly key: string;
   /**
@@ -24,7 +30,7 @@ export interface Turn {
    */
   readonly isInferred?: true;
   /**
-   * The earliest time at which the copy may have worked under the lock. Only inferred turns have
+   * The earliest time at which the process may have worked under the lock. Only inferred turns have
    * it.
    */
   readonly grantedAt?: Nanos;
@@ -33,18 +39,19 @@ export interface Turn {
   /** Absent for a hold whose attempt was neither reported nor inferred. */
   readonly asked?: Moment;
   /**
-   * Its grant cannot be older: the time of its request, or else of its process's previous hold of
-   * the key.
+   * The earliest possible time of its grant: the time of its request, or else of its process's
+   * previous hold of the key.
    */
   readonly earliestGrant: Nanos;
   entered?: Moment;
   /** The holder is a reader. */
   shared?: boolean | undefined;
-  /** When the test kept the holder inside, at its exit gate. */
+  /** The time in which the test kept the holder from leaving. */
   detained?: TimeSpan;
   /**
-   * The end of the hold. `left`: the program had left earlier, at an unknown time. `since`: its
-   * line was read late.
+   * The end of the hold. `how` is `lost` if the lock reported its loss, `failed` if the work was
+   * rejected, and `left` if the program had left earlier, at an unknown time. `since` is set if the
+   * line was read late, and is the earliest time at which it was written.
    */
   exited?:
     | (Moment & {
@@ -52,7 +59,7 @@ export interface Turn {
         readonly since?: Nanos | undefined;
       })
     | undefined;
-  /** When a witness last confirmed that the holder was inside. */
+  /** When an `inside` line last confirmed that the holder was still inside. */
   confirmedAt?: Nanos;
   /** The lock reported a failed extension to the test, which decides what its holder does then. */
   wasRefusedExtension?: true;
@@ -75,12 +82,24 @@ export type HeldTurn = Turn & { readonly entered: Moment };
 export const wasHeld = (turn: Turn): turn is HeldTurn => turn.entered !== undefined;
 
 /**
- * A self-driven program has its own word for a key. Older histories do not say which key that is.
+ * Whether the turn is about this key on the servers. A self-driven program has its own name for a
+ * key, such as `7` for `lock:job:7`, and older histories do not record the mapping.
  */
-export const isKeyOf = ({ key: word, asker, asked, isInferred }: Turn, key: string): boolean =>
-  word === key ||
-  (!asked && !isInferred && namingsIn([key], { writer: asker, key: word }).length > 0);
+export const isKeyOf = ({ key: ownName, asker, asked, isInferred }: Turn, key: string): boolean =>
+  ownName === key ||
+  (!asked && !isInferred && namingsIn([key], { writer: asker, key: ownName }).length > 0);
 
+const exitKindOf = ({
+  left,
+  lost,
+  rejected,
+}: EventOf<'exit'>): 'left' | 'lost' | 'failed' | 'done' => {
+  if (left) return 'left';
+  if (lost) return 'lost';
+  return rejected ? 'failed' : 'done';
+};
+
+/** The fields that a line about an asker and a key has. */
 interface AskerLine {
   readonly writer: string;
   readonly key: string;
@@ -97,10 +116,10 @@ export class Turns {
   readonly #open = new Map<string, Map<string, Turn>>();
   #byProcess = new SpanIndex<Turn>();
   readonly #byEnterLine = new Map<number, HeldTurn>();
-  /** By process and key. Only for self-driven programs. */
+  /** By process and key: the time of the last `enter`. Only for self-driven programs. */
   readonly #enteredAt = new Map<string, Nanos>();
 
-  /** The turns with a hold, in the order of their entries. */
+  /** The turns with a hold, in the order of their `enter` lines. */
   get held(): HeldTurn[] {
     return [...new Set(this.#byEnterLine.values())];
   }
@@ -122,9 +141,12 @@ export class Turns {
     return this.#byProcess.touching(process, from, to);
   }
 
-  /** `ofHold`: for each present turn, the one that takes its place. Several holds may share one. */
+  /**
+   * Replaces all turns by inferred ones. `ofHold` maps each present turn to the one that takes its
+   * place. Several holds may share one.
+   */
   replace(turns: readonly Turn[], ofHold: ReadonlyMap<HeldTurn, HeldTurn>): void {
-    this.all = turns.toSorted((one, other) => one.from - other.from);
+    this.all = turns.toSorted((a, b) => a.from - b.from);
     this.#byProcess = new SpanIndex();
     for (const turn of this.all) this.#byProcess.add(turn.process, turn);
     for (const [hold, turn] of ofHold) this.#byEnterLine.set(hold.entered.line, turn);
@@ -164,11 +186,12 @@ export class Turns {
         blockersOf(
           contract,
           {},
-          inside.filter((other) => other.key === key),
+          inside.filter((turn) => turn.key === key),
         ).length > 0,
     );
   }
 
+  /** Applies the next line of the history. */
   see(event: HistoryEvent, line: number): void {
     const { type } = event;
     if (type === 'invoke') this.#invoked(event, line);
@@ -219,7 +242,7 @@ export class Turns {
       at: event.at,
       line,
       since: event.since,
-      how: event.left ? 'left' : event.lost ? 'lost' : event.rejected ? 'failed' : 'done',
+      how: exitKindOf(event),
     };
     if (!turn.asked || event.left) this.#end(event);
   }
@@ -229,10 +252,14 @@ export class Turns {
     if (turn) turn.lateReport = { at, line, said };
   }
 
+  /**
+   * A gate is a point at which the test can make an asker wait: before an attempt (`acquire`), or
+   * before it leaves (`exit`).
+   */
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
     for (const turn of this.#open.get(writer)?.values() ?? []) {
-      // An acquire with an unknown outcome may still lead to an `enter`. The acquire gate shows
-      // that it has not.
+      // An acquire with an unknown outcome may still lead to an `enter`. If the asker is back at
+      // the acquire gate, it did not, so the turn is over.
       if (gate === 'acquire') this.#end({ writer, key: turn.key, at });
       else if (state === 'waiting') turn.detained = { from: at, to: NEVER };
       else if (turn.detained) turn.detained = { ...turn.detained, to: at };
@@ -254,7 +281,7 @@ export class Turns {
     return this.#open.get(writer)?.get(key);
   }
 
-  /** Ends the asker's previous turn for this key. */
+  /** Begins a turn, and ends the asker's previous turn for this key. */
   #begin(event: AskerLine, asked?: Moment): Turn {
     const { writer, key, at } = event;
     const process = processOf(writer);

@@ -1,7 +1,11 @@
 /**
- * Writes the holds of self-driven programs into the history, with sequence numbers and times. They
- * come from the witness of a service, or from the events file, to which all programs append their
- * `enter` and `exit` lines.
+ * Writes the holds (times in the critical section) of self-driven programs into the history of a
+ * run. Such programs take their locks by themselves and cannot write history lines, so this class
+ * adds the sequence numbers and times for them.
+ *
+ * The holds come from one of two sources. The programs may append `enter` and `exit` lines to a
+ * shared events file, which is polled here. Or a witness, such as a parser of the service's log,
+ * passes them to `record`. A contender is the test's process that runs one instance of the program.
  */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
@@ -19,6 +23,7 @@ import { writeLine } from './writer.ts';
 const POLL_INTERVAL: Millis = millis(OUTPUT_DELAY) / 5;
 
 interface ProgramHold {
+  /** The fields that all history lines of this hold share. */
   readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
   /** The inner hold of a reentrant lock. The history has only the outer one. */
   readonly isInner: boolean;
@@ -41,7 +46,7 @@ export interface WorkLogOptions {
   readonly clock: Clock;
   /** A program that enters its own key again is still one holder. */
   readonly isReentrant?: boolean | undefined;
-  /** The file is not expected to grow, so it is not polled. */
+  /** The holds come through `record`, so the file is not polled. */
   readonly hasOtherWitness?: boolean;
   /** Called when lines have been added to the history. */
   readonly onLines: () => void;
@@ -50,8 +55,9 @@ export interface WorkLogOptions {
 export class WorkLog implements Disposable {
   readonly #options: WorkLogOptions;
   readonly #tail: Tail;
+  /** The file descriptor of the history. */
   readonly #history: number;
-  /** The number of lines of each writer's process. */
+  /** By process of a writer, such as `c1/work#1`: how many lines it has in the history. */
   readonly #counts = new Map<string, number>();
   /**
    * Open holds by writer, process and key, the latest last. A program may enter the same key more
@@ -61,6 +67,7 @@ export class WorkLog implements Disposable {
   /** The current process of each contender; a restart increases the number. */
   readonly #incarnations = new Map<string, number>();
   readonly #timer: Disposable | undefined;
+  /** The lines read so far, so that `finish` can notice if one was overwritten. */
   readonly #copied: string[] = [];
   #ops = 0;
   #polledAt: Nanos | undefined;
@@ -80,7 +87,7 @@ export class WorkLog implements Disposable {
   }
 
   /**
-   * Copies new lines.
+   * Copies the new lines of the events file into the history.
    * @returns whether there were any
    */
   poll(): boolean {
@@ -95,7 +102,7 @@ export class WorkLog implements Disposable {
   #copy(line: string, since: Nanos | undefined): void {
     const program = readProgramLine(line);
     if (program && this.record(program, { since })) return;
-    // The verdict reports such a line as damage.
+    // The line is copied as it is, so that the judge reports it as damage.
     this.misread ??= line;
     writeLine(this.#history, this.#options.history, line);
   }
@@ -109,14 +116,15 @@ export class WorkLog implements Disposable {
     { at = this.#options.clock.now(), left, since, rejected }: LineDetails = {},
   ): boolean {
     const event = this.#eventOf(program, at);
+    // A line that was read late also states the earliest time at which it may have been written.
     const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
       this.#enter({ ...event, ...late });
       return true;
     }
-    const holds = this.#holds.get(nameOf(event));
+    const holds = this.#holds.get(holdKeyOf(event));
     const hold = holds?.pop();
-    if (holds?.length === 0) this.#holds.delete(nameOf(event));
+    if (holds?.length === 0) this.#holds.delete(holdKeyOf(event));
     if (hold && !hold.isInner) {
       this.#write({
         ...event,
@@ -132,7 +140,7 @@ export class WorkLog implements Disposable {
   /** Writes a line about an open hold. */
   note({ who, key }: Pick<ProgramLine, 'who' | 'key'>, type: 'inside' | 'kept', at: Nanos): void {
     const event = this.#eventOf({ who, key, type: 'exit' }, at);
-    const hold = this.#holds.get(nameOf(event))?.at(-1);
+    const hold = this.#holds.get(holdKeyOf(event))?.at(-1);
     if (hold) this.#write({ ...event, ...hold.line, type });
   }
 
@@ -153,12 +161,14 @@ export class WorkLog implements Disposable {
   }
 
   #enter(event: EventOf<'enter'>): void {
-    const holds = this.#holds.get(nameOf(event)) ?? [];
-    this.#holds.set(nameOf(event), holds);
+    const holds = this.#holds.get(holdKeyOf(event)) ?? [];
+    this.#holds.set(holdKeyOf(event), holds);
     this.#ops += 1;
     const { writer, incarnation } = event;
     const isInner = holds.length > 0 && this.#options.isReentrant === true;
     const line = {
+      // A second hold of the same key gets a writer of its own, so that the two count as an
+      // overlap.
       writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`,
       incarnation,
       op: this.#ops,
@@ -168,9 +178,9 @@ export class WorkLog implements Disposable {
   }
 
   #write(event: EventOf<'enter' | 'exit' | 'inside' | 'kept'>): void {
-    const life = incarnationName(event.writer, event.incarnation);
-    const seq = (this.#counts.get(life) ?? 0) + 1;
-    this.#counts.set(life, seq);
+    const processName = incarnationName(event.writer, event.incarnation);
+    const seq = (this.#counts.get(processName) ?? 0) + 1;
+    this.#counts.set(processName, seq);
     const line: HistoryEvent = { ...event, seq };
     writeLine(this.#history, this.#options.history, JSON.stringify(line));
   }
@@ -224,5 +234,5 @@ export class WorkLog implements Disposable {
   }
 }
 
-const nameOf = ({ writer, incarnation, key }: EventOf<'enter' | 'exit'>): string =>
+const holdKeyOf = ({ writer, incarnation, key }: EventOf<'enter' | 'exit'>): string =>
   `${incarnationName(writer, incarnation)} ${key}`;

@@ -1,6 +1,8 @@
 /**
- * What became of each piece of an application's work, under the name that the work has for it.
- * Turns are about its lock instead.
+ * Records each attempt of an application to do a job, and how it ended. The judge uses this to find
+ * jobs that were lost or done twice. A job is identified by the key that the work has, such as an
+ * order number. This file is about the work, while turns.ts is about the lock that protects it. A
+ * copy is one instance of the application.
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
@@ -10,31 +12,39 @@ import { processOf } from '../model/life.ts';
 import type { FaultSpans } from './fault-spans.ts';
 import type { Moment } from './time-span.ts';
 
+/** One attempt of one instance to do a job, from its `enter` line to its `exit`. */
 export interface Piece {
   readonly key: string;
   readonly copy: string;
   readonly began: Moment;
+  /** A digest of the work's `Idempotency-Key` header, if it sent one. */
   readonly idempotency: string | undefined;
+  /** The work's fencing token, if it sent one. */
   readonly fencing: bigint | undefined;
   ended?: Moment;
-  /** `interrupted`: its copy hung up, or died. */
+  /**
+   * `failed`: the test made the work fail. `fenced`: its fencing token was too old. `interrupted`:
+   * its instance hung up, or died.
+   */
   outcome: 'open' | 'done' | 'failed' | 'fenced' | 'interrupted';
 }
 
-/** An error that the test gave to a copy's work. A failed statement has no key. */
+/** An error that the test injected into an instance's work. A failed SQL statement has no key. */
 export interface WorkFailure extends Moment {
   readonly copy: string;
   readonly key?: string;
 }
 
 export class WorkRecord {
-  /** In the order of their entries. */
+  /** All attempts, in the order of their `enter` lines. */
   readonly pieces: Piece[] = [];
+  /** The jobs that the test has submitted. */
   readonly submissions: (Moment & { readonly job: string })[] = [];
   readonly failures: WorkFailure[] = [];
   /** When the test stopped waiting for jobs. */
   drained: Moment | undefined;
   readonly #faults: FaultSpans;
+  /** By `op` number: the attempts that have not ended. */
   readonly #open = new Map<number, Piece>();
   readonly #byLine = new Map<number, Piece>();
 
@@ -46,13 +56,15 @@ export class WorkRecord {
     return this.#byLine.get(enterLine);
   }
 
-  /** The first work of another copy on the key of this failure. */
+  /** The first attempt of another instance after this failure, on the same key if it has one. */
   successorOf({ copy, key, at }: WorkFailure): Piece | undefined {
     return this.pieces.find(
-      (piece) => piece.began.at > at && piece.copy !== copy && piece.key === (key ?? piece.key),
+      (attempt) =>
+        attempt.began.at > at && attempt.copy !== copy && attempt.key === (key ?? attempt.key),
     );
   }
 
+  /** Applies the next line of the history. */
   see(event: HistoryEvent, line: number): void {
     const moment = { at: event.at, line };
     if (event.type === 'enter') {
@@ -63,21 +75,25 @@ export class WorkRecord {
       this.submissions.push({ ...moment, job: event.job });
     } else if (event.type === 'milestone' && event.what === 'drained') {
       this.drained = moment;
-    } else if (
-      event.type === 'reply' &&
-      event.injected &&
-      this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork)
-    ) {
+    } else if (event.type === 'reply' && event.injected && this.#isWorkBeingFailed()) {
       this.failures.push({ ...moment, copy: event.by });
     } else if (event.type === 'death') {
-      for (const [op, { copy }] of this.#open) {
-        if (copy === event.contender) this.#end(op, 'interrupted', moment);
-      }
+      this.#interruptAllOf(event.contender, moment);
+    }
+  }
+
+  #isWorkBeingFailed(): boolean {
+    return this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork);
+  }
+
+  #interruptAllOf(deadCopy: string, moment: Moment): void {
+    for (const [op, { copy }] of this.#open) {
+      if (copy === deadCopy) this.#end(op, 'interrupted', moment);
     }
   }
 
   #begin({ op, key, writer, idempotency, fencing }: EventOf<'enter'>, began: Moment): void {
-    const piece: Piece = {
+    const attempt: Piece = {
       key,
       copy: processOf(writer),
       began,
@@ -85,25 +101,27 @@ export class WorkRecord {
       fencing: fencing === undefined ? undefined : BigInt(fencing),
       outcome: 'open',
     };
-    this.pieces.push(piece);
-    this.#open.set(op, piece);
-    this.#byLine.set(began.line, piece);
+    this.pieces.push(attempt);
+    this.#open.set(op, attempt);
+    this.#byLine.set(began.line, attempt);
   }
 
   #end(op: number, outcome: Piece['outcome'], ended: Moment): void {
-    const piece = this.#open.get(op);
-    if (!piece) return;
+    const attempt = this.#open.get(op);
+    if (!attempt) return;
     this.#open.delete(op);
-    Object.assign(piece, { outcome, ended });
-    if (outcome === 'failed') this.failures.push({ ...ended, copy: piece.copy, key: piece.key });
+    Object.assign(attempt, { outcome, ended });
+    if (outcome === 'failed') {
+      this.failures.push({ ...ended, copy: attempt.copy, key: attempt.key });
+    }
   }
 }
 
-/** The finished pieces that took effect. Of those with one idempotency key, only the first does. */
-export const withEffect = (pieces: readonly Piece[]): Piece[] =>
-  [
-    ...grouped(
-      pieces.filter(({ outcome }) => outcome === 'done'),
-      (piece) => piece.idempotency ?? piece,
-    ).values(),
-  ].map(([first]) => first);
+/**
+ * The finished attempts that took effect. Of those with one idempotency key, only the first does.
+ */
+export const withEffect = (attempts: readonly Piece[]): Piece[] => {
+  const finished = attempts.filter(({ outcome }) => outcome === 'done');
+  const groups = grouped(finished, (attempt) => attempt.idempotency ?? attempt);
+  return [...groups.values()].map(([first]) => first);
+};

@@ -1,6 +1,7 @@
 /**
- * Appends one writer's lines to a history, with one O_APPEND write for each line and consecutive
- * sequence numbers.
+ * Appends events to a history, the JSON Lines file that all processes of a run share. Each line is
+ * one write in append mode, so the lines of different processes do not mix. Each writer numbers its
+ * lines, so that a reader can tell if one is missing.
  */
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
@@ -9,7 +10,9 @@ import type { Clock, Nanos } from '../model/time.ts';
 
 export interface HistoryWriterOptions {
   readonly file: string;
+  /** The name under which this process writes, such as `c1` or `nemesis`. */
   readonly writer: string;
+  /** 1 for the first process of that name, 2 after a restart, and so on. */
   readonly incarnation: number;
   readonly clock: Clock;
   /** Called before each line, to write something in front of it. */
@@ -44,7 +47,7 @@ export class HistoryWriter implements Disposable {
 
   /** @throws InfrastructureError, as `writeLine` does */
   append(body: Body, at: Nanos): void {
-    // The descriptor may belong to another run's history by now.
+    // After closing, the number of the descriptor may belong to another run's history.
     if (this.#isClosed) return;
     const { writer, incarnation, file, before } = this.#options;
     before?.();

@@ -1,11 +1,19 @@
 /**
- * An application: a service that is judged by its work alone. Nothing need be known about its lock.
- * The preflight measures how the lock behaves, and the stories take their times from these figures.
+ * Describes an application: a user's service that is judged by its work alone, so that nothing need
+ * be known about its lock. Several instances of it (copies) run at once, and a hold is the time in
+ * which one of them does the protected work.
+ *
+ * A first run without a plan, the preflight, measures how the lock behaves: for example, how soon
+ * another copy takes over from a killed one. The functions here turn these figures into the waiting
+ * times of the stories, which are the scripts of faults.
  */
 import type { Delivery } from './delivery.ts';
 import type { Millis } from './time.ts';
 
-/** The variable with a copy's work address. A request to `WORK_URL/KEY` is a hold of KEY. */
+/**
+ * The environment variable with a copy's work address: an HTTP endpoint of the test that stands for
+ * the protected work. A request to `WORK_URL/KEY` is a hold of KEY.
+ */
 export const WORK_URL = 'WORK_URL';
 
 /**
@@ -23,20 +31,21 @@ export const WORK_LIMIT: Millis = 65_000;
 export const takeoverLimitOf = (ttl: Millis = 0): Millis => Math.max(WORK_LIMIT, 2 * ttl);
 
 /**
- * No lock in use has a shorter lease. An earlier takeover shows a lock that ends with its holder.
+ * No lock in real use has a shorter lease. So a quicker takeover shows that the lock ends with its
+ * holder's process.
  */
 export const SHORTEST_LEASE: Millis = 1_000;
 
 /** What the preflight has measured, beside the lease and its renewal. */
 export interface ApplicationTraits {
-  /**
-   * The longest time for which the work rested between two holds. A free lock is taken within about
-   * this time.
-   */
+  /** The longest pause between two holds. A free lock is taken within about this time. */
   readonly interval: Millis;
   /** How long a refused copy may sleep before it asks again, if that is longer than `interval`. */
   readonly backOff?: Millis;
-  /** Its lease is the time to live of its key, and so includes no wait for a rival. */
+  /**
+   * The lease was read from the time to live of the key. It was not timed by a takeover, so it
+   * includes no wait for the next copy's attempt.
+   */
   readonly isLeaseSeen?: true;
   /**
    * How soon another copy took over from a killed holder. `null`: none did within the limit. Absent
@@ -56,9 +65,12 @@ export interface ApplicationTraits {
    * user has stated one.
    */
   readonly jobs?: { readonly promise?: Delivery; readonly deadline?: Millis };
-  /** The time of `--grace`. */
+  /** The value of `--grace`: the time between SIGTERM and SIGKILL. */
   readonly grace?: Millis;
-  /** The shape of a statement that its work sends to PostgreSQL under the lock. */
+  /**
+   * The shape (the text without values) of a statement that its work sends to PostgreSQL under the
+   * lock.
+   */
   readonly workStatement?: string;
   /**
    * For a migration or a periodic job: the last requests before a hold. Each is the `count`-th of
@@ -67,12 +79,13 @@ export interface ApplicationTraits {
   readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
 
-/** All that a story depends on. */
+/** Everything about an application that a story depends on. */
 export interface Application extends ApplicationTraits {
-  /** The work address is its witness. */
+  /** It calls the work address, so those calls show its holds. */
   readonly callsWork: boolean;
   /** The measured lease. Undefined if the lock ends with its holder, or was not seen to end. */
   readonly lease: Millis | undefined;
+  /** The longest wait for another copy to take over. */
   readonly takeoverLimit: Millis;
   /** A holder kept its lock through long work. */
   readonly renews: boolean;
@@ -94,22 +107,23 @@ const LEAST_PATIENCE: Millis = 8_000;
 const LATE_TAKEOVER: Millis = 2_000;
 
 /**
- * If the lock of a holder can end at all, another copy has it within this time. A renewed lease may
- * have been measured with two thirds left.
+ * How long to wait for a takeover: if a holder's lock can end at all, another copy has it within
+ * this time. The factor 1.5 is there because a renewed lease may have been measured with only two
+ * thirds left.
  */
 export const patienceOf = ({ lease, interval, backOff = interval }: LeaseTiming): Millis =>
   Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
 
 /**
- * Long work outlasts a second lease too, unless that is long. The first duplicate of a job may go
- * to the busy copy, and wait there.
+ * How long work must last to test whether the lock is renewed. It outlasts a second lease too,
+ * unless that is long, because the first duplicate of a job may go to the busy copy and wait there.
  */
 export const longWorkOf = (timing: LeaseTiming): Millis =>
   patienceOf(timing) + Math.round(Math.min(0.75 * (timing.lease ?? 0), LEAST_PATIENCE));
 
 /**
- * A measured lease includes the wait for the rival's next attempt. The real lease lasts at least
- * this long.
+ * The time that the real lease lasts at least. A measured lease is longer, since it includes the
+ * wait for the other copy's next attempt.
  */
 export const certainLeaseOf = ({
   lease,
@@ -121,7 +135,10 @@ export const certainLeaseOf = ({
     ? SHORTEST_LEASE
     : Math.round(Math.max(lease / 2, 0.9 * lease - (isLeaseSeen ? 0 : backOff)));
 
-/** The lock belongs to its holder's connection. */
+/**
+ * Whether the lock belongs to its holder's connection: another copy took over, and no lease was
+ * found.
+ */
 export const endsWithHolder = ({
   lease,
   takeover,
@@ -131,6 +148,9 @@ export const endsWithHolder = ({
 /** Work that is rarer than this is not waited for twice. */
 const RARE_WORK: Millis = 10_000;
 
-/** Its copies start only when the story begins, so that the story meets their first hold. */
+/**
+ * Whether the copies start only when the story begins, so that the story does not miss their first
+ * hold.
+ */
 export const startsWithStory = ({ worksOnce, interval }: ApplicationTraits): boolean =>
   worksOnce === true || interval > RARE_WORK;

@@ -1,4 +1,13 @@
-/** What a story does decides which question it asks, so a new scenario needs no entry here. */
+/**
+ * Works out which of the user's questions a test answers, such as "What if the holder dies?" (see
+ * question.ts). Reports group their results by these questions.
+ *
+ * A story is a script of steps that inject faults while contenders compete for the lock. Its
+ * question follows from the effects of its faults and from whom they hit, so a new scenario needs
+ * no entry here. For example, a story that kills a contender inside the critical section asks
+ * `holder-dies`. A fault is `mild` if a pass says little, such as a pause that is shorter than the
+ * lease.
+ */
 import { DATA_FAULTS } from './data.ts';
 import { effectsOf, type FaultEffects, type FaultSpec } from './fault-kinds.ts';
 import type { Asked, QuestionId } from './question.ts';
@@ -14,17 +23,20 @@ import {
 import { ARRANGEMENTS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
 
-/** The fault of one step. */
+/** The fault of one step, with the facts that the rules need. */
 interface Injection {
   readonly fault: FaultSpec;
   readonly effects: FaultEffects;
-  /** Its contender is in the critical section. */
+  /** The fault hits a contender that is in the critical section. */
   readonly hitsHolder: boolean;
-  /** Its contender stays there without the fault's help. */
+  /**
+   * That contender stays inside even without the fault, because the story keeps it there or its
+   * work is long.
+   */
   readonly holderStays: boolean;
-  /** The story ends it before a lease can end. */
+  /** The story heals the fault before a lease can end. */
   readonly isBrief: boolean;
-  /** The story itself ends it. Other faults last until the story is over. */
+  /** The story itself heals the fault. Other faults last until the story is over. */
   readonly isHealed: boolean;
 }
 
@@ -33,7 +45,7 @@ const awaits = ({ when }: Step, type: 'enter' | 'exit'): boolean =>
 const contenderOf = ({ when }: Step): string | undefined =>
   when.on === 'event' ? when.by : undefined;
 
-/** The steps so far whose `enter` no later step has seen end. */
+/** The steps that waited for an `enter`, and after which no step has waited for its `exit`. */
 const openHolds = (steps: readonly Step[]): Step[] =>
   steps.filter((step, at) => {
     const ends = (later: Step): boolean =>
@@ -41,7 +53,7 @@ const openHolds = (steps: readonly Step[]): Step[] =>
     return awaits(step, 'enter') && !steps.slice(at + 1).some(ends);
   });
 
-/** Infinite if a step waits for something else than a fixed time. */
+/** How long these steps take. Infinite if one of them waits for anything but a fixed time. */
 const lengthOf = (steps: readonly Step[]): number =>
   steps.reduce(
     (sum, { when }) =>
@@ -56,9 +68,9 @@ const injectionsOf = (story: Story): Injection[] =>
     const { inject: fault } = step;
     const targets: unknown[] = [fault['contender'] ?? fault['from'] ?? []].flat();
     const hold = openHolds(steps.slice(0, at + 1)).find(
-      (one) => targets.includes('the holder') || targets.includes(contenderOf(one)),
+      (opened) => targets.includes('the holder') || targets.includes(contenderOf(opened)),
     );
-    const healedAt = steps.findIndex((other) => 'heal' in other && other.heal.includes(step.name));
+    const healedAt = steps.findIndex((later) => 'heal' in later && later.heal.includes(step.name));
     const length =
       step.for ?? (healedAt < 0 ? undefined : lengthOf(steps.slice(at + 1, healedAt + 1)));
     return {
@@ -75,7 +87,10 @@ const injectionsOf = (story: Story): Injection[] =>
 const hitsMostServers = ({ fault }: Injection): boolean =>
   fault['nodes'] === 'all' || fault['nodes'] === 'majority';
 
-/** Undefined: this is not the fault of the question. */
+/**
+ * Whether a fault asks the rule's question in its full or its mild form. Undefined if it does not
+ * ask it.
+ */
 type Rule = (
   injection: Injection,
   story: Story,
@@ -88,8 +103,9 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
   inTurn === true || steps.some((step) => 'await' in step && step.await === 'promotion');
 
 /**
- * The first rule that fits a fault of the story decides. Stories use the faults of later rules to
- * set the scene for those of earlier ones.
+ * Pairs of a question and its rule. The first rule that fits any fault of the story decides. The
+ * order matters, because stories use the faults of later rules to prepare for those of earlier
+ * ones.
  */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
   [
@@ -159,14 +175,17 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
 ];
 
 /**
- * Undefined if it asks none, or has a series of unrelated faults: a failure could then belong to
- * any of them.
+ * The question that the story asks. Undefined if it asks none, or if it has a series of unrelated
+ * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
-  const [ofData, ...more] = dataTrialsIn(story);
-  const [ofFault] =
-    ofData && ofData.fault !== 'learn' && more.length === 0 ? DATA_FAULTS[ofData.fault] : [];
-  if (ofFault) return { question: ofFault, mild: true };
+  // A story with a single trial of the user's data asks the question of that trial's fault.
+  const [dataTrial, ...more] = dataTrialsIn(story);
+  const [dataQuestion] =
+    dataTrial && dataTrial.fault !== 'learn' && more.length === 0
+      ? DATA_FAULTS[dataTrial.fault]
+      : [];
+  if (dataQuestion) return { question: dataQuestion, mild: true };
   if (story.random || hasTrials(story)) return undefined;
   if (faultsOf(story).length === 0) {
     return isLongWork(story) ? { question: 'long-work' } : undefined;
@@ -182,8 +201,8 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
 };
 
 /**
- * The question that a failure in this trial answers. A trial tolerates overruns, so a pass would
- * answer none.
+ * The question that a failure in this trial (one fault at one request) answers. It is always mild:
+ * a trial tolerates a holder that overruns its lease, so a pass would answer nothing.
  */
 export const askedByTrial = ({ phase, fault, lasts }: Trial): Asked | undefined => {
   const effects = typeof fault === 'object' ? effectsOf(fault.kind) : undefined;

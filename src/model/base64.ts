@@ -1,5 +1,6 @@
 /**
- * In the JSON that etcd and Consul speak, keys and values may be any bytes, and so are in base64.
+ * Converts text to and from base64. The JSON APIs of etcd and Consul need that, because their keys
+ * and values may be any bytes.
  */
 
 export const toBase64 = (text: string): string => Buffer.from(text).toString('base64');

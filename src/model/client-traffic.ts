@@ -1,6 +1,7 @@
 /**
- * What the test's own listeners see of one contender. It shows whether a pause or a kill has
- * reached its program.
+ * What the test's own listening sockets see of one contender (a process that competes for the
+ * lock). This shows whether a pause or a kill has really reached its program: a paused one sends
+ * nothing, and a killed one has no connections.
  */
 export interface ClientTraffic {
   readonly openConnections: number;

@@ -1,4 +1,9 @@
-/** What a lock promises, and which holds break that promise. Runs and logs share it. */
+/**
+ * Defines what a lock promises, its contract: for example, that it is a mutex, a semaphore or a
+ * read-write lock. A claim is what one holder asks for, such as shared access. `blockersOf`
+ * combines the two, and says which holders may not be in the critical section together. Both the
+ * judge of test runs and the checker of logs use it.
+ */
 import type { Period } from './period.ts';
 
 /** Without any field the lock is a mutex. */
@@ -46,14 +51,16 @@ export const isMutex = (contract: Contract): boolean =>
 export const hasOneHolder = ({ permits, readWrite, oncePer }: Contract = MUTEX): boolean =>
   !permits && !readWrite && !oncePer;
 
+/** The names of the fields that `statedClaim` reads. */
 export const CLAIM_FIELDS: readonly string[] = [
   'permits',
   'shared',
 ] satisfies (keyof StatedClaim)[];
 
 /**
- * The parts of a contract that a program or module states by itself: `permits=3`, `shared`.
- * @returns the invalid detail, if there is one
+ * Parses the parts of a contract that a program or module states by itself, such as `permits=3` or
+ * `shared`.
+ * @returns the claim, or a string with the invalid detail, such as `permits=0`
  */
 export const statedClaim = ({
   permits,
@@ -77,7 +84,7 @@ export const contractOfClaim = ({ permits, shared }: StatedClaim): Contract => (
   ...(shared && { readWrite: true }),
 });
 
-/** Such as `a semaphore of 3 permits`. */
+/** The contract for a report, such as `a semaphore of 3 permits`. */
 export const contractInWords = ({
   permits,
   readWrite,
@@ -101,8 +108,8 @@ export interface Claim {
 }
 
 /** Whether two claims on one key compete for the same permits. */
-export const conflicts = (one: Claim, other: Claim): boolean =>
-  !(one.shared && other.shared) && one.period === other.period;
+export const conflicts = (a: Claim, b: Claim): boolean =>
+  !(a.shared && b.shared) && a.period === b.period;
 
 export const permitsFor = (contract: Contract, claim: Claim): number =>
   claim.permits ?? contract.permits ?? 1;

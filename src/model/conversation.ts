@@ -1,7 +1,11 @@
 /**
- * The lines that the tap writes into a history: what contenders say to their servers, and what that
- * does to the lock's keys. `text` and `command` are for reports. Rules read the other fields, so a
- * better wording changes no verdict.
+ * The lines that the tap writes into a history (the event log of a run). The tap is a proxy between
+ * the contenders, which compete for the lock, and the servers. It records each request and reply,
+ * and each change of the lock's keys. For example, a granted `SET orders c1 NX` gives a `request`,
+ * a `change` (`created`) and a `reply`.
+ *
+ * The fields `text` and `command` are only for reports. The judge's rules read the other fields, so
+ * a better wording changes no verdict.
  */
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -24,6 +28,7 @@ export interface ConnectionLine extends OnConnection {
 }
 
 /**
+ * What a request is about.
  * - `lock`: it names the lock's key, a key or channel that is named after it, or the lock's
  *   session. A transaction's MULTI, EXEC and WAIT count too.
  * - `heartbeat`: it keeps a connection or a session alive.
@@ -65,8 +70,8 @@ export interface RequestLine extends OnConnection {
    */
   readonly unlocks?: true;
   /**
-   * It asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client
-   * tracking.
+   * The request asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or
+   * client tracking.
    */
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
@@ -80,12 +85,14 @@ export interface RequestLine extends OnConnection {
   readonly omitted?: number;
 }
 
+/** Whether the request names this key, in full or by a beginning that ends in `…`. */
 export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string): boolean =>
   keys.some(
     (named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))),
   );
 
 /**
+ * The error replies that the judge must recognise.
  * - `unready`: the server can grant a lock to nobody, for example while it loads its data.
  * - `unknown-script`: the server has forgotten a script, and only the client can load it again.
  */
@@ -116,6 +123,7 @@ export interface ReplyLine extends OnConnection {
 }
 
 /**
+ * What happened to an entry, which is a key, or a field, member or queue place of one.
  * - `created`: the entry did not exist. A write to an entry that exists is `overwritten` if it
  *   changes the value, and else `renewed`.
  * - `renewed`: only its time to live or its score was set.
@@ -220,7 +228,10 @@ export interface TapOverloaded {
   readonly rate: number;
 }
 
-/** From such a line on, requests are missing in the history, or their times mean nothing. */
+/**
+ * The lines that say that the tap's record is incomplete: from such a line on, requests are missing
+ * in the history, or their times mean nothing.
+ */
 export type Blindness = TapFull | TapOverloaded | UnreadableLine;
 
 export const isBlindness = <Line extends { readonly type: string }>(
@@ -229,8 +240,10 @@ export const isBlindness = <Line extends { readonly type: string }>(
   line.type === 'tap-full' || line.type === 'tap-overloaded' || line.type === 'unreadable';
 
 /**
- * Whether it spoils the holds of a service. Even a log needs requests to date a release, but a long
- * run may go on when the record is full.
+ * Whether this problem makes the recorded holds of a service unreliable. `witness` is the source of
+ * those holds, and undefined if the lock reports them itself. Every witness needs correct requests,
+ * even a log, which uses them to date a release. But a long run may go on with a full record,
+ * unless the requests are the witness.
  */
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
   type === 'tap-full' ? witness === 'requests' : witness !== undefined;

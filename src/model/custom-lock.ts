@@ -1,4 +1,11 @@
-/** A custom lock: its source, and the traits that a preflight finds out. */
+/**
+ * Describes a custom lock, which is the user's own lock as opposed to a built-in one. Its source
+ * says how to start it. Its traits are what the preflight, a first exploring run, has found out:
+ * for example its key, its lease, and whether it renews. Later runs are planned from the traits.
+ *
+ * A contender is the test's process that runs the lock through a driver, and a copy is one instance
+ * of the user's program. A story is the script of faults for one run.
+ */
 
 import { relative } from 'node:path';
 import { type Application, takeoverLimitOf } from './application.ts';
@@ -48,7 +55,10 @@ export const PREFLIGHT_TTL: Millis = 7_000;
  */
 export const RENEWAL_TTL: Millis = 2_000;
 
-/** The traits that the lock's driver reports. */
+/**
+ * The traits that the driver learns from the program or module itself, without looking at the
+ * servers.
+ */
 export interface ReportedTraits {
   /** The program's name for its lock: the word after `enter`. */
   readonly word: string;
@@ -58,19 +68,19 @@ export interface ReportedTraits {
   readonly entersUnasked?: true;
   /** A detail of its grant that cannot be honoured, such as `fencing=none`. */
   readonly unreadable?: string;
-  /** It extends its lease on demand. */
+  /** It extends its lease when the test asks it to. */
   readonly extends: boolean;
   /** What it promises, if it is no mutex. A driver reports only what the lock states by itself. */
   readonly contract?: Contract;
-  /** How many askers share its client or its lock object, if there are several. */
+  /** How many threads or tasks share its client or its lock object, if there are several. */
   readonly askers?: number;
   /** It cancels an acquire or a release on request. */
   readonly cancels?: true;
 }
 
 /**
- * The traits that a preflight has found. Run files store them (run/conductor/recipe.ts), and
- * lock-profile.ts draws the conclusions.
+ * The traits that a preflight has found. They are stored with each run, and lock-profile.ts draws
+ * the conclusions from them.
  */
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
@@ -79,7 +89,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly unseen?: true;
   /** Further keys of a lock with several holders, such as that of its writer. */
   readonly otherKeys?: readonly string[];
-  /** A rival stayed blocked after its release, so no other question can be asked. */
+  /** Another contender stayed blocked after its release, so nothing else can be tested. */
   readonly keepsLock?: true;
   /**
    * Its lease, unless that is the one in LOCK_TTL_MS. Read it through `hasLease` and `fixedLease`.
@@ -122,7 +132,10 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly waitsForDisk?: true;
   /** How many independent servers it uses, if it uses fewer than it is given. */
   readonly servers?: number;
-  /** It uses exactly the key in LOCK_KEY, and no other. So it may run on external servers. */
+  /**
+   * It uses exactly the key in LOCK_KEY, and no other. So it is safe to run on the user's own
+   * servers.
+   */
   readonly confined?: true;
   /**
    * How long one job takes. Set only for a self-driven program, such as a job queue. It decides
@@ -142,11 +155,16 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly isQueue?: true;
   /** Set for a self-driven program whose log or requests show its holds. */
   readonly service?: ServiceTraits;
-  /** What its calls have shown, if its runs ask the invariants. */
+  /**
+   * What the test has learnt from calling the service. Only if the user's invariants are checked.
+   */
   readonly calls?: CallProfile;
 }
 
-/** Whether the servers show who has the lock. A preflight has no traits yet. */
+/**
+ * Whether the test can see on the servers who has the lock. `traits` is undefined during the
+ * preflight.
+ */
 export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
   can(on, 'protocol') && !traits?.unseen;
 
@@ -157,15 +175,16 @@ export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
 export const fixedLease = ({ ownTtl }: LockTraits): Millis | undefined => ownTtl ?? undefined;
 
 /**
- * LOCK_TTL_MS in a run. A fixed lease may have been computed from it, so such a lock gets the value
- * that it had in the preflight.
+ * The value for LOCK_TTL_MS in a run, given the lease that the story wants. A lock with a fixed
+ * lease gets the value that it had in the preflight instead, since it may have computed its lease
+ * from that.
  */
 export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
   traits.askedTtl ?? (fixedLease(traits) === undefined ? ofStory : PREFLIGHT_TTL);
 
 /**
- * A key that never expires, and belongs to no session, may have a lease in its value, also in a
- * form that the preflight cannot read.
+ * Whether the lock may have a lease that the server does not enforce. A key that never expires and
+ * belongs to no session may have one in its value, even in a form that the preflight cannot read.
  */
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
   traits.leaseInValue === true ||
@@ -173,7 +192,10 @@ export const hasHiddenLease = ({ on, traits }: CustomLock): boolean =>
     !hasLease(traits) &&
     !traits.renews);
 
-/** Undefined unless it is judged by its work alone. */
+/**
+ * The facts about an application (a service that is judged by its work alone). Undefined for any
+ * other lock.
+ */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
   if (!traits?.service?.application) return undefined;
   const { application, log, callsWork = false } = traits.service;
@@ -199,6 +221,7 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
 
 export interface CustomLock {
   readonly source: Source;
+  /** The arrangement of servers that it runs on. */
   readonly on: TopologyKind;
   readonly traits: LockTraits;
 }
@@ -210,7 +233,10 @@ export interface OpenServer {
   readonly endpoint: Endpoint;
 }
 
-/** The variables of `--env` that may have placeholders, and the files that others name. */
+/**
+ * The `--env` variables whose values may have placeholders, and the files that other variables
+ * name.
+ */
 export interface Templates {
   readonly variables: Readonly<Record<string, string>>;
   readonly files: Readonly<
@@ -240,8 +266,8 @@ export interface CustomLockAssignment {
   /** The file in REDLOCK_CHAOS_EVENTS. */
   readonly workLog: string;
   /**
-   * The story has only trials. They count no attempts and class no overlaps, so a contender may
-   * look less often.
+   * The story has only trials (single faults at single requests). These neither count attempts nor
+   * classify overlaps, so a contender may check on its program less often.
    */
   readonly mayBackOff?: boolean;
   /** The test calls the program itself, so the contender only has to keep it running. */

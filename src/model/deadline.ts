@@ -1,4 +1,7 @@
-/** Waits with a limit. Every call to something outside this process needs one. */
+/**
+ * Timeouts, pauses and polling that can be aborted. Every call to something outside this process
+ * needs a time limit, because the servers and programs under test are often broken on purpose.
+ */
 
 import { InfrastructureError, messageOf, TooLateError } from './errors.ts';
 import { clockFrom, type Millis, millis } from './time.ts';
@@ -19,9 +22,9 @@ export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
   });
 
 /**
- * Aborts after the limit, or with `signal`. `AbortSignal.timeout` would not do: `AbortSignal.any`
- * does not keep its sources alive, so the timeout could be garbage-collected, and the result would
- * never abort.
+ * Returns a signal with a timeout. Aborts after the limit, or with `signal`. `AbortSignal.timeout`
+ * would not do: `AbortSignal.any` does not keep its sources alive, so the timeout could be
+ * garbage-collected, and the result would never abort.
  */
 export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal => {
   const late = new AbortController();
@@ -30,8 +33,9 @@ export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal =
 };
 
 /**
- * The result of `work`, or an InfrastructureError naming `what` after `limit`. The work itself is
- * not stopped. In place of a name, `what` may make that error.
+ * Resolves with the result of `work`, or rejects after `limit` with an InfrastructureError that
+ * names `what`. The work itself is not stopped. `what` may also be a function that creates the
+ * error.
  */
 export const within = <T>(
   limit: Millis,
@@ -79,13 +83,13 @@ export const namedWithin = async <T>(limit: Millis, what: string, work: Promise<
 };
 
 const { now } = clockFrom('0');
-const LONGEST_REST: Millis = 500;
+const MAX_POLL_PAUSE: Millis = 500;
 
 /**
- * Asks until the answer is not `undefined`, for states that nothing announces. Between two
- * questions it rests as long as the answer took, so that the questions do not slow down a busy
- * machine.
- * @throws TooLateError naming `what` after `limit`.
+ * Polls `ask` until its answer is not `undefined`. This is for states that no event announces.
+ * Between two polls it pauses for as long as the last one took, and at least for `every`, so that
+ * polling does not slow down a busy machine.
+ * @throws TooLateError naming `what` after `limit`
  */
 export const until = async <T>(
   limit: Millis,
@@ -104,7 +108,7 @@ export const until = async <T>(
       const answer = await ask();
       if (answer !== undefined) return answer;
       if (isLate) throw new TooLateError(`${what}: not within ${limit} ms`);
-      await pause(Math.max(every, Math.min(LONGEST_REST, millis(now() - askedAt))), signal);
+      await pause(Math.max(every, Math.min(MAX_POLL_PAUSE, millis(now() - askedAt))), signal);
     }
   } finally {
     clearTimeout(timer);

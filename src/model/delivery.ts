@@ -1,4 +1,8 @@
-/** What a queue promises about its jobs, and the remedies that the work address honours. */
+/**
+ * What a job queue promises about its jobs (`--delivery`), and the HTTP headers with which a job's
+ * work can protect itself. The work is a call to an endpoint of the test, which honours these
+ * headers as a payment API would.
+ */
 
 export const DELIVERIES = ['at-least-once', 'at-most-once', 'exactly-once'] as const;
 export type Delivery = (typeof DELIVERIES)[number];
@@ -8,7 +12,7 @@ export const forbidsLoss = (promise: Delivery | undefined): boolean =>
 export const forbidsRepeat = (promise: Delivery | undefined): boolean =>
   promise === 'at-most-once' || promise === 'exactly-once';
 
-/** Stands for a new job's number in `--load`. */
+/** The placeholder in `--load` that is replaced by the number of each new job. */
 export const JOB = '{job}';
 
 /** The headers of a call that can make an overlap or a repeat harmless. */

@@ -1,4 +1,8 @@
-/** A broken duty of a lock, and the lines that prove it. */
+/**
+ * The types for a proved bug in a lock. A duty is a rule that a correct lock keeps under any fault,
+ * such as "touch only your own key". A breach is a violation of one, and comes with the lines of
+ * the run's history that prove it. The judge creates breaches, and the reports show them.
+ */
 import type { BreachName } from './failures.ts';
 import type { Nanos } from './time.ts';
 
@@ -23,14 +27,14 @@ export interface ProofLine {
   readonly answeredAt?: Nanos;
 }
 
-/** A broken duty, as a finding has it. */
+/** A broken duty, as it is stored in a finding. */
 export interface Breach {
   readonly name: BreachName;
   /** Replaces the usual title where the proof names the mistake more closely. */
   readonly title?: string;
   /** What to change. It follows from the proof, and fits the servers. */
   readonly advice: string;
-  /** In the order of time, and short enough to be shown whole. */
+  /** Sorted by time, and short enough to be shown in full. */
   readonly proof: readonly ProofLine[];
   /** The start of the workload, from which reports count the proof's times. */
   readonly zero?: Nanos;

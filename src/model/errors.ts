@@ -1,6 +1,7 @@
 /**
- * Named errors, each with the exit code it ends the command with. Verdicts are values and never
- * thrown.
+ * The errors that end a command, each with its exit code. They are written for users: one line that
+ * says what happened, and a hint on what to try. A lock that fails its test is not an error. That
+ * is a verdict, which is returned and never thrown.
  */
 
 export const EXIT = {
@@ -23,7 +24,7 @@ export abstract class RedlockChaosError extends Error {
   abstract readonly exitCode: number;
   /** What to try, as a sentence. */
   readonly hint: string | undefined;
-  /** What the hint offers, where it is too much for its line. */
+  /** The options that the hint refers to, if they are too many for one line. */
   readonly choices: readonly string[];
 
   constructor(
@@ -55,8 +56,8 @@ export class UsageError extends RedlockChaosError {
 }
 
 /**
- * The program under test reaches a server past its link, where no fault would hit it. No run of the
- * command can be trusted then. Exit 64.
+ * The program under test reaches a server directly, and not through the test's proxy, so no network
+ * fault would hit it. No run of the command can be trusted then. Exit 64.
  */
 export class BypassError extends UsageError {}
 
@@ -66,8 +67,8 @@ export class InfrastructureError extends RedlockChaosError {
 }
 
 /**
- * A contender or its program has ended by itself. Its `choices` are the program's last lines,
- * unless the message has them all.
+ * A contender (a process that competes for the lock) or its program has ended unexpectedly.
+ * `choices` has the program's last lines of output, unless the message has them all.
  */
 export class CrashError extends InfrastructureError {
   constructor(message: string, lastLines: readonly string[], hint?: string) {
@@ -88,7 +89,10 @@ export class InternalError extends InfrastructureError {
 /** Gets an internal error that has spoiled one run. The command goes on with its other runs. */
 export type OnInternalError = (error: InternalError) => void;
 
-/** A handler for `catch` that reports an internal error, and throws any other named error again. */
+/**
+ * Makes a handler for `catch`. It reports an internal or unexpected error, and rethrows any other
+ * error of this file.
+ */
 export const reportingTo =
   (report: OnInternalError) =>
   (error: unknown): undefined => {
@@ -101,8 +105,8 @@ export const reportingTo =
 export class TooLateError extends InfrastructureError {}
 
 /**
- * The tap no longer records the requests that show a service's holds, so the run cannot prove
- * anything. Exit 3.
+ * The proxy no longer records the requests that show when a service holds its lock, so the run
+ * cannot prove anything. Exit 3.
  */
 export class BlindTapError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;

@@ -1,6 +1,7 @@
 /**
- * The shape of an expectation in outside input: strict where a person writes it, lenient where a
- * later version may have written more.
+ * Validates an expectation (how a run should come out, see expectation.ts) that is read from a
+ * file. The schema comes in two forms. The strict one rejects unknown fields, for files that a
+ * person writes. The lenient one ignores them, for files that a later version may have written.
  */
 import { z } from 'zod';
 import { VIOLATION_CLASSES } from './expectation.ts';
@@ -8,7 +9,7 @@ import { CHECK_NAMES } from './failures.ts';
 
 type ObjectOf = <Shape extends z.ZodRawShape>(shape: Shape) => z.ZodObject<Shape>;
 
-/** `object`: z.strictObject or z.object. */
+/** Pass `z.strictObject` for the strict form, or `z.object` for the lenient one. */
 export const expectationSchema = (object: ObjectOf) => {
   const violation = object({
     check: z.enum(CHECK_NAMES),
@@ -33,7 +34,7 @@ export const expectationSchema = (object: ObjectOf) => {
   ]);
 };
 
-/** The expectation for our own lock of the same kind. */
+/** The expectation for the built-in lock of the same kind, as it is stored with a run. */
 export const referenceSchema = z.object({
   lock: z.string(),
   expectation: expectationSchema(z.object),

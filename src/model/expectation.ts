@@ -1,4 +1,10 @@
-/** What a scenario says a lock will do: which violations must, and which may, appear. */
+/**
+ * An expectation says how a run should come out: which violations must appear, and which may.
+ * Scenarios state one because some failures are normal. For example, every lock with a lease admits
+ * a second holder if the first one is paused for long enough, which is written
+ * `violates('mutual-exclusion:overrun', why)`. The judge compares its findings with the
+ * expectation.
+ */
 import {
   BREACH_NAMES,
   type BreachClass,
@@ -11,7 +17,10 @@ import {
   type OverlapClass,
 } from './failures.ts';
 
-/** The class of an overlap, or the way in which a duty was broken. */
+/**
+ * The part of a violation's name after the colon: why two holders overlapped, or which rule the
+ * lock broke.
+ */
 export type ViolationClass = OverlapClass | BreachClass;
 export const VIOLATION_CLASSES: readonly ViolationClass[] = [
   ...OVERLAP_CLASSES,
@@ -32,29 +41,33 @@ export const SAFETY_VIOLATIONS: readonly Violation[] = CHECK_NAMES.filter(isSafe
 );
 
 /**
- * Failures that are accepted only where a fault brought them about. What goes wrong without a fault
- * is never accepted.
+ * Failures that are accepted only if a fault caused them. What goes wrong without a fault is never
+ * accepted.
  */
 export interface AcceptedByFault {
   readonly violations: readonly Violation[];
-  /** The lock may stand still. */
+  /** The lock may also stop granting. */
   readonly unavailable?: boolean;
 }
 
 /**
- * `required` must each appear, `allowed` ones may; both empty means `holds`.
- * `unavailable`: the run must end unavailable. `any`: holds, violated or unavailable will do.
+ * - `violations`: each of `required` must appear, and those of `allowed` may. If both are empty,
+ *   the lock must pass.
+ * - `unavailable`: the lock must stop granting, and stay safe.
+ * - `any`: the lock may pass, be violated or be unavailable.
+ *
+ * `why` gives the reason, for reports.
  */
 export type Expectation =
   | {
       readonly kind: 'violations';
       readonly required: readonly Violation[];
       readonly allowed: readonly Violation[];
-      /** At least one of the allowed ones must appear, whichever. */
+      /** At least one of the allowed violations must appear. */
       readonly anyOf?: boolean;
       /** It may be unavailable as well. */
       readonly orUnavailable?: boolean;
-      /** Our own lock fails there, and a better one of its kind would not. */
+      /** The built-in lock fails here, but a better lock of its kind would not. */
       readonly avoidable?: boolean;
       /** What is known to go wrong, and accepted. */
       readonly accepted?: AcceptedByFault;
@@ -64,8 +77,8 @@ export type Expectation =
   | { readonly kind: 'any'; readonly why?: string };
 
 /**
- * The expectation for our own lock of the same kind, in the same scenario on the same servers.
- * Every such lock may fail like it.
+ * The expectation for the built-in lock of the same kind, in the same scenario on the same servers.
+ * A user's lock that fails in the same way has met a limit of its kind, and has no bug.
  */
 export interface Reference {
   /** The name of that lock. */
@@ -73,19 +86,19 @@ export interface Reference {
   readonly expectation: Expectation;
 }
 
-/** The lock fails only in some runs: violations may appear, and none must. */
+/** Whether the lock is expected to fail only in some runs: violations may appear, and none must. */
 export const failsOccasionally = (expectation: Expectation | undefined): boolean =>
   expectation?.kind === 'violations' &&
   !expectation.anyOf &&
   expectation.required.length === 0 &&
   expectation.allowed.length > 0;
 
-/** `mutual-exclusion:split-brain` as data. */
+/** A violation as text, such as `mutual-exclusion:split-brain`. */
 type ViolationName = CheckName | `mutual-exclusion:${OverlapClass}` | BreachName;
 
 const asViolation = (name: ViolationName): Violation => {
-  const [check, class_] = name.split(':') as [CheckName, ViolationClass | undefined];
-  return { check, ...(class_ !== undefined && { class: class_ }) };
+  const [check, violationClass] = name.split(':') as [CheckName, ViolationClass | undefined];
+  return { check, ...(violationClass !== undefined && { class: violationClass }) };
 };
 
 /** Nothing may be violated. */
@@ -108,7 +121,7 @@ export const violates = (
   why,
 });
 
-/** It may be violated in these ways, and need not. */
+/** These violations may appear, and none has to. */
 export const mayViolate = (names: Names, why: string): Expectation => violates([], why, names);
 
 /** The lock must be unavailable while the faults last, but still safe. */

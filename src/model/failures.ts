@@ -1,18 +1,25 @@
 /**
- * Every released name of a failure, with all that the judge, the reports and `hunt` know about it.
- * docs/verdicts.md explains the names. A failure is a violation of a check. If the servers' record
- * proves which duty the lock broke, the violation is a breach.
+ * The tables of all the ways in which a lock can fail, with the texts that the judge, the reports
+ * and the `hunt` command use for them. The names are released, and docs/verdicts.md explains them.
+ *
+ * - A check is one property that every run is judged by, such as `mutual-exclusion`.
+ * - A violation is a failed check, sometimes with a class: `mutual-exclusion:overrun`.
+ * - A duty is a rule that a correct lock keeps under any fault. A breach is a violation for which
+ *   the recorded requests prove that the lock broke a duty: `release:foreign-delete`.
+ * - A precaution is an optional safeguard, such as renewing the lease.
+ * - A cause is a heading under which `hunt`, the search for bugs, groups its findings.
  */
 
 // Checks
 
 /**
- * What a failed check makes of the run: violated, unavailable or inconclusive. A check that decides
- * nothing only informs, and must not fail.
+ * What a failed check means for the run's verdict: `safety` makes it violated, `availability`
+ * unavailable, and `validity` inconclusive. A check that decides `nothing` only informs, and must
+ * not fail.
  */
 export type FailureConsequence = 'safety' | 'availability' | 'validity' | 'nothing';
 
-/** Each follows "Work can". */
+/** Each completes the sentence "Work can …". */
 export const RISKS = ['run twice', 'be lost', 'stall', 'go wrong'] as const;
 export type Risk = (typeof RISKS)[number];
 
@@ -24,9 +31,9 @@ export interface Harm {
 
 interface CheckRow {
   readonly decides: FailureConsequence;
-  /** For readers who do not know its name. */
+  /** What the check requires, for readers who do not know its name. */
   readonly requires: string;
-  /** A report names the harm with the lowest rank. */
+  /** If several checks fail, a report names the harm with the lowest rank. */
   readonly harm: (Harm & { readonly rank: number }) | undefined;
 }
 
@@ -118,7 +125,7 @@ type LockCheck = {
 // Causes of `hunt`
 
 interface HuntCauseRow {
-  /** Describes a find without a breach. Undefined if only a breach shows this cause. */
+  /** Describes a finding without a breach. Undefined if only a breach shows this cause. */
   readonly sentence: string | undefined;
   /** The lock stays safe, and keeps contenders waiting. */
   readonly isStandstill: boolean;
@@ -131,8 +138,8 @@ const TIMED = { isStandstill: false, dependsOnTime: true } as const;
 const STANDSTILL = { isStandstill: true, dependsOnTime: true } as const;
 
 /**
- * A cause stands before its possible effects: a stolen key leads to two holders, and those to a
- * lost update.
+ * The order matters: a cause comes before its possible effects. A stolen key leads to two holders,
+ * and those lead to a lost update.
  */
 export const HUNT_CAUSES = {
   'false-grant': { ...CERTAIN, sentence: undefined },
@@ -159,7 +166,14 @@ export type HuntCauseName = keyof typeof HUNT_CAUSES;
 
 // Violations that break no named duty
 
-/** Classes of an overlap of two holds. The first that applies is the overlap's. */
+/**
+ * Why two holders were inside at once. The first class that applies is the overlap's.
+ * - `undetermined`: the history cannot tell.
+ * - `expired-grant`: a lease was already over when it was granted.
+ * - `overrun`: the first holder worked on after its lease had ended.
+ * - `chained`: somebody had released or extended a key that was not its own.
+ * - `split-brain`: both leases ran at once, for none of these reasons.
+ */
 export const OVERLAP_CLASSES = [
   'undetermined',
   'expired-grant',
@@ -178,9 +192,12 @@ interface ViolationRow {
    */
   readonly advice: string | undefined;
   /**
-   * Which of a run's mistakes a report names. A `root` can cause any overlap, so it always leads. A
-   * correct lock can outlive its lease too, so a `lapse` yields to every `plain` mistake. An
-   * `effect` may follow from a lapse, and does not displace it.
+   * Decides which mistake a report names if a run has several.
+   * - `root`: it can cause any overlap, so it always comes first.
+   * - `plain`: an ordinary mistake.
+   * - `lapse`: a lease ran out. That happens to correct locks too, so any `plain` mistake comes
+   *   first.
+   * - `effect`: it may follow from a lapse, so it does not come before one.
    */
   readonly rank: 'root' | 'plain' | 'lapse' | 'effect';
   /** Undefined if `hunt` does not look for it. */
@@ -284,8 +301,8 @@ export const violationNamed = (name: string): ViolationRow | undefined =>
 // Breaches
 
 /**
- * What every lock owes under any fault, and the cause under which `hunt` groups the breaches of
- * each duty.
+ * The rules that every lock must keep under any fault. Each maps to the cause under which `hunt`
+ * groups its breaches.
  */
 export const DUTIES = {
   'enter only on a grant': 'false-grant',
@@ -295,11 +312,11 @@ export const DUTIES = {
   'let go': 'leftover-key',
   'wake up': 'standstill',
   'deliver as promised': 'broken-promise',
-  // The application owes this one, and not its lock.
+  // This duty is the application's, and not its lock's.
   'keep the data right': 'lost-update',
 } as const satisfies Readonly<Record<string, HuntCauseName>>;
 
-/** Advice fits the servers of the run. */
+/** The facts about a run's servers that advice may depend on. */
 export interface AdvisedServers {
   readonly count: number;
   readonly quorum: number;
@@ -327,8 +344,8 @@ const TELL_HOLDER =
   'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
 
 /**
- * A breach fails the check before its colon. Breaches rank before all other mistakes, the earliest
- * of a run first.
+ * By name. The part before the colon is the check that the breach fails. Reports put breaches
+ * before all other mistakes, and the earliest of a run first.
  */
 export const BREACHES = {
   'grant:no-grant': {
@@ -654,7 +671,7 @@ export const breachNamed = (name: string): BreachRow | undefined =>
 export type BreachClass = BreachName extends `${string}:${infer Class}` ? Class : never;
 export const breachClassOf = (name: BreachName): BreachClass =>
   name.slice(name.indexOf(':') + 1) as BreachClass;
-/** `name`: of a breach or any other violation. */
+/** The check that a breach or any other violation belongs to. */
 export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckName;
 
 // Precautions
@@ -668,8 +685,8 @@ interface PrecautionRow {
 }
 
 /**
- * What a lock may leave out without a bug. A holder then works on after the lock is gone, or the
- * lock outlasts its work.
+ * Safeguards whose absence is not a bug. Without one, a holder may work on after its lock is gone,
+ * or the lock may outlast its work.
  */
 export const PRECAUTIONS = {
   'no-renewal': {

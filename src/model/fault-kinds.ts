@@ -1,6 +1,10 @@
 /**
- * The kinds of fault, and what each one does. Planning, judging and reporting ask for an effect,
- * never for a fault's name. A new fault does not compile until it has its row here.
+ * Lists the kinds of fault that the test can inject, and the effects of each. Planning, judging and
+ * reporting ask for an effect, as in `effectsOf(kind).losesKeys`, and never for a fault's name. So
+ * a new fault only needs a row here, and does not compile without one.
+ *
+ * A node is a server, and a contender is a process that competes for the lock. A link is the proxy
+ * between the two. To heal a fault is to undo it.
  */
 
 export interface FaultEffects {
@@ -37,7 +41,10 @@ export interface FaultEffects {
   readonly losesRequests?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
-  /** The tap does it to a request, in a trial. It is not in the catalogue of faults. */
+  /**
+   * The recording proxy (the tap) applies it to a single request. Scenarios cannot name it as a
+   * fault.
+   */
   readonly atRequest?: true;
   /** It acts on a contender's process. */
   readonly hitsContender?: true;
@@ -53,11 +60,13 @@ export interface FaultEffects {
   readonly terminates?: true;
   /** The work of a holder ends with an error. */
   readonly failsWork?: true;
-  /** One request of a copy waits on its way to the lock. */
+  /** One request of an application is delayed before it takes its lock. */
   readonly slowsApproach?: true;
   /** It hinders no holder's requests, so it excuses nothing that a lock does. */
   readonly sparesLock?: true;
-  /** An asker is asked to cancel an acquire or a release. Only a custom lock can support that. */
+  /**
+   * A contender is asked to cancel an acquire or a release. Only a custom lock can support that.
+   */
   readonly cancels?: true;
 }
 

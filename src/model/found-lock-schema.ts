@@ -1,6 +1,7 @@
 /**
- * A found lock as histories and `run.json` store it. It stands apart so that the package's
- * declarations do not import zod.
+ * Validates a `FoundLock` (the lock that the test has detected in an application) when it is read
+ * from a history or from `run.json`. It is kept apart from found-lock.ts, so that the package's
+ * type declarations do not import zod.
  */
 
 import { z } from 'zod';

@@ -1,14 +1,17 @@
 /**
- * The lock that a preflight has found behind the holds of an application. The tap watches it, and
- * the judge ties each hold to its key.
+ * Describes the lock that the test has detected in an application, which is a user's service that
+ * only shows its work. A first run, the preflight, finds the lock by comparing the service's
+ * requests with its holds (the times in which an instance works). For example, the work `42` may
+ * always be preceded by `SET order:42 … NX`. Later runs record the changes of those keys, and the
+ * judge connects each hold with its key.
  */
 
 /**
- * How long a copy keeps a grant when nothing disturbs it.
+ * How long an instance keeps the lock when nothing disturbs it.
  * - `work`: it releases the lock after each hold.
- * - `period`: each hold has its own grant, which outlasts it, as with `lockAtLeastFor` or a record
- *   of finished work.
- * - `term`: one grant covers many holds, as with a leader.
+ * - `period`: it takes the lock for each hold, and leaves it taken afterwards, as with ShedLock's
+ *   `lockAtLeastFor` or a record of finished work.
+ * - `term`: it takes the lock once for many holds, as a leader does.
  */
 export const TENURES = ['work', 'period', 'term'] as const;
 export type Tenure = (typeof TENURES)[number];
@@ -21,10 +24,12 @@ export interface FoundLock {
    * work.
    */
   readonly pattern?: string;
-  /** The shapes of the requests that were seen to take it. */
+  /**
+   * The shapes (texts without values, such as `SET NX`) of the requests that were seen to take it.
+   */
   readonly acquires: readonly string[];
   readonly tenure: Tenure;
-  /** A queue hands out its keys, so a copy asks for no key in particular. */
+  /** A queue hands out the keys, so an instance asks for no key in particular. */
   readonly isQueue?: true;
   /**
    * It is one field of a hash, whose other fields may be the user's data. They are not judged, and
@@ -42,8 +47,8 @@ export const exactKeysOf = ({ keys, pattern }: FoundLock): string[] => [
 ];
 
 /**
- * Its copies ask for the lock, hold it and release it for each piece of work, as a small program
- * does.
+ * Whether each piece of work has the phases acquire, hold and release, so that a fault can be aimed
+ * at one of them.
  */
 export const hasPhases = (lock: FoundLock | undefined): boolean =>
   lock?.tenure === 'work' && !lock.isQueue;

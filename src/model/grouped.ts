@@ -1,14 +1,16 @@
-/** Things in groups, each with a name, in the order in which the names first come. */
-
+/**
+ * Groups items by a key, like `Map.groupBy`. The groups are in the order in which their keys first
+ * appear, and the type says that none is empty.
+ */
 export const grouped = <T, Key = string>(
-  all: readonly T[],
-  name: (one: T) => Key,
+  items: readonly T[],
+  keyOf: (item: T) => Key,
 ): Map<Key, [T, ...T[]]> => {
   const groups = new Map<Key, [T, ...T[]]>();
-  for (const one of all) {
-    const group = groups.get(name(one));
-    if (group) group.push(one);
-    else groups.set(name(one), [one]);
+  for (const item of items) {
+    const group = groups.get(keyOf(item));
+    if (group) group.push(item);
+    else groups.set(keyOf(item), [item]);
   }
   return groups;
 };

@@ -1,6 +1,6 @@
 /**
- * Sends HTTP requests with `node:http`. `fetch` needs a quarter of a second of processor time
- * before its first answer, in each process.
+ * A minimal HTTP client on `node:http`, for the APIs of Toxiproxy, etcd and Consul. It avoids
+ * `fetch`, which needs a quarter of a second of CPU time in each process before its first answer.
  */
 import { Agent, type IncomingMessage, request } from 'node:http';
 
@@ -13,12 +13,12 @@ export interface RequestOptions {
 }
 
 /**
- * Toxiproxy closes a connection that is idle for a minute, and a request at that moment would fail.
- * The timeout ends only idle ones.
+ * Closes idle connections after five seconds. Toxiproxy itself closes them after a minute, and a
+ * request at that very moment would fail. The timeout does not affect requests in progress.
  */
 const agent = new Agent({ keepAlive: true, timeout: 5_000 });
 
-/** Resolves when the answer begins. */
+/** Resolves when the headers of the response have arrived. The caller must read its body. */
 export const sendRequest = (
   url: string,
   { method, body, signal }: RequestOptions,

@@ -1,9 +1,15 @@
 /**
- * How a self-driven program names the key that locks a job: by the `key` of its `enter`, or by the
- * job's name in `who`.
+ * Works out how a program names the lock's key after its job. Such a program reports that a worker
+ * (`who`, such as `c1/job-7`) has entered a `key` (such as `orders`), but the key on the server may
+ * be `bull:orders:7:lock`. `namingsIn` looks for the job's name in the server's keys, and returns
+ * the prefix and suffix around it.
  */
 
+/** A rule for the server's key: `prefix`, the job's name, and `suffix`. */
 export interface JobLock {
+  /**
+   * Where the name comes from: the reported key, or the part of the worker's name after the slash.
+   */
   readonly namedBy: 'key' | 'job';
   /** Only the last word of that name stands in the server's key, as the 7 of `job-7`. */
   readonly lastWord?: true;
@@ -33,11 +39,11 @@ const nameOfJob = ({ namedBy, lastWord }: Naming, { writer, key }: JobLine): str
   return lastWord ? (name.match(WORD)?.at(-1) ?? name) : name;
 };
 
-/** The names that `who` gives a job. */
+/** The names that a job may have by its worker's name: `job-7` and `7` for `c1/job-7`. */
 export const namesOfJob = (job: JobLine): string[] =>
   NAMINGS.filter(({ namedBy }) => namedBy === 'job').map((naming) => nameOfJob(naming, job));
 
-/** Matches the keys of all jobs. */
+/** A glob pattern that matches the keys of all jobs. */
 export const patternOf = ({ prefix, suffix }: JobLock): string => `${prefix}*${suffix}`;
 
 /** Every way in which one of these keys is named after the job, the likeliest first. */

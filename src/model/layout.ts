@@ -1,6 +1,10 @@
 /**
- * The terms in which a kind of server describes itself. Each folder of src/servers/kinds has such a
- * description in its layout.ts.
+ * The types with which a kind of server, such as Redis or etcd, describes itself. Each folder of
+ * src/servers/kinds exports such a layout from its layout.ts.
+ *
+ * A layout has roles and arrangements. A role is what one server does, such as primary or sentinel.
+ * An arrangement is a set of servers that a lock can run on, such as `sentinel`. A link is a proxy
+ * between two parties, at which network faults are injected.
  */
 
 export interface RoleDefinition {
@@ -32,17 +36,17 @@ export interface QuorumRule {
 }
 
 /**
- * What only some servers can do. Each arrangement names its abilities, and faults and stories name
- * the abilities that they need.
+ * What only some servers can do. Each arrangement lists its abilities, and each fault or scenario
+ * lists the ones that it needs.
  */
 export type Ability =
   /** We speak their protocol: they show the lock's keys, and whether a command has arrived. */
   | 'protocol'
   /** Sentinels watch over a primary. */
   | 'sentinels'
-  /** One server sends others what is written to it. */
+  /** A primary replicates its writes to other servers. */
   | 'replication'
-  /** They are Redis, and show what only Redis shows. */
+  /** The servers are Redis, so checks that need Redis commands are possible. */
   | 'redis'
   /** Faults can erase all data of a server. */
   | 'erasure'
@@ -89,6 +93,10 @@ export interface Layout<Role extends string = string, Topology extends string = 
   readonly downloads?: Readonly<Record<string, string>>;
 }
 
+/**
+ * Returns the layout unchanged. It exists so that TypeScript infers the names of the roles and
+ * arrangements.
+ */
 export const defineLayout = <Role extends string, Topology extends string>(
   layout: Layout<Role, Topology>,
 ): Layout<Role, Topology> => layout;

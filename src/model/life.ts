@@ -1,11 +1,12 @@
 /**
- * Names one process of a writer: `c1#2` is its second. Names are cached, because each line of a
- * history needs several.
+ * Names the processes that write to a history (the event log of a run). A writer such as `c1` may
+ * be killed and restarted, and each of its processes is an incarnation: `c1#2` is the second. The
+ * names are cached, because reading a history needs several for each line.
  */
 
-const NAMES = new Map<string, string[]>();
-/** A damaged history may name very many writers. */
-const CACHED_WRITERS = 10_000;
+const cachedNames = new Map<string, string[]>();
+/** Limits the cache, since a damaged history may name very many writers. */
+const MAX_CACHED_WRITERS = 10_000;
 
 export const incarnationName = (writer: string, incarnation: number): string => {
   if (writer === last.writer && incarnation === last.incarnation) return last.name;
@@ -13,20 +14,21 @@ export const incarnationName = (writer: string, incarnation: number): string => 
   return last.name;
 };
 
-/** The latest answer. Most lines are about the same process as the line before. */
+/** The latest result. Most lines are about the same process as the line before. */
 let last = { writer: '', incarnation: 0, name: '#0' };
 
 const nameOf = (writer: string, incarnation: number): string => {
-  const known = NAMES.get(writer)?.[incarnation];
+  const known = cachedNames.get(writer)?.[incarnation];
   if (known !== undefined) return known;
   const name = `${writer}#${incarnation}`;
-  if (incarnation > 1_000 || NAMES.size >= CACHED_WRITERS) return name;
-  const names = NAMES.get(writer) ?? [];
+  if (incarnation > 1_000 || cachedNames.size >= MAX_CACHED_WRITERS) return name;
+  const names = cachedNames.get(writer) ?? [];
   names[incarnation] = name;
-  NAMES.set(writer, names);
+  cachedNames.set(writer, names);
   return name;
 };
 
+/** The process that wrote a line. */
 export const incarnationOf = ({
   writer,
   incarnation,
@@ -53,7 +55,9 @@ export const endedIncarnation = ({
   readonly of: number;
 }): string => incarnationName(contender, of);
 
-/** `c1/2` is the second asker of the process c1, and `c1/job-7` is one of its jobs. */
+/**
+ * The process that a writer runs in: `c1` for its second thread `c1/2`, and for its job `c1/job-7`.
+ */
 export const processOf = (writer: string): string => {
   const end = writer.indexOf('/');
   return end === -1 ? writer : writer.slice(0, end);

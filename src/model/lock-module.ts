@@ -1,10 +1,20 @@
-/** The public types of a custom lock that is written as a module. */
+/**
+ * The public types for testing your own lock as a JavaScript module. The module exports a
+ * `ConnectOwnLock` function. The test calls it once in each contender (a process that competes for
+ * the lock), and then acquires and releases the returned `OwnLock` while it injects faults.
+ */
 import type { Contract } from './contract.ts';
 import type { Millis } from './time.ts';
 
-/** What the module's function gets: the servers, through links of this contender's own. */
+/**
+ * What the module's function gets. Its addresses lead through this contender's own proxies, where
+ * the faults are injected.
+ */
 export interface OwnLockContext {
-  /** Each server's, such as `redis://127.0.0.1:41234`; of etcd, `http://127.0.0.1:41234`. */
+  /**
+   * The URL of each server, such as `redis://127.0.0.1:41234`, or `http://127.0.0.1:41234` for
+   * etcd.
+   */
   readonly nodes: readonly string[];
   /**
    * The URL of the only server. With Sentinel, each new connection to it reaches the current
@@ -40,7 +50,7 @@ export interface GrantDetails {
   readonly lost?: AbortSignal;
 }
 
-/** What `acquire` returns when the lock is taken. It never reaches `release`. */
+/** What `acquire` returns if somebody else has the lock. It is never passed to `release`. */
 type Refusal = undefined | null | false;
 
 /** A read-write lock takes `shared` from it: `acquire(key, { shared })`. */
@@ -48,8 +58,8 @@ export type AcquireSignal = AbortSignal & { readonly shared: boolean };
 
 export interface OwnLock<Grant = unknown> {
   /**
-   * One attempt. What it returns is the grant; nothing or an error means that the lock was not
-   * given. `signal` cancels it.
+   * Makes one attempt, and returns the grant, which may be any value. `undefined`, `null`, `false`
+   * or an error means that the lock was not granted. `signal` cancels the attempt.
    */
   acquire(key: string, signal: AcquireSignal): Promise<Grant | Refusal> | Grant | Refusal;
   /** `signal` cancels it. If it then throws, it is called again. */
@@ -59,6 +69,7 @@ export interface OwnLock<Grant = unknown> {
    * lost.
    */
   extend?(grant: Grant): Promise<unknown> | unknown;
+  /** Reports details of a grant to the test. */
   tell?(grant: Grant): GrantDetails;
   /** How many callers may use this object at once. Default: any number. */
   readonly askers?: number;
@@ -70,7 +81,7 @@ export type ConnectOwnLock<Grant = unknown> = (
   context: OwnLockContext,
 ) => Promise<OwnLock<Grant>> | OwnLock<Grant>;
 
-/** A module, loaded. */
+/** A module after it has been loaded. */
 export interface OwnLockModule {
   readonly connect: ConnectOwnLock;
   /** The arrangements of servers that it is for, as its author says. */

@@ -1,7 +1,11 @@
 /**
- * What a custom lock is known to do, and how the test can steer it. The preflight stores what it
- * saw as traits. This is the one place that draws conclusions from them, so it does not matter to a
- * story whether a server showed a fact or an experiment measured it.
+ * Summarises what a custom lock (the user's own) does, and how the test can steer it, for the code
+ * that plans runs. A first run, the preflight, stores its raw observations as traits. This is the
+ * one place that draws conclusions from them, so planning need not care whether a server showed a
+ * fact or an experiment measured it.
+ *
+ * A contender is a process that competes for the lock, and a story is the script of faults for one
+ * run.
  */
 
 import {
@@ -17,13 +21,14 @@ import type { Millis } from './time.ts';
 import { ARRANGEMENTS, can } from './topology.ts';
 
 /**
+ * How the test controls who asks for the lock, and how long a holder stays.
  * - `orders`: each contender waits for an order before it asks for the lock, and before it leaves.
- *   Modules, and programs that print `try`.
+ *   This is for modules, and for programs that print `try`.
  * - `gates`: a service whose lock is known. The test withholds its load or its requests, and keeps
  *   a holder inside with SIGSTOP.
- * - `work-address`: an application. The test keeps a holder inside by not answering its call, and
- *   has no say in who asks.
- * - `none`: the test only starts the copies, as with the workers of a job queue.
+ * - `work-address`: a service whose work is a call to the test's HTTP endpoint. The test keeps a
+ *   holder inside by not answering that call, and has no say in who asks.
+ * - `none`: the test only starts the instances, as with the workers of a job queue.
  */
 export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
 
@@ -48,7 +53,7 @@ export interface LockProfile {
   readonly usualHold: Millis;
   /** What shows the holds of a service. Undefined if the lock reports them itself. */
   readonly witness: Witness | undefined;
-  /** Its copies stop asking for the lock when the test wants them to. */
+  /** Its instances stop asking for the lock when the test wants them to. */
   readonly fallsIdle: boolean;
   /** It runs in the contender's own process, as a module does. */
   readonly isInProcess: boolean;
@@ -63,11 +68,14 @@ export interface LockProfile {
   readonly delay: Millis;
   readonly renewal: Renewal;
 
+  /** It stops waiting after a moment if the lock is taken. */
   readonly givesUp: boolean;
+  /** Its waiters have entries in a queue on the servers. */
   readonly queues: boolean;
   readonly waitsForReplicas: boolean;
   /** It enters only when its key would survive a crash. */
   readonly waitsUntilDurable: boolean;
+  /** Its key stays on the servers when the lock is free. */
   readonly staysWhenFree: boolean;
 
   /**

@@ -1,4 +1,12 @@
-/** The interface of all locks: connect, acquire, release. */
+/**
+ * The interface through which the test uses any lock, whether it is built in or the user's own (a
+ * custom lock). A `LockDefinition` describes a lock. Each contender, which is a process that
+ * competes for the lock, calls its `connect` to get a `Lock`, and then acquires and releases that
+ * in a loop.
+ *
+ * An operation has three kinds of outcome: it succeeded, it was refused, or its effect is unknown.
+ * Its `answers` say what each server replied, and go into the history of the run.
+ */
 import type { Contract } from './contract.ts';
 import type { CustomLock, ReportedTraits } from './custom-lock.ts';
 import type { Cancellable, NodeAnswer, StorageMode } from './event.ts';
@@ -22,6 +30,7 @@ export interface LockContext {
 /** The contender has the lock. */
 export interface Granted {
   readonly outcome: 'granted';
+  /** Identifies this grant in `release` and `extend`. It is usually the value of the key. */
   readonly token: string;
   /**
    * When the successful attempt began, before its first request. Required for a lock that retries
@@ -83,7 +92,10 @@ export interface Unanswered {
   readonly answers: readonly NodeAnswer[];
 }
 
-/** Release or extension. `refused`: it had no effect on a majority (or on the one server). */
+/**
+ * The outcome of a release or an extension. `refused`: it had no effect on a majority (or on the
+ * one server).
+ */
 export type ReleaseOrExtension =
   | { readonly outcome: 'done'; readonly until?: Nanos; readonly answers: readonly NodeAnswer[] }
   | Refused
@@ -140,11 +152,11 @@ export interface Lock extends AsyncDisposable {
    */
   cancel?(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean;
   /**
-   * The same lock for the further askers of this process, from the second on. It is closed with
-   * this one.
+   * The same lock for the other threads or tasks of this process, from the second on. They are
+   * closed with this one.
    */
   readonly siblings?: readonly Lock[];
-  /** Absent for most locks: their resource is the ledger. */
+  /** Absent for most locks. Their holders update the test's own data, the ledger. */
   readonly resource?: OwnResource;
   /** Only for a custom lock. */
   readonly traits?: ReportedTraits;
@@ -184,7 +196,7 @@ export interface LockDefinition {
   readonly leastTtl?: (options: Readonly<Record<string, string>>) => Millis;
   /** Its leases must be whole seconds. */
   readonly wholeSeconds?: true;
-  /** Its keys on each node for one resource. The conductor reads them over the admin links. */
+  /** The lock's keys on each server for one resource. The test reads them to see who holds it. */
   keys(resource: string): readonly string[];
   /** Other keys that it never deletes, such as a counter of fencing tokens. */
   permanentKeys?(key: string): readonly string[];

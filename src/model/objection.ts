@@ -1,19 +1,26 @@
-/** The reason why a scenario cannot run with a lock. */
+/**
+ * Explains why a scenario cannot run with a certain lock, for example because it needs Sentinel.
+ * Planning returns an `Objection`, and throws it as an `UnfitError` if the scenario has to be
+ * refused.
+ */
 
 import { UsageError } from './errors.ts';
 
 export interface Objection {
-  /** Follows the scenario's name: `needs Sentinel`. */
+  /** Completes a sentence that begins with the scenario's name: `needs Sentinel`. */
   readonly why: string;
   readonly hint?: string;
   /**
-   * Follows "not tested:" in the answer of `test`, which names no scenario. Default: "the test",
-   * and then `why`.
+   * The same for the summary of the `test` command, which names no scenario. It follows "not
+   * tested:". Default: "the test", and then `why`.
    */
   readonly inShort?: string;
 }
 
-/** For a program whose work the test can neither prolong nor make fail. */
+/**
+ * The objection for a program whose work the test can neither prolong nor make fail, because it
+ * does not call the test's HTTP endpoint.
+ */
 export const needsWorkAddress = (why: string): Objection => ({
   why: `${why}. Let its work call $WORK_URL/KEY`,
   inShort: 'needs work that calls $WORK_URL/KEY',

@@ -1,4 +1,8 @@
-/** Reads `--expect`. */
+/**
+ * Parses the value of `--expect`, with which the user says how a run should come out. For example,
+ * `holds` expects a pass, and `violated:mutual-exclusion:overrun` expects the check
+ * `mutual-exclusion` to fail with the class `overrun`.
+ */
 
 import { UsageError } from './errors.ts';
 import { type Expectation, SAFETY_VIOLATIONS, type ViolationClass } from './expectation.ts';
@@ -7,8 +11,8 @@ import { BREACH_NAMES, breachClassOf, CHECK_NAMES, checkOf, OVERLAP_CLASSES } fr
 const FORMS = 'holds, violated, violated:<check>, violated:<check>:<class>, unavailable or any';
 
 /**
- * `where`: what to call it where it is not an option of the command line.
- * @throws UsageError naming what is not known.
+ * `where` names the value in error messages, if it does not come from the command line.
+ * @throws UsageError for an unknown word, check or class
  */
 export const parseExpect = (text: string, where = `--expect ${text}`): Expectation => {
   const refuse = (what: string): never => {
@@ -28,6 +32,7 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
     CHECK_NAMES.find((name) => name === checkName) ??
     refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
+  // The classes of a check are its named bugs (breaches), or else the kinds of overlap.
   const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
   const known =

@@ -1,4 +1,8 @@
-/** Periods of the calendar, in each of which a job is due once. */
+/**
+ * Calendar periods for `--once-per`, which says that a job is due once in each minute, hour, day
+ * and so on. Periods are aligned to the calendar in UTC and numbered from 1970, so two times belong
+ * to the same period if they have the same number.
+ */
 import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 
@@ -9,6 +13,7 @@ const DAY = 86_400_000;
 /** A stretch of the calendar: the day from midnight to midnight, and not the last 24 hours. */
 export interface Period {
   readonly length: Millis;
+  /** The period for messages, such as `day` or `15-minute period`. */
   readonly words: string;
 }
 
@@ -18,39 +23,42 @@ export const EVER: Period = { length: Number.POSITIVE_INFINITY, words: 'history'
 /** A run does not wait for the next period if that is longer. */
 export const LONGEST_AWAITED_PERIOD: Millis = MINUTE;
 
-/** In a failover, one copy's timer fires this long after the period begins. */
+/** In a failover test, the timer of one instance fires this long after the period begins. */
 export const lateTimerOf = ({ length }: Period): Millis => length / 2;
 
-const UNITS: Readonly<Record<string, readonly [length: Millis, word: string, within: number]>> = {
-  s: [1_000, 'second', 60],
-  m: [MINUTE, 'minute', 60],
-  h: [HOUR, 'hour', 24],
-  d: [DAY, 'day', 1],
-  w: [7 * DAY, 'week', 1],
+interface Unit {
+  readonly length: Millis;
+  readonly word: string;
+  /** The number of units in a period must divide this, so that periods fit the calendar. */
+  readonly cycle: number;
+}
+
+const UNITS: Readonly<Record<string, Unit>> = {
+  s: { length: 1_000, word: 'second', cycle: 60 },
+  m: { length: MINUTE, word: 'minute', cycle: 60 },
+  h: { length: HOUR, word: 'hour', cycle: 24 },
+  d: { length: DAY, word: 'day', cycle: 1 },
+  w: { length: 7 * DAY, word: 'week', cycle: 1 },
 };
 
+/** An optional count and a unit, in its short or long form. */
+const PERIOD =
+  /^(\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i;
+
 /**
- * `1d`, `15m`.
- * @throws UsageError
+ * Parses a period such as `1d` or `15m`.
+ * @throws UsageError if it is unreadable, or does not fit the calendar, as `7m` does not
  */
 export const parsePeriod = (typed: string): Period => {
-  const [, count = '1', unit = ''] =
-    /^(\d*)\s*(s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:rs?|ours?)?|d(?:ays?)?|w(?:eeks?)?)$/i.exec(
-      typed.trim(),
-    ) ?? [];
-  const [length, word, within] = UNITS[unit.charAt(0).toLowerCase()] ?? [];
+  const [, count = '1', unitName = ''] = PERIOD.exec(typed.trim()) ?? [];
+  const unit = UNITS[unitName.charAt(0).toLowerCase()];
   const number = Number(count || 1);
-  if (
-    length === undefined ||
-    word === undefined ||
-    within === undefined ||
-    number < 1 ||
-    within % number !== 0
-  ) {
+  if (!unit || number < 1 || unit.cycle % number !== 0) {
     throw new UsageError(`--once-per ${typed}: no part of the calendar`, {
       hint: 'Such as 10s, 1m, 15m, 1h, 1d or 1w.',
     });
   }
+  const { length, word } = unit;
   return { length: number * length, words: number === 1 ? word : `${number}-${word} period` };
 };
 

@@ -1,4 +1,4 @@
-/** Numbers and durations as people read them. */
+/** Formats durations, counts and lists for messages and reports. */
 import { type Millis, millis, type Nanos } from './time.ts';
 
 /** `340 ms`, `1.6 s`, `12 s`. */
@@ -8,11 +8,12 @@ export const duration = (length: Millis): string => {
   return `${(length / 1_000).toFixed(length < 9_950 ? 1 : 0)} s`;
 };
 
+/** The time from `from` to `to`, as `duration` formats it. */
 export const span = (from: Nanos, to: Nanos): string => duration(millis(Math.max(0, to - from)));
 
 /** `1 grant`, `2 grants`. */
-export const plural = (count: number, one: string, many = `${one}s`): string =>
-  `${count} ${count === 1 ? one : many}`;
+export const plural = (count: number, singular: string, pluralForm = `${singular}s`): string =>
+  `${count} ${count === 1 ? singular : pluralForm}`;
 
 /** `a`, `a and b`, `a, b and c`. */
 export const list = (words: readonly string[]): string =>
@@ -20,5 +21,8 @@ export const list = (words: readonly string[]): string =>
     ? (words[0] ?? '')
     : `${words.slice(0, -1).join(', ')} and ${words[words.length - 1]}`;
 
-/** A key that is a number would read as a count. */
+/**
+ * A key's name for a sentence. A name that begins with a digit would read as a count, so it gets
+ * "the key" in front.
+ */
 export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);

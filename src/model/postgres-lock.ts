@@ -1,6 +1,11 @@
-/** The names of the locks that custom locks hold on PostgreSQL. They serve as their keys. */
+/**
+ * Names a user's lock on PostgreSQL. The rest of the program identifies a lock by its key, as on
+ * Redis, but on PostgreSQL a lock is an advisory lock or a row. So `keyOf` makes a readable key of
+ * it, such as `advisory lock 42`, and `lockNameOf` parses that key again.
+ */
 
 /**
+ * The forms of lock, each with an example of its key.
  * - `advisory`: `advisory lock 42`.
  * - `locked-row`: `row of jobs (orders)`, which a transaction has locked.
  * - `lease-row`: `row of leases (orders) expires`, where that column has the end of a lease.
@@ -17,12 +22,15 @@ export type LockName =
       readonly column: string;
     };
 
+/** Whether the lock ends with its database session, and is not stored in a row. */
 export const belongsToSession = ({ form }: LockName): boolean =>
   form === 'advisory' || form === 'locked-row';
 
 export const keyOf = (name: LockName): string => {
   if (name.form === 'advisory') return `advisory lock ${name.id}`;
-  return `${name.form === 'record' ? 'record in' : 'row of'} ${name.table} (${name.id})${name.form === 'lease-row' ? ` ${name.column}` : ''}`;
+  const row = `${name.table} (${name.id})`;
+  if (name.form === 'lease-row') return `row of ${row} ${name.column}`;
+  return name.form === 'record' ? `record in ${row}` : `row of ${row}`;
 };
 
 /** Undefined for any other key, such as that of a built-in lock. */
@@ -37,7 +45,7 @@ export const lockNameOf = (key: string): LockName | undefined => {
     : { form: 'lease-row', table, id, column };
 };
 
-/** For a sentence, in which a column such as `expires` would read as its verb. */
+/** The key for use in a sentence, where a column name such as `expires` would read as the verb. */
 export const keyInWords = (key: string): string => {
   const lock = lockNameOf(key);
   return lock?.form === 'lease-row' ? `the lease in ${lock.table} (${lock.id})` : key;

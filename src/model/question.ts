@@ -1,6 +1,9 @@
-/** The questions that a user has about a lock. */
+/**
+ * The questions that a user has about a lock, such as "What if the holder dies?". Reports group
+ * their results by them, and asked-by.ts decides which question a test answers.
+ */
 
-/** By their ids, which are stable, and in the order of a report. Each follows "What if". */
+/** By their ids, which are stable, and in the order of a report. Each text follows "What if". */
 export const QUESTIONS = {
   'long-work': 'the work outlasts the lease',
   'holder-dies': 'the holder dies',
@@ -17,11 +20,12 @@ export const QUESTIONS = {
 export type QuestionId = keyof typeof QUESTIONS;
 export const QUESTION_IDS = Object.keys(QUESTIONS) as readonly QuestionId[];
 
+/** The question that one run answers. */
 export interface Asked {
   readonly question: QuestionId;
   /**
-   * The story has only a mild form of the fault, such as a cut that is shorter than the lease. A
-   * failure answers the question, and a pass does not.
+   * The run has only a mild form of the fault, such as a cut that is shorter than the lease. A
+   * failure answers the question, but a pass does not.
    */
   readonly mild?: true;
 }

@@ -1,4 +1,7 @@
-/** Randomness that comes from the run's seed, so that a schedule can be had again. */
+/**
+ * Seeded random numbers. Every random choice of a run comes from its seed, so that the same seed
+ * repeats the same schedule of faults.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import type { Range } from './scenario.ts';
 import type { Millis } from './time.ts';
@@ -7,7 +10,8 @@ import type { Millis } from './time.ts';
 export const newSeed = (): string => randomBytes(2).toString('hex');
 
 /**
- * A generator of numbers in [0, 1), the same for the same words. mulberry32, seeded from SHA-256.
+ * Returns a generator of numbers in [0, 1), which gives the same series for the same `words`. The
+ * algorithm is mulberry32, seeded from SHA-256.
  */
 export const randomFrom = (...words: readonly (string | number)[]): (() => number) => {
   let state = createHash('sha256').update(words.join('\0')).digest().readUInt32LE();
@@ -19,17 +23,17 @@ export const randomFrom = (...words: readonly (string | number)[]): (() => numbe
   };
 };
 
-/** One of them, each as likely. Of an empty list there is none to draw. */
-export const drawOne = <T>(random: () => number, all: readonly T[]): T =>
-  all[Math.floor(random() * all.length)] as T;
+/** A random item, each with the same probability. The list must not be empty. */
+export const drawOne = <T>(random: () => number, items: readonly T[]): T =>
+  items[Math.floor(random() * items.length)] as T;
 
-/** A duration from the range, both ends included. */
-export const draw = (random: () => number, [least, most]: Range): Millis =>
-  least + random() * (most - least);
+/** A random duration from the range. */
+export const draw = (random: () => number, [min, max]: Range): Millis =>
+  min + random() * (max - min);
 
-/** The same items, in an order of which each is as likely. */
-export const shuffled = <T>(random: () => number, all: readonly T[]): T[] =>
-  all
+/** A copy of the items in random order. */
+export const shuffled = <T>(random: () => number, items: readonly T[]): T[] =>
+  items
     .map((item) => ({ item, rank: random() }))
-    .sort((one, other) => one.rank - other.rank)
+    .sort((a, b) => a.rank - b.rank)
     .map(({ item }) => item);

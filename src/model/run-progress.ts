@@ -1,4 +1,7 @@
-/** Shows the progress of a run. */
+/**
+ * The interface through which a run reports its progress, so that it need not know how that is
+ * shown. `SILENT` shows nothing.
+ */
 
 /** After its disposal it shows nothing more. */
 export interface RunProgress extends Disposable {
@@ -7,8 +10,9 @@ export interface RunProgress extends Disposable {
    * shows.
    */
   doing(text: string, step?: string): void;
+  /** A contender was granted the lock. */
   granted(): void;
-  /** A fault was proved, such as `kill redis-6`. */
+  /** A fault has taken effect, such as `kill redis-6`. */
   happened(words: string): void;
   /** Prints a line that stays on the screen. */
   say(line: string): void;

@@ -1,2 +1,2 @@
-/** The folder below the working directory that has everything that a command keeps. */
+/** The folder below the working directory in which commands store their runs and other files. */
 export const RUNS = '.redlock-chaos';

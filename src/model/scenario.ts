@@ -1,6 +1,12 @@
 /**
- * A scenario as data: a story told per topology, of a workload and of steps that each wait for
- * their moment.
+ * The types of a scenario, which is a named chaos test as plain data. It has one story for each
+ * arrangement of servers (topology) that it supports.
+ *
+ * A story has a workload and steps. The workload says how the contenders, which are the processes
+ * c1, c2, …, compete for the lock. Each step waits for a trigger, and then acts: for example, "when
+ * c1 enters, kill the primary". A fault is injected, proved to have taken effect, and later healed.
+ * After the steps comes the recovery, in which the lock must work again. A gate is a point at which
+ * the test can make a contender wait: before it acquires, or before it leaves the critical section.
  */
 
 import type { Contract } from './contract.ts';
@@ -12,8 +18,11 @@ import type { Millis } from './time.ts';
 import { type Ability, can, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
 import type { Trial } from './trial.ts';
 
-/** A duration drawn from the seed, both ends included. */
-export type Range = readonly [least: Millis, most: Millis];
+/**
+ * A range of durations, both ends included. Each use picks a random value from it, by the run's
+ * seed.
+ */
+export type Range = readonly [min: Millis, max: Millis];
 
 /** How a holder keeps its lease going. */
 export interface Extension {
@@ -34,8 +43,8 @@ export interface Role {
   readonly attempts?: number;
   readonly extend?: Extension;
   /**
-   * It connects its lock only when a step lets it in: what it finds is the servers as they are
-   * then.
+   * It connects its lock only when a step lets it in, so it sees the servers as they are at that
+   * time.
    */
   readonly connects?: 'late';
   /** It is a reader of a read-write lock. */
@@ -71,8 +80,8 @@ export interface ContenderSettings {
   readonly extend?: Extension;
   readonly roles?: Readonly<Record<string, Role>>;
   /**
-   * Contenders do not take a custom lock once before the run. On servers of an unknown kind they
-   * must, since only a grant shows those ready.
+   * Contenders skip the warm-up, in which they take a custom lock once before the run. On servers
+   * of an unknown kind they cannot skip it, since only a grant shows that those are ready.
    */
   readonly cold?: true;
   /** Contenders that make no attempt before a step lets them. */
@@ -147,9 +156,9 @@ export type Trigger =
   | { readonly on: 'key'; readonly nodes: NodeSelector; readonly state: 'present' | 'absent' }
   /** This long after the contenders began to compete. */
   | { readonly on: 'time'; readonly at: Millis }
-  /** So long before the next period of `--once-per` begins. */
+  /** This long before the next period of `--once-per` begins. */
   | { readonly on: 'period'; readonly before: Millis }
-  /** So long after the preceding step, drawn from the seed. */
+  /** A random time from this range after the preceding step. */
   | { readonly on: 'chance'; readonly between: Range };
 
 /** `done`: `ok`, `fail` or `info`. */
@@ -176,14 +185,20 @@ export type TriggerEvent = (typeof TRIGGER_EVENTS)[number];
 export interface Detain {
   readonly gate: Extract<GateName, 'exit'>;
   readonly until: 'another-exit' | `exit of ${string}` | 'done';
-  /** It goes on by itself after so long. Less than the lease, or it is an overrun. */
+  /**
+   * The holder leaves by itself after this time. It must be less than the lease, or the holder
+   * overruns that.
+   */
   readonly atMost: Millis;
 }
 
 export type { FaultSpec };
 
 export type Action =
-  /** `for`: it is healed by itself so long after it was proved, while later steps go on. */
+  /**
+   * Injects a fault. With `for`, it is healed that long after it was proved, while later steps go
+   * on.
+   */
   | { readonly inject: FaultSpec; readonly for?: Millis | 'ttl' }
   /**
    * Waits until another server has become the primary or leader, or until the old one follows it.
@@ -201,12 +216,12 @@ export type Action =
    */
   | { readonly keep: readonly string[] }
   /**
-   * Directs all contenders through one trial. They wait at their gates afterwards, until a step or
-   * the recovery lets them go on.
+   * Directs all contenders through one trial, which is one fault at one request. They wait at their
+   * gates afterwards, until a step or the recovery lets them go on.
    */
   | { readonly trial: Trial };
 
-/** How long a step waits for its trigger and, again, for its proof, where it does not say. */
+/** The default for a step's `limit`. */
 export const DEFAULT_LIMIT: Millis = 10_000;
 
 /** Converts `ttl` to the length of the lease. */
@@ -220,14 +235,14 @@ export type Step = {
   /** How long to wait for the trigger and, again, for the proof. Default 10 s. */
   readonly limit?: Millis;
   /**
-   * The step begins after so long even if its trigger has not come. For events that depend on the
-   * lock, such as the next holder's `enter`.
+   * The step begins after this time even if its trigger has not come. This is for events that
+   * depend on the lock, such as the next holder's `enter`.
    */
   readonly atLatest?: Millis;
   /**
-   * The fault must land so soon after its event, or after the request that led to an `enter`.
-   * Otherwise the run proves nothing. For a weakness that passes, such as a write that is not on
-   * disk yet.
+   * The fault must take effect within this time after its event, or after the request that led to
+   * an `enter`. Otherwise the run proves nothing. This is for a short-lived weakness, such as a
+   * write that is not on disk yet.
    */
   readonly landsWithin?: Millis;
   /**
@@ -247,23 +262,26 @@ export type Step = {
 } & Action;
 
 /**
- * Faults that a seeded nemesis draws from, one at a time; they become steps before the run begins.
+ * Faults that are picked at random, one at a time, by the run's seed. They are turned into steps
+ * before the run begins.
  */
 export interface RandomFaults {
   readonly faults: readonly FaultSpec[];
+  /** How many faults are injected. */
   readonly times: number;
   /** From the healing of one to the next. */
   readonly every: Range;
+  /** How long each fault lasts. */
   readonly for: Range;
 }
 
 /** Changes to the servers of docker-compose.yml. */
 export interface Servers {
-  /** How many independent Redis. */
+  /** The number of independent Redis servers. */
   readonly independent?: number;
   /** Settings of every node that keeps the lock's keys: redis.conf names and values. */
   readonly redis?: Readonly<Record<string, string>>;
-  /** Settings of single nodes, beside those. */
+  /** Further settings of single nodes, by the node's name. */
   readonly nodes?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /**
    * Timing parameters of the sentinels in milliseconds, by their names in SENTINEL DEBUG. They
@@ -283,8 +301,8 @@ export interface Recovery {
 }
 
 /**
- * Kinds of lock that an expectation may speak of: `fenced` hands out tokens, a `lease` ends by
- * itself, a `session` does not.
+ * Kinds of lock that may have their own expectation. A `fenced` lock hands out fencing tokens, a
+ * `lease` lock ends by itself after some time, and a `session` lock does not.
  */
 export const LOCK_KINDS = ['fenced', 'lease', 'session'] as const;
 export type LockKind = (typeof LOCK_KINDS)[number];
@@ -318,6 +336,7 @@ export interface Story {
   readonly inTurn?: true;
   readonly random?: RandomFaults;
   readonly recovery: Recovery;
+  /** What the run must have seen in order to count, such as a fault while the lock is held. */
   readonly coverage: CoverageDemand;
   /** What any lock on this topology is expected to do, unless the scenario names the lock. */
   readonly expect: Expectation;
@@ -337,11 +356,11 @@ export interface Scenario {
   readonly name: string;
   /** One sentence for `redlock-chaos list`. */
   readonly sentence: string;
-  /** The story, in two sentences or a few. */
+  /** A description of what happens, in a few sentences. */
   readonly story: string;
   /** Papers, articles, issues. */
   readonly sources: readonly string[];
-  /** The locks that are run, in this order, where none is named. Those of `broken` follow. */
+  /** The locks that are run, in this order, if the user names none. Those of `broken` follow. */
   readonly locks: readonly string[];
   readonly stories: Partial<Readonly<Record<TopologyKind, Story>>>;
   /** Expectations of locks by name, where they differ from their story's. */
@@ -351,9 +370,10 @@ export interface Scenario {
 }
 
 /**
- * Tells a story once, for all servers with these abilities. That includes kinds of server that are
- * added later. Spread the result into `stories`, where a later entry replaces an earlier one: `{
- * ...wherever(['consensus'], story), consul: slower }`.
+ * Uses one story for all topologies with these abilities, including kinds of server that are added
+ * later. Spread the result into `stories`, where a later entry replaces an earlier one:
+ *
+ *     { ...wherever(['consensus'], story), consul: slower }
  */
 export const wherever = (
   abilities: readonly Ability[],
@@ -379,27 +399,29 @@ export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'tr
 export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
   steps.flatMap((step) => ('trial' in step && step.trial.data) || []);
 
-/** Such a story has no witness of holds, and is judged by the invariants alone. */
+/**
+ * Whether the story tests the user's data. It then records no holds, and is judged by the user's
+ * invariants alone.
+ */
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 
 export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =>
   Math.max(hold[1], ...Object.values(roles).map((role) => role.hold?.[1] ?? 0));
 
-/** All faults of a story: those that may be drawn at random, and those of its steps. */
+const faultsOfStep = (step: Step): FaultSpec[] => {
+  if ('inject' in step) return [step.inject];
+  return 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [];
+};
+
+/** All faults of a story: those that may be picked at random, and those of its steps. */
 export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
   ...(random?.faults ?? []),
-  ...steps.flatMap((step) =>
-    'inject' in step
-      ? [step.inject]
-      : 'trial' in step && typeof step.trial.fault === 'object'
-        ? [step.trial.fault]
-        : [],
-  ),
+  ...steps.flatMap(faultsOfStep),
 ];
 
 /**
- * Whether a Redis is killed, and what it keeps on its disk decides whether it still has the lock's
- * keys: no other server sends them to it.
+ * Whether the story kills a Redis that has no primary to copy its keys from. Its own disk then
+ * decides whether it still has the lock's keys.
  */
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
   (topology === 'single' || topology === 'independent') &&

@@ -1,6 +1,11 @@
 /**
- * A service: a program that is tested as it is. It takes its locks by itself, and neither takes
- * orders nor writes the events file.
+ * Describes a service: a user's program that is tested as it is, without a change to its code. It
+ * takes its locks by itself, and does not follow the test's orders. The test starts several
+ * instances (copies) of it, and needs some evidence of its holds, the times in which a copy is in
+ * the critical section. That evidence is called the witness.
+ *
+ * `ServiceOptions` is what the user states, and `ServiceTraits` is what a first run, the preflight,
+ * finds out.
  */
 
 import type { ApplicationTraits } from './application.ts';
@@ -26,8 +31,9 @@ export interface ServiceOptions {
   readonly enter?: readonly string[];
   readonly exit?: readonly string[];
   /**
-   * The route of the work address that it calls under its lock, such as
-   * `POST /orders/{key}/charge`. Default: every call, and its path is the key.
+   * The route that it calls under its lock on the work address (the test's HTTP endpoint that
+   * stands for the protected work), such as `POST /orders/{key}/charge`. Default: every call, and
+   * its path is the key.
    */
   readonly call?: string;
   /** The field of such a call that has the key, such as `body.order`. */
@@ -85,8 +91,8 @@ export interface ServiceLocks {
   /** Their keys, with at most one `*`. */
   readonly pattern: string;
   /**
-   * How many parts the keys had that were seen. A key with another number belongs to something
-   * else. Absent in the runs of older versions.
+   * The numbers of parts (see `countParts`) of the keys that were seen. A key with another number
+   * is not one of its locks. Absent in the runs of older versions.
    */
   readonly parts?: readonly number[];
   /**
@@ -101,6 +107,7 @@ export interface ServiceLocks {
   readonly releases: readonly string[];
 }
 
+/** How to read the holds of a service from its log. */
 export interface ServiceLog {
   /** Lines of the preflight. Each run recognises the format from them. */
   readonly sample: readonly string[];
@@ -137,9 +144,13 @@ export interface ServiceTraits {
   readonly application?: ApplicationTraits;
 }
 
-export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witness =>
-  callsWork ? 'work' : log ? 'log' : application ? 'events' : 'requests';
+export const witnessOf = ({ callsWork, log, application }: ServiceTraits): Witness => {
+  if (callsWork) return 'work';
+  if (log) return 'log';
+  return application ? 'events' : 'requests';
+};
 
+/** Whether the key matches a pattern with at most one `*`, such as `order:*`. */
 export const matchesPattern = (pattern: string, key: string): boolean => {
   const [prefix = '', suffix] = pattern.split('*');
   if (suffix === undefined) return key === pattern;
@@ -148,10 +159,10 @@ export const matchesPattern = (pattern: string, key: string): boolean => {
   );
 };
 
-/** `order`, `:` and `7` for `order:7`. */
+/** Splits a key, and keeps the separators: `order:7` gives `order`, `:` and `7`. */
 export const partsOf = (key: string): string[] => key.split(/([:/{}|#.]|(?<=\D)[-_](?=\d))/);
 
-/** Counts only the separators that an ID does not contain. */
+/** The number of parts of a key. It splits only at separators that do not occur inside an ID. */
 export const countParts = (key: string): number => key.split(/[:/|#]/).length;
 
 export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolean =>
@@ -161,8 +172,8 @@ export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolea
 export const serviceOutputOf = (copy: string): string => `${copy}.out`;
 
 /**
- * The value of `--job-deadline` or `--grace`.
- * @throws UsageError
+ * Parses the value of `--job-deadline` or `--grace`, such as `30s`.
+ * @throws UsageError if it is unreadable or out of range
  */
 export const timeIn = (option: string, text: string | undefined): Millis | undefined => {
   if (text === undefined) return undefined;

@@ -1,22 +1,26 @@
 /**
- * One part of a command that `--shard` splits over several machines, and a description of the whole
- * command.
+ * Describes one part of a command that `--shard` splits over several machines. Each part stores
+ * this with its results, so that the `merge` command can check that the parts belong together, and
+ * that none is missing.
  */
 
+/** One run of the whole command. */
 export interface SharedRun {
   readonly scenario: string;
   readonly lock: string;
+  /** The number of the repetition, with `--trials`. */
   readonly trial?: number;
-  /** The part that makes it, from 1. */
+  /** The number of the shard that executes this run, from 1. */
   readonly shard: number;
 }
 
 export interface Shard {
-  /** From 1. */
+  /** The number of this shard, from 1. */
   readonly index: number;
   readonly total: number;
   /**
-   * Options that decide how runs come out, as they were typed: parts of one command have the same.
+   * The options that affect the results, as they were typed. All shards of one command must have
+   * the same.
    */
   readonly options: Readonly<Record<string, string>>;
   /** All runs of the command, in order, so that `merge` can name the missing ones. */

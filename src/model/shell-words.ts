@@ -1,4 +1,7 @@
-/** Writes a command so that a shell reads the same words. */
+/**
+ * Joins the arguments of a command into one line that can be pasted into a POSIX shell. An argument
+ * with special characters is put in single quotes.
+ */
 const PLAIN = /^[\w./:=@%+,-]+$/;
 
 export const shellWords = (words: readonly string[]): string =>

@@ -1,10 +1,13 @@
-/** Which encoding a text file is in, as people and their tools save it. */
+/**
+ * Detects whether a text file is UTF-8 or UTF-16, and decodes it. Users' files are not always
+ * UTF-8: for example, `>` in Windows PowerShell writes UTF-16.
+ */
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
- * How files begin that are not plain UTF-8: with a mark, or with a first character that takes two
- * bytes.
+ * The first bytes of files that are not plain UTF-8. They are a byte order mark, whose length is
+ * `mark`, or the `{` of a JSON file in two bytes.
  */
 const FILE_SIGNATURES: readonly {
   readonly bytes: readonly number[];
@@ -27,7 +30,7 @@ export const encodingOf = (
     mark: 0,
   };
 
-/** `>` in Windows PowerShell writes UTF-16. */
+/** Decodes a whole file, without its byte order mark. */
 export const decodeText = (bytes: Uint8Array): string => {
   const { encoding, mark } = encodingOf(bytes);
   return new TextDecoder(encoding).decode(bytes.subarray(mark));

@@ -1,4 +1,7 @@
-/** A limit on what was measured, as people write it: `wait.p99 < 500 ms`, `success > 20 %`. */
+/**
+ * Parses thresholds. A threshold is a limit that the user sets on a measurement of a run, such as
+ * `wait.p99 < 500 ms` or `success > 20 %`. A run that misses one fails.
+ */
 import { UsageError } from './errors.ts';
 
 /** The units of limits, each with its factor to the unit in which limits are compared. */
@@ -16,13 +19,13 @@ export const METRICS = {
   'wait.p95': 'time',
   'wait.p99': 'time',
   'wait.max': 'time',
-  /** Attempts that were granted. */
+  /** The share of attempts that were granted. */
   success: 'share',
-  /** Grants. */
+  /** Grants per second. */
   rate: 'rate',
   /** From the healing of a fault to the next grant. */
   'recovery.max': 'time',
-  /** Somebody wanted the lock, and nobody was granted it. */
+  /** The longest time in which somebody wanted the lock, and nobody was granted it. */
   'ungranted.max': 'time',
   /** What was left of a lease when it was handed out. */
   'left.min': 'time',
@@ -36,6 +39,7 @@ export type Metric = keyof typeof METRICS;
 export interface Threshold {
   readonly text: string;
   readonly metric: Metric;
+  /** True for `<`, where the measurement must stay below the limit. False for `>`. */
   readonly below: boolean;
   /** In milliseconds, percent, or times a second. */
   readonly limit: number;

@@ -1,6 +1,6 @@
 /**
- * Repeats what no event announces. Waking a thread costs more than most of these tasks, so all
- * tasks with the same interval share one timer.
+ * Runs polling tasks at an interval. Waking the thread costs more than most of these tasks do, so
+ * all tasks with the same interval share one timer.
  */
 import type { Millis } from './time.ts';
 

@@ -1,4 +1,8 @@
-/** Time as this project speaks of it: branded units, and the only place that reads a clock. */
+/**
+ * Units of time, and the only code that reads a clock. `Millis` and `Nanos` are plain numbers with
+ * a brand, so that the compiler notices when they are mixed up. The events of a run are timed in
+ * nanoseconds since its origin, which is a reading of the monotonic clock at its start.
+ */
 
 /** A duration in milliseconds. */
 export type Millis = number & { readonly unit?: 'ms' };

@@ -1,7 +1,9 @@
 /**
- * Every duration that the judge allows for, with its reason. A rule uses one of these, or derives
- * its own from them. A story that must outlast a tolerance derives its wait from it too. Changing a
- * value changes the verdicts of stored runs.
+ * All tolerances of the judge, which decides from a run's history whether a lock has failed.
+ * Measurements are imprecise and correct locks need time, so each rule allows some slack before it
+ * blames a lock. It uses one of these durations, or derives its own from them. A scenario that must
+ * outlast a tolerance derives its wait from it too. Changing a value changes the verdicts of stored
+ * runs.
  */
 import { type Nanos, nanos } from './time.ts';
 
@@ -19,7 +21,7 @@ export const SHORTEST_GAP: Nanos = nanos(50);
 /** A line of a program's output or log is read up to this long after the event that it reports. */
 export const OUTPUT_DELAY: Nanos = nanos(50);
 /**
- * A change on a server, a closed connection or the line of a self-driven program is recorded up to
+ * A change on a server, a closed connection or a line in a program's events file is recorded up to
  * this late.
  */
 export const RECORDING_LAG: Nanos = nanos(250);
@@ -32,8 +34,8 @@ export const SAMPLING_DELAY: Nanos = nanos(1_000);
 // How long a correct lock and its servers may take.
 
 /**
- * A request without a fault is answered within this time. So closer requests were under way
- * together, and a lease is seen up to this long after it began.
+ * A request without a fault is answered within this time. So two requests that are closer than this
+ * were under way together, and a lease is seen up to this long after it began.
  */
 export const ROUND_TRIP: Nanos = nanos(100);
 /**
@@ -69,8 +71,8 @@ export const BACKOFF: Nanos = nanos(5_000);
  */
 export const TIME_TO_FOLLOW: Nanos = nanos(20_000);
 /**
- * Stands in for a lease or session of unknown length. A longer time to live may be a mere clean-up
- * behind such a lease.
+ * The lease that is assumed if a lease or session has an unknown length. A longer time to live may
+ * only be there to clean up behind such a lease.
  */
 export const ASSUMED_LEASE: Nanos = nanos(3_000);
 
@@ -87,8 +89,8 @@ export const renewalInterval = (lease: number): number => lease / 3;
  */
 export const leastRemaining = (lease: number): number => lease / 2;
 /**
- * A lease that lasted this long has run its course: its start is known only roughly, and some locks
- * allow for drift.
+ * A lease that has lasted this long counts as over, since its start is known only roughly, and some
+ * locks allow for clock drift.
  */
 export const nearlyAll = (lease: number): number => 0.9 * lease;
 /** A leader may finish its present work after a refused renewal. */

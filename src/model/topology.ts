@@ -1,9 +1,18 @@
-/** The arrangements of servers that a lock is made for. */
+/**
+ * The topologies that a lock can be tested on, and the types for addressing their servers. A
+ * topology (or arrangement) is a named set of servers, such as `single` for one Redis, or
+ * `sentinel` for a primary with replicas and sentinels. The tables here merge the layouts that the
+ * kinds of server declare.
+ *
+ * A contender (a process that competes for the lock) reaches each server through a link, which is a
+ * proxy at which the test injects network faults.
+ */
 import { LAYOUTS } from '../servers/layouts.ts';
 import type { Ability, Arrangement, RoleDefinition } from './layout.ts';
 
 export type { Ability, Arrangement, QuorumRule } from './layout.ts';
 
+/** The keys of every member of a union. `keyof` alone would give only the shared ones. */
 type KeyOfAny<T> = T extends unknown ? keyof T : never;
 
 /** What a server does, as its `redlock-chaos.role` label in docker-compose.yml says. */
@@ -31,13 +40,14 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
 );
 export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
 
+/** Whether the servers of this topology have the ability. */
 export const can = (topology: TopologyKind, ability: Ability): boolean =>
   ARRANGEMENTS[topology].abilities.includes(ability);
 
 /** Whether a lock for one arrangement can usually be tried on the other. */
-export const isSameKindOfServer = (one: TopologyKind, other: TopologyKind): boolean =>
-  (can(one, 'redis') && can(other, 'redis')) ||
-  LAYOUTS.some(({ arrangements }) => one in arrangements && other in arrangements);
+export const isSameKindOfServer = (a: TopologyKind, b: TopologyKind): boolean =>
+  (can(a, 'redis') && can(b, 'redis')) ||
+  LAYOUTS.some(({ arrangements }) => a in arrangements && b in arrangements);
 
 /** A place to connect to. */
 export interface Address {
@@ -53,21 +63,24 @@ export interface Credentials {
   readonly username?: string;
   readonly password?: string;
   readonly db?: number;
-  /** The name that stands in its certificate: its address is another behind a proxy. */
+  /**
+   * The name in the server's certificate. It must be given, since the client connects to the
+   * address of a proxy.
+   */
   readonly tls?: { readonly servername: string };
 }
 
 export type Endpoint = Address & Credentials;
 
-/** An unknown kind is returned unchanged. */
+/** The name of a topology in reports. An unknown kind is returned unchanged. */
 export const topologyInWords = (kind: string): string =>
   Object.hasOwn(ARRANGEMENTS, kind) ? ARRANGEMENTS[kind as TopologyKind].words : kind;
 
 /** The servers as a lock sees them, through its contender's own links. */
 export interface LockServers {
   /**
-   * The data nodes, by name, each through the contender's link. `untapped`: the link without its
-   * tap, for requests that are not the lock's.
+   * The servers that store keys, each with the address of the contender's link. `untapped` reaches
+   * the link without the proxy that records requests, and is for requests that are not the lock's.
    */
   readonly nodes: readonly {
     readonly name: string;

@@ -1,6 +1,9 @@
 /**
- * How the nemesis acts at the tap: it sets a trap for one request of a contender, and decides what
- * happens to it.
+ * The interface for injecting a fault at one exact request. The tap is the proxy through which a
+ * contender (a process that competes for the lock) talks to the servers. A trap tells it to catch a
+ * certain request, such as "the second lock request of c1". When that request comes, the trap
+ * springs: the tap holds back the request or its reply. The test then closes the connection,
+ * answers with an error, or lifts the trap to let the traffic go on.
  */
 import type { Topic } from './conversation.ts';
 
@@ -10,9 +13,9 @@ export interface TrapSpec {
   readonly nodes?: readonly string[];
   /** Only requests with one of these topics count. */
   readonly topics: readonly Topic[];
-  /** Only requests of this shape count. */
+  /** Only requests of this shape (their text without values, such as `SET NX`) count. */
   readonly shape?: string;
-  /** Requests on these key families do not count. */
+  /** Requests on these key families (see `keyFamilyOf`) do not count. */
   readonly notOn?: readonly string[];
   /** It springs at the `count`-th such request from now on. */
   readonly count: number;
@@ -35,8 +38,8 @@ export interface TrapSpec {
 }
 
 /**
- * A request's first key without its numbers and ids, such as `worker:*:alive`. Empty if it has no
- * key.
+ * A request's first key, with `*` in place of its numbers and ids: `worker:17:alive` gives
+ * `worker:*:alive`. Empty if the request has no key.
  */
 export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
   (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) =>

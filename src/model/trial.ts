@@ -1,6 +1,12 @@
 /**
- * A trial injects a fault at one request of one contender, and then checks that the lock still
- * works.
+ * Describes a trial: a short, directed experiment that injects one fault at one request of one
+ * contender (a process that competes for the lock), and then checks that the lock still works. For
+ * example: while c1 releases the lock, hold its first request back until its lease is over, and let
+ * c2 in meanwhile.
+ *
+ * The victim is the contender that the fault hits, and the rival is the one that competes with it.
+ * The tap is the proxy that can catch a single request. A "fault of the catalogue" is an ordinary
+ * fault, such as a kill or a pause.
  */
 
 import type { DataTrial } from './data.ts';
@@ -12,14 +18,15 @@ import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 export const VICTIM = 'c1';
 export const RIVAL = 'c2';
 /**
- * It joins a queue behind the victim, takes over from a dead rival, reads beside the victim, or
- * uses another lock name.
+ * The third contender. Depending on the trial, it joins a queue behind the victim, takes over from
+ * a dead rival, reads beside the victim, or uses another lock name.
  */
 export const THIRD = 'c3';
-/** The second asker of the victim's process. */
+/** A second thread or task in the victim's process. */
 export const SIBLING = 'c1/2';
 
 /**
+ * What the victim is doing when the fault comes.
  * - `starting`: its process is new, and connects and asks for the first time.
  * - `acquiring`: it asks for a free lock.
  * - `waiting`: it asks for a taken lock, and waits or gives up.
@@ -51,6 +58,7 @@ export const REQUEST_FAULTS = [
 export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
 /**
+ * How long the fault lasts.
  * - `moment`: shorter than usual timeouts. A fault of the tap hits only the request's connection;
  *   for any longer time it hits all.
  * - `lease`: until the contender's lease or session is over.
@@ -60,22 +68,22 @@ export const TRIAL_LENGTHS = ['moment', 'lease', 'timeouts'] as const;
 export type TrialLength = (typeof TRIAL_LENGTHS)[number] | Millis;
 
 /**
- * An experiment that shows a bug by the lock's behaviour, on any server. It takes the place of the
- * aftermath.
+ * A probe is an experiment that shows a bug by the lock's behaviour alone, so it works on any
+ * server. It replaces the usual check after the fault.
  * - `release`: a rival asks after a release.
- * - `health`: the victim works for long, in the phase `waiting` after a long wait, and then stays
- *   idle.
+ * - `health`: the victim works for a long time (in the phase `waiting`, after a long wait), and
+ *   then stays idle.
  * - `takeover`: a holder dies after long work, a long wait or, in the phase `acquiring`, several
  *   holds. After a fault of the victim, the next holder dies.
  * - `names`: the third contender uses another lock name during a hold.
- * - `readers`: the third contender reads beside the victim for long. One of them leaves, and the
- *   rival asks to write.
+ * - `readers`: the third contender reads beside the victim for a long time. One of them leaves, and
+ *   the rival asks to write.
  */
 export const PROBES = ['release', 'health', 'takeover', 'names', 'readers'] as const;
 
 /**
- * The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are
- * controls.
+ * The rounds of the probes, as the history names them. `fresh-takeover` and `one-name` are control
+ * experiments, with which the other rounds are compared.
  */
 export const ROUNDS = [
   'release',
@@ -139,8 +147,9 @@ export interface Trial {
 }
 
 /**
- * The requests that trials aim at, apart from heartbeats. Any request of a new process may matter
- * to its lock, and so may any of an application whose phases are not known.
+ * The topics of the requests that trials aim at, apart from heartbeats. Usually these are the
+ * lock's own requests, and bytes that the tap cannot parse. But any request of a new process may
+ * matter to its lock, and so may any request of an application whose phases are not known.
  */
 export const sweptTopics = (
   { witness }: { readonly witness?: Witness } = {},
@@ -170,22 +179,24 @@ const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
 export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
 
 /**
- * While a waiter has a long fault and the holder stays, a third contender lines up behind it, if
- * the run has one.
+ * Whether a third contender, if the run has one, lines up behind the victim. It does while a
+ * waiting victim has a long fault and the holder stays inside.
  */
 export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial): boolean =>
   phase === 'waiting' && fault !== undefined && lasts !== 'moment' && rival !== 'gone';
 
-/** The askers that the trial directs. */
+/** The contenders that take part in the trial. */
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),
   ...(thirdRoleOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
 ];
 
-const SHORTEST_LONG = 4_000;
-const LONGEST_LONG = 45_000;
+const MIN_LONG_DURATION = 4_000;
+const MAX_LONG_DURATION = 45_000;
 
-/** Long work, or a long wait: so many leases, within a floor and a ceiling. */
+/**
+ * The duration of long work or of a long wait: this many leases, within a minimum and a maximum.
+ */
 export const longerThan = (lease: Millis, leases: number): Millis =>
-  Math.min(LONGEST_LONG, Math.max(SHORTEST_LONG, leases * lease));
+  Math.min(MAX_LONG_DURATION, Math.max(MIN_LONG_DURATION, leases * lease));

@@ -1,4 +1,9 @@
-/** What a run comes to: one verdict, from the results of the checks. */
+/**
+ * The types for the result of a run. The judge applies several checks, such as `mutual-exclusion`,
+ * to the run's history (its event log). Each check gives a `CheckResult` with its findings, and
+ * together they give one verdict. These objects are stored in `result.json` and printed by
+ * `--json`, so their field names are a public format.
+ */
 import type { Breach } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
@@ -6,13 +11,22 @@ import type { Asked } from './question.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 
-/** In order of precedence: the first that applies is the run's. */
+/**
+ * The first of these that applies is the run's verdict.
+ * - `violated`: a safety check failed.
+ * - `unknown`: a check could not be made, or the history is damaged.
+ * - `inconclusive`: the run did not test what it was meant to.
+ * - `unavailable`: the lock stopped granting, or missed a threshold.
+ * - `holds`: the lock passed.
+ */
 export type Verdict = 'violated' | 'unknown' | 'inconclusive' | 'unavailable' | 'holds';
 
 /**
- * pass: looked, and found nothing wrong. fail: a safety or liveness violation, as the check
- * decides. inconclusive: what it saw proves nothing either way. unknown: it could not look. info:
- * it only informs.
+ * - `pass`: the check found nothing wrong.
+ * - `fail`: it found a violation of safety or liveness.
+ * - `inconclusive`: what it saw proves nothing either way.
+ * - `unknown`: it could not be made.
+ * - `info`: it only informs.
  */
 export type CheckVerdict = 'pass' | 'fail' | 'inconclusive' | 'unknown' | 'info';
 
@@ -25,7 +39,7 @@ export interface Quote {
   readonly text: string;
 }
 
-/** One thing that a check found, with where in the history it stands. */
+/** One thing that a check found, with its place in the history. */
 export interface Finding {
   readonly check: CheckName;
   readonly class?: ViolationClass;
@@ -47,8 +61,8 @@ export interface Finding {
   /** It happened between two holds that overlapped, and so belongs to their overlap. */
   readonly ofOverlap?: boolean;
   /**
-   * It fails nothing, and yet the lock has not survived. A label for the answer, such as
-   * `job overdue`.
+   * Set if the finding fails no check, but the lock should not be reported as having survived. It
+   * is a label for the summary, such as `job overdue`.
    */
   readonly caveat?: string;
   /**
@@ -57,12 +71,13 @@ export interface Finding {
    */
   readonly withoutFault?: true;
   /**
-   * The duty that the lock broke, and the lines that prove it. It is never a limit of the lock's
-   * kind.
+   * The rule that the lock broke, and the lines that prove it. This is always a bug, and never a
+   * limit that all locks of its kind have.
    */
   readonly breach?: Breach;
 }
 
+/** The findings that have a `caveat`. */
 export const caveatsIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ caveat }) => caveat));
 
@@ -76,15 +91,15 @@ export interface CheckResult {
   /** The same by contender, or by step of the story, where the check tells them apart. */
   readonly by?: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
   /**
-   * All findings were counted in `values`; the first 100 and the longest of each class and key are
+   * `values` counts all findings. Only the first 100, and the longest of each class and key, are
    * kept here.
    */
   readonly findings: readonly Finding[];
 }
 
 /**
- * Figures that limits and reports ask for by name: they stand among the `values` of the check that
- * measures them. `null`: there was nothing to measure.
+ * By check: the names of its `values` that thresholds and reports rely on. Such a value is `null`
+ * if there was nothing to measure.
  */
 interface Figures {
   readonly thresholds:
@@ -101,6 +116,7 @@ interface Figures {
   readonly coverage: 'grants' | 'attempts';
 }
 
+/** Addresses one such value, as in `['coverage', 'grants']`. */
 export type Figure = {
   readonly [C in keyof Figures]: readonly [check: C, name: Figures[C]];
 }[keyof Figures];
@@ -120,11 +136,11 @@ export const figureIn = (
   checks: readonly Pick<CheckResult, 'name' | 'values'>[],
   [check, name]: Figure,
 ): number | undefined => {
-  const value = checks.find((one) => one.name === check)?.values[name];
+  const value = checks.find((result) => result.name === check)?.values[name];
   return typeof value === 'number' ? value : undefined;
 };
 
-/** What was done, and how long it took: the report's first lines. */
+/** One stage of a run, and how long it took. These are the report's first lines. */
 export interface Phase {
   readonly name: 'topology' | 'workload' | 'faults' | 'checks' | 'removal';
   readonly ok: boolean;
@@ -132,7 +148,7 @@ export interface Phase {
   readonly took: Millis;
 }
 
-/** One of several runs that make one result. */
+/** One of the runs behind a result, if the run was repeated. */
 export interface RunAttempt {
   readonly seed: string;
   readonly verdict: Verdict;
@@ -155,9 +171,12 @@ export interface RunResult {
   readonly seed: string;
   /** 1, 2, … where a run is repeated. */
   readonly trial?: number;
-  /** The question that its story asks. Absent if it asks none, or if only the history was read. */
+  /**
+   * The user's question that the run answers. Absent if it answers none, or if only the history was
+   * read.
+   */
   readonly asked?: Asked;
-  /** The evidence of a service's holds. */
+  /** What showed when a service held its lock, such as its log or its requests. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */
   readonly lockNotFound?: true;
@@ -178,8 +197,8 @@ export interface RunResult {
   readonly inShort?: string;
   /**
    * If the lock failed: the violations that a lock of this kind can avoid, such as
-   * `mutual-exclusion:overrun`. Empty if our own lock fails in the same way. Absent if the history
-   * names no such lock. Broken duties come first.
+   * `mutual-exclusion:overrun`. Empty if the built-in lock of its kind fails in the same way.
+   * Absent if the history names no such lock. Proved bugs come first.
    */
   readonly mistakes?: readonly string[];
   /** If the lock failed without breaking a duty: the precaution that would have prevented it. */
@@ -199,6 +218,7 @@ export interface RunResult {
   readonly phases: readonly Phase[];
   readonly versions: Readonly<Record<string, string>>;
   readonly images: Readonly<Record<string, string>>;
+  /** The number of lines in the history. */
   readonly events: number;
   readonly folder: string;
   /**

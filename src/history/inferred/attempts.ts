@@ -1,6 +1,11 @@
 /**
- * Groups the requests of one process for one key into attempts. An attempt is a run of requests
- * that follow each other without a pause.
+ * Groups the requests that one process sent for one key into attempts to take the lock. An
+ * application does not report its attempts, so infer-turns.ts reconstructs them from the recorded
+ * requests.
+ *
+ * An attempt is a series of requests without a pause between them. For example, `SETNX` followed at
+ * once by `EXPIRE` is one attempt, while two `SETNX` to the same server are two. An entry is what a
+ * request has stored on a server, such as a key or a place in a queue.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -28,48 +33,63 @@ export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traf
   reply?.at ??
   traffic
     .connectionsOf(by, at, NEVER)
-    .find((one) => one.connection === connection && one.state === 'closed')?.at ??
+    .find((line) => line.connection === connection && line.state === 'closed')?.at ??
   NEVER;
 
-/** `mayAsk`: whether a request can begin an attempt. */
+/** The requests that created entries, with those entries. */
+type EntriesByRequest = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
+
+/** Whether the request belongs to this attempt, and does not begin a new one. */
+const continues = (attempt: Attempt, request: Exchange, createdBy: EntriesByRequest): boolean => {
+  // A waiter keeps its place in a queue for as long as it waits, whatever it reads meanwhile.
+  const isQueued =
+    attempt.entries.some((entry) => entry.created.queued && entry.to > request.at) &&
+    !createdBy.has(request);
+  if (isQueued) return true;
+  const isRepeat = attempt.requests.some(
+    (earlier, index) =>
+      (index === 0 || createdBy.has(earlier)) &&
+      earlier.shape === request.shape &&
+      earlier.node === request.node,
+  );
+  return !isRepeat && request.at - attempt.to < ROUND_TRIP;
+};
+
+/** Begins an attempt with this request. The previous attempt ends there at the latest. */
+const beginAttempt = (request: Exchange, previous: Attempt | undefined): Attempt => {
+  if (previous) previous.to = Math.min(previous.to, request.at);
+  return { requests: [request], entries: [], from: request.at, to: request.at };
+};
+
+/** The attempts in the order of time. `mayAsk` says whether a request can begin an attempt. */
 export const attemptsIn = (
   { requests, entries, holds }: KeyActivity,
   mayAsk: (request: Exchange) => boolean,
   traffic: Traffic,
 ): Attempt[] => {
   const createdBy = grouped(entries, ({ created }) => created.exchange);
-  // No attempt spans the start or the end of a hold.
-  const bounds = holds.flatMap(({ from, to }) => [from, to]).toSorted((one, other) => other - one);
+  // No attempt spans the start or the end of a hold. The next such time is last in this list.
+  const bounds = holds.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => b - a);
+  const nextBound = (): Nanos => bounds.at(-1) ?? NEVER;
   const attempts: Attempt[] = [];
   let open: Attempt | undefined;
   for (const request of requests) {
-    for (; (bounds.at(-1) ?? NEVER) < request.at; bounds.pop()) open = undefined;
+    while (nextBound() < request.at) {
+      bounds.pop();
+      open = undefined;
+    }
     const created = createdBy.get(request) ?? [];
-    const isRepeat = open?.requests.some(
-      (earlier, index) =>
-        (index === 0 || createdBy.has(earlier)) &&
-        earlier.shape === request.shape &&
-        earlier.node === request.node,
-    );
-    // A waiter keeps its place in a queue for as long as it waits, whatever it reads meanwhile.
-    const isQueued =
-      open?.entries.some((entry) => entry.created.queued && entry.to > request.at) &&
-      created.length === 0;
-    if (open && (isQueued || (!isRepeat && request.at - open.to < ROUND_TRIP))) {
+    if (open && continues(open, request, createdBy)) {
       open.requests.push(request);
     } else if (created.length > 0 || mayAsk(request)) {
-      if (open) open.to = Math.min(open.to, request.at);
-      open = { requests: [request], entries: [], from: request.at, to: request.at };
+      open = beginAttempt(request, open);
       attempts.push(open);
     } else {
       continue;
     }
     open.entries.push(...created);
     const waitsUntil = created.flatMap((entry) => (entry.created.queued ? entry.to : []));
-    open.to = Math.min(
-      bounds.at(-1) ?? NEVER,
-      Math.max(open.to, settledAt(request, traffic), ...waitsUntil),
-    );
+    open.to = Math.min(nextBound(), Math.max(open.to, settledAt(request, traffic), ...waitsUntil));
   }
   return attempts;
 };

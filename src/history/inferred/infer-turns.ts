@@ -1,13 +1,16 @@
 /**
- * An application reports only its holds. This infers the rest of each turn from its requests, so
- * that the duties judge it as they judge a program:
+ * Reconstructs how an application used its lock. A turn is one attempt to take the lock, with the
+ * hold (the time in the critical section) and the release if it succeeds. An application reports
+ * only its holds, so this file infers the rest from its recorded requests. The judge can then apply
+ * the same rules as to a program that reports everything. These are two turns:
  *
  *     SET NX → nil      SET NX → OK    enter … exit    DEL → 1
  *     └─ refused ─┘     └───────────────── held ─────────────┘
  *
- * Requests do not show which thread sent them, or what a copy does beside its work. So a doubt
- * favours the application: a hold gets any grant that can explain it, and a copy may use its grant
- * until it sends a release.
+ * A grant shows as an entry, which is a key or a field that the process has stored on a server.
+ * Requests do not show which thread sent them, or what an instance does beside its work. So every
+ * doubt is resolved in the application's favour: a hold gets any grant that can explain it, and an
+ * instance may use its grant until it sends a release.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -29,7 +32,7 @@ import {
 } from './key-activity.ts';
 import { serverKeysOf } from './server-keys.ts';
 
-/** The process had received this grant, and had not released it by then. */
+/** Whether the process had received this grant by that time, and had not released it. */
 const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
   entry.created.earliestAt <= at &&
   (entry.to >= at ||
@@ -38,11 +41,16 @@ const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
 class TurnInference {
   readonly #lock: FoundLock;
   readonly #evidence: Evidence;
+  /**
+   * The shapes (texts without values, such as `DEL`) of the requests that release and renew the
+   * lock.
+   */
   readonly #releases: ReadonlySet<string>;
   readonly #renewals: ReadonlySet<string>;
   /** The attempts that have led to a hold. */
   readonly #used = new Set<Attempt>();
   readonly all: Turn[] = [];
+  /** For each reported hold: the inferred turn that replaces it. */
   readonly ofHold = new Map<HeldTurn, HeldTurn>();
 
   constructor(lock: FoundLock, evidence: Evidence) {
@@ -52,20 +60,28 @@ class TurnInference {
     this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
 
+  /** Infers all turns of one process for one key. */
   add(activity: KeyActivity): void {
     const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
       !unlocks && !this.#releases.has(shape) && !this.#renewals.has(shape);
     const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
+    const held = this.#addHeldTurns(attempts, activity);
+    this.#addTurnsWithoutHold(attempts, held, activity);
+  }
+
+  /** Matches each hold with the attempt that led to it, and returns the resulting turns. */
+  #addHeldTurns(attempts: readonly Attempt[], activity: KeyActivity): SpanIndex<Turn> {
     const held: HeldTurn[] = [];
-    let earlier = [] as Attempt[];
+    let earlier: Attempt[] = [];
     let seen = 0;
     for (const hold of activity.holds) {
       const count = Math.max(seen, countBefore(attempts, hold.from));
-      // A grant may wait for its hold while another thread enters. A refusal explains only the next
-      // hold.
+      // An unused grant stays a candidate, since it may wait for its hold while another thread
+      // enters. A refused attempt can only explain the next hold.
       const isSpare = (attempt: Attempt): boolean =>
         !this.#used.has(attempt) && attempt.entries.some((entry) => mayRelyOn(entry, hold.from));
-      [earlier, seen] = [[...earlier.filter(isSpare), ...attempts.slice(seen, count)], count];
+      earlier = [...earlier.filter(isSpare), ...attempts.slice(seen, count)];
+      seen = count;
       const turn = this.#turnOf(hold, held.at(-1), earlier, activity);
       if (turn !== held.at(-1)) held.push(turn);
       this.ofHold.set(hold, turn);
@@ -75,11 +91,19 @@ class TurnInference {
       this.#end(turn, turn.entered.at, held[index + 1]?.from ?? NEVER, activity);
       spans.add('', turn);
     }
-    for (const { requests, entries, to } of attempts.filter(
-      (attempt) => !this.#used.has(attempt),
-    )) {
+    return spans;
+  }
+
+  /** Makes a turn of each remaining attempt, unless it began during a turn in `held`. */
+  #addTurnsWithoutHold(
+    attempts: readonly Attempt[],
+    held: SpanIndex<Turn>,
+    activity: KeyActivity,
+  ): void {
+    const unused = attempts.filter((attempt) => !this.#used.has(attempt));
+    for (const { requests, entries, to } of unused) {
       const [{ at, line }] = requests;
-      if (spans.touching('', at).length > 0) continue;
+      if (held.touching('', at).length > 0) continue;
       const { process, key } = activity;
       const turn: Turn = {
         asker: process,
@@ -91,7 +115,7 @@ class TurnInference {
         from: at,
         to,
       };
-      // A copy may take the lock, and find no work.
+      // An instance may take the lock, and then find no work to do.
       const isGranted = entries.some(
         (entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply,
       );
@@ -109,8 +133,8 @@ class TurnInference {
   }
 
   /**
-   * `earlier`: the attempts that may have led to the hold.
-   * @returns `previous` if the hold belongs to that turn
+   * The turn of a hold. `earlier` are the attempts that may have led to it.
+   * @returns `previous`, extended, if the hold is further work of that turn
    */
   #turnOf(
     hold: HeldTurn,
@@ -121,7 +145,7 @@ class TurnInference {
     const { process, key } = activity;
     const { at } = hold.entered;
     const grants = earlier.filter(({ entries }) => entries.some((entry) => mayRelyOn(entry, at)));
-    const isBeside = previous !== undefined && previous.to > at;
+    const overlapsPrevious = previous !== undefined && previous.to > at;
     const grant =
       grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
     const isUnreleased =
@@ -140,13 +164,13 @@ class TurnInference {
       );
     }
 
-    // Without a release, the hold may be further work under a grant that has run out. That is an
-    // overrun, and no attempt.
-    const isNewAttempt = (!isUnreleased || isBeside) && !this.#isHandedOver(hold, key);
+    // Without a release, the hold may be further work under a grant that has expired. Then the
+    // holder has overrun its lease, and has made no new attempt.
+    const isNewAttempt = (!isUnreleased || overlapsPrevious) && !this.#isHandedOver(hold, key);
     const attempt = grant ?? (isNewAttempt ? earlier.at(-1) : undefined);
     const turn: HeldTurn = {
       ...hold,
-      asker: isBeside ? hold.asker : process,
+      asker: overlapsPrevious ? hold.asker : process,
       key,
       isInferred: true,
     };
@@ -158,31 +182,26 @@ class TurnInference {
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
-  /** Whether a hold without a grant of its own is further work of that turn. */
+  /** Whether a hold without a grant of its own is further work of the previous turn. */
   #continues(
     previous: HeldTurn,
     { key: work, from: at }: HeldTurn,
     { key, process }: KeyActivity,
   ): boolean {
     const { entries, turns } = this.#evidence;
-    if (
-      turns
-        .ofProcess(process, at, at)
-        .some((other) => other.key === work && other.from < at && other.to > at)
-    ) {
-      return false;
-    }
+    const overlapsSameWork = turns
+      .ofProcess(process, at, at)
+      .some((turn) => turn.key === work && turn.from < at && turn.to > at);
+    if (overlapsSameWork) return false;
     const present = entries.ofKey(key, at);
-    if (
-      present.some(
-        ({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG,
-      )
-    ) {
-      return true;
-    }
+    const keepsEarlierGrant = present.some(
+      ({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG,
+    );
+    if (keepsEarlierGrant) return true;
     const isWatched = entries.stores.every(
       (store) => entries.watchedSince(store, at) <= previous.from,
     );
+    // A leader, whose grant covers many holds, may work on after another process has taken its key.
     return (
       this.#lock.tenure === 'term' &&
       isWatched &&
@@ -191,8 +210,8 @@ class TurnInference {
   }
 
   /**
-   * A sender may take the lock for a job that another copy works on. Then the sender has a grant,
-   * and no hold.
+   * Whether another process took the lock for this hold. The sender of a job may take the lock,
+   * while another instance does the work. The sender then has a grant and no hold.
    */
   #isHandedOver({ process, from: at }: HeldTurn, key: string): boolean {
     const { entries, turns } = this.#evidence;
@@ -233,19 +252,20 @@ class TurnInference {
   }
 
   /**
-   * A turn with a grant ends with its release. Without one, the copy may still be busy under its
-   * lock, or keep it on purpose.
+   * Sets the end of a turn that has a grant, and adds the turn. It ends with its release, and by
+   * `next` at the latest. Without a release, the instance may still be busy under its lock, or keep
+   * it on purpose.
    */
   #end(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
     const release = this.#releaseAfter(turn, heldAt, next, activity);
     const keptUntil = lastGrantOf(activity, heldAt)?.to ?? turn.to;
-    const unreleased = Math.min(
+    const endWithoutRelease = Math.min(
       keptUntil,
       this.#lock.tenure === 'work' ? turn.to + BACKOFF : NEVER,
     );
     turn.to = Math.max(
       turn.to,
-      Math.min(next, release ? settledAt(release, this.#evidence.traffic) : unreleased),
+      Math.min(next, release ? settledAt(release, this.#evidence.traffic) : endWithoutRelease),
     );
     this.#add(Object.assign(turn, release && { release }));
   }
@@ -256,6 +276,7 @@ class TurnInference {
     );
   }
 
+  /** Adds the turn, cut short if its process died during it. */
   #add(turn: Turn): void {
     const died = this.#deathAfter(turn, turn.to);
     this.all.push(
@@ -264,7 +285,10 @@ class TurnInference {
   }
 }
 
-/** Call it after the last line, since a change may be recorded after the hold that it granted. */
+/**
+ * Replaces the turns in `evidence`, which have only holds, by complete ones. Call it after the last
+ * line, since a change may be recorded after the hold that it granted.
+ */
 export const inferTurns = (
   lock: FoundLock,
   processes: readonly string[],
@@ -278,7 +302,7 @@ export const inferTurns = (
     for (const activity of activitiesOf(processes, serverKeys, evidence)) inference.add(activity);
   }
   const { all, ofHold } = inference;
-  for (const hold of held.filter((one) => !ofHold.has(one))) {
+  for (const hold of held.filter((turn) => !ofHold.has(turn))) {
     const turn = { ...hold, key: serverKeys.get(hold) ?? hold.key, isInferred: true } as const;
     all.push(turn);
     ofHold.set(hold, turn);

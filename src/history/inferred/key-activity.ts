@@ -1,4 +1,8 @@
-/** Sorts the record of an application by process and key. */
+/**
+ * Groups what an application did by process and by lock key: the requests that it sent, the entries
+ * that it stored on the servers (keys, fields or places in a queue), and its holds (times in the
+ * critical section). infer-turns.ts reconstructs the attempts and releases from each group.
+ */
 
 import { namesKey } from '../../model/conversation.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -17,7 +21,7 @@ export interface KeyActivity {
   readonly holds: HeldTurn[];
 }
 
-/** The parts of the record from which turns are inferred. */
+/** The parts of `RunState` from which attempts and releases are inferred. */
 export interface Evidence {
   readonly turns: Turns;
   readonly entries: Entries;
@@ -25,8 +29,8 @@ export interface Evidence {
 }
 
 /**
- * The keys that a request has changed, or that it names: whole, by their beginning, or by a place
- * in their queue.
+ * The `known` keys that a request has changed or names. It may name a key in full, by a beginning
+ * that ends in `…`, or by a place in the key's queue, such as `/orders/lock-0001`.
  */
 const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
   const named = (request.keys ?? []).flatMap((name) =>
@@ -39,6 +43,7 @@ const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
   );
 };
 
+/** One activity for each process and key. `serverKeys` has the key on the servers for each hold. */
 export const activitiesOf = (
   processes: readonly string[],
   serverKeys: ReadonlyMap<HeldTurn, string>,
@@ -57,7 +62,8 @@ export const activitiesOf = (
     return activity;
   };
   const keys = new Set([...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
-  // A statement of PostgreSQL, or a request about a session, names no key.
+  // A PostgreSQL statement, or a request about a session, names no key. If all holds use the same
+  // key, every request of the lock must be about that key.
   const hasOneKey = keys.size === 1 && serverKeys.size === turns.held.length;
   for (const [hold, key] of serverKeys) activityOf(hold.process, key).holds.push(hold);
   for (const entry of entries.all) {
@@ -71,24 +77,26 @@ export const activitiesOf = (
   return [...activities.values()];
 };
 
-/** The last entry that the process had asked for by then. Its change may be recorded later. */
+/**
+ * The last entry whose request the process had sent by this time. The entry itself may be recorded
+ * later.
+ */
 export const lastGrantOf = ({ entries }: KeyActivity, at: Nanos): Entry | undefined => {
   let count = countBefore(entries, at);
   while ((entries[count]?.created.earliestAt ?? NEVER) <= at) count += 1;
   return entries[count - 1];
 };
 
+/** The first request between `from` and `to` for which `fits` is true. */
 export const firstRequestOf = (
   { requests }: KeyActivity,
   from: Nanos,
   to: Nanos,
   fits: (request: Exchange) => boolean,
 ): Exchange | undefined => {
-  for (
-    let index = countBefore(requests, from), request = requests[index];
-    request && request.at <= to;
-    request = requests[++index]
-  ) {
+  for (let index = countBefore(requests, from); index < requests.length; index += 1) {
+    const request = requests[index] as Exchange;
+    if (request.at > to) break;
     if (fits(request)) return request;
   }
   return undefined;

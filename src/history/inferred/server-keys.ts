@@ -1,6 +1,10 @@
 /**
- * Ties each hold of an application to the key of its lock on the servers. A hold that could rest on
- * several keys is tied to none.
+ * Finds the key on the servers for each hold (time in the critical section) of an application. The
+ * application names a hold after its work, such as `42`, while its lock may be `lock:order:42`.
+ *
+ * Three ways are tried in order: the pairs of names that the preflight (the first, exploring run)
+ * has found, the key pattern with the work's name filled in, and the one key that the process had
+ * just been granted. A hold that could belong to several keys gets none.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -16,16 +20,17 @@ export const serverKeysOf = (
 ): ReadonlyMap<HeldTurn, string> => {
   const known = new Map(keys);
   const recorded = new Set(entries.all.map(({ key }) => key));
+  /** The stored entries that earlier holds have used. */
   const claimed = new Set<Entry>();
 
   /**
-   * The one grant of its process that no earlier hold has used. A delayed reply may deliver a grant
-   * that has expired.
+   * The key of the one grant of this process that no earlier hold has used. Undefined if there is
+   * none, or several. Expired grants count, since a delayed reply may deliver one.
    */
   const grantedKeyOf = ({
     process,
     asker,
-    key: word,
+    key: workName,
     entered: { at },
   }: HeldTurn): string | undefined => {
     const own = entries
@@ -37,10 +42,10 @@ export const serverKeysOf = (
           !claimed.has(entry),
       );
     const named = own.filter(
-      ({ key }) => namingsIn([key], { writer: asker, key: word }).length > 0,
+      ({ key }) => namingsIn([key], { writer: asker, key: workName }).length > 0,
     );
-    const [key, other] = new Set((named.length > 0 ? named : own).map((entry) => entry.key));
-    return other === undefined ? key : undefined;
+    const [key, secondKey] = new Set((named.length > 0 ? named : own).map((entry) => entry.key));
+    return secondKey === undefined ? key : undefined;
   };
 
   const serverKeys = new Map<HeldTurn, string>();

@@ -1,4 +1,7 @@
-/** No lock at all: every acquire is granted. The simplest mistake that a scenario must catch. */
+/**
+ * A deliberately broken lock that grants every acquire, without asking any server. It tests
+ * redlock-chaos itself: this is the simplest mistake that a scenario must catch.
+ */
 import { randomBytes } from 'node:crypto';
 import type { LockDefinition } from '../../model/lock.ts';
 

@@ -1,4 +1,8 @@
-/** The locks that come with redlock-chaos: sound ones, and ones with a known mistake. */
+/**
+ * Lists the locks that come with redlock-chaos. The sound ones are reference implementations, which
+ * show how a correct lock of each kind behaves under faults. The broken ones have one known mistake
+ * each, and test whether the scenarios catch it.
+ */
 
 import type { LockDefinition } from '../../model/lock.ts';
 import { alwaysGranted } from './always-granted.ts';

@@ -1,4 +1,7 @@
-/** Whether this machine has the server programs that a lock needs. */
+/**
+ * Whether this machine has the server programs that a built-in lock needs, so that a test can be
+ * skipped without them.
+ */
 
 import { ARRANGEMENTS } from '../../model/topology.ts';
 import { kindsOf } from '../../servers/kinds.ts';

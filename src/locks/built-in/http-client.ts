@@ -1,6 +1,8 @@
 /**
- * Requests of a lock to a cluster with an HTTP API. If a server does not answer, the next one is
- * asked.
+ * The base of the clients with which the built-in locks talk to etcd and Consul. It sends requests
+ * to one server of the cluster, and moves on to the next when that fails. It never throws for a
+ * failed request. A lock must know whether the request may have been applied, so each reply says
+ * that.
  */
 import { text } from 'node:stream/consumers';
 import { messageOf } from '../../model/errors.ts';
@@ -13,8 +15,8 @@ import type { Millis, Nanos } from '../../model/time.ts';
 type AnswerSource = Omit<NodeAnswer, 'said'>;
 
 /**
- * `refused`: the server refused. `unsent`: the request has not arrived. `unknown`: it may have been
- * applied.
+ * The parsed body, or a failure. `refused`: the server certainly did not apply the request.
+ * `unsent`: the request did not reach it. `unknown`: it may have been applied.
  */
 export type HttpReply<T> =
   | {
@@ -49,15 +51,14 @@ export interface HttpClientOptions {
   refusalIn(body: string, status: number): Refusal;
 }
 
-export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => ({
-  ...reply.source,
-  said:
-    reply.failure === undefined || reply.failure === 'refused'
-      ? said
-      : reply.failure === 'unsent'
-        ? 'unsent'
-        : 'error',
-});
+/**
+ * The server's answer as the history of the run records it. `said` is what the reply means to the
+ * lock, and is used only if the server gave a definite answer.
+ */
+export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => {
+  if (reply.failure === undefined || reply.failure === 'refused') return { ...reply.source, said };
+  return { ...reply.source, said: reply.failure === 'unsent' ? 'unsent' : 'error' };
+};
 
 export class HttpClient {
   readonly #context: LockContext;
@@ -76,6 +77,7 @@ export class HttpClient {
     return { name, url: `http://${address.host}:${address.port}` };
   }
 
+  /** Sends the request once, to the current server. */
   send<T>(request: HttpRequest): Promise<HttpReply<T>> {
     return this.#send(request, this.#options.timeout);
   }
@@ -91,7 +93,7 @@ export class HttpClient {
     return reply;
   }
 
-  async #send<T>({ path, ...question }: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
+  async #send<T>({ path, ...request }: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
     const { clock } = this.#context;
     const { name, url } = this.server;
     if (this.#options.rotates) this.#current += 1;
@@ -103,7 +105,7 @@ export class HttpClient {
     const sentAt = clock.now();
     try {
       const response = await sendRequest(`${url}${path}`, {
-        ...question,
+        ...request,
         signal: AbortSignal.timeout(Math.ceil(limit)),
       });
       const body = await text(response);
@@ -111,10 +113,10 @@ export class HttpClient {
         return { source: source(), value: JSON.parse(body) as T, sentAt };
       }
       const { detail, certain } = this.#options.refusalIn(body, response.statusCode ?? 0);
-      if (!certain) this.#leave(); // the server may have no leader
+      if (!certain) this.#moveToNextServer(); // the server may have no leader
       return { source: source(detail), failure: certain ? 'refused' : 'unknown' };
     } catch (error) {
-      this.#leave();
+      this.#moveToNextServer();
       const unsent = (error as { code?: string }).code === 'ECONNREFUSED';
       return {
         source: source(unsent ? 'no connection' : messageOf(error)),
@@ -123,7 +125,8 @@ export class HttpClient {
     }
   }
 
-  #leave(): void {
+  /** With `rotates`, `#send` has moved on already. */
+  #moveToNextServer(): void {
     if (!this.#options.rotates) this.#current += 1;
   }
 

@@ -1,9 +1,14 @@
-/** Options of locks. They come as text from the command line, and each option parses itself. */
+/**
+ * Declares the options of built-in locks, which users set with `--lock-option name=value`. Each
+ * option has a default and a description, and parses its own text.
+ */
 import { UsageError } from '../../model/errors.ts';
 import type { LockOption } from '../../model/lock.ts';
 
-/** Eleven days in milliseconds. A timer of more than 2^31 ms would fire at once. */
-const MOST = 1_000_000_000;
+/**
+ * The largest value: eleven days in milliseconds. A timer of more than 2^31 ms would fire at once.
+ */
+const MAX_VALUE = 1_000_000_000;
 
 const optionOf = (
   name: string,
@@ -15,9 +20,9 @@ const optionOf = (
   read({ [name]: text }) {
     if (text === undefined) return fallback;
     const value = text.trim() === '' ? Number.NaN : Number(text);
-    if (!(value >= 0 && value <= MOST && fits(value))) {
+    if (!(value >= 0 && value <= MAX_VALUE && fits(value))) {
       throw new UsageError(`lock option ${name}=${text}: not ${wanted}`, {
-        hint: `Give ${wanted} up to ${MOST}, such as ${name}=${fallback}.`,
+        hint: `Give ${wanted} up to ${MAX_VALUE}, such as ${name}=${fallback}.`,
       });
     }
     return value;

@@ -1,10 +1,13 @@
 /**
- * Derives a lock with a known mistake from a sound one. A scenario that does not catch such a lock
- * proves nothing.
+ * Derives a deliberately broken lock from a sound built-in one. Such locks test redlock-chaos
+ * itself: a scenario that does not catch their mistake proves nothing.
  */
 import type { LockDefinition } from '../../model/lock.ts';
 
-/** `what`: the sound lock, in words. */
+/**
+ * Returns a function that defines variants of `sound`, each with its own `connect`. `what` begins
+ * their descriptions, as in "A semaphore with a mistake: it admits one holder too many."
+ */
 export const withMistake =
   (sound: LockDefinition, what: string) =>
   (name: string, mistake: string, connect: LockDefinition['connect']): LockDefinition => ({

@@ -1,4 +1,8 @@
-/** Consul's API for locks: sessions, and keys that belong to them. */
+/**
+ * A client for the parts of Consul's HTTP API that the built-in Consul lock needs: sessions, and
+ * keys that a session can lock. It never throws for a failed request. The reply says whether it was
+ * refused, was not sent, or may have been applied.
+ */
 
 import { toBase64 } from '../../../model/base64.ts';
 import type { LockContext } from '../../../model/lock.ts';
@@ -10,13 +14,14 @@ import { HttpClient, type HttpReply, type HttpRequest, type Refusal } from '../h
  * Status codes that mean "not applied": a missing session or key, or a failed condition. After any
  * other error the request may have been applied.
  */
-const CERTAIN = [404, 409];
+const NOT_APPLIED_STATUSES = [404, 409];
 
+/** Interprets an error response. A failed transaction explains itself in the field `What`. */
 const refusalIn = (body: string, status: number): Refusal => ({
   detail:
     /"What":"((?:\\.|[^"\\])*)"/.exec(body)?.[1]?.replaceAll('\\"', '"') ??
     (body.trim() || `it answered ${status}`),
-  certain: CERTAIN.includes(status),
+  certain: NOT_APPLIED_STATUSES.includes(status),
 });
 
 const put = (path: string, body?: object): HttpRequest => ({
@@ -34,7 +39,7 @@ export interface ConsulKey {
   readonly LockIndex: number;
 }
 
-interface Changed {
+interface TransactionResult {
   readonly Results: readonly { readonly KV: ConsulKey }[];
 }
 
@@ -54,11 +59,12 @@ export class ConsulClient extends HttpClient {
     super(context, { timeout, refusalIn });
   }
 
-  /** Refused if the key does not exist. */
+  /** Reads a key. The request is refused if the key does not exist. */
   entry(key: string): Promise<HttpReply<readonly ConsulKey[]>> {
     return this.sendToAny({ method: 'GET', path: `/v1/${pathOfKey(key)}` });
   }
 
+  /** Creates a session. */
   begin(session: SessionOptions): Promise<HttpReply<{ readonly ID: string }>> {
     return this.sendToAny(put('session/create', session));
   }
@@ -67,13 +73,17 @@ export class ConsulClient extends HttpClient {
     return this.sendToAny(put(`session/renew/${session}`));
   }
 
-  /** Also releases the keys that the session holds. */
+  /** Destroys a session, which also releases the keys that it holds. */
   end(session: string): Promise<HttpReply<unknown>> {
     return this.sendToAny(put(`session/destroy/${session}`));
   }
 
   /** Applies all operations in one transaction. */
-  change(key: string, session: string, ...verbs: readonly Verb[]): Promise<HttpReply<Changed>> {
+  change(
+    key: string,
+    session: string,
+    ...verbs: readonly Verb[]
+  ): Promise<HttpReply<TransactionResult>> {
     const operations = verbs.map((Verb) => ({
       KV: { Verb, Key: key, Value: toBase64(session), Session: session },
     }));

@@ -1,6 +1,9 @@
 /**
- * The lock on Consul: a key that belongs to a session. It is locked in a transaction, which returns
- * the fencing token, the ModifyIndex. Also variants with common mistakes.
+ * The built-in lock on Consul, and broken variants that test whether the scenarios catch common
+ * mistakes. Each attempt creates a session, and locks the key with it. That happens in a
+ * transaction, because its reply has the key's ModifyIndex, which is the fencing token. The
+ * session's ID is the token for the release, and renewing the session extends the lease.
+ *
  * https://developer.hashicorp.com/consul/docs/automate/session
  */
 import { UsageError } from '../../../model/errors.ts';
@@ -27,6 +30,7 @@ const OPTIONS = {
   ),
 };
 
+/** How a broken variant differs. The sound lock sets none of these. */
 interface ConsulLockMistakes {
   /** The field that it uses as the fencing token. */
   readonly fencing?: keyof Pick<ConsulKey, 'LockIndex'>;
@@ -63,6 +67,7 @@ class ConsulLock {
     };
   }
 
+  /** Until when the session is certainly valid after this request. */
   #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
     return sentAt + nanos(this.#ttl);
   }
@@ -139,6 +144,10 @@ class ConsulLock {
   }
 }
 
+/**
+ * The outcome of a release or an extension. In the recorded answer, `1` means that it took effect,
+ * and `0` that it did not.
+ */
 const outcomeOf = (
   reply: HttpReply<unknown>,
   refusal: string,
@@ -191,7 +200,7 @@ export const BROKEN_CONSUL: readonly LockDefinition[] = [
     'it takes any answer for a yes, and Consul says `false` with status 200',
     connect({ ignoresAnswer: true }),
   ),
-  // What `consul lock` does when it is done with a key.
+  // Deleting the key is what `consul lock` does when it is done, and it resets the LockIndex.
   broken(
     'consul-lock-index',
     'its fencing token is the LockIndex, and it removes the key after use',

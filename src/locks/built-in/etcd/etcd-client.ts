@@ -1,4 +1,7 @@
-/** etcd's API for locks. */
+/**
+ * A client for etcd's JSON API, which the built-in etcd locks share. The `ask` methods send a POST
+ * to `/v3/PATH`, and differ as the `send` methods of `HttpClient` do.
+ */
 import { sendRequest } from '../../../model/http.ts';
 import type { LockContext } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -11,16 +14,17 @@ import {
 } from '../http-client.ts';
 
 /**
- * Codes that mean "not applied": an invalid request, an unknown lease, or one that exists already.
+ * The gRPC codes that mean "not applied": an invalid request, an unknown lease, or a lease that
+ * exists already.
  */
-const CERTAIN = [3, 5, 9];
+const NOT_APPLIED_CODES = [3, 5, 9];
 
 const refusalIn = (body: string): Refusal => {
   const { message, code = 0 } = JSON.parse(body) as {
     readonly message?: string;
     readonly code?: number;
   };
-  return { detail: message, certain: CERTAIN.includes(code) };
+  return { detail: message, certain: NOT_APPLIED_CODES.includes(code) };
 };
 
 /** In etcd's JSON, 64-bit numbers are strings. */
@@ -39,20 +43,24 @@ export class EtcdClient extends HttpClient {
     return this.send(post(path, body));
   }
 
+  /** For a request that waits on the server, for up to `limit`. */
   askPatiently<T>(path: string, body: object, limit: Millis): Promise<HttpReply<T>> {
     return this.sendPatiently(post(path, body), limit);
   }
 
+  /**
+   * Tries the other members if one does not answer. Only for requests that may be applied twice.
+   */
   askAny<T>(path: string, body: object): Promise<HttpReply<T>> {
     return this.sendToAny(post(path, body));
   }
 
   /**
-   * Resolves when the key (in base64) has been deleted since a revision. Also after `limit`, or if
-   * the member does not answer.
+   * Resolves when the key (in base64) has been deleted after the revision `since`. It also resolves
+   * after `limit`, or if the member does not answer, so the caller must check again.
    */
   async waitUntilDeleted(key: string, since: string, limit: Millis): Promise<void> {
-    const late = AbortSignal.timeout(Math.max(1, Math.ceil(limit)));
+    const timeout = AbortSignal.timeout(Math.max(1, Math.ceil(limit)));
     const body = {
       create_request: { key, start_revision: String(BigInt(since) + 1n), filters: ['NOPUT'] },
     };
@@ -60,7 +68,7 @@ export class EtcdClient extends HttpClient {
       const response = await sendRequest(`${this.server.url}/v3/watch`, {
         method: 'POST',
         body,
-        signal: late,
+        signal: timeout,
       });
       for await (const chunk of response) {
         if ((chunk as Buffer).includes('"events"')) return;

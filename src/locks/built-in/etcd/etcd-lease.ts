@@ -1,4 +1,9 @@
-/** Leases on etcd. A lock's key is attached to a lease, and is deleted when that ends. */
+/**
+ * Creates, renews and ends leases for the built-in etcd locks. A lock's key is attached to a lease,
+ * and etcd deletes the key when the lease ends. So renewing the lease extends the lock, and
+ * revoking it releases the lock. In the recorded answers, `1` means that a request took effect, and
+ * `0` that it did not.
+ */
 import type { ReleaseOrExtension } from '../../../model/lock.ts';
 import { type Millis, nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';
@@ -56,7 +61,7 @@ export class EtcdLeases {
     return failure === undefined || failure === 'refused';
   }
 
-  /** The same for a release: the outcome says whether the lock was still held. */
+  /** Like `drop`, but for a release: the outcome says whether the lock was still held. */
   async revoke(lease: string): Promise<ReleaseOrExtension> {
     const reply = await this.#client.askAny('lease/revoke', { ID: lease });
     if (reply.failure === undefined) return { outcome: 'done', answers: [answerOf(reply, '1')] };

@@ -1,6 +1,9 @@
 /**
- * A queue on etcd: each contender has its own key in it, and the oldest key has the lock. Also
- * variants with common mistakes.
+ * The built-in queue lock on etcd, and broken variants that test whether the scenarios catch common
+ * mistakes. Each contender (a process that competes for the lock) creates its own key
+ * `KEY/LEASE_ID`, and the oldest key has the lock. A waiter watches the key just before its own,
+ * and looks again when that is deleted. The recipe is that of etcd's Go client:
+ *
  * https://github.com/etcd-io/etcd/blob/main/client/v3/concurrency/mutex.go
  */
 import { toBase64 } from '../../../model/base64.ts';
@@ -33,6 +36,7 @@ interface KeyRange {
   readonly kvs?: readonly EtcdKey[];
 }
 
+/** How a broken variant differs. The sound lock sets none of these. */
 interface EtcdLockMistakes {
   /** All contenders use this lease. */
   readonly sharedLease?: string;
@@ -74,12 +78,13 @@ class Queue {
     const now = this.#context.clock.now();
     const lease = await this.#leases.grant(sharedLease);
     const start = lease.failure === undefined ? lease.sentAt : now;
-    const token =
-      lease.failure === undefined
-        ? lease.value.ID
-        : lease.failure === 'refused'
-          ? sharedLease
-          : undefined;
+    let token: string | undefined;
+    if (lease.failure === undefined) {
+      token = lease.value.ID;
+    } else if (lease.failure === 'refused') {
+      // etcd refuses to create the shared lease if another contender has created it already.
+      token = sharedLease;
+    }
     if (token === undefined) {
       return {
         outcome: 'refused',
@@ -88,6 +93,7 @@ class Queue {
       };
     }
     const ownKey = `${key}/${token}`;
+    // Create the own key, or read it if it exists already.
     const put = await this.#client.ask<
       { readonly responses?: readonly { readonly response_range?: KeyRange }[] } & Revision
     >('kv/txn', {
@@ -105,14 +111,17 @@ class Queue {
     );
   }
 
+  /**
+   * Waits until no older key is left in the queue. It gives up after the time of the option `wait`.
+   */
   async #waitForTurn(
     entry: EtcdQueueEntry,
     signal: AbortSignal,
   ): Promise<Granted | Refused | Unanswered> {
     const { clock, ttl, options } = this.#context;
     const began = clock.now();
-    const patience = QUEUE_OPTIONS.wait.read(options);
-    let renewed = entry.start;
+    const maxWait = QUEUE_OPTIONS.wait.read(options);
+    let renewedAt = entry.start;
     for (;;) {
       const predecessor = await this.#predecessor(entry);
       if (predecessor.failure !== undefined) {
@@ -121,17 +130,17 @@ class Queue {
       const [next] = predecessor.value.kvs ?? [];
       if (!next) return this.#takeTurn(entry, predecessor);
       const waited = millis(clock.now() - began);
-      if (waited >= patience || signal.aborted) {
+      if (waited >= maxWait || signal.aborted) {
         return this.#abandon(entry.token, predecessor, 'others are before it');
       }
-      if (!this.#mistakes.skipsRenewal && millis(clock.now() - renewed) >= renewEvery(ttl)) {
-        renewed = clock.now();
+      if (this.#isRenewalDue(renewedAt)) {
+        renewedAt = clock.now();
         await this.#leases.renew(entry.token);
       }
       await this.#client.waitUntilDeleted(
         next.key,
         predecessor.value.header.revision,
-        Math.min(patience - waited, renewEvery(ttl)),
+        Math.min(maxWait - waited, renewEvery(ttl)),
       );
       if (this.#mistakes.skipsCheck && (await this.#hasGone(next.key))) {
         return this.#takeTurn(entry, predecessor);
@@ -139,7 +148,15 @@ class Queue {
     }
   }
 
-  /** Finds the entry just before this one. */
+  #isRenewalDue(renewedAt: Nanos): boolean {
+    const { clock, ttl } = this.#context;
+    return !this.#mistakes.skipsRenewal && millis(clock.now() - renewedAt) >= renewEvery(ttl);
+  }
+
+  /**
+   * Finds the entry just before this one. The range covers all keys with the prefix `KEY/`, since
+   * `0` is the character after `/`.
+   */
   #predecessor({ key, revision }: EtcdQueueEntry): Promise<HttpReply<KeyRange & Revision>> {
     return this.#client.ask('kv/range', {
       key: toBase64(`${key}/`),
@@ -157,8 +174,8 @@ class Queue {
   }
 
   /**
-   * It is the first in the queue. If its lease has expired meanwhile, its key is gone, and it has
-   * lost its turn.
+   * Takes the lock, once no other entry is ahead. It first renews the lease and checks its own key:
+   * if the lease has expired meanwhile, the key is gone, and it has lost its turn.
    */
   async #takeTurn(
     { ownKey, token, start, revision }: EtcdQueueEntry,
@@ -173,11 +190,11 @@ class Queue {
     if (this.#mistakes.skipsRenewal) return { ...granted, start };
     const renewed = await this.#leases.renew(token);
     const found = await this.#client.ask<KeyRange>('kv/range', { key: toBase64(ownKey) });
-    const [mine] = found.failure === undefined ? (found.value.kvs ?? []) : [];
+    const [ownEntry] = found.failure === undefined ? (found.value.kvs ?? []) : [];
     if (
       renewed.outcome === 'done' &&
       renewed.until !== undefined &&
-      mine?.create_revision === revision
+      ownEntry?.create_revision === revision
     ) {
       return { ...granted, start: renewed.until - nanos(this.#context.ttl) };
     }

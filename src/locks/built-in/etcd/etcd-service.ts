@@ -1,4 +1,8 @@
-/** etcd's own lock service: the server manages the queue, and answers when the lock is granted. */
+/**
+ * The built-in lock that uses etcd's own lock service (`/v3/lock/lock`). The server manages the
+ * queue of waiters, and answers when the lock is granted. Each attempt creates a lease, whose ID is
+ * the token: renewing the lease extends the lock, and revoking it releases the lock.
+ */
 import { toBase64 } from '../../../model/base64.ts';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { answerOf } from '../http-client.ts';
@@ -7,7 +11,7 @@ import { QUEUE_OPTIONS } from './etcd-queue.ts';
 
 const connect = async (context: LockContext): Promise<Lock> => {
   const { client, leases } = await connectEtcd(context);
-  const patience = QUEUE_OPTIONS.wait.read(context.options);
+  const maxWait = QUEUE_OPTIONS.wait.read(context.options);
   return {
     async acquire(key) {
       const lease = await leases.grant();
@@ -19,11 +23,11 @@ const connect = async (context: LockContext): Promise<Lock> => {
         };
       }
       const token = lease.value.ID;
-      // Closing the connection leaves the queue.
+      // After `maxWait` the connection is closed, which takes the request out of the queue.
       const reply = await client.askPatiently(
         'lock/lock',
         { name: toBase64(key), lease: token },
-        patience,
+        maxWait,
       );
       if (reply.failure === undefined) {
         return {
@@ -33,7 +37,9 @@ const connect = async (context: LockContext): Promise<Lock> => {
           answers: [answerOf(reply, 'granted')],
         };
       }
-      const gone = await leases.drop(token);
+      const isLeaseEnded = await leases.drop(token);
+      // Count the keys in the queue (`0` is the character after `/`), to tell a taken lock from a
+      // failure.
       const found = await client.ask<{ readonly count?: string }>('kv/range', {
         key: toBase64(`${key}/`),
         range_end: toBase64(`${key}0`),
@@ -41,7 +47,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
       });
       const held = found.failure === undefined && found.value.count !== undefined;
       return {
-        outcome: gone ? 'refused' : 'unknown',
+        outcome: isLeaseEnded ? 'refused' : 'unknown',
         reason: held ? 'others are before it' : (reply.source.detail ?? 'no answer'),
         answers: [held ? answerOf(found, 'refused') : answerOf(reply, 'refused')],
       };
@@ -52,6 +58,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
   };
 };
 
+// This lock reports no fencing token.
 const { fenced: _, ...unfenced } = etcd;
 
 export const etcdService: LockDefinition = {

@@ -1,6 +1,7 @@
 /**
- * The lock on etcd: a key with a lease, created in a transaction if it does not exist. Its create
- * revision is the fencing token.
+ * The simplest built-in lock on etcd: a key with a lease, which a transaction creates if it does
+ * not exist. The key's create revision is the fencing token. The lease's ID is the token for the
+ * other operations: renewing the lease extends the lock, and revoking it releases the lock.
  */
 import { toBase64 } from '../../../model/base64.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -12,14 +13,14 @@ import type {
   Refused,
   Unanswered,
 } from '../../../model/lock.ts';
-import { answerOf } from '../http-client.ts';
+import { answerOf, type HttpReply } from '../http-client.ts';
 import { choiceOption, numberOption } from '../options.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { EtcdLeases } from './etcd-lease.ts';
 
 /**
- * The timeout is longer than an election. A request that is pending when the leader dies gets no
- * answer for seven seconds.
+ * The default timeout is longer than an election. It is needed because a request that is pending
+ * when the leader dies gets no answer for seven seconds.
  */
 export const ETCD_OPTIONS = {
   timeout: numberOption(
@@ -53,54 +54,50 @@ interface Txn {
   readonly header: { readonly revision: string };
 }
 
+/** The outcome of an attempt that ends before it has written anything. */
+const refusal = (reply: HttpReply<unknown>, defaultReason: string): Refused => ({
+  outcome: 'refused',
+  reason: reply.source.detail ?? defaultReason,
+  answers: [answerOf(reply, 'refused')],
+});
+
 const connect = async (context: LockContext): Promise<Lock> => {
   const { client, leases } = await connectEtcd(context);
   return {
     async acquire(key): Promise<Granted | Refused | Unanswered> {
-      // Reads the key first, since most attempts come while the lock is held. That is cheaper than
-      // creating and revoking a lease.
+      // Read the key first, since most attempts come while the lock is held. That is cheaper than
+      // creating and revoking a lease. etcd leaves `count` out if it is 0.
       const found = await client.askAny<{ readonly count?: string }>('kv/range', {
         key: toBase64(key),
         count_only: true,
       });
       if (found.failure !== undefined || found.value.count !== undefined) {
-        return {
-          outcome: 'refused',
-          reason: found.source.detail ?? 'held by another',
-          answers: [answerOf(found, 'refused')],
-        };
+        return refusal(found, 'held by another');
       }
       const lease = await leases.grant();
-      if (lease.failure !== undefined) {
-        return {
-          outcome: 'refused',
-          reason: lease.source.detail ?? 'no lease',
-          answers: [answerOf(lease, 'refused')],
-        };
-      }
+      if (lease.failure !== undefined) return refusal(lease, 'no lease');
       const token = lease.value.ID;
       const reply = await client.ask<Txn>('kv/txn', {
         compare: [{ key: toBase64(key), target: 'CREATE', result: 'EQUAL', create_revision: '0' }],
         success: [{ request_put: { key: toBase64(key), value: toBase64(token), lease: token } }],
       });
-      const taken = reply.failure === undefined && reply.value.succeeded === true;
-      const answers = [answerOf(reply, taken ? 'granted' : 'refused')];
-      if (taken) {
+      if (reply.failure === undefined && reply.value.succeeded === true) {
         return {
           outcome: 'granted',
           token,
           start: lease.sentAt,
           fencing: reply.value.header.revision,
-          answers,
+          answers: [answerOf(reply, 'granted')],
         };
       }
+      const answers = [answerOf(reply, 'refused')];
       // The key may exist all the same. Ending the lease deletes it.
-      const gone = await leases.drop(token);
+      const isLeaseEnded = await leases.drop(token);
       if (reply.failure === undefined) {
         return { outcome: 'refused', reason: 'held by another', answers };
       }
       return {
-        outcome: gone ? 'refused' : 'unknown',
+        outcome: isLeaseEnded ? 'refused' : 'unknown',
         reason: reply.source.detail ?? 'no answer',
         answers,
       };

@@ -1,6 +1,8 @@
 /**
- * A row on PostgreSQL with the owner and the end of the lease, by the server's clock. It counts the
- * grants, which gives the fencing token.
+ * A built-in lock on PostgreSQL with a lease. A row stores the owner, and the end of the lease by
+ * the server's clock. An acquire takes the row over if that end has passed. The row also counts the
+ * grants, which gives the fencing token. The broken variant has no lease, so a dead holder keeps
+ * the lock for ever.
  */
 import { randomBytes } from 'node:crypto';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
@@ -14,7 +16,10 @@ import {
   unanswered,
 } from './postgres-node.ts';
 
-/** Without a ttl the lease never ends. */
+/**
+ * The end of a new lease. In all statements, $1 is the key, $2 the owner's token, and $3 the ttl.
+ * Without a ttl the lease never ends.
+ */
 const UNTIL = "coalesce(clock_timestamp() + $3 * interval '1 ms', 'infinity')";
 const ACQUIRE = `insert into redlock_chaos.lease as l values ($1, $2, ${UNTIL}, 1)
 on conflict (name) do update set owner = excluded.owner, until = excluded.until, token = l.token + 1
@@ -34,7 +39,8 @@ const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lo
       const start = clock.now();
       const reply = await node.askOrEndSession(ACQUIRE, key, token, ttl);
       if (reply.rows === undefined) {
-        // It may have been granted. Without this, all contenders would have to wait for the ttl.
+        // The lock may have been granted. Without a release, all contenders would have to wait for
+        // the ttl.
         if (reply.answer.said !== 'unsent') await node.askOrEndSession(RELEASE, key, token);
         return unanswered(reply);
       }

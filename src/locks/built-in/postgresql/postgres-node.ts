@@ -1,4 +1,8 @@
-/** PostgreSQL for locks: queries go to the primary, and have a time limit. */
+/**
+ * The connection that the built-in PostgreSQL locks share. It finds the primary among the servers,
+ * reconnects when needed, and gives each query a time limit. A failed query does not throw. Its
+ * reply says whether it was never sent or may have been applied, which a lock must know.
+ */
 import { until, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';
@@ -63,7 +67,7 @@ export class PostgresNode implements AsyncDisposable {
     if (!first) throw new UsageError('this lock needs a PostgreSQL');
     const node = new PostgresNode(context, [first, ...others]);
     const connected = (): Promise<true | undefined> =>
-      node.#connected().then(
+      node.#ensureConnected().then(
         () => true,
         () => undefined,
       );
@@ -80,10 +84,10 @@ export class PostgresNode implements AsyncDisposable {
   }
 
   /**
-   * Connects to the first server that is no standby.
+   * Connects to the first server that is not a standby, unless there is a connection already.
    * @throws the error of the last server
    */
-  async #connected(): Promise<void> {
+  async #ensureConnected(): Promise<void> {
     if (this.#current.client.session !== undefined) return;
     let failure: unknown;
     for (const server of this.#servers) {
@@ -106,7 +110,10 @@ export class PostgresNode implements AsyncDisposable {
     throw failure;
   }
 
-  /** The current session; undefined without one. */
+  /**
+   * Identifies the current session, so that a lock can notice a reconnect. Undefined without a
+   * connection.
+   */
   get session(): string | undefined {
     return this.#current.client.session;
   }
@@ -116,10 +123,12 @@ export class PostgresNode implements AsyncDisposable {
     this.#current.client.drop();
   }
 
+  /** An answer of the current server, as the history of the run records it. */
   said(said: NodeAnswer['said']): NodeAnswer {
     return { node: this.#current.name, said, at: this.#context.clock.now() };
   }
 
+  /** Sends a query, after connecting if necessary. */
   async ask(text: string, ...values: readonly unknown[]): Promise<QueryReply> {
     const failed = (said: 'unsent' | 'timeout' | 'error', error: unknown): QueryReply => ({
       answer: {
@@ -130,7 +139,7 @@ export class PostgresNode implements AsyncDisposable {
       },
     });
     try {
-      await this.#connected();
+      await this.#ensureConnected();
     } catch (error) {
       return failed('unsent', error);
     }
@@ -148,8 +157,8 @@ export class PostgresNode implements AsyncDisposable {
   }
 
   /**
-   * Ends the session after a timeout, since later queries on its connection would wait for this
-   * one.
+   * Like `ask`, but ends the session after a timeout, since later queries on its connection would
+   * wait for this one.
    */
   async askOrEndSession(text: string, ...values: readonly unknown[]): Promise<QueryReply> {
     const reply = await this.ask(text, ...values);

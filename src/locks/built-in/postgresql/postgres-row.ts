@@ -1,6 +1,8 @@
 /**
- * A row on PostgreSQL that is locked and changed in one transaction. COMMIT stores the change and
- * releases the row.
+ * A built-in lock on PostgreSQL that locks a row with SELECT … FOR UPDATE. The row is also the
+ * protected data, which the holder reads and writes in the same transaction. COMMIT stores the
+ * change and releases the lock in one step. The token is the ID of the database session, since the
+ * lock ends with that session.
  */
 import type {
   Lock,
@@ -20,10 +22,10 @@ import {
 } from './postgres-node.ts';
 
 /**
- * All statements in one message, which saves round trips. The row is created in a separate
- * transaction.
+ * The statements of an acquire, in one message to save round trips. The row is first created in a
+ * separate transaction.
  */
-const take = (key: string, begin: string): string =>
+const acquireSql = (key: string, begin: string): string =>
   `begin; ${makeRow(key)}; commit; ${begin} select 1 from redlock_chaos.resource where name = ${quoted(key)} for update skip locked`;
 const READ = 'select value from redlock_chaos.resource where name = $1';
 /**
@@ -32,7 +34,10 @@ const READ = 'select value from redlock_chaos.resource where name = $1';
 const WRITE =
   'update redlock_chaos.resource set value = $2, replaced = value where name = $1 returning replaced as value';
 
-/** `begin`: empty for autocommit, where each statement is a transaction. */
+/**
+ * `begin` is empty for the broken variant. It runs in autocommit mode, where each statement is its
+ * own transaction.
+ */
 const connectWith =
   (begin: 'begin;' | '') =>
   async (context: LockContext): Promise<Lock> => {
@@ -50,7 +55,7 @@ const connectWith =
      * Queries only within the transaction that has locked the row: a new connection would not have
      * the lock.
      */
-    const askFor = async (
+    const askInTransaction = async (
       token: string,
       text: string,
       ...values: readonly unknown[]
@@ -68,7 +73,7 @@ const connectWith =
 
     return {
       async acquire(key) {
-        const reply = await node.ask(take(key, begin));
+        const reply = await node.ask(acquireSql(key, begin));
         if (reply.rows === undefined) {
           node.endSession(); // it may have locked the row all the same
           return unanswered(reply);
@@ -103,8 +108,8 @@ const connectWith =
       },
 
       resource: {
-        read: (key, token) => askFor(token, READ, key),
-        write: (key, token, value) => askFor(token, WRITE, key, value),
+        read: (key, token) => askInTransaction(token, READ, key),
+        write: (key, token, value) => askInTransaction(token, WRITE, key, value),
       },
 
       [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),

@@ -1,6 +1,7 @@
 /**
- * An advisory lock on PostgreSQL. It belongs to a session, and ends with its connection. A sequence
- * gives the fencing token.
+ * A built-in lock on PostgreSQL that uses a session-level advisory lock. It has no lease, and ends
+ * with its connection. A sequence gives the fencing token. The broken variant does not notice when
+ * its client has reconnected, and so believes that it still has the lock.
  */
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { ADVISORY_NUMBER, IS_HELD, SESSION } from '../../../servers/kinds/postgresql/schema.ts';

@@ -1,6 +1,8 @@
 /**
- * Optimistic locking on PostgreSQL: a change is stored only if the row still has the version that
- * was read.
+ * Optimistic locking on PostgreSQL, as a built-in lock. Nobody is kept out: `acquire` only reads
+ * the row and returns its version as the token. A write is stored only if the row still has that
+ * version, and `release` does nothing. The broken variant leaves the comparison out, and so loses
+ * updates.
  */
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { makeRow, quoted } from '../../../servers/kinds/postgresql/schema.ts';
@@ -12,7 +14,7 @@ import {
   unanswered,
 } from './postgres-node.ts';
 
-const READ = (key: string): string =>
+const readSql = (key: string): string =>
   `${makeRow(key)}; select value, version from redlock_chaos.resource where name = ${quoted(key)}`;
 /**
  * `replaced` gets the value before this update, even if another transaction has just changed it.
@@ -29,7 +31,7 @@ const connectWith =
     let value = '';
     return {
       async acquire(key) {
-        const reply = await node.askOrEndSession(READ(key));
+        const reply = await node.askOrEndSession(readSql(key));
         if (reply.rows === undefined) return unanswered(reply);
         const [row] = reply.rows;
         value = String(row?.['value']);

@@ -1,5 +1,7 @@
 /**
- * Redlocks with one mistake each. All of them were found in libraries or in code written by hand.
+ * Deliberately broken Redlocks, which test whether the scenarios catch their mistakes. Each changes
+ * one rule of the published algorithm (see redlock-algorithm.ts). All of these mistakes were found
+ * in libraries or in hand-written code.
  */
 import type { LockDefinition } from '../../../model/lock.ts';
 import { cluster } from './cluster.ts';
@@ -9,8 +11,8 @@ const broken = (name: string, mistake: string, rules: Partial<RedlockRules>): Lo
   defineRedlock({ name, sentence: `Redlock with a mistake: ${mistake}.`, broken: mistake }, rules);
 
 /**
- * The quorum is one of one (mike-marcacci/node-redlock #23, #61). With a client for each node of
- * the cluster, no acquire succeeds (#294).
+ * The whole cluster counts as one node, so the quorum is one of one (mike-marcacci/node-redlock
+ * #23, #61). With a client for each node of the cluster instead, no acquire would succeed (#294).
  */
 const onCluster: LockDefinition = {
   ...broken(

@@ -1,4 +1,7 @@
-/** Locks on one Redis with one mistake each. */
+/**
+ * Deliberately broken locks on one Redis, which test whether the scenarios catch their mistakes.
+ * Each is the sound `single` lock (SET NX PX, and compare-and-delete) with one change.
+ */
 import { randomBytes } from 'node:crypto';
 import { pause } from '../../../model/deadline.ts';
 import type {
@@ -17,6 +20,7 @@ import { connectSingle, single } from './single.ts';
 
 const mistaken = withMistake(single, 'A lock on one Redis');
 
+/** Defines a lock in which `differences` replaces some operations of the sound one. */
 const broken = (
   name: string,
   mistake: string,

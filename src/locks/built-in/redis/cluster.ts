@@ -1,6 +1,7 @@
 /**
- * The lock on a Redis Cluster: SET NX PX on the master of its slot, compare-and-delete. Lost when a
- * replica without the key is promoted.
+ * The built-in lock on a Redis Cluster. It is taken with SET NX PX on the master of the key's slot,
+ * and released with a script that compares and deletes. The lock is lost if a replica without the
+ * key is promoted.
  */
 import { Cluster } from 'ioredis';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
@@ -38,6 +39,8 @@ export const connectCluster = (
       retryDelayOnClusterDown: 0,
     },
   );
+  // The name of the current master, for the record of which server answered. `natMap` translates
+  // the addresses that the cluster announces to those of the test's proxies.
   const currentServerName = (): string => {
     // After a redirection, ioredis stores the announced address instead of the translated one.
     const [master = ''] = cluster.slots[SLOT] ?? [];

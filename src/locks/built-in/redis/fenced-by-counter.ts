@@ -1,6 +1,7 @@
 /**
- * Fencing tokens from a counter on the same Redis, incremented in the script that sets the key. If
- * Redis loses the counter, tokens repeat.
+ * Variants of the built-in Redis locks that hand out fencing tokens: growing numbers with which a
+ * resource can refuse a late holder. The tokens come from a counter on the same Redis, which is
+ * incremented in the script that sets the key. If Redis loses the counter, tokens repeat.
  */
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import { cluster, connectCluster } from './cluster.ts';

@@ -1,6 +1,7 @@
 /**
- * SET NX PX on one server, and compare-and-delete. The locks `single`, `sentinel` and `cluster`
- * share it.
+ * The classic lock on one Redis primary. It is taken with `SET key token NX PX ttl`, and released
+ * or extended by a script that first compares the token. The built-in locks `single`, `sentinel`
+ * and `cluster` share this code, and differ in how they find the primary.
  */
 import { randomBytes } from 'node:crypto';
 import type { NodeAnswer } from '../../../model/event.ts';
@@ -20,6 +21,10 @@ import type { RedisNode } from './redis-node.ts';
  */
 export type GrantValidator = () => Promise<string | undefined>;
 
+/**
+ * The outcome of a release or an extension that did not succeed. The answer `0` means that the key
+ * no longer had the token.
+ */
 export const failedOutcome = (answer: NodeAnswer): ReleaseOrExtension => {
   const answers = [answer];
   if (answer.said === '0') return { outcome: 'refused', reason: 'no longer held', answers };
@@ -40,6 +45,7 @@ export type AcquireRequest = (
 
 interface PrimaryLockOptions {
   readonly checkGrant?: GrantValidator | undefined;
+  /** Replaces the plain SET NX PX. */
   readonly ask?: AcquireRequest;
 }
 
@@ -78,7 +84,8 @@ export const onePrimaryLock = async (
         await node.compareAndDelete(key, token);
         return { outcome: 'refused', reason: objection, answers };
       }
-      // The SET may have been applied. Without this, all contenders would have to wait for the ttl.
+      // The SET may have been applied. Without this release, all contenders would have to wait for
+      // the ttl.
       await node.compareAndDelete(key, token);
       return { outcome: 'unknown', reason: answer.detail ?? answer.said, answers };
     },

@@ -1,6 +1,10 @@
 /**
- * A lock's connection to one Redis. It never queues or resends commands, and each command has a
- * time limit.
+ * The connection of a built-in lock to one Redis, with the commands that these locks need. It never
+ * queues or resends a command, and each has a time limit.
+ *
+ * Most methods do not throw, but return a `NodeAnswer` for the history of the run. Its `said` is
+ * `granted` or `refused` for an acquire, and `1` or `0` for a release or an extension. It is
+ * `unsent` if the command never left, and `timeout` or `error` if it may have been applied.
  */
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
@@ -35,12 +39,12 @@ export const LOCK_CONNECTION = {
  * silent, and it tries another.
  */
 const dropSilentConnections = (redis: Redis): void => {
-  let late: NodeJS.Timeout | undefined;
+  let timer: NodeJS.Timeout | undefined;
   redis.on('connect', () => {
-    late = setTimeout(() => redis.stream.destroy(), HANDSHAKE_LIMIT);
+    timer = setTimeout(() => redis.stream.destroy(), HANDSHAKE_LIMIT);
   });
-  redis.on('ready', () => clearTimeout(late));
-  redis.on('close', () => clearTimeout(late));
+  redis.on('ready', () => clearTimeout(timer));
+  redis.on('close', () => clearTimeout(timer));
 };
 
 /**
@@ -189,11 +193,11 @@ export class RedisNode {
    */
   async replicated(replicas: number, limit: Millis): Promise<number> {
     // WAIT with a limit of 0 waits for ever, and blocks all later commands of this connection.
-    const whole = Math.max(1, Math.ceil(limit));
+    const wholeLimit = Math.max(1, Math.ceil(limit));
     return within(
-      whole + this.#timeout,
+      wholeLimit + this.#timeout,
       `WAIT on ${this.#currentServerName()}`,
-      this.#redis.wait(replicas, whole),
+      this.#redis.wait(replicas, wholeLimit),
     );
   }
 
@@ -211,13 +215,7 @@ export class RedisNode {
       if (detail.startsWith("Stream isn't writeable")) {
         return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
       }
-      // An error reply means that the command was not applied (READONLY, MISCONF, NOREPLICAS, …).
-      const said =
-        error instanceof InfrastructureError
-          ? 'timeout'
-          : /^[A-Z]+ /.test(detail)
-            ? 'refused'
-            : 'error';
+      const said = failureOf(error, detail);
       return { node, said, at: this.#clock.now(), detail };
     }
   }
@@ -228,3 +226,9 @@ export class RedisNode {
 }
 
 const booleanAnswer = (answer: unknown): '1' | '0' => (answer === 1 ? '1' : '0');
+
+const failureOf = (error: unknown, message: string): 'timeout' | 'refused' | 'error' => {
+  if (error instanceof InfrastructureError) return 'timeout';
+  // An error reply means that the command was not applied (READONLY, MISCONF, NOREPLICAS, …).
+  return /^[A-Z]+ /.test(message) ? 'refused' : 'error';
+};

@@ -1,5 +1,11 @@
 /**
- * The Redlock algorithm, with a rule for each point in which known implementations differ.
+ * Implements Redlock: a lock is held if a majority of independent Redis servers (nodes) have set
+ * its key, and some of the lease is left afterwards. `RedlockRules` has a setting for each point in
+ * which known implementations differ. So the same code gives the published algorithm and the
+ * deliberately broken variants.
+ *
+ * In the nodes' answers to a release or an extension, `1` means that it took effect.
+ *
  * https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm
  */
 import { randomBytes } from 'node:crypto';
@@ -52,6 +58,7 @@ export const REFERENCE: RedlockRules = {
   extension: 'compared',
 };
 
+/** The fixed part of the allowance for clock drift. */
 const DRIFT_CONSTANT: Millis = 2;
 const REACHABLE_LIMIT: Millis = 2_000;
 /** Without a quorum the run cannot begin, so a busy machine gets this much more time. */
@@ -106,6 +113,7 @@ const connectNodes = async (
   return found;
 };
 
+/** How many nodes gave this answer. */
 const count = (answers: readonly NodeAnswer[], said: NodeAnswer['said']): number =>
   answers.filter((answer) => answer.said === said).length;
 
@@ -168,7 +176,10 @@ class Redlock implements Lock {
     for (const node of this.#nodes) node.close();
   }
 
-  /** Starts to measure the lease. Must be called before the first request. */
+  /**
+   * Starts to measure the lease, and must be called before the first request. `left` returns the
+   * time that remains, and `claim` is the end of the lease that the lock reports, if any.
+   */
   #startLease(): {
     readonly start: Nanos;
     readonly left: () => number;
@@ -222,7 +233,10 @@ class Redlock implements Lock {
   }
 }
 
-/** The outcome is unknown only if the silent nodes could have completed the quorum. */
+/**
+ * The outcome of a release or an extension that too few nodes confirmed. It is unknown only if the
+ * silent nodes could have made up the `needed` number.
+ */
 const failedAnswer = (
   answers: readonly NodeAnswer[],
   needed: number,

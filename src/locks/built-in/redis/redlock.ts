@@ -1,4 +1,7 @@
-/** The reference Redlock, as published, and a variant whose extension sets missing keys again. */
+/**
+ * Defines the two sound Redlocks among the built-in locks: the algorithm as it is published, and a
+ * variant whose extension sets missing keys again. redlock-algorithm.ts has the implementation.
+ */
 import { defineRedlock } from './redlock-algorithm.ts';
 
 export const redlock = defineRedlock({

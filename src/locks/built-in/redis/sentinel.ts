@@ -1,6 +1,8 @@
 /**
- * The lock on a Sentinel-managed primary: SET NX PX there, compare-and-delete. Lost when a replica
- * without the key is promoted.
+ * The built-in lock on a Redis primary that Sentinel manages. It is taken with SET NX PX, and
+ * released with a script that compares and deletes. The lock is lost if a replica without the key
+ * is promoted. With the option `wait`, it uses WAIT to make sure that replicas have the key before
+ * it reports a grant.
  */
 import { Redis } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
@@ -30,8 +32,8 @@ const OPTIONS = {
 const SENTINEL_LIMIT: Millis = 1_000;
 
 /**
- * WAIT returns the number of replicas, and does not fail if they are too few. So the caller must
- * check it.
+ * The check that enough replicas have the key; undefined if none has to. WAIT returns the number of
+ * replicas, and does not fail if they are too few, so that number must be compared.
  */
 const replicationCheck = (
   node: RedisNode,
@@ -56,7 +58,7 @@ export const connectSentinel = (context: LockContext): RedisNode => {
     sentinels: [...sentinels],
     name: group,
     natMap: { ...natMap },
-    // Sentinels announce each other's direct addresses, which would bypass the links.
+    // Sentinels announce each other's direct addresses, which would bypass the test's proxies.
     updateSentinels: false,
     sentinelRetryStrategy: () => 50,
     sentinelCommandTimeout: SENTINEL_LIMIT,

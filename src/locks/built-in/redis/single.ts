@@ -1,6 +1,6 @@
 /**
- * The lock on one Redis: SET NX PX, released by compare-and-delete. It is lost if the server
- * restarts without its data.
+ * The simplest built-in lock, on one Redis. It is taken with SET NX PX, and released with a script
+ * that compares and deletes. The lock is lost if the server restarts without its data.
  */
 import { Redis, type RedisOptions } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
@@ -13,11 +13,11 @@ const OPTIONS = { timeout: numberOption('timeout', 1_000, 'milliseconds to wait 
 
 export const connectSingle = (
   { servers, options, clock }: LockContext,
-  more: RedisOptions = {},
+  redisOptions: RedisOptions = {},
 ): RedisNode => {
   const [server] = servers.nodes;
   if (!server) throw new UsageError('the lock single needs one Redis');
-  const redis = new Redis({ ...server.address, ...LOCK_CONNECTION, ...more });
+  const redis = new Redis({ ...server.address, ...LOCK_CONNECTION, ...redisOptions });
   return new RedisNode(redis, {
     clock,
     timeout: OPTIONS.timeout.read(options),

@@ -1,7 +1,8 @@
 /**
- * A known-broken lock on ZooKeeper: one node with a fixed name. A release without an answer is
- * repeated over a new connection, and by then the node may be another holder's. The lock in
- * zookeeper.ts deletes a node whose name nobody else has.
+ * A deliberately broken lock on ZooKeeper, which tests whether the scenarios catch its mistake. The
+ * lock is one ephemeral node with a fixed name. A release without an answer is repeated over a new
+ * connection, and by then the node may be another holder's. The sound lock in zookeeper.ts avoids
+ * this, because each holder's node has a unique name.
  */
 import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
@@ -27,8 +28,9 @@ import {
 } from './zookeeper.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 
+/** ZooKeeper's flag for a node that ends with its session. */
 const EPHEMERAL = 1;
-const AGAIN: Millis = 50;
+const RETRY_DELAY: Millis = 50;
 
 class NodeLock implements Lock {
   readonly #session: ZookeeperSession;
@@ -41,6 +43,7 @@ class NodeLock implements Lock {
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {
     const session = this.#session;
     try {
+      // The fields of the request are the path, empty data, the permissions and the flags.
       await session.ask('create', text(queuePathOf(key)), int(0), ...EVERYBODY, int(EPHEMERAL));
     } catch (error) {
       const reason = messageOf(error);
@@ -86,7 +89,7 @@ class NodeLock implements Lock {
         if (this.#stop.signal.aborted) {
           return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
         }
-        await pause(AGAIN, this.#stop.signal).catch(() => {});
+        await pause(RETRY_DELAY, this.#stop.signal).catch(() => {});
       }
     }
   }

@@ -1,6 +1,8 @@
 /**
- * A session with ZooKeeper. It is kept alive over any server that answers, and knows until when it
- * is certainly valid.
+ * The client session of the built-in ZooKeeper locks. Their nodes exist only while the session
+ * does. It keeps the session alive in the background, over any server that answers. It also tracks
+ * until when the session is certainly valid, so that a holder can stop its work before the lock may
+ * pass to somebody else.
  */
 import { abortedAfter, pause, until as untilThere, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -16,16 +18,16 @@ import {
 } from '../../../servers/kinds/zookeeper/wire-client.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
-const AGAIN: Millis = 20;
-/** The number of requests sent within one session timeout. */
-const PINGS = 6;
+const RETRY_DELAY: Millis = 20;
+/** How many keep-alive requests are sent within one session timeout. */
+const PINGS_PER_TIMEOUT = 6;
 /**
  * Requests that the leader must answer, so they prove that the session is valid. A server without a
  * leader answers others, even pings, for seconds.
  */
-const PROOFS: readonly ZookeeperRequest[0][] = ['create', 'delete', 'sync'];
+const LEADER_REQUESTS: readonly ZookeeperRequest[0][] = ['create', 'delete', 'sync'];
 /** After this part of the session timeout without an answer, another server is tried. */
-const SILENCE = 1 / 3;
+const SILENCE_SHARE = 1 / 3;
 
 /** The request was not sent, since there is no connection. */
 export class UnsentError extends Error {}
@@ -40,7 +42,11 @@ export class ZookeeperSession implements AsyncDisposable {
   #server = 0;
   #connection: ZookeeperConnection | undefined;
   #session: Session | undefined;
-  #seen = 0n;
+  /**
+   * The latest transaction id that this client has seen. A server that is further behind refuses
+   * it.
+   */
+  #lastSeenTransaction = 0n;
   #alive = new AbortController();
   #timer: NodeJS.Timeout | undefined;
   readonly #maintenance: Promise<void>;
@@ -77,10 +83,10 @@ export class ZookeeperSession implements AsyncDisposable {
    */
   get until(): Nanos {
     const { timeout = 0 } = this.#session ?? {};
-    return this.confirmedAt + nanos(timeout - timeout / PINGS);
+    return this.confirmedAt + nanos(timeout - timeout / PINGS_PER_TIMEOUT);
   }
 
-  /** As ZooKeeper writes it. */
+  /** The session's id, in the form that ZooKeeper prints. */
   get id(): string {
     return `0x${this.#session?.id.toString(16)}`;
   }
@@ -90,6 +96,7 @@ export class ZookeeperSession implements AsyncDisposable {
     return this.#alive.signal;
   }
 
+  /** An answer of the current server, as the history of the run records it. */
   said(said: NodeAnswer['said'], detail?: string): NodeAnswer {
     return {
       node: this.#node.name,
@@ -112,19 +119,19 @@ export class ZookeeperSession implements AsyncDisposable {
       if (connection) await this.#keepAlive(connection);
       if (signal.aborted) return;
       this.#server += 1;
-      await pause(AGAIN, signal).catch(() => {});
+      await pause(RETRY_DELAY, signal).catch(() => {});
     }
   }
 
   async #connect(): Promise<ZookeeperConnection> {
     const { clock, ttl } = this.#context;
-    // Do not resume a session that may have expired. And a server that has lost its data refuses
-    // clients that have seen later transactions.
+    // Do not resume a session that may have expired. The last seen transaction is forgotten too,
+    // because a server that has lost its data refuses clients that have seen later ones.
     if (this.#alive.signal.aborted) this.#reset();
     const sentAt = clock.now();
-    const signal = abortedAfter(Math.min(ttl * SILENCE, this.#limit), this.#stop.signal);
+    const signal = abortedAfter(Math.min(ttl * SILENCE_SHARE, this.#limit), this.#stop.signal);
     try {
-      const request = { session: this.#session, timeout: ttl, seen: this.#seen };
+      const request = { session: this.#session, timeout: ttl, seen: this.#lastSeenTransaction };
       const connection = await ZookeeperConnection.open(this.#node.address, request, signal);
       this.#session = connection.session;
       this.#connection = connection;
@@ -141,28 +148,29 @@ export class ZookeeperSession implements AsyncDisposable {
     const { timeout } = connection.session;
     const closed = AbortSignal.any([this.#stop.signal, connection.ended]);
     while (!closed.aborted) {
-      await pause(timeout / PINGS, closed).catch(() => {});
+      await pause(timeout / PINGS_PER_TIMEOUT, closed).catch(() => {});
       if (!closed.aborted) {
-        await this.#ask(connection, timeout * SILENCE, ['sync', text('/')]).catch(() =>
+        await this.#ask(connection, timeout * SILENCE_SHARE, ['sync', text('/')]).catch(() =>
           connection.end(),
         );
       }
     }
-    this.#seen = connection.seen;
+    this.#lastSeenTransaction = connection.seen;
     this.#connection = undefined;
   }
 
   async #ask(
     connection: ZookeeperConnection,
     limit: Millis,
-    question: ZookeeperRequest,
+    operation: ZookeeperRequest,
   ): Promise<ZookeeperReply> {
     const sentAt = this.#context.clock.now();
-    const answer = await within(limit, this.#node.name, connection.ask(...question));
-    if (PROOFS.includes(question[0])) this.#confirm(sentAt);
+    const answer = await within(limit, this.#node.name, connection.ask(...operation));
+    if (LEADER_REQUESTS.includes(operation[0])) this.#confirm(sentAt);
     return answer;
   }
 
+  /** Records that the session was valid at `sentAt`, and moves the time at which `alive` aborts. */
   #confirm(sentAt: Nanos): void {
     this.confirmedAt = Math.max(this.confirmedAt, sentAt);
     if (this.#alive.signal.aborted) this.#alive = new AbortController();
@@ -175,24 +183,26 @@ export class ZookeeperSession implements AsyncDisposable {
 
   #reset(): void {
     this.#session = undefined;
-    this.#seen = 0n;
+    this.#lastSeenTransaction = 0n;
   }
 
   /**
-   * @throws UnsentError, ZookeeperRefusal, or another error without an answer: then the request may
-   *   have been applied
+   * Sends a request, after waiting for a connection if necessary.
+   * @throws UnsentError or ZookeeperRefusal if it was not applied. After any other error it may
+   *   have been.
    */
-  async ask(...question: ZookeeperRequest): Promise<ZookeeperReply> {
-    const there = async (): Promise<ZookeeperConnection | undefined> => this.#connection;
+  async ask(...operation: ZookeeperRequest): Promise<ZookeeperReply> {
+    const currentConnection = async (): Promise<ZookeeperConnection | undefined> =>
+      this.#connection;
     const connection = await untilThere(
       this.#limit,
       'a connection',
-      there,
+      currentConnection,
       this.#stop.signal,
     ).catch(() => {
       throw new UnsentError('no connection');
     });
-    return this.#ask(connection, this.#limit, question);
+    return this.#ask(connection, this.#limit, operation);
   }
 
   /** Resolves when the node is deleted, the connection ends, or after `limit`. */
@@ -200,7 +210,7 @@ export class ZookeeperSession implements AsyncDisposable {
     await within(
       Math.max(1, limit),
       path,
-      this.#connection?.waitUntilGone(path) ?? pause(AGAIN),
+      this.#connection?.waitUntilGone(path) ?? pause(RETRY_DELAY),
     ).catch(() => {});
   }
 

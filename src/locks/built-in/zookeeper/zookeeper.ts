@@ -1,6 +1,9 @@
 /**
- * The lock on ZooKeeper: each contender has an ephemeral sequential node, and the lowest number has
- * the lock. The node's czxid is the fencing token. Also variants with common mistakes.
+ * The built-in lock on ZooKeeper, and broken variants that test whether the scenarios catch common
+ * mistakes. Each contender (a process that competes for the lock) creates an ephemeral sequential
+ * node under the lock's path, and the lowest number has the lock. A waiter watches the node just
+ * before its own. The fencing token is the node's czxid, the id of the transaction that created it.
+ *
  * https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
  */
 import { randomUUID } from 'node:crypto';
@@ -40,6 +43,7 @@ export const ZOOKEEPER_OPTIONS = {
   ),
 };
 
+/** How a broken variant differs. The sound lock sets none of these. */
 interface ZookeeperLockMistakes {
   /**
    * It sorts nodes by their names. Names decrease with time, so that the order is always wrong;
@@ -47,7 +51,7 @@ interface ZookeeperLockMistakes {
    */
   readonly byName?: true;
   /** It does not retry a deletion that was not confirmed. */
-  readonly leaves?: true;
+  readonly skipsCleanUp?: true;
   /** It does not tell the holder that the session may have expired. */
   readonly hidesLoss?: true;
 }
@@ -60,9 +64,9 @@ interface SequentialNode {
 
 /** The permissions of a new node: everything for all clients. */
 export const EVERYBODY = [int(1), int(31), text('world'), text('anyone')];
-const EPHEMERAL_IN_LINE = 3;
+const EPHEMERAL_SEQUENTIAL = 3;
 export const ANY_VERSION = int(-1);
-const AGAIN: Millis = 50;
+const RETRY_DELAY: Millis = 50;
 
 export const isRefusedWith = (error: unknown, code: number): boolean =>
   error instanceof ZookeeperRefusal && error.code === code;
@@ -89,12 +93,12 @@ class WaitQueue {
       text(`${folder}/${name}`),
       int(0),
       ...EVERYBODY,
-      int(EPHEMERAL_IN_LINE),
+      int(EPHEMERAL_SEQUENTIAL),
     );
     return { own: answer.text().slice(folder.length + 1), fencing: String(answer.long()) };
   }
 
-  /** The first contender creates the lock's parent node. */
+  /** Joins the queue. The first contender must create the lock's parent node first. */
   async #enter(folder: string, name: string): Promise<SequentialNode> {
     try {
       return await this.#create(folder, name);
@@ -109,6 +113,7 @@ class WaitQueue {
     return this.#create(folder, name);
   }
 
+  /** The names of the nodes in the queue, in their order. */
   async #nodes(folder: string): Promise<string[]> {
     const answer = await this.#session.ask('children', text(folder), flag(false));
     return Array.from({ length: answer.int() }, answer.text).sort(
@@ -120,7 +125,10 @@ class WaitQueue {
     await this.#session.ask('delete', text(path), ANY_VERSION);
   }
 
-  #draw(): string {
+  /**
+   * A prefix by which the contender can find its node again, if the reply to its creation is lost.
+   */
+  #uniquePrefix(): string {
     return this.#mistakes.byName
       ? String(Number.MAX_SAFE_INTEGER - this.#context.clock.now())
       : randomUUID();
@@ -129,7 +137,7 @@ class WaitQueue {
   /** Enters the queue, and waits for the lock. */
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
     const folder = queuePathOf(key);
-    const name = `${this.#draw()}-`;
+    const name = `${this.#uniquePrefix()}-`;
     let isQueued = false;
     try {
       const { own, fencing } = await this.#enter(folder, name);
@@ -151,8 +159,8 @@ class WaitQueue {
   }
 
   /**
-   * Resolves when it is the first.
-   * @returns why it gave up, or undefined
+   * Waits until the contender's node is the first in the queue.
+   * @returns undefined if it has the lock, and otherwise why it gave up
    */
   async #waitForTurn(
     folder: string,
@@ -161,13 +169,13 @@ class WaitQueue {
   ): Promise<string | undefined> {
     const { clock, options } = this.#context;
     const began = clock.now();
-    const patience = ZOOKEEPER_OPTIONS.wait.read(options);
+    const maxWait = ZOOKEEPER_OPTIONS.wait.read(options);
     for (;;) {
       const nodes = await this.#nodes(folder);
       const place = nodes.indexOf(own);
       if (place === 0) return undefined;
       if (place < 0) return 'its session has ended meanwhile';
-      const left = patience - millis(clock.now() - began);
+      const left = maxWait - millis(clock.now() - began);
       if (left <= 0 || signal.aborted) return 'others are before it';
       await this.#session.waitUntilGone(`${folder}/${nodes[place - 1]}`, left);
     }
@@ -176,7 +184,7 @@ class WaitQueue {
   #granted(own: string, fencing: string): Granted {
     const { confirmedAt, until, alive } = this.#session;
     this.#alive = alive;
-    const tells =
+    const reportsLoss =
       !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
     const holder: HolderStatus = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
@@ -188,7 +196,7 @@ class WaitQueue {
       until,
       latestEnd: until,
       answers: [this.#session.said('granted')],
-      ...(tells && { holder }),
+      ...(reportsLoss && { holder }),
     };
   }
 
@@ -198,7 +206,7 @@ class WaitQueue {
    * connections have been handled.
    */
   async #removeEntry(folder: string, name: string): Promise<void> {
-    while (!this.#mistakes.leaves && !this.#stop.signal.aborted) {
+    while (!this.#mistakes.skipsCleanUp && !this.#stop.signal.aborted) {
       try {
         await this.#session.ask('sync', text(folder));
         const left = (await this.#nodes(folder)).filter((node) => node.startsWith(name));
@@ -206,7 +214,7 @@ class WaitQueue {
         return;
       } catch (error) {
         if (isRefusedWith(error, NO_NODE)) return;
-        await pause(AGAIN, this.#stop.signal).catch(() => {});
+        await pause(RETRY_DELAY, this.#stop.signal).catch(() => {});
       }
     }
   }
@@ -246,7 +254,8 @@ class WaitQueue {
     }
   }
 
-  look(): ReturnType<NonNullable<Lock['currentLease']>> {
+  /** Until when the lock is certainly held. Undefined if its session may have expired. */
+  currentLease(): ReturnType<NonNullable<Lock['currentLease']>> {
     const { until } = this.#session;
     return Promise.resolve(this.#alive.aborted ? undefined : { until, latestEnd: until });
   }
@@ -268,7 +277,7 @@ const connect =
       acquire: (key, signal) => queue.acquire(key, signal),
       release: (key, token) => queue.release(key, token),
       extend: (key, token) => queue.extend(key, token),
-      currentLease: () => queue.look(),
+      currentLease: () => queue.currentLease(),
       async [Symbol.asyncDispose]() {
         queue.end();
         await session[Symbol.asyncDispose]();
@@ -300,7 +309,7 @@ export const BROKEN_ZOOKEEPER: readonly LockDefinition[] = [
   broken(
     'zookeeper-stays-in-line',
     'who gives up while its connection is lost stays in line',
-    connect({ leaves: true }),
+    connect({ skipsCleanUp: true }),
   ),
   // apache/curator #727.
   broken(

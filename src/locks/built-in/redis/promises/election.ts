@@ -1,19 +1,21 @@
 /**
- * An election on Redis, as in Kubernetes: one record with the leader and the end of its lease. No
- * leader releases it.
+ * A built-in leader election on Redis, modelled on Kubernetes leases, and two broken variants. One
+ * hash stores the leader and the end of its lease. A candidate takes it over when that end has
+ * passed, and no leader ever deletes it. The operations are Lua scripts, which get `key`, `token`,
+ * `ttl` and `now` from scripted-lock.ts.
  */
 import { randomUUID } from 'node:crypto';
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
 
-const START = `local leader, ends = unpack(redis.call('hmget', key, 'leader', 'ends'))\nends = tonumber(ends or 0)\n`;
-const LEAD = `redis.call('hset', key, 'leader', token, 'ends', now + ttl) return 1`;
+const READ_RECORD = `local leader, ends = unpack(redis.call('hmget', key, 'leader', 'ends'))\nends = tonumber(ends or 0)\n`;
+const BECOME_LEADER = `redis.call('hset', key, 'leader', token, 'ends', now + ttl) return 1`;
 
 const SCRIPTS: LockScripts = {
-  acquire: `${START}if ends > now and leader ~= token then return 0 end ${LEAD}`,
-  release: `${START}return leader == token and 1 or 0`,
-  extend: `${START}if leader ~= token or ends <= now then return 0 end ${LEAD}`,
+  acquire: `${READ_RECORD}if ends > now and leader ~= token then return 0 end ${BECOME_LEADER}`,
+  release: `${READ_RECORD}return leader == token and 1 or 0`,
+  extend: `${READ_RECORD}if leader ~= token or ends <= now then return 0 end ${BECOME_LEADER}`,
 };
 
 /** A candidate keeps its identity, so it may lead again before its own lease has ended. */
@@ -51,7 +53,7 @@ export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
     'a candidate takes over only an empty record',
     connectWith({
       ...SCRIPTS,
-      acquire: `${START}if leader and leader ~= token then return 0 end ${LEAD}`,
+      acquire: `${READ_RECORD}if leader and leader ~= token then return 0 end ${BECOME_LEADER}`,
     }),
   ),
 ];

@@ -1,6 +1,9 @@
 /**
- * A lock for scheduled work on Redis: its key lasts until the end of the period, whether or not the
- * work is over.
+ * A built-in lock on Redis for scheduled work that is due once in each period. Its key stores the
+ * number of the last period that was begun, and an acquire succeeds only in a later period. So the
+ * lock stays taken until the period ends, whether or not the work is over. The broken variant
+ * deletes the key after the work. The operations are Lua scripts, which get `key`, `now` and
+ * `setting` from scripted-lock.ts.
  */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { parsePeriod } from '../../../../model/period.ts';
@@ -9,7 +12,10 @@ import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.
 
 const PERIOD = parsePeriod('1s');
 
-/** `setting` is the length of the period. A timer may fire a few milliseconds early. */
+/**
+ * `setting` is the length of the period. 20 ms are added to the time, because a timer may fire
+ * slightly early.
+ */
 const SCRIPTS: LockScripts = {
   acquire: `local period = math.floor((now + 20) / setting)
 if tonumber(redis.call('get', key) or 0) >= period then return 0 end

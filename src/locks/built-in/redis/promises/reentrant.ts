@@ -1,6 +1,8 @@
 /**
- * A reentrant lock on Redis: a hash from the holder's token to its depth. Each holder takes it
- * twice, and releases it once before it enters.
+ * A built-in reentrant lock on Redis, and a broken variant. The key is a hash from the holder's
+ * token to the number of times that it has taken the lock. To exercise that, each acquire takes the
+ * lock twice and releases it once, after which it must still be held. The operations are Lua
+ * scripts, which get `key`, `token` and `ttl` from scripted-lock.ts.
  */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
@@ -24,7 +26,8 @@ const connectWith =
       const outer = await lock.acquire(key, signal);
       if (outer.outcome !== 'granted') return outer;
       const inner = await lock.acquireAs(key, outer.token);
-      // This ends the inner hold, or gives up the outer one.
+      // This ends the inner hold. If the inner acquire has failed, it gives up the outer hold
+      // instead.
       await lock.release(key, outer.token);
       return inner.outcome === 'granted' ? outer : inner;
     };

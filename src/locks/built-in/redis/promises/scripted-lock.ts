@@ -1,6 +1,7 @@
 /**
- * A lock on one Redis primary whose operations are Lua scripts. The locks that promise more than a
- * mutex share it.
+ * Makes a lock on one Redis primary out of three Lua scripts: acquire, release and extend. The
+ * built-in semaphore, read-write lock, reentrant lock, election and lock for scheduled work share
+ * this code, and supply only their scripts.
  */
 import { randomBytes } from 'node:crypto';
 import type {
@@ -16,18 +17,20 @@ import { failedOutcome } from '../one-primary.ts';
 import { connectSentinel } from '../sentinel.ts';
 import { connectSingle, single } from '../single.ts';
 
-/** Each returns 1 or 0, and has the variables of `PRELUDE`. */
+/** Each script returns 1 for success or 0 for a refusal, and can use the variables of `PRELUDE`. */
 export interface LockScripts {
   readonly acquire: string;
   readonly release: string;
   readonly extend: string;
 }
 
+/** Runs before each script. `now` is the server's time in milliseconds. */
 const PRELUDE = `local key, token, ttl, setting = KEYS[1], ARGV[1], tonumber(ARGV[2]), tonumber(ARGV[3])
 local time = redis.call('time')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
 `;
 
+/** The part of the definition that these locks have in common. */
 export const ON_ONE_PRIMARY = {
   topologies: ['single', 'sentinel'],
   lease: true,
@@ -40,7 +43,7 @@ export interface ScriptedLock extends Lock {
   acquireAs(key: string, token: string): Promise<Granted | Refused | Unanswered>;
 }
 
-/** `setting`: a number for the scripts, such as the permits. */
+/** Connects the lock. `setting` is a number that the scripts get, such as the number of permits. */
 export const scriptedLock = async (
   context: LockContext,
   scripts: LockScripts,
@@ -85,7 +88,7 @@ export const scriptedLock = async (
     if (answer.said === 'refused' || answer.said === 'unsent') {
       return { outcome: 'refused', reason, answers: [answer] };
     }
-    // The script may have run. Without this, the others would have to wait for the ttl.
+    // The script may have run. Without this release, the others would have to wait for the ttl.
     await run(scripts.release, key, token);
     return { outcome: 'unknown', reason, answers: [answer] };
   };

@@ -1,4 +1,8 @@
-/** A semaphore on Redis: a sorted set of holders, each scored with the end of its lease. */
+/**
+ * A built-in semaphore on Redis, and two broken variants. The key is a sorted set of holders, each
+ * scored with the end of its lease. The operations are Lua scripts, which get `key`, `token`,
+ * `ttl`, `now` and `setting` from scripted-lock.ts. Here `setting` is the number of permits.
+ */
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
@@ -12,6 +16,7 @@ export const DROP_EXPIRED = `redis.call('zremrangebyscore', key, '-inf', now)\n`
 export const leaseFor = (member: string): string =>
   `redis.call('zadd', key, now + ttl, ${member}) redis.call('pexpire', key, ttl) return 1`;
 
+/** `isFull` is the Lua condition under which an acquire is refused. */
 const scriptsWith = (isFull: string): LockScripts => ({
   acquire: `${DROP_EXPIRED}if ${isFull} then return 0 end ${leaseFor('token')}`,
   release: `${DROP_EXPIRED}return redis.call('zrem', key, token)`,
