@@ -5,6 +5,7 @@
  * an ordinary fault, which can be injected, proved and healed. The proof needs no measurement,
  * since the trap has reported the request.
  */
+
 import type { FaultKind } from '../model/fault-kinds.ts';
 import {
   SERVER_ERRORS,

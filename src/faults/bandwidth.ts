@@ -3,6 +3,7 @@
  * that compete for the lock) and a Redis. It adds a toxic to their link, which is a Toxiproxy
  * proxy. To prove that the limit works, it times a large echo before and during the fault.
  */
+
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { type Millis, millis } from '../model/time.ts';

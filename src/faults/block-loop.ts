@@ -3,6 +3,7 @@
  * lock) busy. The process runs, but handles no timer and no reply, so it cannot renew its lease.
  * The block ends by itself, and the contender then records a `gap` event, which is the proof.
  */
+
 import { z } from 'zod';
 import { type Millis, millis, nanos } from '../model/time.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';

@@ -4,6 +4,7 @@
  * interrupt, a context, a task or an AbortSignal. The target may be one asker, which is a thread or
  * task of the contender, such as `c1/2`.
  */
+
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { processOf } from '../model/life.ts';

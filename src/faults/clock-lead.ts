@@ -3,6 +3,7 @@
  * reading takes time, so the clock is read between two readings of the reference. That gives a
  * range for its lead, such as 2,998 to 3,004 ms, which must contain the expected lead.
  */
+
 import { until } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { ClockReading } from '../servers/server.ts';

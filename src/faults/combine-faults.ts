@@ -3,6 +3,7 @@
  * injected together and healed (undone) together. The combined fault is proved, which means seen to
  * take effect, if each of them is.
  */
+
 import type { AimedFault, Proof } from './fault.ts';
 
 /**

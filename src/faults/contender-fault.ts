@@ -3,6 +3,7 @@
  * lock. It finds the contenders that a scenario selects, such as `c1` or `the holder`, and combines
  * the actions on each of them into one fault.
  */
+
 import { InfrastructureError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';

@@ -6,6 +6,7 @@
  * The data is dropped at the links, which are proxies between the servers. As proof, a marker is
  * written on the primary and must not reach the replicas.
  */
+
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';

@@ -4,6 +4,7 @@
  * sentinels may replace a primary that still grants locks. The fault is proved if the sentinels
  * hear nothing of the node, while it still answers the test's own connection (the admin link).
  */
+
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import type { Node } from '../servers/cluster.ts';

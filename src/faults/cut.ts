@@ -4,6 +4,7 @@
  * between them, but connections stay open. The data arrives when the fault is healed. The proof
  * uses a probe, which is a connection of the test over the same link.
  */
+
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
 import { aimAtLinks, direction, linkNeeds, linkParameters } from './link-fault.ts';

@@ -2,6 +2,7 @@
  * Asserts that a fault was proved (seen to take effect), or that it was not. If the assertion
  * fails, its message says what was seen.
  */
+
 import { expect } from 'vitest';
 import type { Proof } from './fault.ts';
 

@@ -2,6 +2,7 @@
  * The context for tests of faults on servers and their proxies. No process competes for a lock in
  * these tests, so it pretends that c1 is the holder.
  */
+
 import type { Cluster } from '../servers/cluster.ts';
 import type { FaultContext } from './fault.ts';
 import { withoutContenders } from './without-contenders.ts';

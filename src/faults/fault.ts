@@ -10,6 +10,7 @@
  * The targets are nodes (servers), contenders (the processes that compete for the lock), and links
  * (the proxies between them). The nemesis, which executes a scenario's steps, calls the stages.
  */
+
 import type { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import type { FaultLine, HistoryEvent } from '../model/event.ts';

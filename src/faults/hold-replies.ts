@@ -6,6 +6,7 @@
  *
  * It is a very long latency toxic on the link, which is a Toxiproxy proxy.
  */
+
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import type { Toxic } from '../servers/links/links.ts';

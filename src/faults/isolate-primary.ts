@@ -7,6 +7,7 @@
  * if the others hear nothing of the primary, while it still answers the test's own connection (the
  * admin link).
  */
+
 import { z } from 'zod';
 import { defineFault, type Proof } from './fault.ts';
 import { awaitReplicas, proveReplicationCut } from './replication.ts';

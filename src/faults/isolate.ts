@@ -3,6 +3,7 @@
  * directions. Such a node keeps running, but only the test can reach it, over its own admin link.
  * As proof, a probe connection over each client link must get no answer and deliver no command.
  */
+
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import type { Node } from '../servers/cluster.ts';

@@ -4,6 +4,7 @@
  * network links are cut first, as if their machines had lost power, so that the servers do not see
  * their connections close.
  */
+
 import { z } from 'zod';
 import type { NodeSelector } from '../model/scenario.ts';
 import { combineFaults } from './combine-faults.ts';

@@ -6,6 +6,7 @@
  * without persistence must be empty. So the contenders (the processes that compete for the lock)
  * are kept away from it until its keys have been counted.
  */
+
 import { z } from 'zod';
 import { pause } from '../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../model/errors.ts';

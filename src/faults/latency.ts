@@ -7,6 +7,7 @@
  * no seed. We cannot pick it ourselves either, because each change of the latency would release the
  * data that is delayed at that moment.
  */
+
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import { defineFault, type FaultContext } from './fault.ts';

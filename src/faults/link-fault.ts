@@ -4,6 +4,7 @@
  * and opens a probe over each: a connection of the test, which shows the fault's effect and later
  * its healing. Each fault supplies only what it does to one link.
  */
+
 import { z } from 'zod';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';

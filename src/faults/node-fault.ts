@@ -3,6 +3,7 @@
  * such as `redis-1` or `primary`, and combines the actions on each into one fault. The actions
  * inject the fault, prove that it has taken effect, heal (undo) it, and prove that too.
  */
+
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';
 import type { NodeSelector } from '../model/scenario.ts';

@@ -3,6 +3,7 @@
  * data waits in their sockets until the fault is healed. It is proved if the process is stopped,
  * and does not answer the test's own connection (the admin link).
  */
+
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import { defineFault, type Proof } from './fault.ts';

@@ -3,6 +3,7 @@
  * maintenance, or when the primary is gone. It is proved once another server is the primary.
  * `Succession` is the interface through which each kind of server reports and replaces its primary.
  */
+
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { messageOf } from '../model/errors.ts';

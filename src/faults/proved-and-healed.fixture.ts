@@ -2,6 +2,7 @@
  * A shared test for each kind of server: it injects one fault after the other into a real cluster,
  * and expects each to be proved (seen to take effect) and healed.
  */
+
 import { expect } from 'vitest';
 import type { FaultSpec } from '../model/scenario.ts';
 import type { Cluster } from '../servers/cluster.ts';

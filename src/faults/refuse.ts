@@ -4,6 +4,7 @@
  * probe connection over the link fails, while the server still answers the test's direct connection
  * (the admin link).
  */
+
 import { z } from 'zod';
 import type { Link } from '../servers/links/links.ts';
 import { defineFault, type FaultActions, type FaultContext, type Proof } from './fault.ts';

@@ -4,6 +4,7 @@
  * replica reaches that position. Before the fault it does the same, to learn how long that usually
  * takes.
  */
+
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';

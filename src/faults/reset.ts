@@ -5,6 +5,7 @@
  * connections stay open, so the proof of the healing says how many the fault has missed. The probe
  * is the test's own connection over the link.
  */
+
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { plural } from '../model/phrases.ts';

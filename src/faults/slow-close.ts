@@ -3,6 +3,7 @@
  * closed them. It adds a toxic to the link, which is the Toxiproxy proxy between the two. As proof,
  * it times how long a connection takes to end after QUIT, before and during the fault.
  */
+
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { z } from 'zod';

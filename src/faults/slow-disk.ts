@@ -4,6 +4,7 @@
  * can lose a granted lock. As proof, the test polls the server until it sees one fdatasync last for
  * half of the delay.
  */
+
 import { z } from 'zod';
 import { pause, until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';

@@ -4,6 +4,7 @@
  * before the fault, and then measure until chance is ruled out, with Wald's sequential probability
  * ratio test.
  */
+
 import { type Clock, type Millis, millis } from '../model/time.ts';
 import type { Proof } from './fault.ts';
 

@@ -3,6 +3,7 @@
  * expire by the wall clock, so leases end early or late. As proof, the node's time is compared with
  * that of the ledger, which is the test's own server and is never hit by a fault.
  */
+
 import { z } from 'zod';
 import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';

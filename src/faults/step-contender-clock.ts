@@ -3,6 +3,7 @@
  * for the lock) forward or back. A lock that measures its lease with the monotonic clock is not
  * affected. As proof, the contender's time is compared with that of this process.
  */
+
 import { z } from 'zod';
 import { exactReading } from '../servers/server.ts';
 import { sum } from './active-effects.ts';

@@ -6,6 +6,7 @@
  * The "votes" of a holder are the nodes that granted it the lock, as in Redlock. So `a vote` picks
  * one of those nodes.
  */
+
 import { z } from 'zod';
 import { InfrastructureError, UsageError } from '../model/errors.ts';
 import { list } from '../model/phrases.ts';

@@ -3,6 +3,7 @@
  * process that wants to run. So the proof makes the server do some work, and checks that it was
  * throttled meanwhile.
  */
+
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
 import { UsageError } from '../model/errors.ts';

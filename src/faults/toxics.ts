@@ -3,6 +3,7 @@
  * latency, on a link (a proxy in front of a server). Injecting adds the toxics to the links, and
  * healing removes them. The proof requires both their effect, and that they are still there.
  */
+
 import { z } from 'zod';
 import type { Direction, Link, Toxic } from '../servers/links/links.ts';
 import type { FaultActions, Proof } from './fault.ts';

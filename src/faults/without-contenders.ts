@@ -3,6 +3,7 @@
  * processes that compete for the lock in a test run). Faults on servers and on their proxies work
  * as usual. Anything that needs a contender throws.
  */
+
 import { InfrastructureError } from '../model/errors.ts';
 import { randomFrom } from '../model/random.ts';
 import { clockFrom, newOrigin } from '../model/time.ts';

@@ -2,6 +2,7 @@
  * Converts a text file from UTF-16, or from UTF-8 with a byte-order mark, to plain UTF-8. Histories
  * and logs may have been saved by other tools, so their readers pass them through here.
  */
+
 import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { encodingOf } from '../model/text-encoding.ts';

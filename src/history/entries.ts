@@ -8,6 +8,7 @@
  * a watch, which is a time in which the tap follows all changes on a server. Where there is no
  * watch, snapshots.ts is the fallback.
  */
+
 import { TAP } from '../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { millis, type Nanos, nanos } from '../model/time.ts';
@@ -374,8 +375,8 @@ const closeAllOf = (owner: string | undefined, write: Change, open: OpenEntries)
 };
 
 const update = (entry: Entry, change: Change): void => {
- if (change.what === 'overwritten' && !change.adds) entry.isRewritten = true;
- entry.updates.push(change);
+  if (change.what === 'overwritten' && !change.adds) entry.isRewritten = true;
+  entry.updates.push(change);
 };
 
 const close = (entry: Entry, change: Change, open: OpenEntries): void => {

@@ -7,6 +7,7 @@
  * A contender records an acquire as an `invoke` line and an `ok` line, and a hold as an `enter`
  * line and an `exit` line. Fields that end in `Line` are line numbers in the history.
  */
+
 import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';

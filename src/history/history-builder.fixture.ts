@@ -3,6 +3,7 @@
  * in sequence numbers, times and the `end` line. For example, two holders at once are `new
  * HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c2').exit('c1').finish()`.
  */
+
 import type { Begin, Body, HistoryEvent, NodeAnswer, OperationKind } from '../model/event.ts';
 import type { Expectation } from '../model/expectation.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';

@@ -3,6 +3,7 @@
  * A program that takes its locks by itself (`work`) does not report its acquires, so its `enter`
  * counts instead.
  */
+
 import type { Begin, HistoryEvent } from '../model/event.ts';
 
 export const isGrant = (event: HistoryEvent, { work }: Pick<Begin, 'work'>): boolean =>

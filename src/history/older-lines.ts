@@ -5,6 +5,7 @@
  * them from the text. Apart from the reports, nothing else reads that text. The wording that is
  * parsed here is frozen in stored runs.
  */
+
 import type { ErrorKind } from '../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 

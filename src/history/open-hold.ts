@@ -4,6 +4,7 @@
  * counts as certain only up to the last line that proves that its contender (the competing process)
  * was alive. Overlaps are judged by that certain part.
  */
+
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Hold } from './grant.ts';

@@ -3,6 +3,7 @@
  * cut of 300 ms should be harmless to a lease of 2 s. If it really lasted 1.5 s, a lost lock proves
  * nothing against the lock, and the judge reports that instead.
  */
+
 import { duration } from '../model/phrases.ts';
 import { type Millis, millis, type Nanos } from '../model/time.ts';
 import { leastRemaining } from '../model/tolerances.ts';

@@ -4,6 +4,7 @@
  * works where the test cannot watch the servers. For example, if redis-1 has granted the key to c2,
  * and then answers 1 to c1's release while c2's lease is running, c1 has deleted c2's key.
  */
+
 import type { EventOf, Outcome } from '../model/event.ts';
 import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';

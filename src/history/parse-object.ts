@@ -2,6 +2,7 @@
  * Parses a JSON object that another program has written, such as a log line or the value of a lock.
  * Numbers of 16 digits or more become strings, so that long IDs keep all their digits.
  */
+
 import { isRecord } from '../model/is-record.ts';
 
 /**

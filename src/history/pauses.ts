@@ -6,6 +6,7 @@
  * Pauses are recorded for contenders (the processes that compete for the lock), for the programs
  * that they run, and for the tap (the proxy that all their requests pass).
  */
+
 import { TAP } from '../model/conversation.ts';
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';

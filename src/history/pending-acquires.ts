@@ -6,6 +6,7 @@
  * granted the lock, is held back by the test before its next attempt (at its acquire gate), stops
  * or dies.
  */
+
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { endedIncarnation, incarnationOf } from '../model/life.ts';
 import { type Millis, type Nanos, nanos } from '../model/time.ts';

@@ -3,6 +3,7 @@
  * it, while a history is read. One instance serves one contender, which is a process that competes
  * for the lock. It usually has one pending operation, and two while it extends its lease.
  */
+
 import type { EventOf, Outcome } from '../model/event.ts';
 
 /** The `invoke` line of an operation. */

@@ -4,6 +4,7 @@
  * `sentinel`, and states the quorum rule in `deciding`. Old histories lack that field, so there the
  * rule is looked up by the topology.
  */
+
 import type { Begin } from '../model/event.ts';
 import { ARRANGEMENTS, type Arrangement, type QuorumRule } from '../model/topology.ts';
 

@@ -4,6 +4,7 @@
  * and a scheduler interleaves them at random. The result says how many overlaps were planted, so
  * that a test can compare that with what the judge finds.
  */
+
 import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
 import { drawOne, randomFrom } from '../model/random.ts';
 import { type Nanos, nanos } from '../model/time.ts';

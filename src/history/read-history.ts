@@ -3,6 +3,7 @@
  * It passes each valid line to the caller, and records all damage, such as unreadable, missing or
  * repeated lines. It never throws for damaged bytes, and never drops a line silently.
  */
+
 import { createReadStream } from 'node:fs';
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../model/event.ts';
 import { type Damage, DamageLog } from './damage.ts';

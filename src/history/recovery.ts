@@ -4,6 +4,7 @@
  * a text such as `1 of 3 grants within 5000 ms`. The numbers exist only in that text, and its form
  * also distinguishes the line from a scenario's own step with the same name.
  */
+
 import type { Milestone } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 

@@ -4,6 +4,7 @@
  * follow the calendar in UTC and are numbered from 1970. A timer may fire slightly early, so each
  * period is taken to begin `TIMER_ERROR` sooner.
  */
+
 import type { Begin, EventOf } from '../model/event.ts';
 import { type Period, periodOf, startOfPeriod } from '../model/period.ts';
 import { type Millis, millis, type Nanos, nanos } from '../model/time.ts';

@@ -6,6 +6,7 @@
  * without a grant, the servers must certainly have been down: that is `tooFewSince`. If neither is
  * set, the history cannot tell.
  */
+
 import type { Begin, EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { isContenderName } from '../model/scenario.ts';

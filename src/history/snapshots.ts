@@ -4,6 +4,7 @@
  * Snapshots are the only evidence where the servers' changes are not recorded (see entries.ts), and
  * they show what a restart or a failover has left.
  */
+
 import type { EventOf, ObservedKey } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';

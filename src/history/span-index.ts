@@ -6,6 +6,7 @@
  * binary search, and adds the earlier spans that reach into that block. A span may be added while
  * its end is still `NEVER`, and be closed later.
  */
+
 import type { Nanos } from '../model/time.ts';
 import type { TimeSpan } from './time-span.ts';
 

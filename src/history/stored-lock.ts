@@ -7,6 +7,7 @@
  * string. Any other value is treated as one field without a name. Fields are recognised by their
  * names, and times by their form.
  */
+
 import { type Millis, millis } from '../model/time.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { parseObject } from './parse-object.ts';

@@ -3,6 +3,7 @@
  * chunk of the file is read only when the consumer has taken the events of the last one. So a slow
  * consumer can go through a large history (the event log of a run) without holding it in memory.
  */
+
 import type { HistoryEvent } from '../model/event.ts';
 import { HistoryReader } from './read-history.ts';
 

@@ -3,6 +3,7 @@
  * the last call. A run uses it to react to its own history (its event log) while other processes
  * append to it.
  */
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import { TAP } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';

@@ -2,6 +2,7 @@
  * Moments and spans of time in a recorded run, and how much of a span lies within a window. Times
  * are nanoseconds since the start of the run.
  */
+
 import type { Nanos } from '../model/time.ts';
 
 /** The time of something that has not happened. */

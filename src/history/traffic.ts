@@ -4,6 +4,7 @@
  * processes and the servers. Each request is joined with its reply, and entries.ts adds the changes
  * that it made to the lock's keys.
  */
+
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';

@@ -1,4 +1,11 @@
-/** Validates a parsed line: every field that a checker relies on must have its type. */
+/**
+ * Checks that a parsed line of a history (the event log of a run) is a valid event. The file may be
+ * damaged or come from another tool, so every field that the judge relies on must have its type.
+ * Unknown fields are allowed. model/event.ts explains what the fields mean.
+ *
+ * The checks run for every line, so they are small predicates that combine, as in
+ * `fields({ key: text })`. Only the rare, large `begin` and `call-profile` lines use zod.
+ */
 
 import { z } from 'zod';
 import { contractSchema } from '../model/contract-schema.ts';
@@ -20,6 +27,7 @@ type FieldTests = Readonly<Record<string, FieldTest>>;
 
 const text: FieldTest = (value) => typeof value === 'string';
 const number: FieldTest = (value) => typeof value === 'number' && Number.isFinite(value);
+/** A non-negative integer. */
 const count: FieldTest = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isTrue: FieldTest = (value) => value === true;
 const object: FieldTest = (value) =>
@@ -36,6 +44,7 @@ const oneOf =
   (...words: readonly string[]): FieldTest =>
   (value) =>
     words.includes(value as string);
+/** An object whose named fields pass their tests. */
 const fields =
   (tests: FieldTests): FieldTest =>
   (value) => {
@@ -45,6 +54,7 @@ const fields =
     }
     return true;
   };
+/** An object with any keys, all of whose values pass the test. */
 const values =
   (each: FieldTest): FieldTest =>
   (value) =>
@@ -59,6 +69,7 @@ const answers = optional(
     }),
   ),
 );
+/** A fencing token is a non-negative integer in decimal. */
 const fencing = optional((value) => typeof value === 'string' && /^\d+$/.test(value));
 const operation = {
   op: count,
@@ -123,9 +134,11 @@ const begin = z.object({
   coverage: z.object({ faultsMeetLiveLock: z.union([z.boolean(), z.array(z.string())]) }),
 });
 
+/** The test for each type of line. */
 const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   begin: (value) => {
     const { data } = begin.safeParse(value);
+    // The judge must know how many servers have to grant a lock.
     return data !== undefined && decidingOf(data as ServersOfHistory) !== undefined;
   },
   invoke: fields({
@@ -301,6 +314,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   end: fields({ counts: values(count) }),
 };
 
+/** The fields that every line has. */
 const stamp = fields({ writer: text, incarnation: count, seq: count, at: number });
 
 export const isHistoryEvent = (value: unknown): value is HistoryEvent => {

@@ -3,6 +3,7 @@
  * one write in append mode, so the lines of different processes do not mix. Each writer numbers its
  * lines, so that a reader can tell if one is missing.
  */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { Body, HistoryEvent } from '../model/event.ts';

@@ -7,6 +7,7 @@
  * another copy takes over from a killed one. The functions here turn these figures into the waiting
  * times of the stories, which are the scripts of faults.
  */
+
 import type { Delivery } from './delivery.ts';
 import type { Millis } from './time.ts';
 

@@ -8,6 +8,7 @@
  * `holder-dies`. A fault is `mild` if a pass says little, such as a pause that is shorter than the
  * lease.
  */
+
 import { DATA_FAULTS } from './data.ts';
 import { effectsOf, type FaultEffects, type FaultSpec } from './fault-kinds.ts';
 import type { Asked, QuestionId } from './question.ts';

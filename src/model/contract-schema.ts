@@ -3,6 +3,7 @@
  * is kept apart from `contract.ts`, because the published types include that file and must not need
  * zod.
  */
+
 import { z } from 'zod';
 
 export const contractSchema = z.object({

@@ -4,6 +4,7 @@
  * combines the two, and says which holders may not be in the critical section together. Both the
  * judge of test runs and the checker of logs use it.
  */
+
 import type { Period } from './period.ts';
 
 /** Without any field the lock is a mutex. */

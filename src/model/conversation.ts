@@ -7,6 +7,7 @@
  * The fields `text` and `command` are only for reports. The judge's rules read the other fields, so
  * a better wording changes no verdict.
  */
+
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 

@@ -3,6 +3,7 @@
  * such as "touch only your own key". A breach is a violation of one, and comes with the lines of
  * the run's history that prove it. The judge creates breaches, and the reports show them.
  */
+
 import type { BreachName } from './failures.ts';
 import type { Nanos } from './time.ts';
 

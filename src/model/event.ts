@@ -1,6 +1,18 @@
 /**
- * The lines of a history, as written and as read. `docs/history-format.md` refers users to these
- * declarations.
+ * The types of the lines of a history, which is the JSON Lines file with every event of a run. The
+ * judge reads nothing else. This is a stored format, and `docs/history-format.md` refers users to
+ * these declarations.
+ *
+ * Four kinds of writer append to the file:
+ * - The contenders (`c1`, `c2`, …) compete for the lock. A typical turn is `invoke` and `ok` of an
+ *   acquire, `enter`, `exit`, and `invoke` and `ok` of a release. The time from `enter` to `exit`
+ *   is a hold, in which the holder updates the test's own data, the ledger.
+ * - The conductor leads the run, and reads the lock's keys from the servers (nodes).
+ * - The nemesis injects faults, by the steps of the run's script, the story.
+ * - The tap is the proxy that records requests. Its lines are in conversation.ts.
+ *
+ * The preflight is an earlier run that finds out how a user's lock behaves. A self-driven program
+ * or application takes its locks by itself, and a copy is one instance of it.
  */
 
 import type { ApplicationTraits } from './application.ts';
@@ -33,7 +45,7 @@ export interface Stamp {
   readonly at: Nanos;
 }
 
-/** First line of a file: all that `check` needs to judge the rest. */
+/** The first line of a file. It has all that the judge needs to know about the run. */
 export interface Begin {
   readonly type: 'begin';
   readonly version: number;
@@ -45,7 +57,7 @@ export interface Begin {
   readonly deciding?: QuorumRule;
   readonly infra: string;
   readonly seed: string;
-  /** The question that the story asks. */
+  /** The user's question that the story answers, such as what happens if the holder dies. */
   readonly asked?: Asked;
   readonly keys: readonly string[];
   /** Further keys of a lock with several holders. Their entries count as those of the first key. */
@@ -78,7 +90,7 @@ export interface Begin {
    * The resource checked fencing tokens, so that a lost update counts even if two holds overlapped.
    */
   readonly fenced?: true;
-  /** The lock has the resource in its own database; absent where that is somewhere else. */
+  /** Set if the protected data is in the lock's own database, and not in the ledger. */
   readonly stores?: StorageMode;
   readonly contenders: readonly string[];
   /**
@@ -97,8 +109,8 @@ export interface Begin {
    */
   readonly lockPer?: 'key' | 'job';
   /**
-   * Such a program is a service, and this shows its holds. The times of their lines then decide
-   * whether two overlap.
+   * Set if such a program is a service that is tested as it is. It names the evidence of its holds,
+   * such as its log. The times of their lines then decide whether two holds overlap.
    */
   readonly witness?: Witness;
   /**
@@ -117,7 +129,7 @@ export interface Begin {
    */
   readonly foundLock?: FoundLock;
   /**
-   * The run asks the user's invariants. `trials`: it has trials of the data, and no holds.
+   * The run checks the user's invariants. `trials`: it tests the data, and records no holds.
    * `isApart`: the data has a server of its own.
    */
   readonly data?: { readonly trials?: true; readonly isApart?: true };
@@ -133,7 +145,7 @@ export interface Begin {
   readonly allGaps?: true;
   /** There was no fault, and holders were to work for longer than their lease. */
   readonly longWork?: true;
-  /** Older histories have this in place of `askedTtl`, and only in such a run. */
+  /** Older histories have this in place of `askedTtl`, and only in a run with `longWork`. */
   readonly hiddenTtl?: Millis;
   /**
    * The lease that a lock was asked for, if its key does not expire with it. The key's value may
@@ -145,7 +157,7 @@ export interface Begin {
   readonly expectation: Expectation;
   readonly reference?: Reference;
   readonly thresholds: readonly string[];
-  /** What the run must have seen to count, beside contention and a grant. */
+  /** What the run must have seen in order to count, beside contention and a grant. */
   readonly coverage: CoverageDemand;
   readonly origin: Origin;
   /** Wall-clock time at the origin, for people. ISO 8601. */
@@ -161,7 +173,10 @@ export interface Begin {
 export type StorageMode = 'commit' | 'compare';
 
 export interface CoverageDemand {
-  /** Every fault must meet a live lease, or those of these steps. */
+  /**
+   * True if every fault must come while a lease is running. A list demands that only of the faults
+   * of these steps.
+   */
   readonly faultsMeetLiveLock: boolean | readonly string[];
 }
 
@@ -187,6 +202,7 @@ export interface NodeAnswer {
 export interface Invoke {
   readonly type: 'invoke';
   readonly op: number;
+  /** The kind of operation. The name is Jepsen's. */
   readonly f: OperationKind;
   readonly key: string;
   /** extend and release: the token offered. */
@@ -308,8 +324,8 @@ export interface Inside {
 }
 
 /**
- * The story tests this hold of an application. A call to the work address is not answered until the
- * story ends.
+ * The story has chosen this hold of an application for its fault. Its call to the work address (the
+ * test's HTTP endpoint that stands for the work) is not answered until the story ends.
  */
 export interface Kept {
   readonly type: 'kept';
@@ -366,14 +382,17 @@ export interface LateReport {
 
 export type Cancellable = Extract<OperationKind, 'acquire' | 'release'>;
 
-/** Written before an asker is asked to cancel its operation. */
+/** Written before a contender, or one of its threads, is asked to cancel its operation. */
 export interface Cancel {
   readonly type: 'cancel';
   readonly f: Cancellable;
   readonly key: string;
 }
 
-/** A contender came to a gate that was closed, or went on through it. */
+/**
+ * A contender came to a closed gate, or went on through it. A gate is a point at which the test can
+ * make a contender wait.
+ */
 export interface GateLine {
   readonly type: 'gate';
   readonly gate: GateName;
@@ -405,7 +424,7 @@ export interface Gap {
   readonly program?: true;
 }
 
-/** A contender began (all connections made) or ended its life in order. */
+/** A contender has made all its connections (`started`), or has shut down in order (`stopped`). */
 export interface ContenderLifecycle<T extends 'started' | 'stopped'> {
   readonly type: T;
   readonly pid: number;
@@ -421,6 +440,7 @@ export interface ContenderError {
 export interface Kill {
   readonly type: 'kill';
   readonly contender: string;
+  /** The incarnation that is killed. */
   readonly of: number;
   readonly reason: string;
 }
@@ -437,7 +457,10 @@ export interface Death {
 
 export type FaultPhase = 'inject' | 'proved' | 'unproved' | 'heal' | 'healed' | 'unhealed';
 
-/** A fault goes through its phases; `inject` is written before it acts. */
+/**
+ * One phase of a fault. `inject` is written before it acts, and `heal` before it is undone. The
+ * other phases say whether a check has shown the fault, or its healing, to have taken effect.
+ */
 export interface FaultLine {
   readonly type: 'fault';
   readonly step: string;
@@ -446,7 +469,7 @@ export interface FaultLine {
   readonly fault: string;
   /** Names of the nodes, links or contenders it acts on. */
   readonly targets: readonly string[];
-  /** Nodes whose keys it can affect: what coverage asks about. */
+  /** The nodes whose keys it can affect. The coverage check looks for a running lease on these. */
   readonly nodes: readonly string[];
   /** In words: what was done, or what the proof showed. */
   readonly detail: string;
@@ -457,11 +480,16 @@ export interface FaultLine {
 }
 
 /**
- * `missed`: the event did not come in time. `refused`: the lock refused all contenders, and the
- * story goes on. A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as
- * `settled`, `stuck` or `missed`. `ready`: the copies of an application have started. `probing`: a
- * round of a probe begins, and lasts until the next milestone. `drained`: the test waits for no
- * more jobs.
+ * What a `milestone` line can report.
+ * - `triggered`, `missed`: the event that a step waited for came, or did not come in time.
+ * - `refused`: the lock refused all contenders, and the story goes on.
+ * - `promoted`, `demoted`: a node became the primary, or the old primary follows the new one.
+ * - `recovered`: the lock was granted again after the faults.
+ * - A trial (one fault at one request) has `entered-phase`, then `left-phase` if it has no fault,
+ *   and ends as `settled`, `stuck` or `missed`.
+ * - `ready`: the copies of an application have started.
+ * - `probing`: a round of an experiment begins, and lasts until the next milestone.
+ * - `drained`: the test waits for no more jobs.
  */
 export const MILESTONES = [
   'triggered',
@@ -489,7 +517,7 @@ export interface Milestone {
   readonly detail: string;
 }
 
-/** The lock's key on every node, read over the admin links. */
+/** A snapshot of the lock's key on every node, read over the test's own connections. */
 export interface Observed {
   readonly type: 'observed';
   /** What made the conductor look: `enter c1 4`, `cut proved`, `end`. */
@@ -546,6 +574,7 @@ export interface End {
   readonly counts: Readonly<Record<string, number>>;
 }
 
+/** A line without the fields of `Stamp`. */
 export type Body =
   | Begin
   | Invoke

@@ -3,6 +3,7 @@
  * file. The schema comes in two forms. The strict one rejects unknown fields, for files that a
  * person writes. The lenient one ignores them, for files that a later version may have written.
  */
+
 import { z } from 'zod';
 import { VIOLATION_CLASSES } from './expectation.ts';
 import { CHECK_NAMES } from './failures.ts';

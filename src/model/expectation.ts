@@ -5,6 +5,7 @@
  * `violates('mutual-exclusion:overrun', why)`. The judge compares its findings with the
  * expectation.
  */
+
 import {
   BREACH_NAMES,
   type BreachClass,

@@ -2,6 +2,7 @@
  * Turns the error of a zod schema into one line for the user, such as
  * `services.redis-1.restart: Unrecognized key`. It names only the first issue.
  */
+
 import type { z } from 'zod';
 
 /** `inputName` stands in for the path if the issue concerns the whole input. */

@@ -2,6 +2,7 @@
  * A minimal HTTP client on `node:http`, for the APIs of Toxiproxy, etcd and Consul. It avoids
  * `fetch`, which needs a quarter of a second of CPU time in each process before its first answer.
  */
+
 import { Agent, type IncomingMessage, request } from 'node:http';
 
 export interface RequestOptions {

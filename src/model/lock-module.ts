@@ -3,6 +3,7 @@
  * `ConnectOwnLock` function. The test calls it once in each contender (a process that competes for
  * the lock), and then acquires and releases the returned `OwnLock` while it injects faults.
  */
+
 import type { Contract } from './contract.ts';
 import type { Millis } from './time.ts';
 

@@ -7,6 +7,7 @@
  * An operation has three kinds of outcome: it succeeded, it was refused, or its effect is unknown.
  * Its `answers` say what each server replied, and go into the history of the run.
  */
+
 import type { Contract } from './contract.ts';
 import type { CustomLock, ReportedTraits } from './custom-lock.ts';
 import type { Cancellable, NodeAnswer, StorageMode } from './event.ts';

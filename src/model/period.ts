@@ -3,6 +3,7 @@
  * and so on. Periods are aligned to the calendar in UTC and numbered from 1970, so two times belong
  * to the same period if they have the same number.
  */
+
 import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 

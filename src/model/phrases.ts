@@ -1,4 +1,5 @@
 /** Formats durations, counts and lists for messages and reports. */
+
 import { type Millis, millis, type Nanos } from './time.ts';
 
 /** `340 ms`, `1.6 s`, `12 s`. */

@@ -2,6 +2,7 @@
  * Seeded random numbers. Every random choice of a run comes from its seed, so that the same seed
  * repeats the same schedule of faults.
  */
+
 import { createHash, randomBytes } from 'node:crypto';
 import type { Range } from './scenario.ts';
 import type { Millis } from './time.ts';

@@ -2,6 +2,7 @@
  * Parses YAML into plain data. Anything that the parser would only warn of, such as a tag that asks
  * for code, is an error here.
  */
+
 import { type ParseOptions, parseDocument, type SchemaOptions, type ToJSOptions } from 'yaml';
 
 /**

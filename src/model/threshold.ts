@@ -2,6 +2,7 @@
  * Parses thresholds. A threshold is a limit that the user sets on a measurement of a run, such as
  * `wait.p99 < 500 ms` or `success > 20 %`. A run that misses one fails.
  */
+
 import { UsageError } from './errors.ts';
 
 /** The units of limits, each with its factor to the unit in which limits are compared. */

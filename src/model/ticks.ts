@@ -2,6 +2,7 @@
  * Runs polling tasks at an interval. Waking the thread costs more than most of these tasks do, so
  * all tasks with the same interval share one timer.
  */
+
 import type { Millis } from './time.ts';
 
 interface Ticker {

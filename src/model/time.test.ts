@@ -24,5 +24,5 @@ it('is the only place that reads a clock, but for the one that steps it', () => 
       !file.endsWith('.test.ts') &&
       /Date\.now|new Date\b|hrtime|performance\.now/.test(readFileSync(join(root, file), 'utf8')),
   );
-  expect(readers.toSorted()).toEqual(['src/testbed/contender/clock-steps.ts', 'src/model/time.ts']);
+  expect(readers.toSorted()).toEqual(['src/model/time.ts', 'src/testbed/contender/clock-steps.ts']);
 });

@@ -5,6 +5,7 @@
  * outlast a tolerance derives its wait from it too. Changing a value changes the verdicts of stored
  * runs.
  */
+
 import { type Nanos, nanos } from './time.ts';
 
 // How exact the history is.

@@ -7,6 +7,7 @@
  * A contender (a process that competes for the lock) reaches each server through a link, which is a
  * proxy at which the test injects network faults.
  */
+
 import { LAYOUTS } from '../servers/layouts.ts';
 import type { Ability, Arrangement, RoleDefinition } from './layout.ts';
 

@@ -5,6 +5,7 @@
  * springs: the tap holds back the request or its reply. The test then closes the connection,
  * answers with an error, or lifts the trap to let the traffic go on.
  */
+
 import type { Topic } from './conversation.ts';
 
 export interface TrapSpec {

@@ -4,6 +4,7 @@
  * together they give one verdict. These objects are stored in `result.json` and printed by
  * `--json`, so their field names are a public format.
  */
+
 import type { Breach } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';

@@ -2,6 +2,7 @@
  * A deliberately broken lock that grants every acquire, without asking any server. It tests
  * redlock-chaos itself: this is the simplest mistake that a scenario must catch.
  */
+
 import { randomBytes } from 'node:crypto';
 import type { LockDefinition } from '../../model/lock.ts';
 

@@ -4,6 +4,7 @@
  * failed request. A lock must know whether the request may have been applied, so each reply says
  * that.
  */
+
 import { text } from 'node:stream/consumers';
 import { messageOf } from '../../model/errors.ts';
 import type { NodeAnswer } from '../../model/event.ts';

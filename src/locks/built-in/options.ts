@@ -2,6 +2,7 @@
  * Declares the options of built-in locks, which users set with `--lock-option name=value`. Each
  * option has a default and a description, and parses its own text.
  */
+
 import { UsageError } from '../../model/errors.ts';
 import type { LockOption } from '../../model/lock.ts';
 

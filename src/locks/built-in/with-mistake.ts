@@ -2,6 +2,7 @@
  * Derives a deliberately broken lock from a sound built-in one. Such locks test redlock-chaos
  * itself: a scenario that does not catch their mistake proves nothing.
  */
+
 import type { LockDefinition } from '../../model/lock.ts';
 
 /**

@@ -6,6 +6,7 @@
  *
  * https://developer.hashicorp.com/consul/docs/automate/session
  */
+
 import { UsageError } from '../../../model/errors.ts';
 import type {
   Granted,

@@ -2,6 +2,7 @@
  * A client for etcd's JSON API, which the built-in etcd locks share. The `ask` methods send a POST
  * to `/v3/PATH`, and differ as the `send` methods of `HttpClient` do.
  */
+
 import { sendRequest } from '../../../model/http.ts';
 import type { LockContext } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';

@@ -4,6 +4,7 @@
  * revoking it releases the lock. In the recorded answers, `1` means that a request took effect, and
  * `0` that it did not.
  */
+
 import type { ReleaseOrExtension } from '../../../model/lock.ts';
 import { type Millis, nanos } from '../../../model/time.ts';
 import { answerOf, type HttpReply } from '../http-client.ts';

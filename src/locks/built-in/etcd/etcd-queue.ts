@@ -6,6 +6,7 @@
  *
  * https://github.com/etcd-io/etcd/blob/main/client/v3/concurrency/mutex.go
  */
+
 import { toBase64 } from '../../../model/base64.ts';
 import type {
   Granted,

@@ -3,6 +3,7 @@
  * queue of waiters, and answers when the lock is granted. Each attempt creates a lease, whose ID is
  * the token: renewing the lease extends the lock, and revoking it releases the lock.
  */
+
 import { toBase64 } from '../../../model/base64.ts';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { answerOf } from '../http-client.ts';

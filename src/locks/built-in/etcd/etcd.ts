@@ -3,6 +3,7 @@
  * not exist. The key's create revision is the fencing token. The lease's ID is the token for the
  * other operations: renewing the lease extends the lock, and revoking it releases the lock.
  */
+
 import { toBase64 } from '../../../model/base64.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type {

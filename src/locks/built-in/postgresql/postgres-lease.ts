@@ -4,6 +4,7 @@
  * grants, which gives the fencing token. The broken variant has no lease, so a dead holder keeps
  * the lock for ever.
  */
+
 import { randomBytes } from 'node:crypto';
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';

@@ -3,6 +3,7 @@
  * reconnects when needed, and gives each query a time limit. A failed query does not throw. Its
  * reply says whether it was never sent or may have been applied, which a lock must know.
  */
+
 import { until, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';

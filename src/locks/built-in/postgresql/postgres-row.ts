@@ -4,6 +4,7 @@
  * change and releases the lock in one step. The token is the ID of the database session, since the
  * lock ends with that session.
  */
+
 import type {
   Lock,
   LockContext,

@@ -3,6 +3,7 @@
  * with its connection. A sequence gives the fencing token. The broken variant does not notice when
  * its client has reconnected, and so believes that it still has the lock.
  */
+
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { ADVISORY_NUMBER, IS_HELD, SESSION } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';

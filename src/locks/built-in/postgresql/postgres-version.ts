@@ -4,6 +4,7 @@
  * version, and `release` does nothing. The broken variant leaves the comparison out, and so loses
  * updates.
  */
+
 import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { makeRow, quoted } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';

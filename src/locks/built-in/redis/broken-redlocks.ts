@@ -3,6 +3,7 @@
  * one rule of the published algorithm (see redlock-algorithm.ts). All of these mistakes were found
  * in libraries or in hand-written code.
  */
+
 import type { LockDefinition } from '../../../model/lock.ts';
 import { cluster } from './cluster.ts';
 import { defineRedlock, type RedlockRules } from './redlock-algorithm.ts';

@@ -2,6 +2,7 @@
  * Deliberately broken locks on one Redis, which test whether the scenarios catch their mistakes.
  * Each is the sound `single` lock (SET NX PX, and compare-and-delete) with one change.
  */
+
 import { randomBytes } from 'node:crypto';
 import { pause } from '../../../model/deadline.ts';
 import type {

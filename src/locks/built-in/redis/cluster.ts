@@ -3,6 +3,7 @@
  * and released with a script that compares and deletes. The lock is lost if a replica without the
  * key is promoted.
  */
+
 import { Cluster } from 'ioredis';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';

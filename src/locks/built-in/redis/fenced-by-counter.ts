@@ -3,6 +3,7 @@
  * resource can refuse a late holder. The tokens come from a counter on the same Redis, which is
  * incremented in the script that sets the key. If Redis loses the counter, tokens repeat.
  */
+
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import { cluster, connectCluster } from './cluster.ts';
 import { onePrimaryLock } from './one-primary.ts';

@@ -3,6 +3,7 @@
  * or extended by a script that first compares the token. The built-in locks `single`, `sentinel`
  * and `cluster` share this code, and differ in how they find the primary.
  */
+
 import { randomBytes } from 'node:crypto';
 import type { NodeAnswer } from '../../../model/event.ts';
 import type {

@@ -6,6 +6,7 @@
  * `granted` or `refused` for an acquire, and `1` or `0` for a release or an extension. It is
  * `unsent` if the command never left, and `timeout` or `error` if it may have been applied.
  */
+
 import { Cluster, type Redis, type RedisOptions } from 'ioredis';
 import { within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';

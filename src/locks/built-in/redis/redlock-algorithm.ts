@@ -8,6 +8,7 @@
  *
  * https://redis.io/docs/latest/develop/use/patterns/distributed-locks/#the-redlock-algorithm
  */
+
 import { randomBytes } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { InfrastructureError } from '../../../model/errors.ts';

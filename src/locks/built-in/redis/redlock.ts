@@ -2,6 +2,7 @@
  * Defines the two sound Redlocks among the built-in locks: the algorithm as it is published, and a
  * variant whose extension sets missing keys again. redlock-algorithm.ts has the implementation.
  */
+
 import { defineRedlock } from './redlock-algorithm.ts';
 
 export const redlock = defineRedlock({

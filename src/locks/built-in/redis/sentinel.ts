@@ -4,6 +4,7 @@
  * is promoted. With the option `wait`, it uses WAIT to make sure that replicas have the key before
  * it reports a grant.
  */
+
 import { Redis } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';

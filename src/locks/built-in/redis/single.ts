@@ -2,6 +2,7 @@
  * The simplest built-in lock, on one Redis. It is taken with SET NX PX, and released with a script
  * that compares and deletes. The lock is lost if the server restarts without its data.
  */
+
 import { Redis, type RedisOptions } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';

@@ -4,6 +4,7 @@
  * connection, and by then the node may be another holder's. The sound lock in zookeeper.ts avoids
  * this, because each holder's node has a unique name.
  */
+
 import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import type {

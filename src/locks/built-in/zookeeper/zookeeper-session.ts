@@ -4,6 +4,7 @@
  * until when the session is certainly valid, so that a holder can stop its work before the lock may
  * pass to somebody else.
  */
+
 import { abortedAfter, pause, until as untilThere, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { NodeAnswer } from '../../../model/event.ts';

@@ -6,6 +6,7 @@
  *
  * https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
  */
+
 import { randomUUID } from 'node:crypto';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';

@@ -4,6 +4,7 @@
  * passed, and no leader ever deletes it. The operations are Lua scripts, which get `key`, `token`,
  * `ttl` and `now` from scripted-lock.ts.
  */
+
 import { randomUUID } from 'node:crypto';
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';

@@ -5,6 +5,7 @@
  * deletes the key after the work. The operations are Lua scripts, which get `key`, `now` and
  * `setting` from scripted-lock.ts.
  */
+
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { parsePeriod } from '../../../../model/period.ts';
 import { withMistake } from '../../with-mistake.ts';

@@ -6,6 +6,7 @@
  * The operations are Lua scripts, which get `key`, `token` and `setting` from scripted-lock.ts.
  * Here `setting` is 1 for a reader, and 0 for a writer.
  */
+
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';

@@ -4,6 +4,7 @@
  * lock twice and releases it once, after which it must still be held. The operations are Lua
  * scripts, which get `key`, `token` and `ttl` from scripted-lock.ts.
  */
+
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';

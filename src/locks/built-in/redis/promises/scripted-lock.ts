@@ -3,6 +3,7 @@
  * built-in semaphore, read-write lock, reentrant lock, election and lock for scheduled work share
  * this code, and supply only their scripts.
  */
+
 import { randomBytes } from 'node:crypto';
 import type {
   Granted,

@@ -3,6 +3,7 @@
  * scored with the end of its lease. The operations are Lua scripts, which get `key`, `token`,
  * `ttl`, `now` and `setting` from scripted-lock.ts. Here `setting` is the number of permits.
  */
+
 import type { LockDefinition } from '../../../../model/lock.ts';
 import { withMistake } from '../../with-mistake.ts';
 import { type LockScripts, ON_ONE_PRIMARY, scriptedLock } from './scripted-lock.ts';
