@@ -5,6 +5,7 @@
 import { describe, expect } from 'vitest';
 import { randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
+import type { Finding } from '../model/verdict.ts';
 import { type Deed, logFile, NOON, verdictOn, WRITERS, type WriterName } from './logs.fixture.ts';
 
 const CLOCKS_DIFFER = 40;
@@ -102,6 +103,24 @@ const FORMS: readonly ((deeds: Lines, below: (most: number) => number) => Lines)
   ],
 ];
 
+const expectOnlyRealOverlaps = (
+  findings: readonly Finding[],
+  holds: readonly TrueHold[],
+  which: string,
+): void => {
+  for (const { contenders, key, counts } of findings) {
+    if (!counts) continue;
+    const [one, other] = contenders;
+    const really = holds.some(
+      (a) =>
+        a.who === one &&
+        a.key === key &&
+        holds.some((b) => b.who === other && overlapOf(a, b) >= 0),
+    );
+    expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
+  }
+};
+
 describe.each(Object.keys(WRITERS) as WriterName[])('in a log as written by %s', (writer) => {
   itForSeeds(
     'no overlap is invented or hidden',
@@ -117,17 +136,7 @@ describe.each(Object.keys(WRITERS) as WriterName[])('in a log as written by %s',
         const { exitCode, checks } = await verdictOn(logs);
         const holds = holdsIn(files.flat());
         const which = `seed ${seed}\n${logs.length} files`;
-        for (const { contenders, key, counts } of checks[0]?.findings ?? []) {
-          if (!counts) continue;
-          const [one, other] = contenders;
-          const really = holds.some(
-            (a) =>
-              a.who === one &&
-              a.key === key &&
-              holds.some((b) => b.who === other && overlapOf(a, b) >= 0),
-          );
-          expect(really, `${which}: ${one} and ${other} never met`).toBe(true);
-        }
+        expectOnlyRealOverlaps(checks[0]?.findings ?? [], holds, which);
         const longest = Math.max(
           0,
           ...holds.flatMap((one) => holds.map((other) => overlapOf(one, other))),

@@ -1,4 +1,8 @@
-/** A thread that reads one log. See `threaded-log.ts`. */
+/**
+ * The program of a worker thread that reads one large log. It posts the log's lock events in
+ * batches to `ThreadedLog` (`reading/threaded-log.ts`) in the main thread, which answers each batch
+ * with a message once it has used it.
+ */
 import { once } from 'node:events';
 import { parentPort, workerData } from 'node:worker_threads';
 import { UsageError } from '../model/errors.ts';
@@ -6,17 +10,27 @@ import { logFiles } from './files/log-files.ts';
 import { LogEvents, type LogFacts } from './reading/log-events.ts';
 import type { ThreadMessage, ThreadTask } from './reading/threaded-log.ts';
 
-/** Batches that wait to be taken. Reading goes on meanwhile. */
-const AHEAD = 2;
+/** Reading pauses while more batches than this wait for the main thread. */
+const MOST_WAITING_BATCHES = 2;
 
-/** Names that the other side does not have yet. */
+/**
+ * Events refer to workers and locks by their index in a growing list of names. This remembers how
+ * much of the list was sent, so that each name is sent only once.
+ */
 class SentNames {
   #names: readonly string[] = [];
   #count = 0;
 
+  /**
+   * The names that were added since the last call. `isNew` is true if the reader has started a new
+   * list.
+   */
   since(names: readonly string[]): { readonly isNew: boolean; readonly names: readonly string[] } {
     const isNew = names !== this.#names;
-    if (isNew) [this.#names, this.#count] = [names, 0];
+    if (isNew) {
+      this.#names = names;
+      this.#count = 0;
+    }
     const fresh = names.slice(this.#count);
     this.#count = names.length;
     return { isNew, names: fresh };
@@ -24,8 +38,8 @@ class SentNames {
 }
 
 const { path, name, reading, options } = workerData as ThreadTask;
-const post = (message: ThreadMessage, moved: ArrayBuffer[] = []): void =>
-  parentPort?.postMessage(message, moved);
+const post = (message: ThreadMessage, transferred: ArrayBuffer[] = []): void =>
+  parentPort?.postMessage(message, transferred);
 
 try {
   const [source] = logFiles([path], process.stdin);
@@ -46,9 +60,9 @@ try {
     offsets: log.offsets,
     permits: log.permits,
   });
-  let waiting = 0;
+  let waitingBatches = 0;
   parentPort?.on('message', () => {
-    waiting -= 1;
+    waitingBatches -= 1;
   });
   for await (const { events, ...names } of log.batches()) {
     post(
@@ -60,12 +74,13 @@ try {
       },
       events.buffers(),
     );
-    waiting += 1;
-    while (waiting > AHEAD && parentPort) await once(parentPort, 'message');
+    waitingBatches += 1;
+    while (waitingBatches > MOST_WAITING_BATCHES && parentPort) await once(parentPort, 'message');
   }
   post({ isDone: true, facts: facts() });
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;
+  // An error loses its class between threads, so a usage error is sent as data.
   post({ refusal: error.message, ...(error.hint !== undefined && { hint: error.hint }) });
 }
 parentPort?.close();

@@ -1,4 +1,7 @@
-/** Logs for tests: what workers did, written as different programs write it. */
+/**
+ * Builds logs for tests. A test lists what its workers did with a lock, and `WRITERS` formats each
+ * deed as one of several logging libraries would. The helpers at the end judge such logs in memory.
+ */
 
 import type { Expectation } from '../model/expectation.ts';
 import { isoDate } from '../model/time.ts';

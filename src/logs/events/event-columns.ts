@@ -1,16 +1,24 @@
 /**
- * Lock events of one log, in columns: millions of them fit into memory, and pass from thread to
- * thread without a copy.
+ * The lock events that were read from one log, such as "worker-2 entered orders at line 7". They
+ * are stored in columns, with one typed array for each field, so that millions of them fit into
+ * memory and pass from thread to thread without a copy.
  */
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * `left`: an `exit` that may come after the worker has left already. `extend`: the lease was
- * prolonged. `undo`: the last `enter` never happened. `interrupt`: the worker's lines are unusable,
- * so its open holds have no known end. `abandon`: one hold has no known end. `releasing`: an `exit`
- * that a second one may confirm. `vague-enter`, `vague-exit`: the line may be about something else.
- * `holds` and `refused`: as in `Change`. `failed`: as `releasing`, and the job may run again.
- * `enter-shared`: the `enter` of a reader.
+ * The types of event. A hold is the time that a worker spends in the critical section of a lock.
+ * - `enter`, `exit`: a hold begins or ends. `enter-shared` is the `enter` of a reader.
+ * - `inside`: a worker that entered earlier is still at work.
+ * - `holds`: the worker has the lock now, even if the log lacks its `enter`.
+ * - `left`: an `exit` that may come after the worker has left already.
+ * - `releasing`: an `exit` that a second one may confirm.
+ * - `failed`: like `releasing`, and the job may run again.
+ * - `extend`: the lease was prolonged.
+ * - `undo`: the last `enter` never happened.
+ * - `abandon`: one hold has ended at an unknown time.
+ * - `interrupt`: all open holds of the worker have no known end, as when its lines are unusable.
+ * - `refused`: the worker asked for the lock in vain.
+ * - `vague-enter`, `vague-exit`: the line may be about something other than a lock.
  */
 export const EVENT_TYPES = [
   'enter',
@@ -37,16 +45,22 @@ export interface LogMoment {
   readonly at: Nanos;
 }
 
+/** One event as an object, with the names of its worker (`who`) and its lock (`key`). */
 export interface NamedEvent extends LogMoment {
   readonly type: LogEventType;
   readonly who: string;
   readonly key: string;
+  /** When the lease ends, if the log says so. */
   readonly until?: Nanos;
 }
 
 const FIRST_SIZE = 1 << 10;
 const COLUMNS = ['types', 'who', 'key', 'at', 'line', 'until'] as const;
 
+/**
+ * The fields of `NamedEvent` as columns, of which the first `count` items are in use. `types` has
+ * indexes into `EVENT_TYPES`, and `who` and `key` have the numbers that `Names` gave.
+ */
 export interface ColumnData {
   readonly count: number;
   readonly types: Uint8Array;
@@ -95,7 +109,7 @@ export class EventColumns {
     this.count += 1;
   }
 
-  /** The events at these places, in their order. */
+  /** A copy with the events at these indexes, in the order given. */
   pick(places: Uint32Array): EventColumns {
     const picked = new EventColumns();
     for (const place of places) {
@@ -111,7 +125,7 @@ export class EventColumns {
     return picked;
   }
 
-  /** Takes the first events out. */
+  /** Removes the first `count` events, and returns them. */
   shift(count: number): EventColumns {
     const taken = new EventColumns();
     for (const name of COLUMNS) {

@@ -1,9 +1,15 @@
-/** Merges the events of several logs by their times. */
+/**
+ * Merges the lock events of several logs into one sequence by their times. Each log delivers its
+ * events in order and in batches, so only one batch of each log is held here at a time.
+ */
 
 import type { LogLine } from '../time/chronology.ts';
 import { EVENT_TYPES, type LogEventType } from './event-columns.ts';
 import type { EventBatch } from './time-order.ts';
 
+/**
+ * Called for each event, with its worker, its lock, and the end of its lease (infinite if unknown).
+ */
 export type SeeEvent = (
   type: LogEventType,
   who: string,
@@ -12,10 +18,12 @@ export type SeeEvent = (
   until: number,
 ) => void;
 
-interface Head {
+/** How far the merge has got in one log. */
+interface Cursor {
   readonly log: number;
   readonly batches: AsyncIterator<EventBatch>;
   batch: EventBatch;
+  /** The index of the next event in the batch. */
   next: number;
   /** The time of the next event. */
   at: number;
@@ -25,43 +33,52 @@ export const mergeEvents = async (
   logs: readonly AsyncIterable<EventBatch>[],
   see: SeeEvent,
 ): Promise<void> => {
-  let heads: Head[] = [];
+  let cursors: Cursor[] = [];
   for (const [log, batches] of logs.entries()) {
     const iterator = batches[Symbol.asyncIterator]();
-    const head = await refilled({ log, batches: iterator });
-    if (head) heads.push(head);
+    const cursor = await withNextBatch({ log, batches: iterator });
+    if (cursor) cursors.push(cursor);
   }
-  while (heads.length > 0) {
-    const [first, second] = firstTwo(heads);
-    const { events, who, key } = first.batch;
-    const { count, types, at, line: lines, until, who: whoIds, key: keyIds } = events;
+  while (cursors.length > 0) {
+    const [first, second] = earliestTwo(cursors);
     // Up to the next event of another log, nothing has to be compared.
-    const limit = second?.at ?? Number.POSITIVE_INFINITY;
-    let { next } = first;
-    do {
-      const line = { log: first.log, line: lines[next] ?? 0, at: at[next] ?? 0 };
-      const type = EVENT_TYPES[types[next] ?? 0] ?? 'enter';
-      see(
-        type,
-        who[whoIds[next] ?? 0] ?? '',
-        key[keyIds[next] ?? 0] ?? '',
-        line,
-        until[next] ?? Number.POSITIVE_INFINITY,
-      );
-      next += 1;
-    } while (next < count && (at[next] ?? 0) <= limit);
-    first.next = next;
-    first.at = at[next] ?? 0;
-    if (next < count) continue;
-    const more = await refilled(first);
-    heads = heads.flatMap((head) => (head === first ? (more ?? []) : head));
+    emitUntil(second?.at ?? Number.POSITIVE_INFINITY, first, see);
+    if (first.next < first.batch.events.count) continue;
+    const refilled = await withNextBatch(first);
+    cursors = cursors.flatMap((cursor) => (cursor === first ? (refilled ?? []) : cursor));
   }
 };
 
-const refilled = async ({
+/**
+ * Passes on the cursor's next event, and the following ones of its batch up to the time `limit`.
+ */
+const emitUntil = (limit: number, cursor: Cursor, see: SeeEvent): void => {
+  const { events, who, key } = cursor.batch;
+  const { count, types, at, line: lines, until, who: whoIds, key: keyIds } = events;
+  let { next } = cursor;
+  do {
+    const line = { log: cursor.log, line: lines[next] ?? 0, at: at[next] ?? 0 };
+    const type = EVENT_TYPES[types[next] ?? 0] ?? 'enter';
+    see(
+      type,
+      who[whoIds[next] ?? 0] ?? '',
+      key[keyIds[next] ?? 0] ?? '',
+      line,
+      until[next] ?? Number.POSITIVE_INFINITY,
+    );
+    next += 1;
+  } while (next < count && (at[next] ?? 0) <= limit);
+  cursor.next = next;
+  cursor.at = at[next] ?? 0;
+};
+
+/**
+ * A cursor at the start of the log's next batch that has events. Undefined at the end of the log.
+ */
+const withNextBatch = async ({
   log,
   batches,
-}: Pick<Head, 'log' | 'batches'>): Promise<Head | undefined> => {
+}: Pick<Cursor, 'log' | 'batches'>): Promise<Cursor | undefined> => {
   for (;;) {
     const { value, done } = await batches.next();
     if (done) return undefined;
@@ -71,14 +88,18 @@ const refilled = async ({
   }
 };
 
-/** The one with the earliest event, and the next one. */
-const firstTwo = (heads: readonly Head[]): readonly [Head, Head | undefined] => {
-  let first = heads[0] as Head;
-  let second = undefined as Head | undefined;
-  for (let place = 1; place < heads.length; place += 1) {
-    const head = heads[place] as Head;
-    if (head.at < first.at) [first, second] = [head, first];
-    else if (!second || head.at < second.at) second = head;
+/** The cursor with the earliest event, and the one with the second earliest. */
+const earliestTwo = (cursors: readonly Cursor[]): readonly [Cursor, Cursor | undefined] => {
+  let first = cursors[0] as Cursor;
+  let second = undefined as Cursor | undefined;
+  for (let place = 1; place < cursors.length; place += 1) {
+    const cursor = cursors[place] as Cursor;
+    if (cursor.at < first.at) {
+      second = first;
+      first = cursor;
+    } else if (!second || cursor.at < second.at) {
+      second = cursor;
+    }
   }
   return [first, second];
 };

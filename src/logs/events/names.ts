@@ -1,10 +1,12 @@
 /**
- * Numbers names in the order of their first use. They are compared as bytes, since to make a string
- * of each would take longer than all the rest.
+ * A table that gives each distinct name a number, in the order of first use, so that log events can
+ * store numbers instead of the names of workers and locks. It is a hash table over bytes, since
+ * making a string for each line of a log would take longer than all the rest of the reading.
  */
 import { textOf } from '../../history/encoding.ts';
 
 export class Names {
+  /** The names, indexed by their numbers. */
   readonly all: string[] = [];
   /**
    * The bytes of all names, one after the other. A buffer for each would take ten times the memory.
@@ -12,7 +14,10 @@ export class Names {
   #bytes = Buffer.allocUnsafeSlow(1 << 10);
   /** Where each name begins, and where the last one ends. */
   readonly #starts: number[] = [0];
-  /** Open addressing: the number of a name plus 1, or 0. Its length is a power of two. */
+  /**
+   * The hash table, with open addressing. A slot has the number of a name plus 1, or 0 if it is
+   * free. Its length is a power of two.
+   */
   #slots = new Int32Array(256);
 
   idOf(text: string): number {
@@ -20,7 +25,9 @@ export class Names {
     return this.idIn(bytes, 0, bytes.length);
   }
 
-  /** The number of the name between `from` and `to`. */
+  /**
+   * The number of the name between the offsets `from` and `to`. A new name gets the next number.
+   */
   idIn(data: Uint8Array, from: number, to: number): number {
     const slot = this.#slotOf(data, from, to);
     const number = this.#slots[slot] ?? 0;
@@ -29,6 +36,7 @@ export class Names {
 
   /** The slot that has this name, or else the free one that it would get. */
   #slotOf(data: Uint8Array, from: number, to: number): number {
+    // A variant of the FNV-1a hash.
     let hash = to - from;
     for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (data[at] ?? 0), 0x01000193);
     const mask = this.#slots.length - 1;
@@ -54,6 +62,7 @@ export class Names {
     if (end > this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], 2 * end);
     this.#bytes.set(name, start);
     this.#starts.push(end);
+    // `push` returns the new length, which is the number of the name plus 1.
     this.#slots[slot] = this.all.push(textOf(this.#bytes.subarray(start, end)));
     if (2 * this.all.length > this.#slots.length) this.#rehash();
     return this.all.length - 1;

@@ -1,14 +1,17 @@
 /**
- * Puts the events of one log in order. A log may be several that were pasted one after the other,
- * or begin with its newest line. Up to 250,000 events are put in any order. A longer log has to be
- * in order but for neighbouring lines, so that memory does not grow with its length.
+ * Sorts the lock events of one log by time, or by line if the log has no usable times, and hands
+ * them on in batches. A log may consist of several that were pasted one after the other, or begin
+ * with its newest line.
+ *
+ * About 250,000 events are held at once, and these may be in any order. A longer log must be in
+ * order except for nearby lines, so that memory does not grow with its length.
  */
 import { UsageError } from '../../model/errors.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
 import { EVENT_TYPES, EventColumns, type NamedEvent } from './event-columns.ts';
 import { Names } from './names.ts';
 
-const WINDOW = 1 << 18;
+const WINDOW_EVENTS = 1 << 18;
 /** Some logs have a lock for each order, so names are forgotten from this number on. */
 const NAMES_KEPT = 1 << 18;
 /**
@@ -21,7 +24,9 @@ const NEVER = Number.POSITIVE_INFINITY;
 const INTERRUPT = EVENT_TYPES.indexOf('interrupt');
 const VAGUE = [EVENT_TYPES.indexOf('vague-enter'), EVENT_TYPES.indexOf('vague-exit')];
 
-/** A line of a worker that is older than its predecessor. */
+/**
+ * A line of a worker whose time is earlier, by `by`, than that of the line `predecessor` before it.
+ */
 export interface LateLine {
   readonly who: string;
   readonly line: number;
@@ -37,24 +42,38 @@ export interface EventBatch {
 }
 
 export class TimeOrder {
+  /** The numbers of the workers' names and of the locks' names. */
   who = new Names();
   key = new Names();
   readonly #name: string;
   readonly #by: 'line' | 'at';
   readonly #events = new EventColumns();
-  /** Events up to this one have been taken. */
-  #taken = Number.NEGATIVE_INFINITY;
-  #latest = Number.NEGATIVE_INFINITY;
+  /**
+   * The time or line of the last event that was handed on. No later event can be sorted before it.
+   */
+  #takenUpTo = Number.NEGATIVE_INFINITY;
+  /** The highest time or line so far, whichever the events are sorted by. */
+  #highestPlace = Number.NEGATIVE_INFINITY;
   /** The line with the latest time. */
   readonly #newest = { at: Number.NEGATIVE_INFINITY, line: 0 };
-  #isOrdered = true;
+  #isSorted = true;
+  /** The first line that is older than an earlier line of the same worker by `LATE` or more. */
   late: LateLine | undefined;
-  /** In a log whose lines are in order: the first one that is older than its predecessor. */
+  /**
+   * A line that is older than one above it. The first that is older by `LATE` or more is kept, or
+   * else the last.
+   */
   backwards: Omit<LateLine, 'who'> | undefined;
-  /** Whether the lines stand as they were written, and not as several logs were put together. */
+  /**
+   * Whether the lines stand in the order in which they were written, or in its reverse. False if
+   * the log was put together from several.
+   */
   isInOrder = true;
 
-  /** `name`: of the log. `by`: whether its lines or its times are in order. */
+  /**
+   * @param name The name of the log.
+   * @param by Whether to sort by line or by time.
+   */
   constructor(name: string, by: 'line' | 'at') {
     this.#name = name;
     this.#by = by;
@@ -64,12 +83,12 @@ export class TimeOrder {
     this.put(EVENT_TYPES.indexOf(type), this.who.idOf(who), this.key.idOf(key), at, line, until);
   }
 
-  /** The same, without an object for each event. */
+  /** Like `add`, but takes numbers, so that the caller needs no object for each event. */
   put(type: number, who: number, key: number, at: Nanos, line: number, until: Nanos): void {
     const place = this.#by === 'at' ? at : line;
-    if (place < this.#latest) {
-      this.#isOrdered = false;
-      if (place < this.#taken) {
+    if (place < this.#highestPlace) {
+      this.#isSorted = false;
+      if (place < this.#takenUpTo) {
         throw new UsageError(
           `${this.#name}:${line} is older than lines far above it, and the log is too long to be sorted here`,
           {
@@ -78,43 +97,51 @@ export class TimeOrder {
         );
       }
     } else {
-      this.#latest = place;
+      this.#highestPlace = place;
     }
     if (at < this.#newest.at) {
       if (!this.backwards || this.backwards.by < LATE) {
         this.backwards = { line, predecessor: this.#newest.line, by: this.#newest.at - at };
       }
     } else {
-      [this.#newest.at, this.#newest.line] = [at, line];
+      this.#newest.at = at;
+      this.#newest.line = line;
     }
     this.#events.add(type, who, key, at, line, until);
   }
 
-  /** Events that no later line can precede. Undefined while there are few. */
+  /**
+   * Hands on the older half of a full window, which no later line may precede. Undefined until the
+   * window is full.
+   */
   take(): EventBatch | undefined {
-    return this.#events.count < WINDOW ? undefined : this.#first(WINDOW / 2);
+    return this.#events.count < WINDOW_EVENTS ? undefined : this.#takeFirst(WINDOW_EVENTS / 2);
   }
 
   /** All events that are left. */
   finish(): EventBatch {
-    return this.#first(this.#events.count);
+    return this.#takeFirst(this.#events.count);
   }
 
-  #first(count: number): EventBatch {
-    if (!this.#isOrdered) {
-      const sorted = this.#events.pick(this.#inOrder());
+  #takeFirst(count: number): EventBatch {
+    if (!this.#isSorted) {
+      const sorted = this.#events.pick(this.#sortedPlaces());
       this.#events.replaceBy(sorted);
-      this.#isOrdered = true;
+      this.#isSorted = true;
     }
     const taken = this.#events.shift(Math.min(count, this.#events.count));
-    this.#taken = (this.#by === 'at' ? taken.at : taken.line)[taken.count - 1] ?? this.#taken;
+    this.#takenUpTo =
+      (this.#by === 'at' ? taken.at : taken.line)[taken.count - 1] ?? this.#takenUpTo;
     const batch = { events: taken, who: this.who.all, key: this.key.all };
     this.who = this.#forgetNames('who');
     this.key = this.#forgetNames('key');
     return batch;
   }
 
-  /** Numbers the names anew that events still have. */
+  /**
+   * If a table of names has grown too large, returns a new one with only the names that the
+   * remaining events use, and renumbers those events.
+   */
   #forgetNames(column: 'who' | 'key'): Names {
     const names = this[column];
     if (names.all.length < NAMES_KEPT) return names;
@@ -126,7 +153,11 @@ export class TimeOrder {
     return fresh;
   }
 
-  #inOrder(): Uint32Array {
+  /**
+   * The indexes of the events in sorted order. Events with the same time keep the order in which
+   * they were written.
+   */
+  #sortedPlaces(): Uint32Array {
     const places = Uint32Array.from({ length: this.#events.count }, (_, place) => place);
     const by = this.#events[this.#by];
     const isNewestFirst = this.#by === 'at' && hasNewestFirst(by, places.length);
@@ -137,31 +168,38 @@ export class TimeOrder {
     return places.sort((one, other) => (by[one] ?? 0) - (by[other] ?? 0) || sign * (one - other));
   }
 
-  /** If a worker's timestamps jump back, only its lines before the jump count. */
+  /**
+   * If a worker's timestamps jump back by `LATE` or more, only its lines before the jump count.
+   * Each late event becomes an `interrupt`, which ends the worker's open holds at an unknown time.
+   */
   #interruptLate(places: Uint32Array): void {
-    const { who, at, line, types } = this.#events;
-    const latest = new Map<number, number>();
+    const { who, at, types } = this.#events;
+    const latestOfWorker = new Map<number, number>();
     for (const place of places) {
       if (VAGUE.includes(types[place] ?? 0)) continue;
       const worker = who[place] ?? 0;
-      const before = latest.get(worker);
+      const before = latestOfWorker.get(worker);
       const by = before === undefined ? 0 : (at[before] ?? 0) - (at[place] ?? 0);
-      if (before === undefined || by <= 0) {
-        latest.set(worker, place);
-      } else if (by >= LATE) {
-        this.late ??= {
-          who: this.who.all[worker] ?? '',
-          line: line[place] ?? 0,
-          predecessor: line[before] ?? 0,
-          by,
-        };
-        types[place] = INTERRUPT;
-        at[place] = at[before] ?? 0;
-      }
+      if (before === undefined || by <= 0) latestOfWorker.set(worker, place);
+      else if (by >= LATE) this.#interrupt(place, before, by);
     }
+  }
+
+  /** Turns the event at `place`, which is older than the one at `before`, into an `interrupt`. */
+  #interrupt(place: number, before: number, by: Nanos): void {
+    const { who, at, line, types } = this.#events;
+    this.late ??= {
+      who: this.who.all[who[place] ?? 0] ?? '',
+      line: line[place] ?? 0,
+      predecessor: line[before] ?? 0,
+      by,
+    };
+    types[place] = INTERRUPT;
+    at[place] = at[before] ?? 0;
   }
 }
 
+/** Whether the times fall from one event to the next more often than they rise. */
 const hasNewestFirst = (at: Float64Array, count: number): boolean => {
   let descents = 0;
   for (let place = 1; place < count; place += 1) {

@@ -1,4 +1,7 @@
-/** Opens the logs that people name: files, packed files, folders, and standard input. */
+/**
+ * Opens the logs that the user names to `check`: files, gzip files, folders, pipes and standard
+ * input. Each becomes a `LogFile`, which yields UTF-8 text and can be read more than once.
+ */
 import {
   appendFileSync,
   createReadStream,
@@ -22,14 +25,18 @@ import {
 } from '../../model/errors.ts';
 
 export interface LogFile {
-  /** As it is quoted. */
+  /** The name under which reports quote it: the base name if that is unique, or else the path. */
   readonly name: string;
-  /** Undefined for a pipe, which can be read only once. */
+  /** Undefined for a pipe, which cannot be opened a second time. */
   readonly path?: string;
+  /** The size on disk, or 0 for a pipe. */
   readonly bytes: number;
-  /** Its text in UTF-8, from the beginning. */
+  /** Yields its text in UTF-8, from the beginning. */
   readonly open: () => AsyncIterable<Uint8Array>;
-  /** Call it with the bytes so far while another thread reads the file. */
+  /**
+   * Reports progress. While another thread reads the file, call it with the number of bytes read so
+   * far.
+   */
   readonly onRead?: (bytes: number) => void;
 }
 
@@ -43,12 +50,15 @@ export const writerOf = (name: string): string =>
     .replace(/(?<=\.\w+)[.-]\d+$|[.-]\d{4}-?\d\d-?\d\d(?:-?\d+)?(?=\.\w+$|$)/, '');
 
 export const STANDARD_INPUT = '-';
-const CHUNK = 1 << 20;
-const GZIP = [0x1f, 0x8b];
-/** So many bytes tell the format. */
-const MARK = 4;
-/** How files begin that need another program first. */
-const PACKED: Readonly<Record<string, string>> = {
+const CHUNK_BYTES = 1 << 20;
+const GZIP_MAGIC = [0x1f, 0x8b];
+/** The number of leading bytes that identify a compressed file. */
+const MAGIC_BYTES = 4;
+/**
+ * Compression formats that we cannot read, by their leading bytes in hex, with the command that
+ * unpacks each.
+ */
+const UNPACK_COMMANDS: Readonly<Record<string, string>> = {
   '28b52ffd': 'zstd -d',
   fd377a58: 'xz -d',
   '425a6839': 'bzip2 -d',
@@ -56,8 +66,8 @@ const PACKED: Readonly<Record<string, string>> = {
 };
 
 /**
- * The files behind all paths, by name.
- * @throws UsageError where one cannot be read
+ * Lists the logs at these paths. A folder stands for all files in it, and `-` for `input`.
+ * @throws UsageError if a path cannot be read
  */
 export const logFiles = (paths: readonly string[], input: AsyncIterable<Uint8Array>): LogFile[] => {
   const files = paths.flatMap((path) => (path === STANDARD_INPUT ? [path] : filesIn(path)));
@@ -95,12 +105,12 @@ const filesIn = (path: string): string[] => {
 
 /** The file is opened at the first read. */
 async function* bytesOf(path: string): AsyncGenerator<Uint8Array> {
-  yield* createReadStream(path, { highWaterMark: CHUNK });
+  yield* createReadStream(path, { highWaterMark: CHUNK_BYTES });
 }
 
 /**
- * In UTF-8, and with line feeds.
- * @throws UsageError if it cannot be read, or unpacked
+ * Unpacks the bytes, and converts them to UTF-8 with line feeds as line ends.
+ * @throws UsageError if they cannot be read or unpacked
  */
 const textOf = (name: string, bytes: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> =>
   withLineFeeds(asUtf8(unpacked(name, bytes)));
@@ -111,25 +121,26 @@ async function* unpacked(
 ): AsyncGenerator<Uint8Array> {
   const chunks = bytes[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
-  async function* all(): AsyncGenerator<Uint8Array> {
+  async function* allChunks(): AsyncGenerator<Uint8Array> {
     yield head;
     yield* { [Symbol.asyncIterator]: () => chunks };
   }
   try {
-    while (head.length < MARK) {
+    while (head.length < MAGIC_BYTES) {
       const { value, done } = await chunks.next();
       if (done) break;
       head = Buffer.concat([head, value]);
     }
-    const program = PACKED[head.toString('hex', 0, MARK)];
+    const program = UNPACK_COMMANDS[head.toString('hex', 0, MAGIC_BYTES)];
     if (program !== undefined) {
       throw new UsageError(`${name} is compressed`, { hint: `Unpack it first, with ${program}.` });
     }
-    const isGzip = GZIP.every((byte, at) => head[at] === byte);
-    // An error of the file reaches the reader by way of the last stream.
+    const isGzip = GZIP_MAGIC.every((byte, at) => head[at] === byte);
+    // The callback can be empty: `pipeline` passes an error on to the last stream, whose reader
+    // gets it.
     yield* isGzip
-      ? pipeline(Readable.from(all()), createGunzip({ chunkSize: CHUNK }), () => {})
-      : all();
+      ? pipeline(Readable.from(allChunks()), createGunzip({ chunkSize: CHUNK_BYTES }), () => {})
+      : allChunks();
   } catch (cause) {
     throw cause instanceof RedlockChaosError ? cause : unreadable(name, cause);
   } finally {
@@ -137,25 +148,31 @@ async function* unpacked(
   }
 }
 
-const FEED = 0x0a;
-const RETURN = 0x0d;
+const LINE_FEED = 0x0a;
+const CARRIAGE_RETURN = 0x0d;
 const SPACE = 0x20;
 
-/** Old programs end lines with a carriage return alone. Then a line feed stands within a cell. */
+/**
+ * Converts the text of old programs that end their lines with a carriage return alone. In such a
+ * file, a line feed is a break within a cell of a table, so it becomes a space.
+ */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let hasReturns: boolean | undefined;
   for await (const chunk of chunks) {
-    hasReturns ??= chunk.includes(RETURN) && endsWithReturns(chunk);
-    yield hasReturns
-      ? chunk.map((byte) => (byte === RETURN ? FEED : byte === FEED ? SPACE : byte))
-      : chunk;
+    hasReturns ??= chunk.includes(CARRIAGE_RETURN) && linesEndWithReturns(chunk);
+    yield hasReturns ? chunk.map(convertLineEnd) : chunk;
   }
 }
 
-const endsWithReturns = (chunk: Uint8Array): boolean => {
+const convertLineEnd = (byte: number): number => {
+  if (byte === CARRIAGE_RETURN) return LINE_FEED;
+  return byte === LINE_FEED ? SPACE : byte;
+};
+
+const linesEndWithReturns = (chunk: Uint8Array): boolean => {
   const count = (wanted: number): number =>
     chunk.reduce((sum, byte) => sum + Number(byte === wanted), 0);
-  return count(RETURN) > count(FEED);
+  return count(CARRIAGE_RETURN) > count(LINE_FEED);
 };
 
 /**
@@ -165,28 +182,28 @@ const endsWithReturns = (chunk: Uint8Array): boolean => {
 class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
-  readonly #rest: AsyncIterator<Uint8Array>;
+  readonly #unreadInput: AsyncIterator<Uint8Array>;
   readonly #copy = unnamedFile();
-  #length = 0;
+  #copiedBytes = 0;
   readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());
 
   constructor(name: string, input: AsyncIterable<Uint8Array>) {
     this.name = name;
-    this.#rest = input[Symbol.asyncIterator]();
+    this.#unreadInput = input[Symbol.asyncIterator]();
   }
 
   async *#chunks(): AsyncGenerator<Uint8Array> {
-    for (let at = 0; at < this.#length || (await this.#readOn()); ) {
-      const chunk = Buffer.allocUnsafe(Math.min(CHUNK, this.#length - at));
+    for (let at = 0; at < this.#copiedBytes || (await this.#copyNextChunk()); ) {
+      const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#copiedBytes - at));
       const size = readSync(this.#copy, chunk, 0, chunk.length, at);
       at += size;
       yield chunk.subarray(0, size);
     }
   }
 
-  /** Resolves to whether there was more. */
-  async #readOn(): Promise<boolean> {
-    const { value, done } = await this.#rest.next();
+  /** Appends the next chunk of the pipe to the copy. Resolves to false at the end of the pipe. */
+  async #copyNextChunk(): Promise<boolean> {
+    const { value, done } = await this.#unreadInput.next();
     if (done) return false;
     try {
       appendFileSync(this.#copy, value);
@@ -199,12 +216,15 @@ class PipedLog implements LogFile {
         },
       );
     }
-    this.#length += value.length;
+    this.#copiedBytes += value.length;
     return true;
   }
 }
 
-/** It ends with this process, however that ends. */
+/**
+ * Opens a temporary file and deletes its name at once. The system then frees it when this process
+ * ends, even by a crash.
+ */
 const unnamedFile = (): number => {
   const folder = mkdtempSync(join(tmpdir(), 'redlock-chaos-'));
   try {

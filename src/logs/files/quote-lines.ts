@@ -1,4 +1,7 @@
-/** Reads lines of logs again, to quote them as they stand. */
+/**
+ * Reads chosen lines of the logs a second time, so that a report can quote them. While the logs are
+ * judged, only line numbers are kept, to save memory.
+ */
 
 import type { Quote } from '../../model/verdict.ts';
 import { lineIn } from '../formats/line-reader.ts';
@@ -6,11 +9,11 @@ import { LogLines } from '../formats/log-lines.ts';
 import type { LogLine } from '../time/chronology.ts';
 import type { LogFile } from './log-files.ts';
 
-const LONGEST = 400;
+const LONGEST_QUOTE_BYTES = 400;
 /** A quote of a JSON object that spans lines ends after this many. */
 const MOST_LINES = 25;
 
-/** The quote of each line. */
+/** Reads these lines, and resolves to a function that returns the quote of any of them. */
 export const quoteLines = async (
   sources: readonly LogFile[],
   lines: Iterable<LogLine>,
@@ -31,6 +34,10 @@ export const quoteLines = async (
   });
 };
 
+/**
+ * The texts of the lines with these numbers. A line that only opens a JSON object is quoted
+ * together with the rest of that object.
+ */
 const textsOf = async (
   source: LogFile,
   numbers: ReadonlySet<number>,
@@ -38,29 +45,33 @@ const textsOf = async (
   const texts = new Map<number, string>();
   const last = Math.max(...numbers);
   let number = 0;
-  let open = undefined as number | undefined;
-  let openLines = 0;
+  // The first line of the JSON object that is being collected, if any.
+  let openObject = undefined as number | undefined;
+  let linesInObject = 0;
   const splitter = new LogLines(source.name, (bytes, from, to) => {
     number += 1;
-    if (open !== undefined) {
-      const text = lineIn(bytes, from, Math.min(to, from + LONGEST)).trim();
-      texts.set(open, `${texts.get(open)} ${text}`);
-      openLines += 1;
-      if (isClosed(texts.get(open) ?? '')) open = undefined;
-      else if (openLines > MOST_LINES) open = undefined;
+    if (openObject !== undefined) {
+      const text = lineIn(bytes, from, Math.min(to, from + LONGEST_QUOTE_BYTES)).trim();
+      texts.set(openObject, `${texts.get(openObject)} ${text}`);
+      linesInObject += 1;
+      if (hasBalancedBraces(texts.get(openObject) ?? '')) openObject = undefined;
+      else if (linesInObject > MOST_LINES) openObject = undefined;
     } else if (numbers.has(number)) {
-      const text = lineIn(bytes, from, Math.min(to, from + LONGEST)).trimEnd();
+      const text = lineIn(bytes, from, Math.min(to, from + LONGEST_QUOTE_BYTES)).trimEnd();
       texts.set(number, text);
-      if (text.trim() === '{') [open, openLines] = [number, 0];
+      if (text.trim() === '{') {
+        openObject = number;
+        linesInObject = 0;
+      }
     }
   });
   for await (const chunk of source.open()) {
     splitter.push(chunk);
-    if (number >= last && open === undefined) break;
+    if (number >= last && openObject === undefined) break;
   }
   splitter.end();
   return texts;
 };
 
-const isClosed = (text: string): boolean =>
+const hasBalancedBraces = (text: string): boolean =>
   (text.match(/\{/g)?.length ?? 0) === (text.match(/}/g)?.length ?? 0);

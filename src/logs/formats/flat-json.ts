@@ -1,6 +1,10 @@
 /**
- * Finds a few fields in a line of JSON by its bytes, which takes a fraction of the time of
- * JSON.parse.
+ * Finds a few fields in one line of JSON by scanning its bytes, which takes a fraction of the time
+ * of JSON.parse. It handles only flat objects such as `{"time":1,"msg":"lock acquired"}`, and tells
+ * the caller when a line needs a real parser.
+ *
+ * `FlatReader` calls it for each of millions of log lines, so a scan allocates nothing: the result
+ * is a pair of byte offsets for each wanted field.
  */
 
 const QUOTE = 0x22;
@@ -19,27 +23,38 @@ const NULL = 0x6e;
 /** The bit that makes an ASCII letter lower case. */
 const LOWER = 0x20;
 
-/** A number below 1024 for the last two letters of a name, in either case. */
+/**
+ * Hashes the last two letters of the name that ends at `to` to a number below 1024, ignoring case.
+ */
 const endingAt = (data: Buffer, to: number): number =>
   (((data[to - 2] ?? 0) & 31) << 5) | ((data[to - 1] ?? 0) & 31);
 
+/** Returned instead of an offset if the line needs JSON.parse. */
+const NEEDS_PARSER = -1;
+/** Stands for the index of a field that the caller did not ask for. */
+const UNWANTED = -1;
+
 export class FlatJson {
   readonly #names: readonly Buffer[];
-  /** Where the value of each field begins and ends, without quotes. -1: it has none. */
+  /**
+   * After a scan: where the value of each wanted field begins and ends, without quotes, in the
+   * order of `names`. `from` is -1 if the field is missing or null.
+   */
   readonly from: Int32Array;
   readonly to: Int32Array;
-  /** Whether the line has one of the watched fields. */
+  /** After a scan: whether the line has one of the watched fields. */
   hasWatched = false;
   readonly #watched: readonly Buffer[];
   /**
-   * By ending: the length of the shortest watched name. One look-up rules out almost all other
-   * fields.
+   * The length of the shortest watched name, indexed by `endingAt`. One look-up here rules out
+   * almost all other fields.
    */
   readonly #shortest = new Uint8Array(1_024).fill(255);
 
   /**
-   * `watched`: names in lower case. They match in any case, and after a prefix such as `event.` or
-   * `_`.
+   * @param names The fields whose values are wanted.
+   * @param watched Fields of which only the presence is reported, in lower case. They match in any
+   *   case, and after a prefix such as `event.` or `_`.
    */
   constructor(names: readonly string[], watched: readonly string[]) {
     this.#watched = watched
@@ -63,48 +78,44 @@ export class FlatJson {
     let at = begin;
     if (data[at] !== OPEN) return false;
     do {
-      at = skipSpaces(data, at + 1);
-      if (data[at] !== QUOTE) return false;
-      const nameFrom = at + 1;
-      at = nameFrom;
-      // Each byte is looked up once: that makes a fifth of the time.
-      for (; at < end; at += 1) {
-        const byte = data[at];
-        if (byte === QUOTE) break;
-        if (byte === BACKSLASH) return false;
-      }
-      const field = this.#fieldAt(data, nameFrom, at);
-      if (field === -1) this.#watch(data, nameFrom, at);
-      at = skipSpaces(data, at + 1);
-      if (data[at] !== COLON) return false;
-      at = skipSpaces(data, at + 1);
-      const first = data[at];
-      if (first === OPEN || first === OPEN_LIST) return false;
-      const isText = first === QUOTE;
-      const valueFrom = isText ? at + 1 : at;
-      at = valueFrom;
-      if (isText) {
-        for (; at < end; at += 1) {
-          const byte = data[at];
-          if (byte === QUOTE) break;
-          if (byte === BACKSLASH) {
-            if (field !== -1) return false;
-            at += 1;
-          }
-        }
-      } else {
-        for (; at < end; at += 1) {
-          const byte = data[at];
-          if (byte === COMMA || byte === CLOSE || byte === SPACE) break;
-        }
-      }
-      if (field !== -1 && (isText || first !== NULL)) {
-        this.from[field] = valueFrom;
-        this.to[field] = at;
-      }
-      at = skipSpaces(data, isText ? at + 1 : at);
+      at = this.#scanField(data, at + 1, end);
+      if (at === NEEDS_PARSER) return false;
     } while (data[at] === COMMA && at < end);
     return data[at] === CLOSE && at === end - 1;
+  }
+
+  /** Scans one `"name": value`, and returns the offset of the comma or brace after it. */
+  #scanField(data: Buffer, from: number, end: number): number {
+    const quote = skipSpaces(data, from);
+    if (data[quote] !== QUOTE) return NEEDS_PARSER;
+    const nameFrom = quote + 1;
+    const nameTo = endOfUnescapedString(data, nameFrom, end);
+    if (nameTo === NEEDS_PARSER) return NEEDS_PARSER;
+    const field = this.#fieldAt(data, nameFrom, nameTo);
+    if (field === UNWANTED) this.#watch(data, nameFrom, nameTo);
+    const colon = skipSpaces(data, nameTo + 1);
+    if (data[colon] !== COLON) return NEEDS_PARSER;
+    return this.#scanValue(data, skipSpaces(data, colon + 1), end, field);
+  }
+
+  /** Notes where the value of a wanted field is, and returns the offset of what follows it. */
+  #scanValue(data: Buffer, from: number, end: number, field: number): number {
+    const first = data[from];
+    if (first === QUOTE) {
+      if (field === UNWANTED) return skipSpaces(data, endOfString(data, from + 1, end) + 1);
+      const to = endOfUnescapedString(data, from + 1, end);
+      if (to === NEEDS_PARSER) return NEEDS_PARSER;
+      this.from[field] = from + 1;
+      this.to[field] = to;
+      return skipSpaces(data, to + 1);
+    }
+    if (first === OPEN || first === OPEN_LIST) return NEEDS_PARSER;
+    const to = endOfLiteral(data, from, end);
+    if (field !== UNWANTED && first !== NULL) {
+      this.from[field] = from;
+      this.to[field] = to;
+    }
+    return skipSpaces(data, to);
   }
 
   #watch(data: Buffer, from: number, to: number): void {
@@ -124,6 +135,7 @@ export class FlatJson {
     return false;
   }
 
+  /** The index in `names` of the name between these offsets, or `UNWANTED`. */
   #fieldAt(data: Buffer, from: number, to: number): number {
     for (let field = 0; field < this.#names.length; field += 1) {
       const name = this.#names[field];
@@ -132,12 +144,45 @@ export class FlatJson {
       while (at < name.length && name[at] === data[from + at]) at += 1;
       if (at === name.length) return field;
     }
-    return -1;
+    return UNWANTED;
   }
 }
 
 const skipSpaces = (data: Buffer, from: number): number => {
   let at = from;
   while (data[at] === SPACE) at += 1;
+  return at;
+};
+
+/** The offset of the closing quote, or `NEEDS_PARSER` if the string has an escape. */
+const endOfUnescapedString = (data: Buffer, from: number, end: number): number => {
+  let at = from;
+  for (; at < end; at += 1) {
+    // Reading each byte only once saves a fifth of the time.
+    const byte = data[at];
+    if (byte === QUOTE) break;
+    if (byte === BACKSLASH) return NEEDS_PARSER;
+  }
+  return at;
+};
+
+/** The offset of the closing quote. Escaped characters are skipped. */
+const endOfString = (data: Buffer, from: number, end: number): number => {
+  let at = from;
+  for (; at < end; at += 1) {
+    const byte = data[at];
+    if (byte === QUOTE) break;
+    if (byte === BACKSLASH) at += 1;
+  }
+  return at;
+};
+
+/** The offset after a number, `true`, `false` or `null`. */
+const endOfLiteral = (data: Buffer, from: number, end: number): number => {
+  let at = from;
+  for (; at < end; at += 1) {
+    const byte = data[at];
+    if (byte === COMMA || byte === CLOSE || byte === SPACE) break;
+  }
   return at;
 };

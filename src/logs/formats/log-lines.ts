@@ -1,40 +1,52 @@
-/** Splits a log into lines, and keeps a user's pattern from running for ever. */
+/**
+ * Splits a log into lines, and stops a regular expression of the user that runs for ever.
+ *
+ * Options such as `--enter` take patterns, and a pattern like `(a+)+` can backtrack for hours on
+ * one line. So if there are such patterns, the lines are handled in small slices, each inside a
+ * `vm` script with a timeout.
+ */
 import { createContext, Script } from 'node:vm';
 import { type EachLine, LineSplitter } from '../../history/lines.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
 
-/** Reading a slice takes a few milliseconds. */
-const SLICE = 64 << 10;
-const PATIENCE: Millis = 5_000;
+/** Reading a slice of this size normally takes a few milliseconds. */
+const SLICE_BYTES = 64 << 10;
+const SLICE_TIMEOUT: Millis = 5_000;
 
 /** The option whose pattern is being matched. */
-let matching: string | undefined;
+let optionBeingMatched: string | undefined;
 
-/** Matches a user's pattern, so that `LogLines` can name it. */
+/** Matches a pattern of the user. If the match times out, the error names this option. */
 export const matchOf = (option: string, pattern: RegExp, text: string): RegExpExecArray | null => {
-  matching = option;
+  optionBeingMatched = option;
   const match = pattern.exec(text);
-  matching = undefined;
+  optionBeingMatched = undefined;
   return match;
 };
 
-/** Only a script can be stopped in the middle of a regular expression. */
-const CALL = new Script('work()');
+/** Only code that runs in a `vm` script can be stopped in the middle of a regular expression. */
+const CALL_WORK = new Script('work()');
 
 export class LogLines {
   readonly #name: string;
   readonly #splitter: LineSplitter;
   readonly #context: { work?: () => void } | undefined;
-  /** Lines so far, counted only where a pattern may have to be named. */
-  #count = 0;
+  /**
+   * The lines so far, for the message of a timeout. They are counted only if there are patterns.
+   */
+  #lineCount = 0;
 
-  /** `hasPatterns`: `see` matches patterns of the user. */
+  /**
+   * @param name The name of the log.
+   * @param see Called for each line.
+   * @param hasPatterns Whether `see` matches patterns of the user, and so needs a timeout.
+   */
   constructor(name: string, see: EachLine, hasPatterns = false) {
     this.#name = name;
     this.#context = hasPatterns ? createContext({}) : undefined;
     const counting: EachLine = (bytes, from, to, end) => {
-      this.#count += 1;
+      this.#lineCount += 1;
       see(bytes, from, to, end);
     };
     this.#splitter = new LineSplitter(hasPatterns ? counting : see);
@@ -49,28 +61,28 @@ export class LogLines {
     if (!this.#context) {
       this.#splitter.push(bytes);
     } else {
-      for (let at = 0; at < bytes.length; at += SLICE) {
-        this.#guarded(() => this.#splitter.push(bytes.subarray(at, at + SLICE)));
+      for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
+        this.#runWithTimeout(() => this.#splitter.push(bytes.subarray(at, at + SLICE_BYTES)));
       }
     }
   }
 
   end(): void {
-    this.#guarded(() => this.#splitter.end());
+    this.#runWithTimeout(() => this.#splitter.end());
   }
 
-  #guarded(work: () => void): void {
+  #runWithTimeout(work: () => void): void {
     if (!this.#context) {
       work();
       return;
     }
     this.#context.work = work;
     try {
-      CALL.runInContext(this.#context, { timeout: PATIENCE });
+      CALL_WORK.runInContext(this.#context, { timeout: SLICE_TIMEOUT });
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw cause;
       throw new UsageError(
-        `${matching ?? 'a pattern'}: stopped after ${PATIENCE / 1_000} s at ${this.#name}:${this.#count}`,
+        `${optionBeingMatched ?? 'a pattern'}: stopped after ${SLICE_TIMEOUT / 1_000} s at ${this.#name}:${this.#lineCount}`,
         {
           hint: 'It backtracks. Avoid a repetition inside a repetition, such as (a+)+.',
           cause,

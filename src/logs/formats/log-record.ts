@@ -1,10 +1,18 @@
-/** One entry of a log as named fields, whether it is JSON, `name=value` or a sentence. */
+/**
+ * A record is one entry of a log as a flat map of named fields, whether the entry was JSON,
+ * `name=value` pairs or a sentence. Besides the log's own fields, it has fields that we add for
+ * what we found in its text.
+ *
+ * For example, `10:15:02 worker-2 acquired lock orders` gets the fields `its time` (10:15:02),
+ * `the 1st word` (worker-2), `its sentence` (enter) and `the name in its sentence` (orders). The
+ * sentence is the part of the message that speaks of the lock.
+ */
 
 export type LogRecord = Record<string, string>;
 
 /**
- * Fields that we add. A space keeps them apart from fields of the log. The report shows these
- * names, and `--who` and `--key` take them.
+ * The names of the fields that we add. The space or the leading `--` in each keeps it apart from
+ * the fields of the log. The report shows these names, and `--who` and `--key` accept them.
  */
 export const ADDED = {
   /** The innermost message of the entry, or else its line. */
@@ -18,49 +26,61 @@ export const ADDED = {
   innerTime: 'its last time',
   /** Set if the time begins the line, so that no field can be a better one. */
   leadingTime: 'its leading time',
-  /** What a sentence says of a lock: a `Change`. */
+  /** What the sentence says happened to the lock: a `LoggedChange`, such as `enter` or `exit`. */
   change: 'its sentence',
-  /** The same, where the sentence has no word for a lock. */
+  /** The same, if the sentence has no word for a lock, as in `acquired orders`. */
   vagueChange: 'its verb',
-  /** The known source whose message it is. */
+  /** The known program, such as Patroni, that wrote this message. */
   source: 'its source',
-  /** The worker that this message names, or the last one of its source that named any. */
+  /**
+   * The worker that this message names, or else the last one that a message of its source named.
+   */
   speaker: 'the name in its messages',
+  /** The name of the lock. For this field and the next two, see `Statement`. */
   key: 'the name in its sentence',
   otherKey: 'the second name in its sentence',
   wholeKey: 'the whole name in its sentence',
-  /** Set if the name may be that of a kind of lock. */
+  /** Set if the name may be that of a kind of lock, as in `acquired shipping lock`. */
   kind: 'its kind',
   /** The last word before the sentence: `Order 4711: lock acquired`. */
   before: 'the word before its sentence',
+  /** The worker in `lock acquired by worker-2`. */
   by: 'the name after by',
-  /** `on node 3`, `(instance: a)` */
+  /** The worker in `on node 3` or `(instance: a)`. */
   labelled: 'the name after worker, node or thread',
-  /** Set if it says that a worker leads, and not by which lock. */
+  /** Set if the sentence is about leadership, and names no lock. */
   leading: 'its leader',
-  /** Set if a worker without the lock may also log this exit. */
+  /**
+   * Set if this is an exit that a worker without the lock may also log, such as a failed release.
+   */
   ifHeld: 'its condition',
-  /** Set if the job may run again after this exit. */
+  /** Set if this exit is the failure of a job, which may then run again. */
   failed: 'its failure',
-  /** The values that were lists, one a line. */
+  /** The values that were lists in JSON, one on each line, with commas between their items. */
   lists: 'its lists',
   /** The container, pod or host that a collector has put before the line. */
   prefix: 'its prefix',
+  /** The heading above this part of the file, if several logs were pasted into one. */
   heading: 'the heading above it',
   file: 'its file',
-  /** The line, if it is no whole object in JSON and should be one. */
+  /** The whole line, if it should be a JSON object and cannot be parsed. */
   broken: 'a broken line',
   /** The end of a message that is too long to be read. */
   cut: 'its unread end',
-  /** What the user's patterns have found. */
+  /** What the user's options, such as `--enter` and `--who`, have found in the entry. */
   asked: { change: '--enter and --exit', who: '--who', key: '--key', time: '--at' },
 } as const;
 
+/** Whether a field is one that we add, and not one of the log's own. */
 export const isAdded = (field: string): boolean => /^(?:its|the|a) |^--/.test(field);
 
 const ORDINALS = ['1st', '2nd', '3rd', '4th', '5th', '6th', '7th', '8th'];
-/** The words before the sentence, without time and level. */
+/**
+ * The names of the fields for the words before the sentence, not counting the time and the log
+ * level.
+ */
 export const WORDS: readonly string[] = ORDINALS.map((ordinal) => `the ${ordinal} word`);
+/** The names of the fields for the words after the sentence. */
 export const WORDS_AFTER: readonly string[] = ORDINALS.map(
   (ordinal) => `the ${ordinal} word after its sentence`,
 );

@@ -1,7 +1,9 @@
 /**
- * Reads histories of operations, each with its beginning and its end, as Jepsen and Porcupine keep
- * them. A hold lasts from the answer to the acquisition until the release is asked for: from then
- * on the lock may be free.
+ * Reads lock events from the histories of two testing tools, Jepsen and Porcupine. Their histories
+ * list operations, each with the time of its call and of its reply.
+ *
+ * A client counts as holding the lock from the reply to its acquire until it calls release, since
+ * the lock may be free from then on.
  */
 
 import type { LogMoment } from '../events/event-columns.ts';
@@ -10,38 +12,48 @@ import type { LoggedChange } from '../wording/statement.ts';
 import { type LineReader, lineIn, type ReaderOutput } from './line-reader.ts';
 import type { LogRecord } from './log-record.ts';
 
+/** One `:name value` pair in EDN, the data format of Clojure. */
 const EDN_FIELD = /:([\w-]+)\s+(\[[^\]]*\]|"(?:[^"\\]|\\.)*"|[^\s,}]+)/g;
-/** `0  :invoke  :acquire  nil`, also behind what the console puts before it. */
+/** A line such as `0  :invoke  :acquire  nil`, also after a prefix that the console adds. */
 const JEPSEN_LINE = /(?:^|\s)(:?[\w-]+)\s+:(invoke|ok|fail|info)\s+:([\w-]+)\s+(\S.*)?$/;
+/** A line such as `{:process 0, :type :ok, :f :acquire}`. */
 const EDN_LINE = /^\s*\[?\s*\{.*:(?:process|type|f)\s/;
 
 export const isJepsen = (line: string): boolean => JEPSEN_LINE.test(line) || EDN_LINE.test(line);
 
+/** One line of a Jepsen history: the call of an operation, or its outcome. */
 interface Step {
   readonly process: string;
+  /** `invoke` for the call. The outcome is `ok`, `fail`, or `info` if it is unknown. */
   readonly type: string;
+  /**
+   * Whether the operation acquires (`enter`) or releases (`exit`). Undefined for any other
+   * operation.
+   */
   readonly change: LoggedChange | undefined;
   readonly key: string;
   readonly time: string | undefined;
 }
 
+/** The fields of a line in either of Jepsen's formats. `f` is the name of the operation. */
+const jepsenFieldsIn = (line: string): Readonly<Record<string, string | undefined>> => {
+  if (!EDN_LINE.test(line)) {
+    const [, process, type, f, value] = JEPSEN_LINE.exec(line) ?? [];
+    return { process, type, f, value };
+  }
+  const { process, type, f, value, time } = Object.fromEntries(
+    [...line.matchAll(EDN_FIELD)].map(([, name = '', text]) => [name, text]),
+  );
+  // Keywords of EDN begin with a colon.
+  return { process, type: type?.slice(1), f: f?.slice(1), value, time };
+};
+
 const stepIn = (line: string): Step | undefined => {
-  const fields = EDN_LINE.test(line)
-    ? Object.fromEntries([...line.matchAll(EDN_FIELD)].map(([, name = '', value]) => [name, value]))
-    : undefined;
-  const [, process = '', type = '', f = '', value = ''] = fields
-    ? [
-        undefined,
-        fields['process'],
-        fields['type']?.slice(1),
-        fields['f']?.slice(1),
-        fields['value'],
-      ]
-    : (JEPSEN_LINE.exec(line) ?? []);
+  const { process = '', type = '', f = '', value = '', time } = jepsenFieldsIn(line);
   if (type === '') return undefined;
   // Tests of several locks write [key value].
   const [, key = ''] = /^\[\s*"?([^\s"\]]+)"?\s+\S/.exec(value) ?? [];
-  return { process, type, change: changeInField(f), key, time: fields?.['time'] };
+  return { process, type, change: changeInField(f), key, time };
 };
 
 export class JepsenReader implements LineReader {
@@ -57,6 +69,7 @@ export class JepsenReader implements LineReader {
   see(bytes: Buffer, from: number, to: number): void {
     this.#line += 1;
     const step = stepIn(lineIn(bytes, from, to));
+    // The nemesis is the process with which Jepsen injects faults.
     if (!step?.change || step.process === ':nemesis') return;
     // Nanoseconds since the test began.
     const at = Number(step.time ?? 0);
@@ -66,16 +79,19 @@ export class JepsenReader implements LineReader {
     } else if (step.type === 'invoke') {
       this.#releases.set(step.process, moment);
     } else {
-      this.#conclude(step.process, step.type === 'fail');
+      this.#finishRelease(step.process, step.type === 'fail');
     }
   }
 
   end(): void {
-    for (const process of [...this.#releases.keys()]) this.#conclude(process, false);
+    for (const process of [...this.#releases.keys()]) this.#finishRelease(process, false);
   }
 
-  /** A release that was refused ends a hold only if there is one. */
-  #conclude(process: string, isRefused: boolean): void {
+  /**
+   * Reports a release at the time of its call. A refused release becomes the event `left`, which
+   * ends a hold only if there is one.
+   */
+  #finishRelease(process: string, isRefused: boolean): void {
     const release = this.#releases.get(process);
     this.#releases.delete(process);
     if (release) this.#output.add({ ...momentOf(release), type: isRefused ? 'left' : 'exit' });
@@ -89,15 +105,21 @@ const momentOf = ({ process, key, line, at }: Step & LogMoment) => ({
   at,
 });
 
+/** Whether a log entry has the fields of Porcupine's `Operation`. */
 export const isOperation = (record: LogRecord): boolean =>
   ['ClientId', 'Call', 'Return'].every((name) => record[name] !== undefined);
 
-/** An operation of Porcupine, as Go writes it. */
+/**
+ * Returns a function that reports the lock event in one operation of Porcupine, as Go writes it in
+ * JSON.
+ */
 export const operationReader =
   (output: ReaderOutput) =>
   (record: LogRecord, line: number): void => {
     const inputs = Object.entries(record).filter(([name]) => name.startsWith('Input'));
-    const change = inputs.map(([, value]) => changeInField(value)).find((one) => one !== undefined);
+    const change = inputs
+      .map(([, value]) => changeInField(value))
+      .find((found) => found !== undefined);
     const [, key = ''] =
       inputs.find(
         ([name, value]) =>

@@ -1,6 +1,10 @@
-/** Peels off what collectors put before a line, in any combination. */
+/**
+ * Removes the prefixes that log collectors such as Compose, kubectl and syslog put before a line,
+ * in any combination. For example, `web-1  | acquired lock orders` yields the name `web-1` and the
+ * rest of the line. The name and the time in a prefix help if the line itself has none.
+ */
 
-export interface Peeled {
+export interface PrefixedLine {
   /** The line as its program wrote it. */
   readonly rest: string;
   /** The names of the container, pod or host, the outermost first. */
@@ -14,6 +18,7 @@ const ISO = '\\d{4}-\\d\\d-\\d\\dT[\\d:.]{8,18}(?:Z|[+-]\\d\\d:?\\d\\d)?';
 const SYSLOG = '[A-Z][a-z]{2} [ \\d]?\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{1,9})?';
 const NAME = '[A-Za-z][\\w.@-]{0,200}';
 const HOST = `${NAME}|\\d{1,3}(?:\\.\\d{1,3}){3}`;
+/** Keeps a log level from being taken for the name of a container or host. */
 const NO_LEVEL = '(?!(?:TRACE|DEBUG|INFO|NOTICE|WARN|WARNING|ERROR|FATAL)\\b)';
 
 const PREFIXES = [
@@ -39,15 +44,16 @@ const PREFIXES = [
   '(?<name>[\\w./-]{1,200}\\.(?:log|txt|out))(?:\\.\\d+)?:(?:\\d+:(?!\\d\\d:\\d\\d[.,\\s]))?',
 ].map((prefix) => new RegExp(`^${prefix}`));
 
+/** All prefixes in one expression without named groups, to rule out most lines with one test. */
 const ANY_PREFIX = new RegExp(
   PREFIXES.map(({ source }) => source.replaceAll(/\(\?<[a-z]+>/g, '(?:')).join('|'),
 );
 const MOST_PREFIXES = 4;
 
-/** @returns undefined if the line has no prefix */
-export const peeled = (line: string): Peeled | undefined => {
+/** Splits a line into its prefixes and the rest. Undefined if it has no prefix. */
+export const splitPrefixes = (line: string): PrefixedLine | undefined => {
   if (!ANY_PREFIX.test(line)) return undefined;
-  let result: Peeled = { rest: line, names: [] };
+  let result: PrefixedLine = { rest: line, names: [] };
   for (let count = 0; count < MOST_PREFIXES; count += 1) {
     const { rest, names } = result;
     const match = PREFIXES.find((prefix) => prefix.test(rest))?.exec(rest);

@@ -1,32 +1,51 @@
-/** Turns the entries of one log into records. */
+/**
+ * Turns each entry of one log into a record: a flat map of the entry's own fields, plus the fields
+ * in `ADDED` for what we find in its text. An entry may mix formats, such as a syslog prefix before
+ * JSON whose message has `name=value` pairs, so the methods here call each other recursively.
+ *
+ * A statement is the part of a message that speaks of a lock. In
+ * `10:15:02 worker-2 acquired lock orders`, it is `acquired lock orders`. The words around it are
+ * stored too, since one of them may name the worker or the lock.
+ */
 import { parseObject } from '../../history/parse-object.ts';
 import type { LogTimes } from '../time/log-times.ts';
 import { LONGEST_MESSAGE } from '../wording/field-values.ts';
 import type { FindStatement, Span, Statement } from '../wording/statement.ts';
 import { asSeen } from './line-reader.ts';
 import { ADDED, type LogRecord, WORDS, WORDS_AFTER } from './log-record.ts';
-import { peeled } from './prefixes.ts';
+import { splitPrefixes } from './prefixes.ts';
 
-const MESSAGE = /(?:^|\.)[@_]?(?:msg|message|log|line|text|textpayload|body|event|content|raw)$/i;
+/** The usual names of a field that holds the message. */
+const MESSAGE_FIELD =
+  /(?:^|\.)[@_]?(?:msg|message|log|line|text|textpayload|body|event|content|raw)$/i;
+/** A `name=value` pair, whose value may be quoted. */
 const PAIR = /(?<![^\s[(,])([A-Za-z_@][\w.@-]*)=("(?:[^"\\]|\\.)*"|'[^']*'|[^\s,;)\]]+)/g;
 const LEVEL =
   /^(?:trace|debug|info|information|notice|warn|warning|error|err|fatal|critical|severe|dbg|inf|wrn|[tdiwef])\b[/:|,-]*/i;
+/** Brackets, quotes and punctuation at either end of a word. */
 const AROUND_WORD = /^["'(<|{[\]-]+|(?<!["')>|}:,;-])["')>|}:,;-]+$/g;
-/** `leaderelection.go:258]` says where the program was, and not which copy of it. */
+/** `leaderelection.go:258]` is a place in the source code, and names no worker. */
 const PLACE_IN_CODE = /\.(?:go|py|rb|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|cs|php):\d+/;
+/** A worker's name after a label, as in `on node 3` or `(instance: a)`. */
 const LABELLED =
   /\b(?:worker|node|thread|instance|pid|process|host|pod|client)(?:[ _-]?id)?:? +["'#[]?([\w.@:-]*\w)/i;
 /** `acquired lock orders at 10:15:02` is the line's own time. `expires 10:15:32` is not. */
 const BEFORE_OWN_TIME = /^\W*(?:(?:at|time)\W+)?$/i;
+/** Matches text that ends with the name of a time field, such as `ts=`. */
 const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
+/** Matches text that ends with two words of a sentence. */
 const AFTER_WORDS = /[a-z] [a-z]+ $/i;
-/** It belongs to the date after it, and names no worker. */
+/** A weekday belongs to the date after it, and names no worker. */
 const WEEKDAY = /\b(?:Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun)(?:day)?,? $/;
-/** A quick look: most lines have only one time. */
+/** A cheap test before the search for a second time, which most lines do not have. */
 const MAY_HAVE_TIME = /\d:\d\d|\d{10}/;
-const DEPTH = 6;
+/** Objects that are nested deeper are ignored. */
+const MAX_DEPTH = 6;
 
-/** `[worker-3]` is `worker-3`, and `app[811]:` is `app[811]`. */
+/**
+ * Strips punctuation and a log level: `[worker-3]` becomes `worker-3`, and `app[811]:` becomes
+ * `app[811]`.
+ */
 const cleanWord = (word: string): string => {
   const clean = word.replaceAll(AROUND_WORD, '').replace(LEVEL, '');
   return clean.endsWith(']') && !clean.includes('[') ? clean.slice(0, clean.indexOf(']')) : clean;
@@ -41,24 +60,27 @@ const wordsOf = (text: string): string[] => {
   return words;
 };
 
-const OBJECT = /(?:^|[\s:])(?=\{\s*["}])/;
+const OBJECT_START = /(?:^|[\s:])(?=\{\s*["}])/;
 
 /**
- * What may stand after an object: in a line a comma, as in a list, and in a message also words, but
- * no part of another object.
+ * What may follow a JSON object. If the object is the whole line, only punctuation may, as in a
+ * list. In a message, words may too, but no part of another object.
  */
-const AFTER = { line: /^[\s,;\]]*$/, message: /^[^{]*$/ };
+const ALLOWED_AFTER_OBJECT = { line: /^[\s,;\]]*$/, message: /^[^{]*$/ };
 
-/** An object in JSON, with the text before it. */
+/**
+ * Finds a JSON object in a text, and returns it with the text before it. A trailing comma is
+ * tolerated.
+ */
 const objectIn = (
   text: string,
-  place: keyof typeof AFTER,
+  place: keyof typeof ALLOWED_AFTER_OBJECT,
 ): { readonly object: object; readonly before: string } | undefined => {
-  const match = text.includes('{') ? OBJECT.exec(text) : null;
+  const match = text.includes('{') ? OBJECT_START.exec(text) : null;
   if (!match) return undefined;
   const from = match.index + match[0].length;
   const to = text.lastIndexOf('}') + 1;
-  if (!AFTER[place].test(text.slice(to))) return undefined;
+  if (!ALLOWED_AFTER_OBJECT[place].test(text.slice(to))) return undefined;
   const object =
     parseObject(text.slice(from, to)) ?? parseObject(text.slice(from, to).replace(/,\s*\}$/, '}'));
   return object && { object, before: text.slice(0, from) };
@@ -67,20 +89,58 @@ const objectIn = (
 const hasStatement = (record: LogRecord): boolean =>
   record[ADDED.change] !== undefined || record[ADDED.source] !== undefined;
 
+/** Stores a list of plain values as one field, with commas. A list that has objects is ignored. */
+const noteList = (items: readonly unknown[], path: string, record: LogRecord): void => {
+  if (items.some((item) => typeof item === 'object')) return;
+  record[path] = items.join(',');
+  if (items.length > 1) record[ADDED.lists] = `${record[ADDED.lists] ?? ''}${record[path]}\n`;
+};
+
+/** Stores the message of the entry, unless a message nested in it was stored already. */
+const noteText = (text: string, path: string, record: LogRecord): void => {
+  if (text.trim() === '' || record[ADDED.text] !== undefined) return;
+  record[ADDED.text] = text.trimEnd();
+  if (path !== '') record[ADDED.textField] = path;
+};
+
+/** Notes if the time stands before the statement and before all `name=value` pairs. */
+const noteLeadingTime = (
+  time: Span | undefined,
+  firstPair: number,
+  headEnd: number,
+  record: LogRecord,
+): void => {
+  if (time && time.from < firstPair && time.from <= headEnd) record[ADDED.leadingTime] = 'leads';
+};
+
+/** Stores the words of `head` without its time as `the 1st word` and so on, and returns them. */
+const noteHeadWords = (head: string, time: Span | undefined, record: LogRecord): string[] => {
+  const words = wordsOf(
+    time && time.from < head.length
+      ? `${head.slice(0, time.from).replace(WEEKDAY, '')} ${head.slice(time.to)}`
+      : head,
+  );
+  for (let at = 0; at < words.length && at < WORDS.length; at += 1) {
+    record[WORDS[at] ?? ''] ??= words[at] ?? '';
+  }
+  return words;
+};
+
 export class RecordMaker {
   readonly #times: LogTimes;
-  readonly #find: FindStatement;
-  /** By source: the worker that its messages named last. */
+  readonly #findStatement: FindStatement;
+  /** For each known program (a source), the worker that its messages named last. */
   readonly #speakers = new Map<string, string>();
 
   constructor(times: LogTimes, find: FindStatement) {
     this.#times = times;
-    this.#find = find;
+    this.#findStatement = find;
   }
 
+  /** Makes the record of a parsed JSON object, or of a row of a table. */
   ofObject(value: object): LogRecord {
     const record: LogRecord = {};
-    this.#collect(value, '', record, DEPTH);
+    this.#collect(value, '', record, MAX_DEPTH);
     if (record[ADDED.text] !== undefined) return record;
     // No field has a usual name for a message, so the one with the most words is taken.
     const wordCount = (field: string): number => record[field]?.match(/[a-z] [a-z]/gi)?.length ?? 0;
@@ -91,7 +151,7 @@ export class RecordMaker {
     return record;
   }
 
-  /** A line of text, which may have an object in JSON in it or after it. */
+  /** Makes the record of a line of text, which may be or contain a JSON object. */
   ofLine(line: string): LogRecord {
     if (line.startsWith('{')) {
       const whole = objectIn(line, 'line');
@@ -102,39 +162,46 @@ export class RecordMaker {
     return record;
   }
 
+  /** Adds a value to the record. Nested fields get dotted names, such as `kubernetes.pod`. */
   #collect(value: unknown, path: string, record: LogRecord, depth: number): void {
     if (value === null || value === undefined) return;
-    if (typeof value === 'object') {
-      if (Array.isArray(value) && value.every((one) => typeof one !== 'object')) {
-        record[path] = value.join(',');
-        if (value.length > 1) record[ADDED.lists] = `${record[ADDED.lists] ?? ''}${record[path]}\n`;
-      }
-      if (depth === 0 || Array.isArray(value)) return;
+    if (Array.isArray(value)) {
+      noteList(value, path, record);
+    } else if (typeof value !== 'object') {
+      this.#collectScalar(value, path, record, depth);
+    } else if (depth !== 0) {
       for (const [name, inner] of Object.entries(value)) {
         this.#collect(inner, path === '' ? name : `${path}.${name}`, record, depth - 1);
       }
-      return;
     }
+  }
+
+  /** A string may itself be JSON, or be a message with more fields in it. */
+  #collectScalar(value: unknown, path: string, record: LogRecord, depth: number): void {
     const text = asSeen(String(value));
     const inner = typeof value === 'string' && /^\s*\{/.test(text) ? parseObject(text) : undefined;
     if (inner) {
       this.#collect(inner, path, record, depth - 1);
     } else {
       record[path] = text;
-      if (MESSAGE.test(path)) this.#readLine(text, record, path);
+      if (MESSAGE_FIELD.test(path)) this.#readLine(text, record, path);
     }
   }
 
-  /** `path`: of the field with this line. */
+  /**
+   * Reads a line that may have the prefix of a log collector. `path` names the field that holds the
+   * line, and is empty for a line of the file.
+   */
   #readLine(line: string, record: LogRecord, path: string): void {
-    const prefix = peeled(line);
+    const prefix = splitPrefixes(line);
     this.#readText(prefix?.rest ?? line, record, path);
     if (!prefix) return;
     if (prefix.names.length > 0) record[ADDED.prefix] ??= prefix.names.join('/');
     if (prefix.pid !== undefined) record['pid'] ??= prefix.pid;
     if (prefix.time === undefined) return;
     const own = record[ADDED.time];
-    // `for run 2026-03-04T08:00:00Z` is part of the message, wherever it stands.
+    // A time after words, as in `for run 2026-03-04T08:00:00Z`, is part of the message. The time of
+    // the prefix is then the better one.
     if (
       own === undefined ||
       AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(own))))
@@ -143,56 +210,50 @@ export class RecordMaker {
     }
   }
 
+  /** Reads a message: its JSON object, its `name=value` pairs, its statement, time and words. */
   #readText(whole: string, record: LogRecord, path: string): void {
     const inner = objectIn(whole, 'message');
-    if (inner) this.#collect(inner.object, path, record, DEPTH);
-    const text = (inner?.before ?? whole).slice(0, LONGEST_MESSAGE);
-    if (!inner && whole.length > LONGEST_MESSAGE) {
+    if (inner) {
+      this.#collect(inner.object, path, record, MAX_DEPTH);
+    } else if (whole.length > LONGEST_MESSAGE) {
+      // The overlap keeps a word whole that the limit cuts in two.
       record[ADDED.cut] = whole.slice(LONGEST_MESSAGE - 20);
     }
+    const text = (inner?.before ?? whole).slice(0, LONGEST_MESSAGE);
     const firstPair = text.includes('=') ? this.#readPairs(text, record) : text.length;
-    if (text.trim() !== '' && record[ADDED.text] === undefined) {
-      record[ADDED.text] = text.trimEnd();
-      if (path !== '') record[ADDED.textField] = path;
+    noteText(text, path, record);
+    const statement = hasStatement(record) ? undefined : this.#findStatement(text);
+    const messageFrom = statement?.from ?? (inner || path === '' ? firstPair : 1);
+    const time = this.#ownTime(text, messageFrom, statement);
+    // The head is the text before the statement, or else before the first pair.
+    const headEnd = statement?.from ?? firstPair;
+    if (time) this.#noteTimes(text, time, headEnd, record);
+    if (path === '') noteLeadingTime(time, firstPair, headEnd, record);
+    if (statement) {
+      this.#noteStatement(statement, record);
+      this.#noteWordsAround(statement, text, time, record);
+    } else if (inner || firstPair !== text.length) {
+      noteHeadWords(text.slice(0, headEnd), time, record);
     }
-    const statement = hasStatement(record) ? undefined : this.#find(text);
-    const time = this.#ownTime(
-      text,
-      statement?.from ?? (inner || path === '' ? firstPair : 1),
-      statement,
-    );
-    if (time) record[ADDED.time] ??= text.slice(time.from, time.to);
-    const innerTime = time && this.#lastTimeIn(text.slice(time.to, statement?.from ?? firstPair));
-    if (innerTime) record[ADDED.innerTime] ??= innerTime;
-    if (
-      time &&
-      path === '' &&
-      time.from < firstPair &&
-      time.from <= (statement?.from ?? time.from)
-    ) {
-      record[ADDED.leadingTime] = 'leads';
-    }
-    if (statement) this.#note(statement, record);
-    else if (!inner && firstPair === text.length) return;
-    const head = text.slice(0, statement?.from ?? firstPair);
-    const words = wordsOf(
-      time && time.from < head.length
-        ? `${head.slice(0, time.from).replace(WEEKDAY, '')} ${head.slice(time.to)}`
-        : head,
-    );
-    for (let at = 0; at < words.length && at < WORDS.length; at += 1) {
-      record[WORDS[at] ?? ''] ??= words[at] ?? '';
-    }
-    if (!statement) return;
-    if (words.length > 0) record[ADDED.before] = words.at(-1) ?? '';
-    this.#readTail(
-      text,
-      text.slice(statement.to, time && time.from >= statement.to ? time.from : undefined),
-      record,
-    );
   }
 
-  /** @returns where the first pair begins */
+  #noteTimes(text: string, time: Span, headEnd: number, record: LogRecord): void {
+    record[ADDED.time] ??= text.slice(time.from, time.to);
+    const innerTime = this.#lastTimeIn(text.slice(time.to, headEnd));
+    if (innerTime) record[ADDED.innerTime] ??= innerTime;
+  }
+
+  #noteWordsAround(statement: Span, text: string, time: Span | undefined, record: LogRecord): void {
+    const words = noteHeadWords(text.slice(0, statement.from), time, record);
+    if (words.length > 0) record[ADDED.before] = words.at(-1) ?? '';
+    const tailEnd = time && time.from >= statement.to ? time.from : undefined;
+    this.#readTail(text, text.slice(statement.to, tailEnd), record);
+  }
+
+  /**
+   * Stores the `name=value` pairs of a text. Returns where the first one begins, or else the length
+   * of the text.
+   */
   #readPairs(text: string, record: LogRecord): number {
     let first = text.length;
     for (const { 1: name = '', 2: value = '', index } of text.matchAll(PAIR)) {
@@ -201,12 +262,15 @@ export class RecordMaker {
       record[name] ??= /^["']/.test(value)
         ? value.slice(1, -1).replaceAll('\\"', '"')
         : value.replace(/:$/, '');
-      if (isNew && MESSAGE.test(name)) this.#readText(record[name] ?? '', record, name);
+      if (isNew && MESSAGE_FIELD.test(name)) this.#readText(record[name] ?? '', record, name);
     }
     return first;
   }
 
-  /** A time after the beginning of the message belongs to it. */
+  /**
+   * Finds the time at which the line was written. A time after `messageFrom` is usually part of the
+   * message, such as an expiry, and counts only after `time=` or right after the statement.
+   */
   #ownTime(text: string, messageFrom: number, statement: Span | undefined): Span | undefined {
     const time = this.#times.find(text);
     if (!time || time.from <= messageFrom + 1 || TIME_PAIR.test(text.slice(0, time.from))) {
@@ -224,7 +288,7 @@ export class RecordMaker {
     return time && (this.#lastTimeIn(head.slice(time.to)) ?? head.slice(time.from, time.to));
   }
 
-  #note(statement: Statement, record: LogRecord): void {
+  #noteStatement(statement: Statement, record: LogRecord): void {
     const { change, key, otherKey, wholeKey, source, slots } = statement;
     if (change) record[statement.isVague ? ADDED.vagueChange : ADDED.change] = change;
     if (statement.isIfHeld) record[ADDED.ifHeld] = 'if held';
@@ -242,6 +306,10 @@ export class RecordMaker {
     this.#speakers.set(source, who);
   }
 
+  /**
+   * Stores the names that may be the worker's, and the words of `tail`, which follows the
+   * statement.
+   */
   #readTail(text: string, tail: string, record: LogRecord): void {
     const labelled = LABELLED.exec(text)?.[1];
     if (labelled !== undefined) record[ADDED.labelled] = labelled;

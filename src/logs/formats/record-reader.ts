@@ -1,6 +1,9 @@
 /**
- * Splits a log into entries: one a line, cells of a table, or objects in JSON that take several
- * lines.
+ * Splits a log into entries, and passes each on as a record, which is a flat map of its fields.
+ * There is one reader for each layout of a log:
+ * - `lines`: one entry on each line, as text or JSON.
+ * - `table`: CSV or the like, with a header row.
+ * - `objects`: JSON objects that may each take several lines.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import { headingIn } from './headings.ts';
@@ -11,10 +14,15 @@ import type { RecordMaker } from './record-maker.ts';
 export const LOG_LAYOUTS = ['lines', 'table', 'objects'] as const;
 export type LogLayout = (typeof LOG_LAYOUTS)[number];
 
-/** `text`: the entry as it stands in the log. */
+/**
+ * Called for each entry, with the number of its first line and its text as it stands in the log.
+ */
 export type SeeRecord = (record: LogRecord, line: number, text: string) => void;
 
-/** A quick look: most lines of most logs are about something else. */
+/**
+ * A cheap test of whether a line is worth making a record of. Most lines of most logs are not about
+ * a lock.
+ */
 type LineFilter = (text: string) => boolean;
 
 export const recordReader = (
@@ -41,8 +49,14 @@ class TextReader implements LineReader {
   readonly #see: SeeRecord;
   readonly #mayMatter: LineFilter;
   #line = 0;
+  /**
+   * The name in the latest heading such as `==> worker-1 <==`, which marks where a pasted log
+   * begins.
+   */
   #heading: string | undefined;
+  /** The previous line, if it matched `HEADER`. It is joined with the message below it. */
   #header: string | undefined;
+  /** Whether the next line is the first one, or follows an empty line or a code fence. */
   #isApart = true;
 
   constructor(maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter) {
@@ -73,7 +87,7 @@ class TextReader implements LineReader {
 
 const DELIMITERS = [',', ';', '\t', '|'];
 
-/** The cells of a whole record. Quotes within quotes are doubled. */
+/** Splits a row into its cells. A quote within a quoted cell is written twice. */
 const cellsOf = (record: string, delimiter: string): string[] => {
   const cells: string[] = [];
   let cell = '';
@@ -97,7 +111,7 @@ const cellsOf = (record: string, delimiter: string): string[] => {
   return [...cells, cell];
 };
 
-/** The delimiter of a table whose header is this line. Undefined if it is none. */
+/** The delimiter of a table whose header is this line. Undefined if the line is no header. */
 const delimiterOf = (header: string): string | undefined =>
   DELIMITERS.find((delimiter) => {
     // Some tables have a delimiter at the end of each line.
@@ -115,15 +129,15 @@ const delimiterOf = (header: string): string | undefined =>
     );
   });
 
-/** A title may stand above the header. */
-const LAST_HEADER = 5;
+/** The header is looked for in this many lines, since a title may stand above it. */
+const HEADER_SEARCH_LINES = 5;
 
 /**
  * Whether a table begins in these lines. A list of words, as in a warning that quotes code, is no
  * header unless rows follow it.
  */
 export const hasTable = (lines: readonly string[]): boolean =>
-  lines.slice(0, LAST_HEADER).some((header, at) => {
+  lines.slice(0, HEADER_SEARCH_LINES).some((header, at) => {
     const delimiter = delimiterOf(header);
     if (delimiter === undefined) return false;
     const width = cellsOf(header, delimiter).filter((name) => name.trim() !== '').length;
@@ -139,11 +153,11 @@ class TableReader implements LineReader {
   readonly #see: SeeRecord;
   #line = 0;
   #delimiter: string | undefined;
-  #names: readonly string[] = [];
-  /** A record whose last cell goes on in the next line. */
-  #open = '';
-  #first = 0;
-  #quotes = 0;
+  #columnNames: readonly string[] = [];
+  /** The row so far. It goes on in the next line while a quoted cell is open. */
+  #pendingRow = '';
+  #firstLine = 0;
+  #quoteCount = 0;
 
   constructor(maker: RecordMaker, see: SeeRecord) {
     this.#maker = maker;
@@ -153,50 +167,54 @@ class TableReader implements LineReader {
   see(bytes: Buffer, from: number, to: number): void {
     this.#line += 1;
     const text = lineIn(bytes, from, to);
-    if (this.#open === '') this.#first = this.#line;
-    this.#open += this.#open === '' ? text : `\n${text}`;
-    this.#quotes += text.split('"').length - 1;
-    if (this.#quotes % 2 === 0) this.#read();
+    if (this.#pendingRow === '') this.#firstLine = this.#line;
+    this.#pendingRow += this.#pendingRow === '' ? text : `\n${text}`;
+    this.#quoteCount += text.split('"').length - 1;
+    if (this.#quoteCount % 2 === 0) this.#readRow();
   }
 
   end(): void {
     // A quote that never closes has swallowed all later lines.
-    if (this.#open.includes('\n')) this.#see({ [ADDED.broken]: this.#open }, this.#first, '');
-    else if (this.#open !== '') this.#read();
+    if (this.#pendingRow.includes('\n')) {
+      this.#see({ [ADDED.broken]: this.#pendingRow }, this.#firstLine, '');
+    } else if (this.#pendingRow !== '') {
+      this.#readRow();
+    }
   }
 
-  #read(): void {
-    const record = this.#open;
-    this.#open = '';
+  #readRow(): void {
+    const record = this.#pendingRow;
+    this.#pendingRow = '';
     if (record.trim() === '') return;
     this.#delimiter ??= delimiterOf(record);
     // Lines above the header, such as a title.
     if (this.#delimiter === undefined) return;
     const cells = cellsOf(record, this.#delimiter);
-    if (this.#names.length === 0) {
-      this.#names = cells.map((name) => name.trim());
+    if (this.#columnNames.length === 0) {
+      this.#columnNames = cells.map((name) => name.trim());
     } else {
       this.#see(
         this.#maker.ofObject(
-          Object.fromEntries(this.#names.map((name, at) => [name, cells[at] ?? ''])),
+          Object.fromEntries(this.#columnNames.map((name, at) => [name, cells[at] ?? ''])),
         ),
-        this.#first,
+        this.#firstLine,
         record,
       );
     }
   }
 }
 
-/** An object that takes more is no entry of a log. */
+/** An object with more characters is taken for a broken entry. */
 const LONGEST_OBJECT = 1 << 20;
 
-/** Objects one after another or in a list, however their lines are broken. */
+/** Reads objects that stand one after another or in a list, however their lines are broken. */
 class ObjectReader implements LineReader {
   readonly #maker: RecordMaker;
   readonly #see: SeeRecord;
   #line = 0;
-  #open = '';
-  #first = 0;
+  /** The earlier lines of the object that is still open. */
+  #pendingObject = '';
+  #firstLine = 0;
   #depth = 0;
   #isQuoted = false;
 
@@ -209,33 +227,49 @@ class ObjectReader implements LineReader {
     this.#line += 1;
     const text = lineIn(bytes, from, to);
     let begin = 0;
-    for (let at = 0; at < text.length; at += 1) {
-      const character = text[at];
-      if (this.#isQuoted) {
-        if (character === '\\') at += 1;
-        else if (character === '"') this.#isQuoted = false;
-      } else if (character === '"') {
-        this.#isQuoted = true;
-      } else if (character === '{') {
-        if (this.#depth === 0) [begin, this.#first] = [at, this.#line];
+    for (let at = this.#nextBrace(text, 0); at < text.length; at = this.#nextBrace(text, at + 1)) {
+      if (text[at] === '{') {
+        if (this.#depth === 0) {
+          begin = at;
+          this.#firstLine = this.#line;
+        }
         this.#depth += 1;
-      } else if (character === '}' && this.#depth > 0) {
+      } else if (this.#depth > 0) {
         this.#depth -= 1;
-        if (this.#depth === 0) this.#read(this.#open + text.slice(begin, at + 1));
+        if (this.#depth === 0) this.#readObject(this.#pendingObject + text.slice(begin, at + 1));
       }
     }
-    if (this.#depth > 0) this.#open += `${text.slice(begin)}\n`;
-    if (this.#open.length > LONGEST_OBJECT) this.end();
+    if (this.#depth > 0) this.#pendingObject += `${text.slice(begin)}\n`;
+    if (this.#pendingObject.length > LONGEST_OBJECT) this.end();
   }
 
   end(): void {
-    if (this.#open !== '') this.#see({ [ADDED.broken]: this.#open }, this.#first, '');
-    [this.#open, this.#depth, this.#isQuoted] = ['', 0, false];
+    if (this.#pendingObject !== '') {
+      this.#see({ [ADDED.broken]: this.#pendingObject }, this.#firstLine, '');
+    }
+    this.#pendingObject = '';
+    this.#depth = 0;
+    this.#isQuoted = false;
   }
 
-  #read(text: string): void {
-    this.#open = '';
+  /** The offset of the next brace outside a string, or else the length of the text. */
+  #nextBrace(text: string, from: number): number {
+    for (let at = from; at < text.length; at += 1) {
+      const character = text[at];
+      if (character === '"') this.#isQuoted = !this.#isQuoted;
+      else if (this.#isQuoted && character === '\\') at += 1;
+      else if (!this.#isQuoted && (character === '{' || character === '}')) return at;
+    }
+    return text.length;
+  }
+
+  #readObject(text: string): void {
+    this.#pendingObject = '';
     const object = parseObject(text);
-    this.#see(object ? this.#maker.ofObject(object) : { [ADDED.broken]: text }, this.#first, text);
+    this.#see(
+      object ? this.#maker.ofObject(object) : { [ADDED.broken]: text },
+      this.#firstLine,
+      text,
+    );
   }
 }

@@ -1,7 +1,11 @@
 /**
- * Reads the output of Redis' MONITOR. It shows no replies, so the commands are played through: a
- * `SET … NX` succeeds if the key is free by then. The token tells whose a release is, since clients
- * take their connections from a pool.
+ * Reads lock events from the output of Redis' MONITOR command. MONITOR shows commands but no
+ * replies, so this reader simulates them: a `SET … NX` counts as a grant if the key is free by
+ * then.
+ *
+ * A token is the unique value that a client stores in the lock's key. A release is matched to its
+ * holder by that token, since clients take their connections from a pool. The events that are
+ * reported (`enter`, `exit`, `left`, `undo` and so on) are explained at `EVENT_TYPES`.
  */
 
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -14,24 +18,32 @@ export const MONITOR_LINE = /^\+?(\d{10}\.\d+) \[(\d+) (.+?)\] "/;
 const WORD = /"((?:[^"\\]|\\.)*)"/g;
 const NEVER = Number.POSITIVE_INFINITY;
 
+/** A client that has, or had, the key of a lock. */
 interface Lock {
   readonly who: string;
   token: string;
+  /** When its lease ends, which is when the key expires. */
   until: Nanos;
 }
 
+/**
+ * A conditional SET: if the key has `token`, it gets the token `next` and the expiry in `options`.
+ */
 interface Renewal {
   readonly token: string;
   readonly next: string;
   readonly options: readonly string[];
 }
 
-/** Commands that change no key, or whose first word is none. */
+/** Commands that change no key, or whose first argument is no key. */
 const READS = wordSet(
   'GET MGET EXISTS TTL PTTL EXPIRETIME PEXPIRETIME TYPE STRLEN DIGEST WATCH HGET HGETALL HEXISTS HLEN PUBLISH SUBSCRIBE UNSUBSCRIBE',
 );
 /** A script is understood if it does no more than this to a lock's key. */
-const IN_SCRIPTS = new Set([...READS, ...wordSet('SET DEL UNLINK EXPIRE PEXPIRE HINCRBY HSET')]);
+const KNOWN_IN_SCRIPTS = new Set([
+  ...READS,
+  ...wordSet('SET DEL UNLINK EXPIRE PEXPIRE HINCRBY HSET'),
+]);
 const TOKENS_KEPT = 100_000;
 
 /** A script, and the commands that it ran. */
@@ -39,8 +51,20 @@ interface Script {
   readonly client: string;
   readonly moment: LogMoment;
   readonly keys: readonly string[];
+  /** The arguments after the keys. One of them may be a token. */
   readonly tokens: readonly string[];
   readonly commands: (readonly string[])[];
+}
+
+/** A command that a client sent. */
+interface Command {
+  /** In capitals. */
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly client: string;
+  readonly moment: LogMoment;
+  /** The prefix of its keys: `2/` for database 2, and empty for database 0. */
+  readonly database: string;
 }
 
 export class MonitorLogReader implements LineReader {
@@ -48,9 +72,9 @@ export class MonitorLogReader implements LineReader {
   /** The holder of each key, as far as the commands tell. */
   readonly #locks = new Map<string, Lock>();
   /** Holders whose key is gone. They may not know it. */
-  readonly #former = new Map<string, Lock[]>();
+  readonly #formerHolders = new Map<string, Lock[]>();
   /** The tokens of recent attempts. */
-  readonly #tokens = new Set<string>();
+  readonly #recentTokens = new Set<string>();
   #script: Script | undefined;
   #line = 0;
 
@@ -64,90 +88,82 @@ export class MonitorLogReader implements LineReader {
     const [, time = '', database = '0', client = ''] = MONITOR_LINE.exec(text) ?? [];
     const at = time === '' ? undefined : this.#output.timeIn(time);
     if (at === undefined) return;
-    const [name = '', ...words] = [...text.matchAll(WORD)].map(([, word = '']) => word);
-    const command = [name.toUpperCase(), ...words];
+    const [word = '', ...args] = [...text.matchAll(WORD)].map(([, quoted = '']) => quoted);
+    const name = word.toUpperCase();
+    // MONITOR lists the commands of a script after it, with `lua` as their client.
     if (client === 'lua') {
-      this.#script?.commands.push(command);
+      this.#script?.commands.push([name, ...args]);
     } else {
       this.end();
-      this.#run(command, client, { line: this.#line, at }, database === '0' ? '' : `${database}/`);
+      this.#applyCommand({
+        name,
+        args,
+        client,
+        moment: { line: this.#line, at },
+        database: database === '0' ? '' : `${database}/`,
+      });
     }
   }
 
-  /** A script is judged by all that it did. */
+  /** Applies the latest script, whose effect is known only once all its commands have been read. */
   end(): void {
     const script = this.#script;
     this.#script = undefined;
     if (script) {
-      for (const key of script.keys) this.#conclude(script, key);
+      for (const key of script.keys) this.#applyScript(script, key);
     }
   }
 
-  #run(
-    [name = '', ...words]: readonly string[],
-    client: string,
-    moment: LogMoment,
-    database: string,
-  ): void {
-    const [key = '', value = '', third = ''] = words;
-    const lock = this.#locks.get(database + key);
-    const options = words.slice(2).map((word) => word.toUpperCase());
-    const compared = (condition: readonly string[]): string | undefined => {
-      const place = condition.findIndex((word) => word.toUpperCase() === 'IFEQ');
-      return place === -1 ? undefined : condition[place + 1];
-    };
-    const token = name === 'DELIFEQ' ? value : compared(words.slice(name === 'SET' ? 2 : 1));
-    // The moment at which the key expires is by the server's clock, and is not played through.
-    if (
-      name === 'SET' &&
-      (lock || options.includes('NX')) &&
-      options.some((option) => /^[EP]XAT$/.test(option))
-    ) {
-      this.#output.unknown(database + key, moment.line);
-    }
-    if (name === 'SET' && options.includes('NX')) {
-      this.#grant(
-        database + key,
-        { who: client, token: value, until: leaseEnd(options, moment.at) },
-        moment,
-      );
-    } else if (
-      name === 'SET' &&
-      (token !== undefined || (options.includes('XX') && lock?.token === value))
-    ) {
-      this.#renew(database + key, { token: token ?? value, next: value, options }, moment);
+  #applyCommand(command: Command): void {
+    const { name, args, client, moment, database } = command;
+    const [firstArg = '', value = ''] = args;
+    const key = database + firstArg;
+    const deletedToken = tokenOfConditionalDelete(command);
+    if (name === 'SET') {
+      this.#applySet(key, value, command);
     } else if (name === 'SETNX') {
-      this.#grant(database + key, { who: client, token: value, until: NEVER }, moment);
+      this.#grant(key, { who: client, token: value, until: NEVER }, moment);
     } else if (name === 'EXPIRE' || name === 'PEXPIRE') {
-      if (lock) {
-        this.#extend(
-          database + key,
-          lock,
-          moment,
-          nanos(Number(value) * (name === 'EXPIRE' ? 1_000 : 1)),
-        );
-      }
-    } else if (token !== undefined && (name === 'DELEX' || name === 'DELIFEQ')) {
-      this.#deleteIf(database + key, token, moment);
-    } else if (name === 'DEL' || name === 'UNLINK' || (name === 'DELEX' && words.length === 1)) {
-      for (const each of words) this.#delete(database + each, client, moment);
+      const lock = this.#locks.get(key);
+      if (lock) this.#extend(key, lock, moment, leaseOfExpire(name, value));
+    } else if (deletedToken !== undefined) {
+      this.#deleteIf(key, deletedToken, moment);
+    } else if (isPlainDelete(command)) {
+      for (const each of args) this.#delete(database + each, client, moment);
     } else if (/^(?:EVAL|EVALSHA|FCALL)$/.test(name)) {
-      const count = Number(value);
-      const keys = words.slice(2, 2 + count).map((each) => database + each);
-      const tokens = words.slice(2 + count);
-      this.#script = {
-        client,
-        moment,
-        keys: keys.length > 0 || third === '' ? keys : [],
-        tokens,
-        commands: [],
-      };
-    } else if (/^(?:FLUSH(?:ALL|DB)|SWAPDB)$/.test(name)) {
-      for (const each of this.#locks.keys()) this.#output.unknown(each, moment.line);
+      this.#script = scriptOf(command);
     } else if (!READS.has(name)) {
-      for (const each of words.slice(0, /^(?:MSET|RENAME|COPY)/.test(name) ? undefined : 1)) {
-        if (this.#locks.has(database + each)) this.#output.unknown(database + each, moment.line);
-      }
+      this.#reportUnknownWrite(command);
+    }
+  }
+
+  #applySet(key: string, value: string, command: Command): void {
+    const { args, client, moment } = command;
+    const lock = this.#locks.get(key);
+    const options = args.slice(2).map((word) => word.toUpperCase());
+    const expectedToken = tokenAfterIfEq(args.slice(2));
+    // EXAT and PXAT give the expiry by the server's clock, which is not simulated.
+    if ((lock || options.includes('NX')) && options.some((option) => /^[EP]XAT$/.test(option))) {
+      this.#output.unknown(key, moment.line);
+    }
+    if (options.includes('NX')) {
+      this.#grant(key, { who: client, token: value, until: leaseEnd(options, moment.at) }, moment);
+    } else if (expectedToken !== undefined || (options.includes('XX') && lock?.token === value)) {
+      this.#renew(key, { token: expectedToken ?? value, next: value, options }, moment);
+    } else {
+      this.#reportUnknownWrite(command);
+    }
+  }
+
+  /** Reports each lock that a command may have changed in a way that is not simulated. */
+  #reportUnknownWrite({ name, args, moment, database }: Command): void {
+    if (/^(?:FLUSH(?:ALL|DB)|SWAPDB)$/.test(name)) {
+      for (const key of this.#locks.keys()) this.#output.unknown(key, moment.line);
+      return;
+    }
+    const keys = /^(?:MSET|RENAME|COPY)/.test(name) ? args : args.slice(0, 1);
+    for (const key of keys) {
+      if (this.#locks.has(database + key)) this.#output.unknown(database + key, moment.line);
     }
   }
 
@@ -169,27 +185,29 @@ export class MonitorLogReader implements LineReader {
     const lock = this.#locks.get(key);
     if (lock?.token === token) {
       this.#locks.delete(key);
-      this.#tell('exit', key, lock.who, moment);
-    } else if (lock && !this.#tokens.has(token)) {
+      this.#report('exit', key, lock.who, moment);
+    } else if (lock && !this.#recentTokens.has(token)) {
       // A holder from before the first line had the key, or has lost it. No reply says which.
       this.#output.unknown(key, moment.line);
     }
-    this.#forget(key, (former) => former.token === token, moment);
+    this.#endFormerHolds(key, (former) => former.token === token, moment);
   }
 
+  /** Applies an attempt to acquire. It succeeds if the key is free or has expired. */
   #grant(key: string, lock: Lock, moment: LogMoment): void {
-    if (this.#tokens.size >= TOKENS_KEPT) this.#tokens.clear();
-    this.#tokens.add(lock.token);
+    if (this.#recentTokens.size >= TOKENS_KEPT) this.#recentTokens.clear();
+    this.#recentTokens.add(lock.token);
     const current = this.#locks.get(key);
     if (current && current.until > moment.at) {
       if (current.who !== lock.who) return;
-      // It asks again, so it had not got the lock: somebody had it since before the first line.
-      this.#tell('undo', key, current.who, moment);
+      // The presumed holder asks again, so it had not got the lock. Somebody else must have had it
+      // since before the log's first line.
+      this.#report('undo', key, current.who, moment);
     } else if (current) {
-      this.#lose(key, current);
+      this.#noteLost(key, current);
     }
-    // A new attempt shows that the earlier work is over, and not that it lasted until now.
-    this.#forget(key, ({ who }) => who === lock.who, moment, 'abandon');
+    // A new attempt shows that this client's earlier work is over, but not when it ended.
+    this.#endFormerHolds(key, ({ who }) => who === lock.who, moment, 'abandon');
     this.#locks.set(key, lock);
     this.#output.add({
       type: 'enter',
@@ -210,89 +228,100 @@ export class MonitorLogReader implements LineReader {
     const lock = this.#locks.get(key);
     this.#locks.delete(key);
     if (lock?.who === client) {
-      this.#tell('exit', key, client, moment);
+      this.#report('exit', key, client, moment);
     } else {
-      if (lock) this.#lose(key, lock);
-      this.#forget(key, ({ who }) => who === client, moment);
+      if (lock) this.#noteLost(key, lock);
+      this.#endFormerHolds(key, ({ who }) => who === client, moment);
     }
   }
 
-  #conclude(script: Script, key: string): void {
-    const { client, moment, tokens, commands } = script;
-    const all = commands.filter(([, name]) => name !== undefined && key.endsWith(name));
-    const did = (...names: readonly string[]): readonly string[] | undefined =>
-      all.find(([name = '']) => names.includes(name));
+  /** Works out from the commands that a script ran whether it acquired, renewed or released. */
+  #applyScript(script: Script, key: string): void {
+    const { moment, tokens } = script;
+    const commands = script.commands.filter(([, name]) => name !== undefined && key.endsWith(name));
+    const findCommand = (...names: readonly string[]): readonly string[] | undefined =>
+      commands.find(([name = '']) => names.includes(name));
     const lock = this.#locks.get(key);
-    if (lock && all.some(([name = '']) => !IN_SCRIPTS.has(name))) {
+    if (lock && commands.some(([name = '']) => !KNOWN_IN_SCRIPTS.has(name))) {
       this.#output.unknown(key, moment.line);
     }
-    const isOwn = lock !== undefined && tokens.includes(lock.token);
-    const [, , field = '', by = '1'] = did('HINCRBY', 'HSET') ?? [];
-    if (did('DEL', 'UNLINK')) {
-      this.#release(key, script, did('GET') !== undefined);
-    } else if (did('SET')) {
-      const [, , token = '', ...options] = did('SET') ?? [];
-      const until = leaseEnd(options, moment.at);
-      if (!isOwn) {
-        this.#grant(key, { who: client, token, until }, moment);
-      } else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) {
-        this.#extend(key, lock, moment, until - moment.at);
-      }
-    } else if (field !== '' && by === '1' && (!lock || lock.until <= moment.at)) {
-      const [, , lease] = did('PEXPIRE') ?? [];
-      this.#grant(
-        key,
-        {
-          who: field,
-          token: field,
-          until: lease === undefined ? NEVER : moment.at + nanos(Number(lease)),
-        },
-        moment,
-      );
-    } else if (lock && isOwn && did('PEXPIRE', 'EXPIRE')) {
-      const [name, , lease] = did('PEXPIRE', 'EXPIRE') ?? [];
-      this.#extend(key, lock, moment, nanos(Number(lease) * (name === 'EXPIRE' ? 1_000 : 1)));
+    const ownLock = lock && tokens.includes(lock.token) ? lock : undefined;
+    const isFree = !lock || lock.until <= moment.at;
+    const set = findCommand('SET');
+    // A reentrant lock, such as Redisson's, is a hash in which a field counts its holder's entries.
+    const [, , holder = '', increment = '1'] = findCommand('HINCRBY', 'HSET') ?? [];
+    if (findCommand('DEL', 'UNLINK')) {
+      this.#releaseByScript(key, script, findCommand('GET') !== undefined);
+    } else if (set) {
+      this.#setByScript(key, script, set, ownLock);
+    } else if (holder !== '' && increment === '1' && isFree) {
+      const until = leaseEndByPexpire(findCommand('PEXPIRE'), moment.at);
+      this.#grant(key, { who: holder, token: holder, until }, moment);
+    } else if (ownLock && findCommand('PEXPIRE', 'EXPIRE')) {
+      const [name, , lease] = findCommand('PEXPIRE', 'EXPIRE') ?? [];
+      this.#extend(key, ownLock, moment, leaseOfExpire(name, lease));
     } else {
-      // a release that came too late
-      this.#forget(key, ({ token }) => tokens.includes(token), moment);
+      // The script changed nothing, so it is taken for a release that came too late.
+      this.#endFormerHolds(key, ({ token }) => tokens.includes(token), moment);
+    }
+  }
+
+  /** A script has run `set`. That is a renewal if it was given the token of `ownLock`. */
+  #setByScript(
+    key: string,
+    { client, moment }: Script,
+    set: readonly string[],
+    ownLock: Lock | undefined,
+  ): void {
+    const [, , token = '', ...options] = set;
+    const until = leaseEnd(options, moment.at);
+    if (!ownLock) {
+      this.#grant(key, { who: client, token, until }, moment);
+    } else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) {
+      this.#extend(key, ownLock, moment, until - moment.at);
     }
   }
 
   /** A script has deleted the key. `hasCompared`: it read the token first. */
-  #release(key: string, { client, moment, tokens }: Script, hasCompared: boolean): void {
+  #releaseByScript(key: string, { client, moment, tokens }: Script, hasCompared: boolean): void {
     const isReleased = ({ token }: Lock): boolean => tokens.includes(token);
     const lock = this.#locks.get(key);
     this.#locks.delete(key);
     if (lock && isReleased(lock)) {
-      this.#tell('exit', key, lock.who, moment);
-    } else if (lock && hasCompared && !this.#former.get(key)?.some(isReleased)) {
+      this.#report('exit', key, lock.who, moment);
+    } else if (lock && hasCompared && !this.#formerHolders.get(key)?.some(isReleased)) {
       // The key had another token, so the presumed grant was a refusal.
-      this.#tell('undo', key, lock.who, moment);
-      this.#tell('exit', key, client, moment);
+      this.#report('undo', key, lock.who, moment);
+      this.#report('exit', key, client, moment);
     } else if (lock) {
-      this.#lose(key, lock);
+      this.#noteLost(key, lock);
     }
-    this.#forget(key, isReleased, moment);
+    this.#endFormerHolds(key, isReleased, moment);
   }
 
-  #lose(key: string, lock: Lock): void {
-    this.#former.set(key, [...(this.#former.get(key) ?? []), lock]);
+  /**
+   * Remembers a holder whose key has expired or was deleted by another client. It may still be at
+   * work.
+   */
+  #noteLost(key: string, lock: Lock): void {
+    this.#formerHolders.set(key, [...(this.#formerHolders.get(key) ?? []), lock]);
   }
 
-  #forget(
+  /** Reports the end of work for the chosen holders among those that have lost the key. */
+  #endFormerHolds(
     key: string,
-    which: (lock: Lock) => boolean,
+    isEnded: (lock: Lock) => boolean,
     moment: LogMoment,
     type: 'left' | 'abandon' = 'left',
   ): void {
-    const former = this.#former.get(key) ?? [];
-    for (const lock of former.filter(which)) this.#tell(type, key, lock.who, moment);
-    const others = former.filter((lock) => !which(lock));
-    if (others.length > 0) this.#former.set(key, others);
-    else this.#former.delete(key);
+    const former = this.#formerHolders.get(key) ?? [];
+    for (const lock of former.filter(isEnded)) this.#report(type, key, lock.who, moment);
+    const others = former.filter((lock) => !isEnded(lock));
+    if (others.length > 0) this.#formerHolders.set(key, others);
+    else this.#formerHolders.delete(key);
   }
 
-  #tell(
+  #report(
     type: 'exit' | 'left' | 'undo' | 'abandon',
     key: string,
     who: string,
@@ -302,11 +331,42 @@ export class MonitorLogReader implements LineReader {
   }
 }
 
-/** From the options of SET. */
+/** When the key expires, by the options of a SET at the time `at`. */
 const leaseEnd = (options: readonly string[], at: Nanos): Nanos => {
   const place = options.findIndex((option) => /^(?:PX|EX)$/i.test(option));
   if (place === -1) return NEVER;
   return (
     at + nanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1))
   );
+};
+
+/** When the key expires after this PEXPIRE at the time `at`. Without the command, it never does. */
+const leaseEndByPexpire = (pexpire: readonly string[] | undefined, at: Nanos): Nanos => {
+  const [, , lease] = pexpire ?? [];
+  return lease === undefined ? NEVER : at + nanos(Number(lease));
+};
+
+/** The lease that an EXPIRE, in seconds, or a PEXPIRE, in milliseconds, sets. */
+const leaseOfExpire = (name: string | undefined, amount: string | undefined): Nanos =>
+  nanos(Number(amount) * (name === 'EXPIRE' ? 1_000 : 1));
+
+const tokenAfterIfEq = (options: readonly string[]): string | undefined => {
+  const place = options.findIndex((word) => word.toUpperCase() === 'IFEQ');
+  return place === -1 ? undefined : options[place + 1];
+};
+
+/** The token in `DELIFEQ key token` or `DELEX key IFEQ token`. Undefined for other commands. */
+const tokenOfConditionalDelete = ({ name, args }: Command): string | undefined => {
+  if (name === 'DELIFEQ') return args[1] ?? '';
+  return name === 'DELEX' ? tokenAfterIfEq(args.slice(1)) : undefined;
+};
+
+const isPlainDelete = ({ name, args }: Command): boolean =>
+  name === 'DEL' || name === 'UNLINK' || (name === 'DELEX' && args.length === 1);
+
+/** Parses `EVAL script numkeys key… arg…`. The commands that it runs are added later. */
+const scriptOf = ({ args, client, moment, database }: Command): Script => {
+  const keyCount = Number(args[1] ?? '');
+  const keys = args.slice(2, 2 + keyCount).map((key) => database + key);
+  return { client, moment, keys, tokens: args.slice(2 + keyCount), commands: [] };
 };

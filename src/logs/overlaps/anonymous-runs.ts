@@ -1,17 +1,21 @@
-/** For `--who ''`: the lines do not name their worker, so each entry begins another run. */
+/**
+ * Makes up names for the workers of a log whose lines name none, which the user says with
+ * `--who ''`. Each `enter` event begins a new run of the job or lock, called `run 1`, `run 2` and
+ * so on, and each later event is assigned to a run that is still open.
+ */
 import type { LogEventType } from '../events/event-columns.ts';
 
 export class AnonymousRuns {
-  /** By key: the runs that have not ended. */
+  /** For each lock or job, the names of the runs that have not ended. */
   readonly #open = new Map<string, string[]>();
-  readonly #failed = new Set<string>();
+  readonly #failedKeys = new Set<string>();
   #count = 0;
-  #announces = false;
+  #hasReleasing = false;
 
   /**
-   * An exit ends the newest run. A run whose exit is missing then stays open, and does not seem to
-   * overlap with all later ones.
-   * @returns undefined for a line that does not count
+   * The name of the run that this event belongs to. An exit ends the newest run. A run whose exit
+   * is missing then stays open, and does not seem to overlap with all later ones.
+   * @returns undefined for a second line about the end of a run, which must be ignored
    */
   nameOf(type: LogEventType, key: string): string | undefined {
     const open = this.#open.get(key) ?? [];
@@ -21,15 +25,15 @@ export class AnonymousRuns {
       this.#open.set(key, open);
     }
     // A log that has both `releasing` and `released` ends its runs by the first.
-    this.#announces ||= type === 'releasing';
+    this.#hasReleasing ||= type === 'releasing';
     // A job that failed may log its end as well.
-    if (type === 'exit' && open.length === 0 && this.#failed.delete(key)) return undefined;
-    if (type === 'failed') this.#failed.add(key);
-    const ends =
+    if (type === 'exit' && open.length === 0 && this.#failedKeys.delete(key)) return undefined;
+    if (type === 'failed') this.#failedKeys.add(key);
+    const endsRun =
       type === 'failed' ||
-      (this.#announces ? type === 'releasing' : type === 'exit' || type === 'left');
-    if (!ends && (type === 'exit' || type === 'left')) return undefined;
-    const name = (ends ? open.pop() : open.at(-1)) ?? 'an earlier run';
+      (this.#hasReleasing ? type === 'releasing' : type === 'exit' || type === 'left');
+    if (!endsRun && (type === 'exit' || type === 'left')) return undefined;
+    const name = (endsRun ? open.pop() : open.at(-1)) ?? 'an earlier run';
     if (open.length === 0) this.#open.delete(key);
     return name;
   }

@@ -1,6 +1,7 @@
 /**
- * Finds out whether two workers wanted the same lock. A refusal or a follower's line shows that as
- * well as a hold.
+ * Finds out from the events of logs whether two workers wanted the same lock. Without that, the
+ * absence of overlaps proves nothing. Any line about a lock counts, so a refusal or a follower's
+ * line shows it as well as an acquire does.
  */
 export class LoggedContenders {
   /** By lock: the first worker with a line about it. */
@@ -9,6 +10,10 @@ export class LoggedContenders {
   readonly #namesLock = new Map<string, boolean>();
   #isShared = false;
 
+  /**
+   * Notes that a worker logged something about a lock. An empty `key` means that the line names no
+   * lock.
+   */
   see(who: string, key: string): void {
     if (this.#isShared) return;
     this.#namesLock.set(who, key !== '' || this.#namesLock.get(who) === true);
@@ -17,7 +22,9 @@ export class LoggedContenders {
     this.#firstOf.set(key, who);
   }
 
-  /** A worker that never names a lock may have wanted any. */
+  /**
+   * Whether two workers may have competed. A worker that never names a lock may have wanted any.
+   */
   get haveRivals(): boolean {
     return (
       this.#isShared || (this.#namesLock.size > 1 && [...this.#namesLock.values()].includes(false))

@@ -1,15 +1,22 @@
 /**
- * Finds a job that was handed out again without having failed. Only its results show whether it
- * also ran twice.
+ * Finds a job that a queue handed to a worker again, although no failure was logged. It is used for
+ * programs such as Celery, which log when a job is delivered and when it has succeeded, but not
+ * when it runs. A second delivery is only a warning: the results alone show whether the job ran
+ * twice.
  */
 import type { LogEventType } from '../events/event-columns.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 export class Deliveries {
+  /** For each job, the lines of its deliveries and the number of its failures. */
   readonly #jobs = new Map<string, { readonly lines: LogLine[]; failures: number }>();
   /** By worker: its latest job. A failure may name the job in other words. */
   readonly #latest = new Map<string, string>();
 
+  /**
+   * Notes an event of the job `key`. These programs' deliveries arrive as events of the type
+   * `refused`.
+   */
   see(type: LogEventType, who: string, key: string, line: LogLine): void {
     if (type === 'refused') {
       const job = this.#jobs.get(key) ?? { lines: [], failures: 0 };
@@ -22,7 +29,10 @@ export class Deliveries {
     }
   }
 
-  /** The last two deliveries of the first such job. */
+  /**
+   * The last two deliveries of the first job that was delivered more often than its failures
+   * explain. Undefined if there is none.
+   */
   get repeated(): readonly LogLine[] | undefined {
     for (const { lines, failures } of this.#jobs.values()) {
       if (lines.length > failures + 1) return lines.slice(-2);

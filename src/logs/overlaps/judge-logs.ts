@@ -1,9 +1,17 @@
-/** Judges the logs of other programs: recognises them, merges them, and finds overlapping holds. */
+/**
+ * Reads the logs of other programs, and collects the facts on which the verdict of `check` rests.
+ * It recognises how to read each log, merges their lock events in order, and feeds them to two
+ * finders: one for overlaps (two workers in the critical section of one lock at once), and one for
+ * repeats (a job that ran twice in one period).
+ *
+ * It also says if the lines cannot be put in order. `verdict/log-verdict.ts` turns the result into
+ * a verdict.
+ */
 
 import { UsageError } from '../../model/errors.ts';
 import { EVER, type Period } from '../../model/period.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
-import { mergeEvents } from '../events/merge.ts';
+import { mergeEvents, type SeeEvent } from '../events/merge.ts';
 import { LATE } from '../events/time-order.ts';
 import type { LogFile } from '../files/log-files.ts';
 import {
@@ -14,7 +22,7 @@ import {
 } from '../reading/log-events.ts';
 import { type LogReading, type ReadingOptions, readingsOf } from '../reading/log-reading.ts';
 import { canStartThreads, ThreadedLog } from '../reading/threaded-log.ts';
-import { isContested } from '../sources/log-source.ts';
+import { isContested, type LogSource } from '../sources/log-source.ts';
 import { Calendar } from '../time/calendar.ts';
 import { Chronology, type LogLine, type TimedLog } from '../time/chronology.ts';
 import type { Epoch } from '../time/log-times.ts';
@@ -33,7 +41,7 @@ export interface JudgeLogsOptions extends ReadingOptions {
    * one clock has timed.
    */
   readonly clockError?: Nanos;
-  /** Work is to be done only once in each of these. */
+  /** The calendar period, such as a day, in which each job may run only once. */
   readonly oncePer?: Period;
   /** How many may be inside at once. Default: 1. */
   readonly permits?: number;
@@ -41,7 +49,7 @@ export interface JudgeLogsOptions extends ReadingOptions {
   readonly ttl?: Nanos;
 }
 
-/** Some names, and how many there are. */
+/** The first names in alphabetical order, and how many names there are. */
 export interface SomeNames {
   readonly first: readonly string[];
   readonly count: number;
@@ -71,9 +79,11 @@ export type Disorder =
 export interface JudgedLogs {
   readonly logs: readonly (LogSummary & { readonly name: string; readonly reading: LogReading })[];
   readonly finder: OverlapFinder;
+  /** Absent unless jobs are checked for running twice. */
   readonly repeats?: RepeatFinder;
   readonly chronology: Chronology;
   readonly calendar: Calendar;
+  /** Set if the lines cannot be put in order, so that no overlap is certain. */
   readonly disorder?: Disorder;
   /** How many may be inside at once. */
   readonly permits: number;
@@ -85,10 +95,11 @@ export interface JudgedLogs {
   /** The first and the last lock event. */
   readonly span?: readonly [LogLine, LogLine];
   readonly workers: SomeNames;
+  /** The names of the locks. */
   readonly keys: SomeNames;
   /**
-   * Whether two workers wanted the same lock. Known only for a source's lock or election, where the
-   * losers log too.
+   * Whether two workers wanted the same lock. It is known only for the lock or election of a known
+   * program, whose losers log too.
    */
   readonly haveRivals?: boolean;
   /** Two deliveries of one job, with no failure to explain the second. */
@@ -98,7 +109,10 @@ export interface JudgedLogs {
 /** Formats whose times are all of one clock. */
 const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
 
-/** `line`: one log without times that could be compared with other machines. */
+/**
+ * Whether events are ordered by their times (`at`) or by their lines. Lines decide for a single log
+ * that has no dates, or that one server or test wrote in order.
+ */
 const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
   const [reading] = readings;
   if (!reading || readings.length > 1) return 'at';
@@ -108,6 +122,7 @@ const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
     : 'at';
 };
 
+/** The first reason why the lines of these logs cannot be put in order, if there is one. */
 const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
   const used = all.filter(({ matched }) => matched > 0);
   const logs = used.map(({ name }) => name);
@@ -139,7 +154,9 @@ const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
   return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(all);
 };
 
-/** @throws UsageError if a log of locks has no dates: nobody could tell its days */
+/**
+ * @throws UsageError if the logs lack the dates that `--once-per` needs to tell its periods apart
+ */
 const checkDates = (
   sources: readonly LogFile[],
   readings: readonly LogReading[],
@@ -169,18 +186,19 @@ export const judgeLogs = async (
 ): Promise<JudgedLogs> => {
   const readings = await readingsOf(sources, options, options.oncePer !== undefined);
   if (options.oncePer) checkDates(sources, readings, options.oncePer);
-  const judged = await judgeBy(orderOf(readings), sources, readings, options);
+  const judged = await judgeInOrder(orderOf(readings), sources, readings, options);
   const disorder =
     judged.disorder ??
-    (await contradiction(judged, () => judgeBy('at', sources, readings, options)));
+    (await linesContradictTimes(judged, () => judgeInOrder('at', sources, readings, options)));
   return { ...judged, ...(disorder && { disorder }) };
 };
 
 /**
- * Uptimes may be those of two machines whose logs were put together. Then lines and times tell
- * different stories.
+ * Checks a log that was judged by its lines, because its times are numbers such as uptimes. If
+ * those numbers go backwards, the file may be two machines' logs put together. That is reported if
+ * the jump is large, or if holds overlap only when they are ordered by time.
  */
-const contradiction = async (
+const linesContradictTimes = async (
   judged: JudgedLogs,
   judgeByTime: () => Promise<JudgedLogs>,
 ): Promise<Disorder | undefined> => {
@@ -198,12 +216,13 @@ const contradiction = async (
   ) as [LogLine, LogLine];
   if (backwards.by >= LATE) return { why: 'backwards', lines, by: backwards.by };
   const { finder } = judged.finder.overlapCount > 0 ? judged : await judgeByTime();
-  const hasMet = finder !== judged.finder && (finder.overlapCount > 0 || finder.doubts.length > 0);
-  return hasMet ? { why: 'backwards', lines, by: backwards.by } : undefined;
+  const meetOnlyByTime =
+    finder !== judged.finder && (finder.overlapCount > 0 || finder.doubts.length > 0);
+  return meetOnlyByTime ? { why: 'backwards', lines, by: backwards.by } : undefined;
 };
 
 /** Reads all logs once, in the order of their lines or times. */
-const judgeBy = async (
+const judgeInOrder = async (
   by: 'line' | 'at',
   sources: readonly LogFile[],
   readings: readonly LogReading[],
@@ -213,7 +232,7 @@ const judgeBy = async (
   const firstTimes = readings.flatMap(({ firstTime }) => firstTime?.millis ?? []);
   const zero = firstTimes.length === 0 ? 0 : Math.min(...firstTimes);
   const events = streamsOf(sources, readings, { by, zero });
-  const { clockError = isOneClock ? 0 : NTP_ERROR, zone, permits = 1, ttl, oncePer } = options;
+  const { clockError = isOneClock ? 0 : NTP_ERROR, zone, permits = 1, ttl } = options;
   const timed = readings.map(
     ({ precision, firstTime }, log): TimedLog => ({
       precision,
@@ -238,40 +257,19 @@ const judgeBy = async (
     }),
     ...(ttl !== undefined && { ttl }),
   });
-  const hasResults = readings[0]?.wording.sources.some(({ logsResults }) => logsResults);
-  const period = hasResults && (options.key === undefined || !oncePer) ? EVER : oncePer;
-  const repeats = period && new RepeatFinder(period, calendar, clockError);
-  const deliveries = period === EVER && options.key === undefined ? new Deliveries() : undefined;
-  const workers = new NameList();
-  const keys = new NameList();
-  const runs = options.who === '' ? new AnonymousRuns() : undefined;
-  const contenders = readings[0]?.wording.sources.some(isContested)
-    ? new LoggedContenders()
-    : undefined;
-  const span: { first?: LogLine; last?: LogLine } = {};
+  const analysis = new EventAnalysis(
+    finder,
+    readings[0]?.wording.sources ?? [],
+    options,
+    calendar,
+    clockError,
+  );
   await mergeEvents(
     events.map((log) => log.batches()),
-    (stated, worker, key, line, until) => {
-      const shared = stated === 'enter-shared';
-      const type = shared ? 'enter' : stated;
-      deliveries?.see(type, worker, key, line);
-      const who = runs ? runs.nameOf(type, key) : worker;
-      if (who === undefined) return;
-      if (type === 'vague-enter' || type === 'vague-exit') {
-        finder.seeVague(type, who, key, line);
-        return;
-      }
-      workers.add(who);
-      contenders?.see(who, key);
-      if (key !== '' || (type !== 'interrupt' && type !== 'left')) keys.add(key);
-      span.first ??= line;
-      span.last = line;
-      if (hasResults && type !== 'enter') return;
-      finder.see(type, who, key, line, until, shared);
-      repeats?.see(type, who, key, line);
-    },
+    analysis.see,
   );
   finder.end();
+  const { repeats, deliveries, contenders, workers, keys, firstLine, lastLine } = analysis;
   const logs = events.map(({ facts: { summary } }, log) => ({
     ...summary,
     name: sources[log]?.name ?? '',
@@ -287,7 +285,7 @@ const judgeBy = async (
     calendar,
     ...(disorder && { disorder }),
     permits: Math.max(permits, ...events.flatMap(({ facts }) => [...facts.permits.values()])),
-    ...(span.first && span.last && { span: [span.first, span.last] }),
+    ...(firstLine && lastLine && { span: [firstLine, lastLine] }),
     missed: logs.flatMap(({ missed }, log) => {
       const [, line] = [...missed].find(([who]) => who === undefined || !workers.has(who)) ?? [];
       return line === undefined ? [] : { log, line, at: 0 };
@@ -299,25 +297,83 @@ const judgeBy = async (
   };
 };
 
-/** Smaller logs are read before a thread has started. */
-const WORTH_A_THREAD = 32 << 20;
+/** Passes each merged event to the finders that apply, and collects the names in the events. */
+class EventAnalysis {
+  readonly workers = new NameList();
+  readonly keys = new NameList();
+  readonly repeats: RepeatFinder | undefined;
+  readonly deliveries: Deliveries | undefined;
+  readonly contenders: LoggedContenders | undefined;
+  firstLine: LogLine | undefined;
+  lastLine: LogLine | undefined;
+  readonly #finder: OverlapFinder;
+  readonly #anonymousRuns: AnonymousRuns | undefined;
+  /** Whether the program logs the success of each job, as an `enter`, and not the work itself. */
+  readonly #logsResults: boolean;
 
+  constructor(
+    finder: OverlapFinder,
+    programs: readonly LogSource[],
+    { key, who, oncePer }: JudgeLogsOptions,
+    calendar: Calendar,
+    clockError: Nanos,
+  ) {
+    this.#finder = finder;
+    this.#logsResults = programs.some(({ logsResults }) => logsResults);
+    // A job with an ID of its own may succeed only once ever.
+    const period = this.#logsResults && (key === undefined || !oncePer) ? EVER : oncePer;
+    this.repeats = period && new RepeatFinder(period, calendar, clockError);
+    this.deliveries = period === EVER && key === undefined ? new Deliveries() : undefined;
+    this.#anonymousRuns = who === '' ? new AnonymousRuns() : undefined;
+    this.contenders = programs.some(isContested) ? new LoggedContenders() : undefined;
+  }
+
+  readonly see: SeeEvent = (statedType, worker, key, line, until) => {
+    const shared = statedType === 'enter-shared';
+    const type = shared ? 'enter' : statedType;
+    this.deliveries?.see(type, worker, key, line);
+    const who = this.#anonymousRuns ? this.#anonymousRuns.nameOf(type, key) : worker;
+    if (who === undefined) return;
+    if (type === 'vague-enter' || type === 'vague-exit') {
+      this.#finder.seeVague(type, who, key, line);
+      return;
+    }
+    this.workers.add(who);
+    this.contenders?.see(who, key);
+    // These two events often name no lock, and then are no sign of a lock without a name.
+    if (key !== '' || (type !== 'interrupt' && type !== 'left')) this.keys.add(key);
+    this.firstLine ??= line;
+    this.lastLine = line;
+    if (this.#logsResults && type !== 'enter') return;
+    this.#finder.see(type, who, key, line, until, shared);
+    this.repeats?.see(type, who, key, line);
+  };
+}
+
+/** A smaller log is read in less time than a thread takes to start. */
+const THREAD_THRESHOLD_BYTES = 32 << 20;
+
+/**
+ * Opens the logs. If there are two or more large ones, each of those is read in a thread of its
+ * own.
+ */
 const streamsOf = (
   sources: readonly LogFile[],
   readings: readonly LogReading[],
   options: ReadOptions,
 ): LogStream[] => {
-  const isLarge =
-    canStartThreads() && sources.filter(({ bytes }) => bytes > WORTH_A_THREAD).length > 1;
+  const usesThreads =
+    canStartThreads() && sources.filter(({ bytes }) => bytes > THREAD_THRESHOLD_BYTES).length > 1;
   return sources.map((source, log) => {
     const reading = readings[log] as LogReading;
     const { path, name, bytes } = source;
-    return isLarge && path !== undefined && bytes > WORTH_A_THREAD
+    return usesThreads && path !== undefined && bytes > THREAD_THRESHOLD_BYTES
       ? new ThreadedLog({ path, name, reading, options }, source.onRead)
       : new LogEvents(source, reading, options);
   });
 };
 
+/** Finds a log in which some lock events have a time and others have none. */
 const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
   for (const [log, { untimed, timed }] of logs.entries()) {
     if (untimed !== undefined && timed !== undefined) {
@@ -333,14 +389,15 @@ const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
   return undefined;
 };
 
-const COUNTED = 10_000;
+const MOST_NAMES_COUNTED = 10_000;
 
+/** Collects distinct names, up to a limit. */
 class NameList {
   readonly #names = new Set<string>();
   #latest: string | undefined;
 
   add(name: string): void {
-    if (name === this.#latest || this.#names.size > COUNTED) return;
+    if (name === this.#latest || this.#names.size > MOST_NAMES_COUNTED) return;
     this.#latest = name;
     this.#names.add(name);
   }
@@ -355,8 +412,8 @@ class NameList {
     );
     return {
       first: all.slice(0, 100),
-      count: Math.min(all.length, COUNTED),
-      isCut: all.length > COUNTED,
+      count: Math.min(all.length, MOST_NAMES_COUNTED),
+      isCut: all.length > MOST_NAMES_COUNTED,
     };
   }
 }

@@ -1,6 +1,10 @@
 /**
- * Finds holds of one lock that overlapped. It takes events in the order of their lines or times,
- * and remembers only who is inside, so that memory does not grow with the length of a log.
+ * Finds overlaps in the lock events of logs. A hold is the time from a worker's `enter` to its
+ * `exit`, and an overlap is more holds of one lock at once than the lock allows. A case that the
+ * logs leave uncertain, such as a hold without an exit, is reported as a doubt instead.
+ *
+ * Events arrive in the order of their lines or times (`EVENT_TYPES` explains them). Little more
+ * than the open holds is remembered, so that memory does not grow with the length of a log.
  */
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -32,12 +36,15 @@ export interface LoggedOverlap {
 }
 
 /**
- * Why an overlap remains uncertain. `close`: it is shorter than clocks may differ. `coarse`: times
- * are too coarse. `no-exit`: the log does not say when the earlier one left. `twice`: a worker
- * entered twice without leaving. `no-enter`: a worker left that had not entered. `unnamed`: a hold
- * without the name of its lock met one with a name. `vague`: two lines in other words may be a hold
- * that met another. `unseen`: a worker that had not entered renewed or lost a lock that another
- * had.
+ * Why an overlap remains uncertain.
+ * - `close`: it is shorter than clocks may differ.
+ * - `coarse`: the times are too coarse.
+ * - `no-exit`: the log does not say when the earlier worker left.
+ * - `twice`: a worker entered twice without leaving.
+ * - `no-enter`: a worker left that had not entered.
+ * - `unnamed`: a hold without the name of its lock overlapped one with a name.
+ * - `vague`: two lines in other words may be a hold that overlapped another.
+ * - `unseen`: a worker that had not entered renewed or lost a lock that another had.
  */
 export type DoubtKind =
   | 'close'
@@ -51,12 +58,12 @@ export type DoubtKind =
 
 export interface Doubt {
   readonly kind: DoubtKind;
-  /** The first case. */
+  /** The holds of the first case of this kind. */
   readonly holds: readonly LoggedHold[];
   count: number;
 }
 
-/** The shortest time between one holder and the next. */
+/** The lock passing from one holder to the next, with the time between them. */
 export interface Handover {
   readonly holds: readonly [earlier: LoggedHold, later: LoggedHold];
   readonly gap: Nanos;
@@ -65,6 +72,7 @@ export interface Handover {
 interface OpenHold {
   readonly who: string;
   readonly key: string;
+  /** Whether it is the hold of a reader, which may overlap with those of other readers. */
   readonly shared: boolean;
   readonly enter: LogLine;
   leaseEnd: Nanos;
@@ -72,18 +80,24 @@ interface OpenHold {
   seen: LogLine;
   exit: LogLine | undefined;
   hasEnded: boolean;
+  /** Whether a later event showed that the worker never got the lock. */
   isUndone: boolean;
   /** Encounters that wait for its end. */
   encounters: Encounter[] | undefined;
 }
 
-/** A hold that began while others lasted. Whether they overlapped shows when all have ended. */
+/**
+ * A hold that began while others were open. Whether they certainly overlapped is decided when all
+ * have ended.
+ */
 interface Encounter {
   readonly later: OpenHold;
   readonly others: readonly OpenHold[];
+  /** How many of these holds have not ended yet. */
   open: number;
 }
 
+/** What is remembered about one lock. */
 interface KeyState {
   readonly open: OpenHold[];
   /** The number of entries into the critical section. */
@@ -103,14 +117,15 @@ interface KeyState {
 const OVERLAPS_KEPT = 100;
 /** A worker that never leaves would otherwise collect everybody who comes later. */
 const ENCOUNTERS_KEPT = 1_000;
-/** Holds to draw: some before the first overlap, and some after it. */
-const DRAWN_BEFORE = 300;
-const DRAWN_AFTER = 50;
+/** How many holds before and after the first overlap are kept for the report's timeline. */
+const EXCERPT_BEFORE = 300;
+const EXCERPT_AFTER = 50;
 /** Locks that nobody has are forgotten from this number on: some logs have one for each order. */
 const KEYS_KEPT = 50_000;
 
 export interface OverlapFinderOptions {
   readonly chronology: Chronology;
+  /** What the lock with this name promises, such as how many workers it lets in at once. */
   readonly contractOf: (key: string) => Contract;
   /** The log names its locks. */
   readonly hasNames: boolean;
@@ -123,22 +138,26 @@ export class OverlapFinder {
   readonly #chronology: Chronology;
   readonly #keys = new Map<string, KeyState>();
   readonly #doubts = new Map<DoubtKind, Doubt>();
+  /** The first overlaps. `overlapCount` counts the later ones too. */
   readonly overlaps: LoggedOverlap[] = [];
-  readonly #drawn: OpenHold[] = [];
+  readonly #excerptHolds: OpenHold[] = [];
   /**
    * The open holds of all locks. Kept only once a line lacks the name of its lock, so that other
    * logs do not pay for it.
    */
   #allOpen: Set<OpenHold> | undefined;
   #vague: VagueHolds | undefined;
-  #drawnAfter = 0;
-  #mostKeys = KEYS_KEPT;
+  #holdsSinceOverlap = 0;
+  #keyLimit = KEYS_KEPT;
   overlapCount = 0;
+  /** How many overlaps began after the earlier holder's lease had ended. */
   overrunCount = 0;
   /** Some overlaps were not counted. */
   hasMoreOverlaps = false;
   longest: LoggedOverlap | undefined;
+  /** The handover with the shortest gap. */
   closest: Handover | undefined;
+  /** The number of holds. */
   holds = 0;
   /**
    * Two workers have had the same lock, one after the other or at once, and not both as readers.
@@ -147,7 +166,7 @@ export class OverlapFinder {
   hasReaders = false;
   /** The first lock that was taken again after an exit that was no failure. */
   retaken: string | undefined;
-  /** Lines that say that a worker left, or was still inside. */
+  /** The number of lines that say that a worker left, or was still inside. */
   exits = 0;
 
   constructor(options: OverlapFinderOptions) {
@@ -159,9 +178,12 @@ export class OverlapFinder {
     return [...this.#doubts.values()];
   }
 
-  /** Holds around the first overlap, or the last ones; and those of all overlaps. */
+  /**
+   * The holds for the report's timeline: those around the first overlap, or else the last ones, and
+   * those of all overlaps that were kept.
+   */
   get excerpt(): readonly LoggedHold[] {
-    const drawn = this.#drawn.filter(({ isUndone }) => !isUndone).map(logged);
+    const drawn = this.#excerptHolds.filter(({ isUndone }) => !isUndone).map(asLoggedHold);
     const isDrawn = new Set(drawn.map(({ enter }) => enter));
     const others = new Map(
       this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)),
@@ -169,20 +191,25 @@ export class OverlapFinder {
     return [...drawn, ...[...others].flatMap(([enter, hold]) => (isDrawn.has(enter) ? [] : hold))];
   }
 
+  /**
+   * Takes the next event. `loggedKey` is empty if the line names no lock, `until` is the end of the
+   * lease (infinite if unknown), and `shared` marks a reader.
+   */
   see(
     type: LogEventType,
     who: string,
-    named: string,
+    loggedKey: string,
     line: LogLine,
     until: Nanos,
     shared: boolean,
   ): void {
-    if (this.#keys.size > this.#mostKeys) this.#forgetIdleKeys();
-    const taken = named === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
-    const key = taken ?? named;
+    if (this.#keys.size > this.#keyLimit) this.#forgetIdleKeys();
+    const inferredKey =
+      loggedKey === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
+    const key = inferredKey ?? loggedKey;
     const state = this.#stateOf(key);
-    // A second line about the same grant, without the lock's name.
-    if (type === 'enter' && taken !== undefined) return;
+    // An `enter` without a name, of a worker that has one lock, is a second line about that grant.
+    if (type === 'enter' && inferredKey !== undefined) return;
     if (type === 'failed') state.hasFailed = true;
     if (type === 'enter') {
       this.#enter(state, who, key, line, until, shared);
@@ -211,10 +238,11 @@ export class OverlapFinder {
     } else if (type === 'holds') {
       this.#enter(state, who, key, line, Number.POSITIVE_INFINITY, false);
     } else if (other && !state.entersAtExit.has(who)) {
-      this.#add('unseen', [{ who, key, exit: line }, logged(other)]);
+      this.#addDoubt('unseen', [{ who, key, exit: line }, asLoggedHold(other)]);
     }
   }
 
+  /** Handles the events that change an open hold without showing the worker inside. */
   #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
     if (type === 'interrupt') this.#interrupt(who);
     const own = state.open.findLast((hold) => hold.who === who);
@@ -230,6 +258,7 @@ export class OverlapFinder {
     }
   }
 
+  /** Takes an event from a line such as `took orders`, which may not be about a lock at all. */
   seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
     if ((this.#vague?.meetings.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
     this.#vague ??= new VagueHolds(this.#options.contractOf);
@@ -250,12 +279,13 @@ export class OverlapFinder {
     for (const [key, { open }] of this.#keys) {
       if (open.length === 0) this.#keys.delete(key);
     }
-    this.#mostKeys = Math.max(KEYS_KEPT, 2 * this.#keys.size);
+    this.#keyLimit = Math.max(KEYS_KEPT, 2 * this.#keys.size);
   }
 
+  /** Reports each vague hold that overlapped another, if its name is that of a real lock. */
   #doubtVagueHolds(): void {
     for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? []) {
-      if (this.#keys.has(key)) this.#add('vague', [vague, { who, key, enter }]);
+      if (this.#keys.has(key)) this.#addDoubt('vague', [vague, { who, key, enter }]);
     }
     this.#vague?.meetings.clear();
   }
@@ -274,11 +304,13 @@ export class OverlapFinder {
       ? [...allOpen].filter(({ key }) => key !== '')
       : this.#stateOf('').open;
     const other = others.find(({ who }) => who !== hold.who);
-    if (other) this.#doubt('unnamed', isUnnamed ? [hold, other] : [other, hold]);
+    if (other) this.#doubtHolds('unnamed', isUnnamed ? [hold, other] : [other, hold]);
     allOpen.add(hold);
   }
 
-  /** The same line stands in two logs, such as one of a worker and one of all. */
+  /**
+   * Whether this is the same line again from another log, such as a combined log of all workers.
+   */
   #isRepeated(before: LogLine | undefined, line: LogLine): boolean {
     return (
       this.#chronology.by === 'at' &&
@@ -315,42 +347,54 @@ export class OverlapFinder {
     };
     this.holds += 1;
     this.hasReaders ||= shared;
-    this.#draw(hold);
+    this.#addToExcerpt(hold);
     if (own) {
-      this.#doubt('twice', [own, hold]);
+      this.#doubtHolds('twice', [own, hold]);
       this.#end(state, own);
     }
     const others = state.open.length === 0 ? undefined : [...state.open];
-    const { latest } = state;
-    if (latest && !state.hasFailed) this.retaken ??= key;
-    state.hasFailed = false;
-    const isHandover = latest !== undefined && latest.who !== who && conflicts(latest, hold);
-    this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
-    if (isHandover && latest.exit) {
-      if (this.#chronology.isTie(latest.exit, line)) this.#doubt('coarse', [latest, hold]);
-      else if (!others) this.#handOver(latest, latest.exit, hold);
-    }
+    this.#compareWithPrevious(state, hold, others);
     if (this.#allOpen) this.#trackUnnamed(hold, this.#allOpen);
     state.open.push(hold);
     this.#vague?.granted(hold, state.open);
     state.enters += 1;
     const blockers = others && blockersOf(this.#options.contractOf(key), hold, others);
-    if (blockers?.length) this.#meet(hold, blockers);
+    if (blockers?.length) this.#beginEncounter(hold, blockers);
   }
 
-  #draw(hold: OpenHold): void {
-    if (this.overlapCount > 0) this.#drawnAfter += 1;
-    if (this.#drawnAfter <= DRAWN_AFTER) this.#drawn.push(hold);
-    if (this.#drawn.length > 2 * DRAWN_BEFORE) this.#drawn.splice(0, DRAWN_BEFORE);
+  /**
+   * Compares a new hold with the last one that ended. `others` are the holds that are still open.
+   */
+  #compareWithPrevious(
+    state: KeyState,
+    hold: OpenHold,
+    others: readonly OpenHold[] | undefined,
+  ): void {
+    const { latest } = state;
+    if (latest && !state.hasFailed) this.retaken ??= hold.key;
+    state.hasFailed = false;
+    const isHandover = latest !== undefined && latest.who !== hold.who && conflicts(latest, hold);
+    this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
+    if (!isHandover || !latest.exit) return;
+    if (this.#chronology.isTie(latest.exit, hold.enter)) this.#doubtHolds('coarse', [latest, hold]);
+    else if (!others) this.#noteGap(latest, latest.exit, hold);
   }
 
-  #handOver(earlier: OpenHold, exit: LogLine, later: OpenHold): void {
+  #addToExcerpt(hold: OpenHold): void {
+    if (this.overlapCount > 0) this.#holdsSinceOverlap += 1;
+    if (this.#holdsSinceOverlap <= EXCERPT_AFTER) this.#excerptHolds.push(hold);
+    if (this.#excerptHolds.length > 2 * EXCERPT_BEFORE) {
+      this.#excerptHolds.splice(0, EXCERPT_BEFORE);
+    }
+  }
+
+  #noteGap(earlier: OpenHold, exit: LogLine, later: OpenHold): void {
     const gap = later.enter.at - exit.at;
     if (this.closest && this.closest.gap <= gap) return;
-    this.closest = { holds: [logged(earlier), logged(later)], gap };
+    this.closest = { holds: [asLoggedHold(earlier), asLoggedHold(later)], gap };
   }
 
-  #meet(later: OpenHold, others: readonly OpenHold[]): void {
+  #beginEncounter(later: OpenHold, others: readonly OpenHold[]): void {
     if (others.some(({ encounters = [] }) => encounters.length >= ENCOUNTERS_KEPT)) {
       this.hasMoreOverlaps = true;
       return;
@@ -380,7 +424,7 @@ export class OverlapFinder {
       state.latest = own;
       this.#end(state, own);
     } else if (!mayHaveLeft && this.#mayHaveMet(state, who)) {
-      this.#add('no-enter', [{ who, key, exit: line }]);
+      this.#addDoubt('no-enter', [{ who, key, exit: line }]);
     }
     state.entersAtExit.set(who, state.enters);
   }
@@ -396,6 +440,7 @@ export class OverlapFinder {
     );
   }
 
+  /** Ends all holds of a worker without an exit. */
   #interrupt(who: string): void {
     for (const state of this.#keys.values()) {
       for (const hold of state.open.filter((open) => open.who === who)) this.#end(state, hold);
@@ -408,12 +453,16 @@ export class OverlapFinder {
     state.open.splice(state.open.indexOf(hold), 1);
     for (const encounter of hold.encounters ?? []) {
       encounter.open -= 1;
-      if (encounter.open === 0) this.#conclude(encounter);
+      if (encounter.open === 0) this.#judgeEncounter(encounter);
     }
     hold.encounters = undefined;
   }
 
-  #conclude({ later, others }: Encounter): void {
+  /**
+   * Reports an overlap if each hold certainly began before the other was last seen inside, and
+   * otherwise a doubt.
+   */
+  #judgeEncounter({ later, others }: Encounter): void {
     if (later.isUndone) return;
     const contract = this.#options.contractOf(later.key);
     const real = others.filter(({ isUndone }) => !isUndone);
@@ -432,13 +481,13 @@ export class OverlapFinder {
     }
     if (blockersOf(contract, later, real).length === 0) return;
     const unended = real.find(({ exit }) => !exit);
-    this.#doubt(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
+    this.#doubtHolds(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
   }
 
   #addOverlap(holds: readonly OpenHold[]): void {
     const later = holds[holds.length - 1] as OpenHold;
     const overlap: LoggedOverlap = {
-      holds: holds.map(logged),
+      holds: holds.map(asLoggedHold),
       from: later.enter.at,
       to: Math.max(later.enter.at, Math.min(...holds.map(({ seen }) => seen.at))),
       isOverrun: holds.some((hold) => hold !== later && hold.leaseEnd <= later.enter.at),
@@ -451,12 +500,12 @@ export class OverlapFinder {
     }
   }
 
-  #doubt(kind: DoubtKind, holds: readonly OpenHold[]): void {
-    this.#add(kind, holds.map(logged));
+  #doubtHolds(kind: DoubtKind, holds: readonly OpenHold[]): void {
+    this.#addDoubt(kind, holds.map(asLoggedHold));
   }
 
   /** Only the first case of each kind is kept. */
-  #add(kind: DoubtKind, holds: readonly LoggedHold[]): void {
+  #addDoubt(kind: DoubtKind, holds: readonly LoggedHold[]): void {
     const known = this.#doubts.get(kind);
     if (known) known.count += 1;
     else this.#doubts.set(kind, { kind, holds, count: 1 });
@@ -478,7 +527,7 @@ export class OverlapFinder {
   }
 }
 
-const logged = ({ who, key, enter, exit, seen, leaseEnd }: OpenHold): LoggedHold => ({
+const asLoggedHold = ({ who, key, enter, exit, seen, leaseEnd }: OpenHold): LoggedHold => ({
   who,
   key,
   enter,

@@ -1,4 +1,10 @@
-/** Finds work that was done twice in one period of the calendar, whether or not it overlapped. */
+/**
+ * Finds a job that ran twice in one period of the calendar, for `--once-per`, whether or not the
+ * runs overlapped. For example, with `1d`, starts at 03:00 and at 03:01 of the same day are a
+ * repeat. A turn is one run of a job, known by the log line of its start.
+ *
+ * It also measures the gaps between starts, from which a period can be proposed to the user.
+ */
 
 import { type Period, periodOf } from '../../model/period.ts';
 import { type Nanos, nanos } from '../../model/time.ts';
@@ -11,15 +17,19 @@ export interface LoggedTurn {
   readonly enter: LogLine;
 }
 
+/** Two consecutive runs of the job `key`. */
 export interface Repeat {
   readonly key: string;
   readonly turns: readonly [LoggedTurn, LoggedTurn];
 }
 
+/** The latest run of a job, with statistics about its earlier runs. */
 interface LatestTurn extends LoggedTurn {
+  /** The number of the calendar period in which it began. */
   readonly period: number;
-  /** How often the work began before, and the longest time between two starts. */
+  /** How often the job began before. */
   readonly earlier: number;
+  /** The longest time between two of its starts. */
   readonly longestGap: Nanos;
   /** The last few times between two starts. */
   readonly gaps: readonly Nanos[];
@@ -28,26 +38,34 @@ interface LatestTurn extends LoggedTurn {
 const REPEATS_KEPT = 100;
 const GAPS_KEPT = 5;
 /**
- * Starts that are less than this share of a period apart may be one turn, whatever boundary lies
- * between them.
+ * Starts that are less than this share of a period apart may be the same scheduled run, even if a
+ * new period begins between them.
  */
-const NEAR = 0.25;
-/** Starts that are closer may be copies of one turn. */
-const BURST: Nanos = 4e9;
+const NEAR_SHARE_OF_PERIOD = 0.25;
+/**
+ * Starts that are closer may be duplicates of one scheduled run, and say nothing about the
+ * schedule.
+ */
+const BURST_GAP: Nanos = 4e9;
 
 export class RepeatFinder {
   readonly #calendar: Calendar;
-  readonly #near: Nanos;
+  readonly #nearGap: Nanos;
   readonly period: Period;
   readonly #latest = new Map<string, LatestTurn>();
+  /** The shortest time between two starts by the same worker, apart from bursts. */
   #shortestOwnGap = Number.POSITIVE_INFINITY;
+  /** The first repeats. `count` counts the later ones too. */
   readonly repeats: Repeat[] = [];
   count = 0;
-  /** The first two on either side of a boundary that are too close to be two turns for certain. */
+  /**
+   * The first two starts that lie in different periods, but are so close that they may be the same
+   * scheduled run.
+   */
   close: Repeat | undefined;
   /**
-   * The first two that are in one period by the time zone of one of their logs, and not by that of
-   * the other.
+   * The first two starts that are in one period by the time zone of one of their logs, and not by
+   * that of the other.
    */
   zoneDependent: Repeat | undefined;
 
@@ -62,7 +80,7 @@ export class RepeatFinder {
   constructor(period: Period, calendar: Calendar, clockError: Nanos) {
     this.period = period;
     this.#calendar = calendar;
-    this.#near = Math.max(clockError, NEAR * nanos(period.length));
+    this.#nearGap = Math.max(clockError, NEAR_SHARE_OF_PERIOD * nanos(period.length));
   }
 
   /**
@@ -74,7 +92,10 @@ export class RepeatFinder {
     return longest === undefined ? undefined : Math.min(longest, this.#shortestOwnGap);
   }
 
-  /** The longest pause of the most frequent job, among the jobs with at least so many pauses. */
+  /**
+   * The longest gap of the most frequent job, among the jobs that have at least this many gaps.
+   * Undefined if none has.
+   */
   longestGap(gaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;
     for (const { earlier, longestGap } of this.#latest.values()) {
@@ -101,33 +122,52 @@ export class RepeatFinder {
     ) {
       return;
     }
-    // Each worker begins its work by its own clock.
-    const gap = before ? enter.at - before.enter.at : 0;
-    const [earlier, longestGap] = before
-      ? [before.earlier + 1, Math.max(before.longestGap, gap)]
-      : [0, 0];
-    const gaps = before ? [...before.gaps.slice(1 - GAPS_KEPT), gap] : [];
-    const turn = { who, enter, period: this.#periodOf(enter), earlier, longestGap, gaps };
-    if (before?.who === who && gap > BURST) {
+    const period = this.#periodOf(enter);
+    if (!before) {
+      this.#latest.set(key, { who, enter, period, earlier: 0, longestGap: 0, gaps: [] });
+      return;
+    }
+    // Each worker begins its work by its own clock, so the gap needs no allowance for clock error.
+    const gap = enter.at - before.enter.at;
+    const turn: LatestTurn = {
+      who,
+      enter,
+      period,
+      earlier: before.earlier + 1,
+      longestGap: Math.max(before.longestGap, gap),
+      gaps: [...before.gaps.slice(1 - GAPS_KEPT), gap],
+    };
+    this.#latest.set(key, turn);
+    this.#noteGap(key, before, turn, gap);
+    this.#comparePeriods(key, before, turn, gap);
+  }
+
+  #noteGap(key: string, before: LatestTurn, turn: LatestTurn, gap: Nanos): void {
+    if (before.who === turn.who && gap > BURST_GAP) {
       this.#shortestOwnGap = Math.min(this.#shortestOwnGap, gap);
     }
-    this.#latest.set(key, turn);
-    if (!before) return;
-    if (gap < this.#tightestGap || (key === this.tightest?.key && earlier <= GAPS_KEPT)) {
-      this.tightest = { key, gaps };
+    if (gap < this.#tightestGap || (key === this.tightest?.key && turn.earlier <= GAPS_KEPT)) {
+      this.tightest = { key, gaps: turn.gaps };
     }
     this.#tightestGap = Math.min(this.#tightestGap, gap);
-    const byEarlierZone = before.period === this.#periodOf({ ...enter, log: before.enter.log });
-    const byLaterZone = turn.period === this.#periodOf({ ...before.enter, log: enter.log });
-    if (byEarlierZone !== byLaterZone) {
+  }
+
+  /** The two logs may have different time zones, so the periods are compared in each of them. */
+  #comparePeriods(key: string, before: LatestTurn, turn: LatestTurn, gap: Nanos): void {
+    const isSameByEarlierZone =
+      before.period === this.#periodOf({ ...turn.enter, log: before.enter.log });
+    const isSameByLaterZone =
+      turn.period === this.#periodOf({ ...before.enter, log: turn.enter.log });
+    if (isSameByEarlierZone !== isSameByLaterZone) {
       this.zoneDependent ??= { key, turns: [before, turn] };
-    } else if (byEarlierZone) {
+    } else if (isSameByEarlierZone) {
       this.count += 1;
       if (this.repeats.length < REPEATS_KEPT) this.repeats.push({ key, turns: [before, turn] });
-    } else if (gap <= this.#near) {
+    } else if (gap <= this.#nearGap) {
       this.close ??= { key, turns: [before, turn] };
     } else if (gap < this.#closestGap) {
-      [this.#closestGap, this.closest] = [gap, { key, turns: [before, turn] }];
+      this.#closestGap = gap;
+      this.closest = { key, turns: [before, turn] };
     }
   }
 }

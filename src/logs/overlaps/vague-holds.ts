@@ -1,16 +1,20 @@
 /**
- * Pairs lines that name a lock in other words than its events do, such as `took orders` and
- * `freed orders`. Such a pair proves no overlap. It prevents a pass if it would be one.
+ * Tracks vague holds for `OverlapFinder`. A log may say `acquired lock orders` in most lines, and
+ * `took orders` and `freed orders` in others. Those two lines are vague: they may be a hold (a
+ * worker's time in the critical section), or be about something else. Such a pair never proves an
+ * overlap, but it prevents a pass if it would be one.
  */
 import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
+/** The start of a hold: a worker (`who`) entered the lock `key` at this line. */
 interface Entry extends Claim {
   readonly who: string;
   readonly key: string;
   readonly enter: LogLine;
 }
 
+/** A complete vague hold, and another hold that was open at the same time. */
 type Meeting = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry];
 
 /** Most vague lines, such as `got 4711`, never get a second one. The oldest are forgotten. */
@@ -19,10 +23,14 @@ const WORKERS_KEPT = 100;
 
 export class VagueHolds {
   readonly #contractOf: (key: string) => Contract;
+  /**
+   * For each name, the vague holds that have not ended, each with the first hold that it
+   * overlapped.
+   */
   #open = new Map<string, { readonly entry: Entry; met?: Entry | undefined }[]>();
   /**
-   * By name: the first pair that met another holder. The name may turn out not to be that of a
-   * lock.
+   * For each name, the first vague hold that overlapped another hold. The name may turn out not to
+   * be that of a lock.
    */
   readonly meetings = new Map<string, Meeting>();
 
@@ -31,7 +39,8 @@ export class VagueHolds {
   }
 
   /**
-   * `holders`: the workers that certainly have this lock. Their vague lines describe their work.
+   * Begins a vague hold. `holders` are the workers that certainly have this lock. A vague line of
+   * one of them only describes its work, and is ignored.
    */
   enter(entry: Entry, holders: readonly Entry[]): void {
     const { who, key } = entry;
@@ -41,23 +50,26 @@ export class VagueHolds {
     }
     if (this.#open.size >= 2 * KEYS_KEPT) this.#open = new Map([...this.#open].slice(KEYS_KEPT));
     this.#open.set(key, [...open.slice(-WORKERS_KEPT), { entry }]);
-    this.#meet(key, holders);
+    this.#noteOverlaps(key, holders);
   }
 
-  /** Call it when a worker has certainly entered, and is among the `holders`. */
+  /**
+   * Call it when a worker has certainly entered, and is among the `holders`. That replaces its
+   * vague hold.
+   */
   granted({ who, key }: Entry, holders: readonly Entry[]): void {
-    this.#take(who, key);
-    this.#meet(key, holders);
+    this.#removeOpenHold(who, key);
+    this.#noteOverlaps(key, holders);
   }
 
   exit(who: string, key: string, exit: LogLine): void {
-    const own = this.#take(who, key);
+    const own = this.#removeOpenHold(who, key);
     if (own?.met && !this.meetings.has(key)) {
       this.meetings.set(key, [{ ...own.entry, exit }, own.met]);
     }
   }
 
-  #meet(key: string, holders: readonly Entry[]): void {
+  #noteOverlaps(key: string, holders: readonly Entry[]): void {
     const open = this.#open.get(key);
     if (!open) return;
     const everyone = [...holders, ...open.map(({ entry }) => entry)];
@@ -66,7 +78,7 @@ export class VagueHolds {
     }
   }
 
-  #take(who: string, key: string) {
+  #removeOpenHold(who: string, key: string) {
     const open = this.#open.get(key) ?? [];
     const index = open.findIndex(({ entry }) => entry.who === who);
     return index === -1 ? undefined : open.splice(index, 1)[0];

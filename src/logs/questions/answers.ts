@@ -1,11 +1,19 @@
-/** Options that answer a question about logs, and a trial of them. */
+/**
+ * If logs leave the verdict open, `check` suggests commands that could settle it, such as "if all
+ * lines are about one lock, add `--key ''`". This file defines such a suggestion, whose options are
+ * called its answer. It can also judge the logs again with an answer, to see whether that helps
+ * before it is suggested.
+ */
 import { UsageError } from '../../model/errors.ts';
 import { parsePeriod } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { type JudgedLogs, type JudgeLogsOptions, judgeLogs } from '../overlaps/judge-logs.ts';
 import type { AskedRoles } from '../reading/asked-roles.ts';
 
-/** Options as they are typed. Each replaces the one of its name. */
+/**
+ * Options as the user would type them. Each replaces the option of the same name in the command
+ * that was run.
+ */
 export interface SuggestedOptions extends AskedRoles {
   readonly source?: string;
   readonly oncePer?: string;
@@ -13,11 +21,12 @@ export interface SuggestedOptions extends AskedRoles {
 }
 
 export interface Suggestion {
-  /** What must be true: `If all lines are about one lock`. */
+  /** What must be true for the answer to be right, each worded to follow "If". */
   readonly conditions: readonly string[];
   readonly answer: SuggestedOptions;
 }
 
+/** The options of the command that was run, with those of the answer applied. */
 export const withAnswer = <Options extends JudgeLogsOptions>(
   options: Options,
   { oncePer, clockError, ...roles }: SuggestedOptions,
@@ -34,8 +43,11 @@ export const isNew = (answer: SuggestedOptions, options: JudgeLogsOptions): bool
     ([name, value]) => String(value) !== String(options[name as keyof SuggestedOptions]),
   );
 
-/** @returns undefined if the options do not fit these logs */
-export const trial = async (
+/**
+ * Judges the logs again with the answer applied. Resolves to undefined if the options then do not
+ * fit these logs.
+ */
+export const judgeWithAnswer = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
   answer: SuggestedOptions,

@@ -1,31 +1,43 @@
 /**
- * Finds a job that ran twice by the timing of its message, in whatever words. It proposes only
- * commands that show a repeat.
+ * Suggests a command for logs in which no message is recognised by its words. It looks at timing
+ * instead: a message that appears at 03:00:00 and 03:00:01, and then twice again a day later,
+ * probably marks a job that runs twice.
+ *
+ * Each candidate is tried as `--enter` (the message with which a job starts) together with
+ * `--once-per`. Only commands that then show a repeat are suggested.
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import { possibleKeyOf } from '../verdict/log-verdict.ts';
-import { ONE_LOCK, type Suggestion, trial } from './answers.ts';
+import { judgeWithAnswer, ONE_LOCK, type Suggestion } from './answers.ts';
 import { hintsIn, isNotDone } from './hints.ts';
 import type { MessageShape } from './message-shapes.ts';
 import { doublingIn } from './periods.ts';
 import { hintsOf, isWorkerAt, optionOf } from './picked-messages.ts';
 
-/** Each message costs a few readings of the logs. */
+/**
+ * Trying a message costs a few readings of the logs, so few messages are tried, and only in small
+ * logs.
+ */
 const MOST_TRIED = 6;
 const MOST_BYTES = 8 << 20;
 const MOST_PROPOSED = 2;
-/** Among more messages, one that came twice and shows no rhythm may be about anything. */
+/**
+ * If a log has more distinct messages than this, one that came twice without a regular schedule may
+ * be about anything.
+ */
 const FEW_MESSAGES = 3;
 
+/** Values that are times, dates or durations, and so name no job. */
 const TIME = /\d:\d\d|\d{4}-\d\d-\d\d(?!\w)|^\W*1\d{9}(?:\d{3})?\W*$|\d(?:ms|s)\W*$/;
+/** The beginning of a UUID. */
 const RUN_ID = /(?<![\da-z])[\da-f]{8}-[\da-f]{2}/i;
 
 /**
- * The message as `--enter` takes it, with `{key}` for the part that differs most. Undefined if each
- * line is about other work.
+ * The message as `--enter` takes it, with `{key}` for the variable part that has the most values.
+ * Undefined if that part differs in every line, so that no job can have run twice.
  */
-const entryOf = (shape: MessageShape): string | undefined => {
+const enterOptionFor = (shape: MessageShape): string | undefined => {
   const parts = shape.parts.flatMap((part, at) =>
     typeof part === 'string' || isWorkerAt(shape, at) ? [] : { at, values: [...part] },
   );
@@ -46,45 +58,48 @@ const showsRepeat = (judged: JudgedLogs | undefined): judged is JudgedLogs =>
   !judged.disorder &&
   possibleKeyOf(judged) === undefined;
 
-interface Doubled extends Suggestion {
+interface RepeatSuggestion extends Suggestion {
+  /** Whether longer pauses between the doubled starts show a schedule. */
   readonly hasRhythm: boolean;
 }
 
-const doubled = async (
+/** The ways to tell which job a line is about, given how the logs read with this `--enter`. */
+const jobNameChoices = (enter: string, judged: JudgedLogs): Suggestion[] => {
+  const possibleKey = possibleKeyOf(judged);
+  if (!possibleKey) {
+    const example = judged.repeats?.tightest?.key;
+    const conditions = enter.includes('{key}') ? [`{key} (${example}) names the job`] : [];
+    return [{ conditions, answer: {} }];
+  }
+  const { field, values } = possibleKey;
+  const byField = { conditions: [`${field} names the job`], answer: { key: field } };
+  const mayNameRuns = values.every((value) => TIME.test(value) || RUN_ID.test(value));
+  return mayNameRuns ? [byField, ONE_LOCK] : [byField];
+};
+
+/** Finds options with which this message shows a job that ran twice. Undefined if none do. */
+const suggestionFor = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
   shape: MessageShape,
-): Promise<Doubled | undefined> => {
-  const enter = entryOf(shape);
-  const first =
-    enter === undefined ? undefined : await trial(files, options, { enter, oncePer: '1d' });
+): Promise<RepeatSuggestion | undefined> => {
+  const enter = enterOptionFor(shape);
+  if (enter === undefined) return undefined;
+  const first = await judgeWithAnswer(files, options, { enter, oncePer: '1d' });
   // A text that also fits other messages would take the steps of one run for several runs.
-  if (enter === undefined || !first || first.finder.holds > shape.count) return undefined;
-  const field = possibleKeyOf(first);
-  const names: Suggestion[] = field
-    ? [
-        { conditions: [`${field.field} names the job`], answer: { key: field.field } },
-        ...(field.values.every((value) => TIME.test(value) || RUN_ID.test(value))
-          ? [ONE_LOCK]
-          : []),
-      ]
-    : [
-        {
-          conditions: enter.includes('{key}')
-            ? [`{key} (${first.repeats?.tightest?.key}) names the job`]
-            : [],
-          answer: {},
-        },
-      ];
-  for (const name of names) {
-    const answer = { enter, ...name.answer };
-    const byDay = field ? await trial(files, options, { ...answer, oncePer: '1d' }) : first;
+  if (!first || first.finder.holds > shape.count) return undefined;
+  const hasPossibleKey = possibleKeyOf(first) !== undefined;
+  for (const choice of jobNameChoices(enter, first)) {
+    const answer = { enter, ...choice.answer };
+    const byDay = hasPossibleKey
+      ? await judgeWithAnswer(files, options, { ...answer, oncePer: '1d' })
+      : first;
     const doubling = doublingIn(byDay?.repeats?.tightest?.gaps ?? [], byDay?.workers.count ?? 1);
     for (const oncePer of doubling?.periods ?? []) {
-      const judged = await trial(files, options, { ...answer, oncePer });
+      const judged = await judgeWithAnswer(files, options, { ...answer, oncePer });
       if (!showsRepeat(judged)) continue;
       const conditions = [
-        ...name.conditions,
+        ...choice.conditions,
         `each job is due once every ${judged.repeats?.period.words}`,
       ];
       return {
@@ -97,7 +112,10 @@ const doubled = async (
   return undefined;
 };
 
-/** `messages`: as they are listed. */
+/**
+ * Suggests commands that show a job running twice. `messages` must be in the order in which the
+ * user sees them, since the suggestions refer to their numbers.
+ */
 export const doubledMessages = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
@@ -107,18 +125,18 @@ export const doubledMessages = async (
   const isContested = messages.some((shape) => hintsOf(shape).topic === 'lock');
   if (isContested || files.reduce((sum, { bytes }) => sum + bytes, 0) > MOST_BYTES) return [];
   const candidates = messages.filter((shape) => shape.count > 1 && !isNotDone(hintsOf(shape)));
-  const found: Doubled[] = [];
+  const found: RepeatSuggestion[] = [];
   for (const shape of candidates.slice(0, MOST_TRIED)) {
-    const one = await doubled(files, options, shape);
+    const suggestion = await suggestionFor(files, options, shape);
     const isWork =
       hintsIn(shape.example).topic === 'work' ||
       (messages.length <= FEW_MESSAGES && hintsOf(shape).topic !== 'service');
-    if (one && (one.hasRhythm || isWork)) {
+    if (suggestion && (suggestion.hasRhythm || isWork)) {
       found.push({
-        ...one,
+        ...suggestion,
         conditions: [
           `message ${messages.indexOf(shape) + 1} is logged once in each run of a job`,
-          ...one.conditions,
+          ...suggestion.conditions,
         ],
       });
     }

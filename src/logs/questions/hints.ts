@@ -1,6 +1,10 @@
 /**
- * Words that suggest what a message means. They order the list and fill in a proposed command. They
- * never decide a verdict.
+ * Guesses from its words what an unrecognised log message means: whether work or a lock begins
+ * (`enter`), ends (`exit`) or continues (`holds`), and what it is about. For example,
+ * `Job import started` suggests `enter`, with the topic `work`.
+ *
+ * These hints order the list of messages that the user is shown, and fill in a proposed command.
+ * They never decide a verdict.
  */
 import { wordsIn as latinWordsIn, wordSet } from '../wording/tokens.ts';
 
@@ -13,14 +17,14 @@ const EXIT = wordSet(`
   succeeded end ends ended ending stopped stopping stop lost losing demoted demoting resigned resigning revoked stepping stepped exiting exited
   exit gave leaving left longer relinquished relinquishing`);
 const HOLDS = wordSet('still renewed renewing extended refreshed heartbeat holding holds remains');
-/** The role of the worker that has the lock, and of the others. */
+/** Words for the role of the worker that has the lock, and (below) for the role of the others. */
 const HOLDER = wordSet('leader leading master primary active');
-const OTHER = wordSet('follower standby backup secondary passive slave replica');
+const NON_HOLDER = wordSet('follower standby backup secondary passive slave replica');
 const NOT_DONE = wordSet(`
   not no cannot could couldn unable failed failure error trying try attempting attempt waiting wait acquiring skipping skipped skip already
   timeout timed retrying retry false`);
-/** Nothing has happened, or it has happened to another worker. */
-const UNDONE = new Set([
+/** Words that suggest that nothing has happened, or that it has happened to another worker. */
+const NO_CHANGE = new Set([
   ...NOT_DONE,
   ...wordSet('another other new current will election candidate'),
 ]);
@@ -30,12 +34,18 @@ const LOCKS = wordSet(
 const WORK = wordSet(
   'job jobs task tasks work cron scheduled run migration batch message processing',
 );
-/** Every copy of a program starts these at the same time. */
+/**
+ * Things that every instance of a program starts at the same time, so that their overlap means
+ * nothing.
+ */
 const SERVICES = wordSet(
   'server application app service listening connection shutdown request scheduler controller manager consumer pool http',
 );
 
-/** Many users of Redisson and Curator log in Chinese. */
+/**
+ * Chinese words, with an English word of the same hint. Many users of Redisson and Curator log in
+ * Chinese.
+ */
 const CHINESE: readonly (readonly [RegExp, string])[] = [
   [/失败|尝试|等待|没有|未/g, ' not '],
   [/释放|解(?=锁)|结束|完成|完毕/g, ' finished '],
@@ -46,20 +56,23 @@ const CHINESE: readonly (readonly [RegExp, string])[] = [
 const wordsIn = (text: string): string[] =>
   latinWordsIn(CHINESE.reduce((all, [words, english]) => all.replaceAll(words, english), text));
 
-const ALL = new Set([
+const HINT_WORDS = new Set([
   ...ENTER,
   ...EXIT,
   ...HOLDS,
   ...HOLDER,
-  ...OTHER,
-  ...UNDONE,
+  ...NON_HOLDER,
+  ...NO_CHANGE,
   'lock',
   'acquire',
   'true',
 ]);
 
+/**
+ * Whether a word says something about what happened, and so is not a variable part of its message.
+ */
 export const isHint = (word: string): boolean =>
-  wordsIn(word).length > 0 && wordsIn(word).every((one) => ALL.has(one));
+  wordsIn(word).length > 0 && wordsIn(word).every((one) => HINT_WORDS.has(one));
 
 export interface Hints {
   readonly meaning?: 'enter' | 'exit' | 'holds';
@@ -69,53 +82,57 @@ export interface Hints {
 
 export const isNotDone = ({ words }: Hints): boolean => words.some((word) => NOT_DONE.has(word));
 
-const meaningOf = (words: readonly string[]): Hints['meaning'] => {
-  const has = (set: ReadonlySet<string>): boolean => words.some((word) => set.has(word));
+const hasAny = (words: readonly string[], set: ReadonlySet<string>): boolean =>
+  words.some((word) => set.has(word));
+
+const hasMatch = (words: readonly string[], pattern: RegExp): boolean =>
+  words.some((word) => pattern.test(word));
+
+/** The meaning of `no longer …`, and of a change of role such as `from follower to leader`. */
+const transitionIn = (words: readonly string[]): Hints['meaning'] => {
   const [from = '', to = ''] = ['from', 'to'].map((word) =>
     words.includes(word) ? words[words.indexOf(word) + 1] : undefined,
   );
-  if (words.includes('longer') || (HOLDER.has(from) && OTHER.has(to))) return 'exit';
-  if (HOLDER.has(to) && (OTHER.has(from) || from === 'candidate')) return 'enter';
-  if (has(UNDONE)) return undefined;
-  const first = words.find((word) => ENTER.has(word) || EXIT.has(word) || HOLDS.has(word)) ?? '';
-  if (
-    EXIT.has(first) ||
-    (has(OTHER) &&
-      !has(HOLDER) &&
-      !has(WORK) &&
-      words.some((word) => /^(?:bec[ao]m|enter|now|switch|transit)/.test(word)))
-  ) {
-    return 'exit';
-  }
-  if (has(OTHER) && has(HOLDER)) return undefined;
-  if (HOLDS.has(first)) return has(LOCKS) ? 'holds' : undefined;
-  if (
-    ENTER.has(first) ||
-    (has(HOLDER) && words.some((word) => /^(?:now|switch|transit)/.test(word)))
-  ) {
-    return 'enter';
-  }
-  if (
-    words.includes('lock') &&
-    words.some((word) => /^(?:has|have|success(?:ful(?:ly)?)?)$/.test(word))
-  ) {
-    return 'enter';
-  }
-  return has(HOLDER) && words.includes('am') ? 'holds' : undefined;
+  if (words.includes('longer') || (HOLDER.has(from) && NON_HOLDER.has(to))) return 'exit';
+  return HOLDER.has(to) && (NON_HOLDER.has(from) || from === 'candidate') ? 'enter' : undefined;
+};
+
+/** `became follower`, `entering standby` */
+const becomesNonHolder = (words: readonly string[]): boolean =>
+  hasAny(words, NON_HOLDER) &&
+  !hasAny(words, HOLDER) &&
+  !hasAny(words, WORK) &&
+  hasMatch(words, /^(?:bec[ao]m|enter|now|switch|transit)/);
+
+/** `now master`, `have the lock` */
+const becomesHolder = (words: readonly string[]): boolean =>
+  (hasAny(words, HOLDER) && hasMatch(words, /^(?:now|switch|transit)/)) ||
+  (words.includes('lock') && hasMatch(words, /^(?:has|have|success(?:ful(?:ly)?)?)$/));
+
+const meaningOf = (words: readonly string[]): Hints['meaning'] => {
+  const transition = transitionIn(words);
+  if (transition) return transition;
+  if (hasAny(words, NO_CHANGE)) return undefined;
+  const verb = words.find((word) => ENTER.has(word) || EXIT.has(word) || HOLDS.has(word)) ?? '';
+  if (EXIT.has(verb) || becomesNonHolder(words)) return 'exit';
+  // With both roles in a message, it is unclear which one this worker has.
+  if (hasAny(words, NON_HOLDER) && hasAny(words, HOLDER)) return undefined;
+  if (HOLDS.has(verb)) return hasAny(words, LOCKS) ? 'holds' : undefined;
+  if (ENTER.has(verb) || becomesHolder(words)) return 'enter';
+  // `I am the leader`
+  return hasAny(words, HOLDER) && words.includes('am') ? 'holds' : undefined;
+};
+
+const topicOf = (words: readonly string[], meaning: Hints['meaning']): Hints['topic'] => {
+  if (hasAny(words, LOCKS) || (hasAny(words, NON_HOLDER) && meaning === 'exit')) return 'lock';
+  if (hasAny(words, WORK)) return 'work';
+  return hasAny(words, SERVICES) ? 'service' : undefined;
 };
 
 export const hintsIn = (text: string): Hints => {
   // A remark in brackets, such as `(attempt 2)`, does not change what happened.
   const words = wordsIn(text.replace(/(?<=\w \w+) \(.*/, ''));
-  const has = (set: ReadonlySet<string>): boolean => words.some((word) => set.has(word));
   const meaning = meaningOf(words);
-  const topic =
-    has(LOCKS) || (has(OTHER) && meaning === 'exit')
-      ? 'lock'
-      : has(WORK)
-        ? 'work'
-        : has(SERVICES)
-          ? 'service'
-          : undefined;
+  const topic = topicOf(words, meaning);
   return { words, ...(meaning && { meaning }), ...(topic && { topic }) };
 };

@@ -1,4 +1,9 @@
-/** Groups the lines of logs by their message, with the variable parts masked. */
+/**
+ * Lists the distinct messages of logs, so that the user can pick those that mean that a lock was
+ * acquired or released. Lines are grouped by their shape, which is the message with its variable
+ * parts masked. For example, `Job 17 started` and `Job 18 started` have one shape, whose second
+ * part has the values 17 and 18.
+ */
 
 import type { LogFile } from '../files/log-files.ts';
 import { headingIn } from '../formats/headings.ts';
@@ -21,7 +26,7 @@ export interface MessageShape {
   readonly example: string;
   /** Set if the message is the whole value of this field. */
   readonly field?: string;
-  /** What its lines are read as already. */
+  /** The lock event, such as `enter`, that its lines are already read as, if any. */
   readonly change?: LoggedChange;
 }
 
@@ -47,7 +52,11 @@ const IN_HEADER =
   /^[-:|>]+$|\]:$|^[^[]*\]$|^\[|^[\w$]+(?:[.:]+[\w$]+)+:$|^\w+(?:\.\w+){2,}$|\.\w+:\d+|^\w+=/;
 const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p{Script=Han}]+/gu;
 
-/** The words after the time, the level, the thread and the logger. */
+/**
+ * The words of the message itself, after the time, the level, the thread and the logger. It finds
+ * the first two words in a row, or the first word that hints at a lock event, and goes back from
+ * there to the end of the line's header.
+ */
 const messageWords = (text: string, time: string | undefined): string[] => {
   const place = time === undefined ? -1 : text.indexOf(time);
   const isLeading =
@@ -73,16 +82,22 @@ const messageWords = (text: string, time: string | undefined): string[] => {
   return words.slice(first, first + MOST_PARTS);
 };
 
+/** Whether a word looks like a value, such as a number, a path or a quoted name. */
 const isVariable = (word: string): boolean =>
   /[\d/@{}]/.test(word) ||
   (/=|^["'[<].*["'\]>][.,:;]?$/.test(word) && !isHint(word.replace(/^\w+=/, '')));
 
+/** A shape that is still collecting lines. */
 interface Draft extends Omit<MessageShape, 'parts' | 'count'> {
   readonly parts: (string | Set<string>)[];
   count: number;
 }
 
-const nameOf = (parts: readonly MessagePart[], masked = -1): string =>
+/**
+ * A text that is equal for shapes with the same fixed words. The part at the index `masked` counts
+ * as variable.
+ */
+const groupKeyOf = (parts: readonly MessagePart[], masked = -1): string =>
   parts.map((part, at) => (typeof part === 'string' && at !== masked ? part : '\n')).join(' ');
 
 const merge = (into: Draft, parts: readonly MessagePart[], count: number): void => {
@@ -99,19 +114,22 @@ const merge = (into: Draft, parts: readonly MessagePart[], count: number): void 
 };
 
 /**
- * `Job import started` and `Job export started` are one message. `Job started` and `Job finished`
- * are two.
+ * Merges shapes that differ only in the part at this index, unless that part says what happened.
+ * `Job import started` and `Job export started` become one message, but `Job started` and
+ * `Job finished` stay two.
  */
 const mergedAt = (drafts: readonly Draft[], at: number): Draft[] => {
   const groups = new Map<string, Draft>();
   for (const draft of drafts) {
     const part = draft.parts[at];
-    const others = draft.parts.filter((one, place) => place !== at && typeof one === 'string');
+    const others = draft.parts.filter(
+      (otherPart, place) => place !== at && typeof otherPart === 'string',
+    );
     const mayVary =
       part !== undefined &&
       (typeof part !== 'string' || !isHint(part)) &&
-      others.some((one) => isHint(String(one)));
-    const name = `${draft.change} ${draft.field} ${mayVary} ${nameOf(draft.parts, mayVary ? at : -1)}`;
+      others.some((otherPart) => isHint(String(otherPart)));
+    const name = `${draft.change} ${draft.field} ${mayVary} ${groupKeyOf(draft.parts, mayVary ? at : -1)}`;
     const known = groups.get(name);
     if (known) merge(known, draft.parts, draft.count);
     else groups.set(name, draft);
@@ -144,69 +162,99 @@ const messagesOf = (record: LogRecord): { readonly text: string; readonly field?
       ];
 };
 
+/** Counts the lines of each shape. */
+class ShapeCounter {
+  readonly drafts = new Map<string, Draft>();
+  /** Whether a shape was dropped because there were too many. */
+  hasOverflowed = false;
+
+  see(record: LogRecord, { roles }: LogReading): void {
+    const change = roles
+      .map((ownRoles) => lockChangeIn(record, ownRoles))
+      .find((found) => found !== undefined);
+    for (const { text, field } of messagesOf(record)) this.#count(record, text, field, change);
+  }
+
+  #count(
+    record: LogRecord,
+    text: string,
+    field: string | undefined,
+    change: LoggedChange | undefined,
+  ): void {
+    // The lines of a stack trace are indented.
+    const words = /^\s+at /.test(text) ? [] : messageWords(text, record[ADDED.time]);
+    const parts = words.map((word) => (isVariable(word) ? new Set([word]) : word));
+    const hasFixedWord = parts.some((part) => typeof part === 'string' && /\p{L}/u.test(part));
+    if (!hasFixedWord) return;
+    const isHeading = record[ADDED.textField] === undefined && headingIn(text, false) !== undefined;
+    if (isHeading) return;
+    const groupKey = `${change} ${groupKeyOf(parts)}`;
+    const known = this.drafts.get(groupKey);
+    if (known) {
+      merge(known, parts, 1);
+    } else if (this.drafts.size >= MOST_SHAPES) {
+      this.hasOverflowed = true;
+    } else {
+      const isWholeField = field !== undefined && words.join(' ') === text;
+      this.drafts.set(groupKey, {
+        parts,
+        count: 1,
+        example: text,
+        ...(isWholeField && { field }),
+        ...(change && { change }),
+      });
+    }
+  }
+}
+
+/**
+ * Counts the messages in about the first `SURVEYED_LINES` of a log. Resolves to whether it has
+ * more.
+ */
+const surveyLog = async (
+  file: LogFile,
+  reading: LogReading,
+  counter: ShapeCounter,
+): Promise<boolean> => {
+  const { layout, wording } = reading;
+  const reader = entryReader(
+    file,
+    { layout, wording, times: new LogTimes(), mayBePlain: /\S/ },
+    (record) => counter.see(record, reading),
+  );
+  let count = 0;
+  const lines = new LogLines(
+    file.name,
+    (...line) => {
+      count += 1;
+      reader.see(...line);
+    },
+    hasPatterns(wording),
+  );
+  let hasMore = false;
+  for await (const chunk of file.open()) {
+    hasMore = count >= SURVEYED_LINES;
+    if (hasMore) break;
+    lines.push(chunk);
+  }
+  lines.end();
+  reader.end?.();
+  return hasMore;
+};
+
+/** Lists the shapes of the messages in these logs. `readings` says how to read each of them. */
 export const surveyMessages = async (
   files: readonly LogFile[],
   readings: readonly LogReading[],
 ): Promise<Survey> => {
-  const drafts = new Map<string, Draft>();
-  let isPartial = false;
-  const see = (record: LogRecord, { roles }: LogReading): void => {
-    const change = roles.map((one) => lockChangeIn(record, one)).find((one) => one !== undefined);
-    for (const { text, field } of messagesOf(record)) {
-      // The lines of a stack trace are indented.
-      const words = /^\s+at /.test(text) ? [] : messageWords(text, record[ADDED.time]);
-      const parts = words.map((word) => (isVariable(word) ? new Set([word]) : word));
-      if (
-        !parts.some((part) => typeof part === 'string' && /\p{L}/u.test(part)) ||
-        (record[ADDED.textField] === undefined && headingIn(text, false) !== undefined)
-      ) {
-        continue;
-      }
-      const name = `${change} ${nameOf(parts)}`;
-      const known = drafts.get(name);
-      const isWhole = field !== undefined && words.join(' ') === text;
-      if (known) {
-        merge(known, parts, 1);
-      } else if (drafts.size >= MOST_SHAPES) {
-        isPartial = true;
-      } else {
-        drafts.set(name, {
-          parts,
-          count: 1,
-          example: text,
-          ...(isWhole && { field }),
-          ...(change && { change }),
-        });
-      }
-    }
-  };
+  const counter = new ShapeCounter();
+  let hasUnreadLines = false;
   for (const [log, file] of files.entries()) {
     const reading = readings[log];
     if (reading?.format !== 'records') continue;
-    const { layout, wording } = reading;
-    const reader = entryReader(
-      file,
-      { layout, wording, times: new LogTimes(), mayBePlain: /\S/ },
-      (record) => see(record, reading),
-    );
-    let count = 0;
-    const lines = new LogLines(
-      file.name,
-      (...line) => {
-        count += 1;
-        reader.see(...line);
-      },
-      hasPatterns(wording),
-    );
-    for await (const chunk of file.open()) {
-      isPartial ||= count >= SURVEYED_LINES;
-      if (count >= SURVEYED_LINES) break;
-      lines.push(chunk);
-    }
-    lines.end();
-    reader.end?.();
+    if (await surveyLog(file, reading, counter)) hasUnreadLines = true;
   }
-  let shapes = [...drafts.values()];
+  let shapes = [...counter.drafts.values()];
   for (let at = 0; at < MOST_PARTS; at += 1) shapes = mergedAt(shapes, at);
-  return { shapes, isPartial };
+  return { shapes, isPartial: hasUnreadLines || counter.hasOverflowed };
 };

@@ -1,4 +1,8 @@
-/** Asks how often a job is due. A guessed period may show a repeat, and never leads to a pass. */
+/**
+ * Guesses how often a job is due from the gaps between its starts, in order to suggest a value for
+ * `--once-per`. A guessed period is suggested only to show a job that ran twice. It must never lead
+ * to a pass, since only the user knows the real schedule.
+ */
 
 import { parsePeriod } from '../../model/period.ts';
 import { duration, list } from '../../model/phrases.ts';
@@ -10,12 +14,14 @@ export const UNSTATED_PERIOD = 'PERIOD';
 
 const PERIODS = ['1d', '1h', '15m', '5m', '1m', '30s', '10s', '5s', '1s'];
 
+/** The longest usual period that fits into this gap, with 5% of tolerance. */
 const periodWithin = (gap: Nanos): string =>
-  PERIODS.find((one) => parsePeriod(one).length <= 1.05 * millis(gap)) ?? '1s';
+  PERIODS.find((candidate) => parsePeriod(candidate).length <= 1.05 * millis(gap)) ?? '1s';
 
 /**
- * The longest period that the starts of each job allow. Of three starts, the longer pause may be
- * the period.
+ * The longest period that the starts of every job allow. If a job has only three starts, the longer
+ * of its two gaps may be the period.
+ * @param byMinute The result of judging the logs with `--once-per 1m`.
  */
 export const likelyPeriod = (byMinute: RepeatFinder): string => {
   const gap = byMinute.interval ?? (byMinute.count === 0 ? byMinute.longestGap(2) : undefined);
@@ -29,8 +35,8 @@ const gapInWords = (gap: Nanos): string => {
 };
 
 /**
- * The condition of a command with `UNSTATED_PERIOD`. It shows the gaps of the job whose starts are
- * closest.
+ * The text that introduces a suggested command with `UNSTATED_PERIOD`. To help the user, it lists
+ * the gaps of the job whose starts are closest.
  */
 export const periodCondition = ({ tightest }: RepeatFinder): string => {
   const gaps =
@@ -39,30 +45,36 @@ export const periodCondition = ({ tightest }: RepeatFinder): string => {
   return `each job is due once in a ${UNSTATED_PERIOD} (write yours, such as 1d, 1h or 5m${gaps ?? ''})`;
 };
 
-/** A pause is this many times longer than the gap between two copies of one run. */
-const PAUSE = 4;
+/**
+ * A gap counts as the pause between two scheduled runs if it is this many times the next shorter
+ * gap.
+ */
+const PAUSE_FACTOR = 4;
 const SECOND = nanos(1_000);
 const MINUTE = nanos(60_000);
 
 export interface Doubling {
   /** The periods to try, the likeliest first. */
   readonly periods: readonly string[];
-  /** Longer pauses show the schedule. */
+  /** Whether there are longer pauses, which show the schedule. */
   readonly hasRhythm: boolean;
 }
 
 /**
- * Whether the gaps between a job's starts look like copies of one run. Starts at a steady pace do
- * not, even around an outage.
+ * Decides whether the gaps between a job's starts look like duplicates of one scheduled run, as
+ * gaps of 1 s, 24 h and 1 s do. Starts at a steady pace do not, even around an outage.
+ * @returns undefined if they do not
  */
 export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | undefined => {
   const sorted = gaps.toSorted((one, other) => one - other);
   const pause = sorted.find(
-    (gap, at) => at > 0 && gap > SECOND && gap >= PAUSE * (sorted[at - 1] ?? 0),
+    (gap, at) => at > 0 && gap > SECOND && gap >= PAUSE_FACTOR * (sorted[at - 1] ?? 0),
   );
   const isShort = (gap: Nanos | undefined): gap is Nanos =>
     gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
   const longest = sorted.findLast(isShort);
+  // Duplicates make at most one start for each worker, so a longer series of short gaps is the
+  // job's normal pace.
   const hasPace = gaps.some(
     (gap, at) =>
       gap > SECOND &&

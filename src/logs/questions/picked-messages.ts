@@ -1,24 +1,35 @@
 /**
- * Turns the messages that were picked from the list into values of `--enter`, `--exit` and
- * `--holds`, and proposes a pick.
+ * When `check` does not understand a log, it lists the log's messages, and the user picks those
+ * that mean that a lock or job was taken (`--enter`), given up (`--exit`) or is still held
+ * (`--holds`). This file orders that list, proposes a pick, and turns a pick into the values of
+ * those options.
+ *
+ * A message is given as a shape: a list of parts, each either a fixed word or the set of values
+ * seen there. For example, `Job 17 started` and `Job 18 started` may become
+ * `--enter 'Job {key} started'`.
  */
 import { ASKED_CHANGES, type AskedChange, type AskedRoles } from '../reading/asked-roles.ts';
 import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
 import { type Hints, hintsIn } from './hints.ts';
 import type { MessagePart, MessageShape } from './message-shapes.ts';
 
+/** The messages that were picked for each of the three options. */
 export type Picks = Partial<Readonly<Record<AskedChange, readonly MessageShape[]>>>;
 
+/** What the fixed words of a message suggest about its meaning and topic. */
 export const hintsOf = ({ parts }: MessageShape): Hints =>
   hintsIn(parts.filter((part) => typeof part === 'string').join(' '));
 
 const valuesOf = (part: MessagePart): string[] =>
   typeof part === 'string' ? [] : [...part].map(slotValue);
 
-/** What a message ends in, such as `in {*}`, says nothing and may be missing in other lines. */
+/** An ending such as `in {*}`, which says nothing and may be missing in other lines. */
 const EMPTY_END = /(?: (?:\{\*\}|at|in|after|for|to|with|on|of|from|:))*[.,:]*$/;
 
-/** A message as `--enter` takes it. `slots`: the names of variable parts, by their place. */
+/**
+ * A message as `--enter` takes it. `slots` gives names such as `{key}` to variable parts, by their
+ * index. The others become `{*}`.
+ */
 export const optionOf = (
   { parts, field }: MessageShape,
   slots: ReadonlyMap<number, string> = new Map(),
@@ -38,13 +49,16 @@ export const optionOf = (
 const WORKER =
   /^\W*(?:线程|worker|node|thread|instance|pid|process|host|pod|client|server|member|replica|by)(?![a-z])/i;
 
+/**
+ * Whether the variable part at this index names a worker, by the word before it or by its values.
+ */
 export const isWorkerAt = ({ parts }: MessageShape, at: number): boolean =>
   WORKER.test(String(parts[at - 1])) ||
   valuesOf(parts[at] ?? '').every((value) => WORKER.test(value));
 
 /**
- * The variable parts that have some of these values, by their place, those with the most first. The
- * first word is found without a slot.
+ * The indexes of the variable parts that have some of these values, those with the most first. The
+ * first part is left out, since the first word of a line is found without a slot.
  */
 const partsWith = (shape: MessageShape, values: ReadonlySet<string>): number[] => {
   const countAt = (at: number): number =>
@@ -58,8 +72,8 @@ const allValues = (shapes: readonly MessageShape[]): Set<string> =>
   new Set(shapes.flatMap(({ parts }) => parts.flatMap(valuesOf)));
 
 /**
- * The values of each part of the entry that may name the lock or job: they come again in the other
- * messages.
+ * For each part of the first picked message that may name the lock or job, its values. Such a part
+ * has values that recur in the other picked messages. Messages about leadership have none.
  */
 const possibleNames = (picks: Picks): Set<string>[] => {
   const [first] = ASKED_CHANGES.flatMap((change) => picks[change] ?? []);
@@ -84,6 +98,7 @@ const possibleNames = (picks: Picks): Set<string>[] => {
   );
 };
 
+/** The options for a pick, with `{key}` for the part that has some of these `names`. */
 const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): AskedRoles =>
   Object.fromEntries(
     ASKED_CHANGES.flatMap((change) => {
@@ -106,8 +121,8 @@ const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): Aske
   );
 
 /**
- * One reading for each part that may name the lock, such as the ID of a job and its class. The
- * narrowest comes first.
+ * One set of options for each part that may name the lock, such as the ID of a job and its class.
+ * The narrowest comes first.
  */
 export const optionsFor = (picks: Picks): readonly [AskedRoles, ...AskedRoles[]] => {
   const [first, second] = possibleNames(picks);
@@ -116,14 +131,20 @@ export const optionsFor = (picks: Picks): readonly [AskedRoles, ...AskedRoles[]]
     : [optionsWith(picks, first)];
 };
 
-const TOPICS = { lock: 4, work: 2, none: 0, service: -4 };
+const TOPIC_SCORES = { lock: 4, work: 2, none: 0, service: -4 };
 
-/** Messages about locks come first, and entries before the others. */
+/**
+ * Sorts messages for the list. Those about locks come first, and those that suggest an `enter`
+ * before the others.
+ */
 export const byRelevance = (shapes: readonly MessageShape[]): MessageShape[] => {
   const relevance = (shape: MessageShape): number => {
     const { topic = 'none', meaning } = hintsOf(shape);
     return (
-      (shape.change ? 8 : 0) + TOPICS[topic] + (meaning ? 3 : 0) + (meaning === 'enter' ? 0.5 : 0)
+      (shape.change ? 8 : 0) +
+      TOPIC_SCORES[topic] +
+      (meaning ? 3 : 0) +
+      (meaning === 'enter' ? 0.5 : 0)
     );
   };
   return shapes
@@ -132,33 +153,32 @@ export const byRelevance = (shapes: readonly MessageShape[]): MessageShape[] => 
     .map(({ shape }) => shape);
 };
 
-/** How well two messages fit as the two ends of a hold. */
+/** A score for how well two messages fit as the beginning and the end of the same work. */
 const affinity = (enter: MessageShape, other: MessageShape): number => {
-  const one = hintsOf(enter);
-  const two = hintsOf(other);
-  const values = new Set(enter.parts.flatMap(valuesOf));
-  return (
-    (one.topic === two.topic ? (one.topic === 'lock' ? 3 : 1) : 0) +
-    Math.min(
-      2,
-      one.words.filter((word) => word.length > 2 && word !== 'the' && two.words.includes(word))
-        .length,
-    ) +
-    Number(other.parts.flatMap(valuesOf).some((value) => values.has(value))) +
-    Math.min(enter.count, other.count) / Math.max(enter.count, other.count)
+  const enterHints = hintsOf(enter);
+  const otherHints = hintsOf(other);
+  const topicWeight = enterHints.topic === 'lock' ? 3 : 1;
+  const topicScore = enterHints.topic === otherHints.topic ? topicWeight : 0;
+  const commonWords = enterHints.words.filter(
+    (word) => word.length > 2 && word !== 'the' && otherHints.words.includes(word),
   );
+  const values = new Set(enter.parts.flatMap(valuesOf));
+  const hasCommonValue = other.parts.flatMap(valuesOf).some((value) => values.has(value));
+  const countRatio = Math.min(enter.count, other.count) / Math.max(enter.count, other.count);
+  return topicScore + Math.min(2, commonWords.length) + Number(hasCommonValue) + countRatio;
 };
 
-const FITTING = 1.5;
+const LEAST_AFFINITY = 1.5;
 
 /**
- * The likeliest meaning of these messages. A message that is read already keeps its meaning.
- * Undefined if none suggests an entry.
+ * Proposes the likeliest pick. A message that is already read as a lock event keeps its meaning.
+ * Undefined if no message suggests that a lock was taken or is held.
  */
 export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefined => {
   const meaning = (shape: MessageShape) =>
     shape.change === 'inside' || !shape.change ? hintsOf(shape).meaning : shape.change;
-  // `Job {*} started` would also fit `Job 7 not started`.
+  // A message is unusable if it also matches its own negation: `Job {*} started` would match
+  // `Job 7 not started`.
   const isDistinct = (shape: MessageShape): boolean => {
     const pattern = templatePattern(
       shape.parts.map((part) => (typeof part === 'string' ? part : '{*}')).join(' '),
@@ -179,23 +199,25 @@ export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefine
         meaning(shape) === change && hintsOf(shape).topic !== 'service' && isDistinct(shape),
     );
   const [enters = [], exits = [], holds = []] = ASKED_CHANGES.map(withMeaning);
-  const partnerOf = (enter: MessageShape, all: readonly MessageShape[]): MessageShape[] => {
-    const read = all.filter(({ change }) => change === 'exit' || change === 'holds');
+  const partnersOf = (enter: MessageShape, all: readonly MessageShape[]): MessageShape[] => {
+    const alreadyRead = all.filter(({ change }) => change === 'exit' || change === 'holds');
     const others = all.filter(
-      (other) => !read.includes(other) && affinity(enter, other) >= FITTING,
+      (other) => !alreadyRead.includes(other) && affinity(enter, other) >= LEAST_AFFINITY,
     );
     return [
-      ...read,
+      ...alreadyRead,
       ...others.toSorted((one, other) => affinity(enter, other) - affinity(enter, one)).slice(0, 1),
     ];
   };
-  const worth = (enter: MessageShape): number =>
+  const score = (enter: MessageShape): number =>
     (enter.change ? 20 : 0) +
-    TOPICS[hintsOf(enter).topic ?? 'none'] +
-    Math.max(0, ...partnerOf(enter, exits).map((exit) => 2 * affinity(enter, exit)));
-  const [enter] = enters.toSorted((one, other) => worth(other) - worth(one));
-  const lead = enter ?? holds[0];
-  if (!lead) return undefined;
-  const all = enter?.change ? enters.filter(({ change }) => change) : enter ? [enter] : [];
-  return { enter: all, exit: partnerOf(lead, exits), holds: partnerOf(lead, holds) };
+    TOPIC_SCORES[hintsOf(enter).topic ?? 'none'] +
+    Math.max(0, ...partnersOf(enter, exits).map((exit) => 2 * affinity(enter, exit)));
+  const [enter] = enters.toSorted((one, other) => score(other) - score(one));
+  const anchor = enter ?? holds[0];
+  if (!anchor) return undefined;
+  // Of the messages that are only guessed to be an `enter`, just the best one is proposed.
+  const bestOnly = enter ? [enter] : [];
+  const pickedEnters = enter?.change ? enters.filter(({ change }) => change) : bestOnly;
+  return { enter: pickedEnters, exit: partnersOf(anchor, exits), holds: partnersOf(anchor, holds) };
 };

@@ -1,6 +1,10 @@
 /**
- * Applies `--enter`, `--exit`, `--holds`, `--who` and `--key`: fields of the log, or patterns for
- * its text.
+ * Applies the options with which the user says how to read a log. `--enter` and `--exit` describe
+ * the messages that a worker logs when it gets a lock and gives it up, and `--holds` a message that
+ * only the holder logs. `--who` and `--key` say where the names of the worker and the lock are.
+ *
+ * "Asked" means given by these options. What they find in a log entry is written into its record (a
+ * flat map of the entry's fields), under the names in `ADDED.asked`.
  */
 import { UsageError } from '../../model/errors.ts';
 import { asSeen } from '../formats/line-reader.ts';
@@ -18,7 +22,10 @@ import {
 
 type Messages = string | readonly string[];
 
-/** As they were typed. Lines of a kind that is not given are read as without options. */
+/**
+ * The options as they were typed. A kind of message for which no option is given is recognised as
+ * usual.
+ */
 export interface AskedRoles {
   /** `event=acquired`, a template, or a regular expression. */
   readonly enter?: Messages;
@@ -31,21 +38,28 @@ export interface AskedRoles {
 
 export const ASKED_CHANGES = ['enter', 'exit', 'holds'] as const;
 export type AskedChange = (typeof ASKED_CHANGES)[number];
-const GROUPS = ['who', 'key', 'time'] as const;
+/**
+ * The named groups or slots of a message's pattern that are used, as in `--enter 'BEGIN {key}'`.
+ */
+const GROUP_NAMES = ['who', 'key', 'time'] as const;
 
+/** Whether the user has given `--enter`, `--exit` or `--holds`. */
 export const namesMessages = (asked: AskedRoles): boolean =>
   ASKED_CHANGES.some((change) => asked[change] !== undefined);
 
+/** One value of `--enter`, `--exit` or `--holds`, ready to be matched. */
 interface Condition {
   readonly change: AskedChange;
   /** As on the command line. */
   readonly option: string;
   readonly pattern: RegExp;
   readonly isTemplate: boolean;
+  /** Set if the value has the form `event=acquired`. */
   readonly field?: { readonly name: string; readonly value: string };
 }
 
-interface Fit extends Span {
+/** Where a condition matched in an entry, and what its named groups captured. */
+interface Match extends Span {
   readonly condition: Condition;
   readonly groups: Readonly<Record<string, string | undefined>>;
 }
@@ -53,8 +67,9 @@ interface Fit extends Span {
 export class AskedLines {
   readonly #asked: AskedRoles;
   readonly #conditions: readonly Condition[];
+  /** Whether the lock's name comes from a `{key}` in some message, and not from `--key`. */
   readonly #hasKeySlot: boolean;
-  readonly #names: readonly (readonly [
+  readonly #nameFinders: readonly (readonly [
     'who' | 'key',
     (record: LogRecord, text: string) => string | undefined,
   ])[];
@@ -68,13 +83,13 @@ export class AskedLines {
     this.#hasKeySlot =
       asked.key === undefined &&
       this.#conditions.some(({ pattern }) => pattern.source.includes('(?<key>'));
-    this.#names = (['who', 'key'] as const).flatMap((name) => {
+    this.#nameFinders = (['who', 'key'] as const).flatMap((name) => {
       const typed = asked[name];
       return typed === undefined ? [] : [[name, fieldOrPattern(name, asSeen(typed))] as const];
     });
   }
 
-  /** Where in a message one of the patterns fits. */
+  /** Finds the part of a message that one of the patterns matches. */
   readonly spanIn: FindStatement = (message) => {
     for (const { option, pattern } of this.#conditions) {
       const match = matchOf(option, pattern, message);
@@ -84,42 +99,45 @@ export class AskedLines {
   };
 
   /**
-   * Adds what the options say to a record. `text`: the entry as it stands in the log. `place`: its
-   * file and line.
-   * @returns whether one of the patterns for messages fits
-   * @throws UsageError if two fit, and mean different things
+   * Adds to a record what the options say about it.
+   * @param text The entry as it stands in the log.
+   * @param place Returns its file and line, for an error.
+   * @returns whether `--enter`, `--exit` or `--holds` matches
+   * @throws UsageError if two of them match, and mean different things
    */
   apply(record: LogRecord, text: string, place: () => string): boolean {
-    const fit = this.#bestFit(record, text, place);
+    const found = this.#bestMatch(record, text, place);
     const change =
-      fit?.condition.change ??
+      found?.condition.change ??
       (this.#conditions.length > 0 ? this.#unaskedChange(record) : undefined);
     if (change !== undefined) record[ADDED.asked.change] = change;
-    for (const name of fit ? GROUPS : []) {
-      const value = fit?.groups[name];
-      if (value !== undefined) {
-        record[ADDED.asked[name]] = fit?.condition.isTemplate ? slotValue(value) : value;
-      }
-    }
-    // One message may have a slot for the lock, and another plain wording.
+    if (found) noteGroups(found, record);
+    // One message may name the lock in a slot, while another names it in a sentence that is
+    // understood without options.
     const ownKey = this.#hasKeySlot ? record[ADDED.key] : undefined;
     if (ownKey !== undefined) record[ADDED.asked.key] ??= ownKey;
-    for (const [name, find] of this.#names) {
+    for (const [name, find] of this.#nameFinders) {
       const value = find(record, text);
       if (value !== undefined) record[ADDED.asked[name]] = value;
     }
-    return fit !== undefined;
+    return found !== undefined;
   }
 
-  /** `unlocked` beats the `locked` in it. Any other pair is a contradiction. */
-  #bestFit(record: LogRecord, text: string, place: () => string): Fit | undefined {
-    let best: Fit | undefined;
+  /**
+   * If conditions with different meanings match, the one whose match contains the other wins, as
+   * `unlocked` does over `locked`. Any other pair is a contradiction.
+   */
+  #bestMatch(record: LogRecord, text: string, place: () => string): Match | undefined {
+    let best: Match | undefined;
     for (const condition of this.#conditions) {
-      const fit = fitOf(condition, record, text);
-      if (!fit || (best && (best.condition.change === condition.change || contains(best, fit)))) {
+      const found = matchIn(condition, record, text);
+      if (
+        !found ||
+        (best && (best.condition.change === condition.change || strictlyContains(best, found)))
+      ) {
         continue;
       }
-      if (best && !contains(fit, best)) {
+      if (best && !strictlyContains(found, best)) {
         throw new UsageError(
           `${place()} fits both ${best.condition.option} and ${condition.option}`,
           {
@@ -127,12 +145,15 @@ export class AskedLines {
           },
         );
       }
-      best = fit;
+      best = found;
     }
     return best;
   }
 
-  /** What plain wording or a known source says, unless an option replaces it. */
+  /**
+   * For an entry that no option matches: the change that its own words state, or that a known
+   * program means by them. Undefined if an option replaces that kind of message.
+   */
   #unaskedChange(record: LogRecord): string | undefined {
     const { enter, exit } = this.#asked;
     if (enter !== undefined && exit !== undefined && record[ADDED.source] === undefined) {
@@ -147,6 +168,18 @@ export class AskedLines {
   }
 }
 
+const noteGroups = ({ condition, groups }: Match, record: LogRecord): void => {
+  for (const name of GROUP_NAMES) {
+    const value = groups[name];
+    if (value !== undefined) {
+      record[ADDED.asked[name]] = condition.isTemplate ? slotValue(value) : value;
+    }
+  }
+};
+
+/**
+ * The first change that one of the log's own fields states clearly, as `event=lock.acquired` does.
+ */
 const changeInFields = (record: LogRecord): string | undefined =>
   Object.entries(record)
     .map(([name, value]) =>
@@ -156,7 +189,7 @@ const changeInFields = (record: LogRecord): string | undefined =>
     )
     .find((change) => change !== undefined);
 
-const contains = (outer: Span, inner: Span): boolean =>
+const strictlyContains = (outer: Span, inner: Span): boolean =>
   outer.from <= inner.from && outer.to >= inner.to && outer.to - outer.from > inner.to - inner.from;
 
 const comparable = (value: string): string => value.toLowerCase().replaceAll(/\s+/g, ' ').trim();
@@ -167,7 +200,8 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
   return {
     change,
     option: `--${change} ${typed}`,
-    // A message that was copied from the log may have brackets.
+    // The text also matches literally, since a message that was copied from the log may have
+    // brackets.
     pattern: isTemplate(typed)
       ? pattern
       : new RegExp(`${pattern.source}|${withAnySpaces(escapePattern(typed))}`, 'i'),
@@ -177,10 +211,11 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
 };
 
 /**
- * `event=acquired` compares a field if the log has one of that name. A template is for the message,
- * whose quotes the entry may escape.
+ * Matches a condition against an entry. `event=acquired` compares a field if the entry has one of
+ * that name. A template is tried on the decoded message first, since the raw entry may escape its
+ * quotes.
  */
-const fitOf = (condition: Condition, record: LogRecord, text: string): Fit | undefined => {
+const matchIn = (condition: Condition, record: LogRecord, text: string): Match | undefined => {
   const { option, pattern, field } = condition;
   const value = field && fieldIn(record, field.name);
   if (value !== undefined) {
@@ -197,6 +232,11 @@ const fitOf = (condition: Condition, record: LogRecord, text: string): Fit | und
   return { condition, groups: match.groups ?? {}, from, to: from + match[0].length };
 };
 
+/**
+ * Turns the value of `--who` or `--key` into a function that finds that name in an entry. The value
+ * is a pattern if it has a slot or the syntax of a regular expression, and otherwise the name of a
+ * field.
+ */
 const fieldOrPattern = (
   option: string,
   typed: string,
@@ -205,7 +245,7 @@ const fieldOrPattern = (
     /[\\()[\]*+?|]/.test(typed) || isTemplate(typed) ? patternOf(option, typed) : undefined;
   const label = `--${option} ${typed}`;
   return (record, text) => {
-    // All lines are about one lock.
+    // An empty value says that the lines name none. With `--key ''`, all lines are about one lock.
     if (typed === '') return '';
     if (!pattern) return fieldIn(record, typed);
     // In a table, quotes within a cell are doubled.
@@ -217,7 +257,7 @@ const fieldOrPattern = (
   };
 };
 
-/** By its whole name, or by the last part of it. */
+/** The value of a field, by its whole name or by the last part of a dotted name, in any case. */
 const fieldIn = (record: LogRecord, name: string): string | undefined => {
   if (Object.hasOwn(record, name)) return record[name];
   const wanted = name.toLowerCase();

@@ -1,4 +1,11 @@
-/** Decides which of the known sources that wrote to these logs are judged. */
+/**
+ * Decides whose messages are judged if known programs (sources, such as Patroni or Sidekiq) wrote
+ * to the logs. One log often has several layers, such as a job queue and the lock that guards its
+ * jobs, and judging them together would mix unrelated locks.
+ *
+ * The user's `--source` or `--enter` decides if given. Otherwise the application's own messages
+ * about a lock come first, then sources of locks and leaders, and last those of jobs.
+ */
 import { ADDED } from '../formats/log-record.ts';
 import { hasEvents, type LogSource } from '../sources/log-source.ts';
 import type { Wording } from './entries.ts';
@@ -11,10 +18,10 @@ export interface ChosenWording extends Wording {
 }
 
 /**
- * Whether plain lines of no known source say both that a lock was acquired and that it was
- * released.
+ * Whether lines of no known source say plainly both that a lock was acquired and that it was
+ * released. Beside a source that elects a leader, lines about leadership do not count.
  */
-const hasOwnLock = (logs: readonly SampledLog[], hasLeader: boolean): boolean => {
+const hasOwnLockMessages = (logs: readonly SampledLog[], hasLeader: boolean): boolean => {
   const samples = logs
     .flatMap(({ records }) => records)
     .filter((record) => record[ADDED.source] === undefined && wordingOf(record) === 'explicit')
@@ -25,42 +32,45 @@ const hasOwnLock = (logs: readonly SampledLog[], hasLeader: boolean): boolean =>
 };
 
 /**
- * A lock is judged before the jobs that it guards. One job may be logged by two layers, such as
- * Active Job and Sidekiq.
+ * A lock is judged before the jobs that it guards. Of sources of jobs only the first is judged,
+ * since one job may be logged by two layers, such as Active Job and Sidekiq.
  */
-const judged = (recognised: readonly LogSource[]): readonly LogSource[] => {
+const preferred = (recognised: readonly LogSource[]): readonly LogSource[] => {
   const locks = recognised.filter(({ kind }) => kind === 'lock' || kind === 'leader');
   return locks.length > 0 ? locks : recognised.slice(0, 1);
 };
 
-/** `logs`: sampled with all `wording.sources`. `isForced`: the user has named these sources. */
+/**
+ * @param logs The samples, taken with all sources of the wording.
+ * @param isForced Whether the user has named the source with `--source`.
+ */
 export const chooseSources = (
   logs: readonly SampledLog[],
   { asked, sources }: Wording,
   isForced: boolean,
 ): ChosenWording => {
   const recognised = sources.filter(({ name }) => logs.some((log) => log.sources.has(name)));
-  // A line such as `entering standby mode` may be any program's.
+  // A source counts only if one of its lines shows a holder, since a line such as
+  // `entering standby mode` may be any program's.
   const holding = recognised.filter(({ name }) =>
     logs.some((log) => log.sources.get(name)?.hasHolds),
   );
-  // A delivery must not be proposed as a run, even where no result was logged.
+  // A source that logs only the deliveries and results of jobs counts even without a result.
+  // Otherwise its deliveries would be proposed to the user as runs.
   const candidates =
     holding.length > 0 ? holding : recognised.filter(({ logsResults }) => logsResults);
   const isAsked = ({ name }: LogSource): boolean =>
     logs.some((log) => log.sources.get(name)?.isAsked);
-  const automatic = (): readonly LogSource[] =>
-    hasOwnLock(
-      logs,
-      candidates.some(({ kind }) => kind === 'leader'),
-    )
+  const choose = (): readonly LogSource[] => {
+    if (isForced) return candidates;
+    if (asked.enter !== undefined) return candidates.filter(isAsked);
+    const hasLeader = candidates.some(({ kind }) => kind === 'leader');
+    // Only the sources that the user has described have no origin.
+    return hasOwnLockMessages(logs, hasLeader)
       ? candidates.filter(({ origin }) => !origin)
-      : judged(candidates);
-  const chosen = isForced
-    ? candidates
-    : asked.enter === undefined
-      ? automatic()
-      : candidates.filter(isAsked);
+      : preferred(candidates);
+  };
+  const chosen = choose();
   const names = chosen.map(({ name }) => name);
   const locks = logs.flatMap(({ records }) =>
     records.flatMap((record) =>

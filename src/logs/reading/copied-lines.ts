@@ -1,6 +1,8 @@
 /**
- * Finds out whether lines of one log also stand in another, such as one of all workers. Then a file
- * does not stand for a worker.
+ * Finds out whether the lines of one log also appear in another, as when the user passes both a
+ * worker's own log and a combined log of all workers. The name of a file must then not be taken for
+ * the name of a worker. It works on samples of the logs, whose records are maps of each entry's
+ * fields.
  */
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 
@@ -8,13 +10,13 @@ interface Records {
   readonly records: readonly LogRecord[];
 }
 
-/** Two machines may say the same at the same second, but not again and again. */
-const CHANCE = 3;
-const MOST = 0.9;
+/** Two machines may log the same text in the same second by chance, but not this often. */
+const FEWEST_COMMON_LINES = 3;
+const SMALLEST_COMMON_SHARE = 0.9;
 
 /**
- * Each record once, and without its file, if some are copies.
- * @returns undefined if none are
+ * If one log repeats the lines of another, returns the logs with each record only once, and without
+ * the field that names its file. Returns undefined if no log does.
  */
 export const withoutCopies = <Log extends Records>(
   logs: readonly Log[],
@@ -22,28 +24,32 @@ export const withoutCopies = <Log extends Records>(
   const texts = logs.map(({ records }) =>
     records.map(({ [ADDED.file]: _, ...record }) => JSON.stringify(record)),
   );
-  const isCopied = texts.some((one, index) =>
-    texts.some((other, place) => place !== index && standsIn(one, new Set(other))),
+  const isCopied = texts.some((lines, index) =>
+    texts.some((otherLines, place) => place !== index && isContainedIn(lines, new Set(otherLines))),
   );
   if (!isCopied) return undefined;
-  const known = new Set<string>();
+  const seen = new Set<string>();
   return logs.map((log, index) => ({
     ...log,
     records: log.records.flatMap(({ [ADDED.file]: _, ...record }, place) => {
       const text = texts[index]?.[place] ?? '';
-      if (known.has(text)) return [];
-      known.add(text);
+      if (seen.has(text)) return [];
+      seen.add(text);
       return [record];
     }),
   }));
 };
 
 /**
- * The other log may have been sampled for a shorter time, so what comes after the last common line
- * does not count.
+ * Whether nearly all lines of one sample are in the other. The other sample may cover a shorter
+ * time, so lines after the last common one do not count.
  */
-const standsIn = (one: readonly string[], other: ReadonlySet<string>): boolean => {
-  const common = one.filter((text) => other.has(text)).length;
-  const until = one.findLastIndex((text) => other.has(text)) + 1;
-  return common > 0 && (common === one.length || (common >= CHANCE && common >= MOST * until));
+const isContainedIn = (lines: readonly string[], otherLines: ReadonlySet<string>): boolean => {
+  const common = lines.filter((text) => otherLines.has(text)).length;
+  const until = lines.findLastIndex((text) => otherLines.has(text)) + 1;
+  return (
+    common > 0 &&
+    (common === lines.length ||
+      (common >= FEWEST_COMMON_LINES && common >= SMALLEST_COMMON_SHARE * until))
+  );
 };

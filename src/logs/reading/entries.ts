@@ -1,6 +1,8 @@
 /**
- * Reads the entries of one log as records, with what the user's options, known sources and plain
- * wording say of each.
+ * Builds the reader that turns the entries of one log into records, which are flat maps of their
+ * fields. Each record also says what its message states about a lock. Three things can give a
+ * message that meaning: the templates of known programs (sources), plain wording such as
+ * `acquired lock orders`, and the user's options such as `--enter`.
  */
 import { type LogFile, writerOf } from '../files/log-files.ts';
 import type { LineReader } from '../formats/line-reader.ts';
@@ -10,21 +12,28 @@ import { type LogLayout, recordReader } from '../formats/record-reader.ts';
 import {
   hasEvents,
   type LogSource,
-  mayBeOf,
   namesLocks,
+  prefilterFor,
   sourceStatements,
 } from '../sources/log-source.ts';
 import type { LogTimes } from '../time/log-times.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
-import type { FindStatement } from '../wording/statement.ts';
+import type { FindStatement, Statement } from '../wording/statement.ts';
 import { MAY_BE_PLAIN } from '../wording/vocabulary.ts';
 import { AskedLines, type AskedRoles, namesMessages } from './asked-roles.ts';
 
-/** What gives lines their meaning. Plain data. */
+/**
+ * Everything that gives messages their meaning. It is plain data, so that it can be sent to another
+ * thread.
+ */
 export interface Wording {
+  /** The user's options. */
   readonly asked: AskedRoles;
   readonly sources: readonly LogSource[];
-  /** Beside known sources, plain wording counts only for these locks. Absent: it counts for all. */
+  /**
+   * Set if known sources are judged. Plain wording then counts only for these locks, which the
+   * sources have named. If absent, it counts for all locks.
+   */
   readonly plainLocks?: readonly string[];
 }
 
@@ -32,41 +41,53 @@ export interface EntryOptions {
   readonly layout: LogLayout;
   readonly times: LogTimes;
   readonly wording: Wording;
-  /** A quick look for plain wording: most lines of most logs are about something else. */
+  /**
+   * A cheap test of whether a line may have plain wording. Most lines of most logs are about
+   * something else.
+   */
   readonly mayBePlain?: Pick<RegExp, 'test'>;
 }
 
-/** `isAsked`: one of the user's patterns for messages fits. */
+/** Called for each entry. `isAsked` says whether `--enter`, `--exit` or `--holds` matches it. */
 export type SeeEntry = (record: LogRecord, line: number, isAsked: boolean) => void;
 
 /** Whether lines are matched against text that the user wrote. */
 export const hasPatterns = ({ asked, sources }: Wording): boolean =>
   Object.keys(asked).length > 0 || sources.some(({ origin }) => origin === undefined);
 
-const statementsOf = ({ sources, plainLocks }: Wording, asked: AskedLines): FindStatement => {
-  const ofSources = sourceStatements(sources);
-  // Vault's lock is not Consul's, though neither has a name.
-  const unnamed =
+/** Tries the known sources first, and then plain wording and the user's patterns. */
+const statementFinder = ({ sources, plainLocks }: Wording, asked: AskedLines): FindStatement => {
+  const findKnown = sourceStatements(sources);
+  // Vault's lock is not Consul's, though neither has a name. So each is named after its source.
+  const sourcesWithoutLockNames =
     plainLocks && sources.filter(hasEvents).length > 1
       ? sources.flatMap((source) => (namesLocks(source) ? [] : source.name))
       : [];
   return (message) => {
-    const known = ofSources(message);
-    if (known) {
-      return known.key === undefined && unnamed.includes(known.source ?? '')
-        ? { ...known, key: known.source ?? '' }
-        : known;
-    }
-    const plain = plainStatementIn(message);
-    // A program adds its own words for the end of its leadership.
-    if (plainLocks && plain?.isLeading && plain.change === 'exit') {
-      return { ...plain, isIfHeld: true };
-    }
-    const counts = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
-    if (counts && !plain.isVague) return plain;
-    const span = asked.spanIn(message);
-    return counts && (!span || (span.from < plain.to && plain.from < span.to)) ? plain : span;
+    const known = findKnown(message);
+    if (!known) return plainOrAskedStatement(message, plainLocks, asked);
+    return known.key === undefined && sourcesWithoutLockNames.includes(known.source ?? '')
+      ? { ...known, key: known.source ?? '' }
+      : known;
   };
+};
+
+const plainOrAskedStatement = (
+  message: string,
+  plainLocks: Wording['plainLocks'],
+  asked: AskedLines,
+): Statement | undefined => {
+  const plain = plainStatementIn(message);
+  // A program that uses a known library may log the end of its leadership in its own words too.
+  if (plainLocks && plain?.isLeading && plain.change === 'exit') {
+    return { ...plain, isIfHeld: true };
+  }
+  // No lock is called `\n`, so a statement without a name is never among `plainLocks`.
+  const counts = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
+  if (counts && !plain.isVague) return plain;
+  // A vague statement, such as `acquired orders`, gives way to a pattern that matches elsewhere.
+  const span = asked.spanIn(message);
+  return counts && (!span || (span.from < plain.to && plain.from < span.to)) ? plain : span;
 };
 
 export const entryReader = (
@@ -76,12 +97,12 @@ export const entryReader = (
 ): LineReader => {
   const { layout, times, wording, mayBePlain = MAY_BE_PLAIN } = options;
   const asked = new AskedLines(wording.asked);
-  const mayBeKnown = mayBeOf(wording.sources);
+  const mayBeKnown = prefilterFor(wording.sources);
   const writer = writerOf(name);
   const readsAll = namesMessages(wording.asked);
   return recordReader(
     layout,
-    new RecordMaker(times, statementsOf(wording, asked)),
+    new RecordMaker(times, statementFinder(wording, asked)),
     (record, line, text) => {
       record[ADDED.file] = writer;
       see(

@@ -1,6 +1,10 @@
 /**
- * Reads logs whose lines are flat objects in JSON, as most logging libraries write them, several
- * times as fast as by way of records. It hands any other line on.
+ * The fast path for logs whose lines are flat JSON objects, as most logging libraries write them:
+ * `{"time":1772619302000,"hostname":"w1","lock":"orders","msg":"lock acquired"}`.
+ *
+ * It reads the four fields of a lock event (what happened, the lock, the worker and the time)
+ * straight from the bytes. That is several times as fast as the general reader, which builds a
+ * record of all fields. Any line that needs a closer look is passed to the general reader.
  */
 import type { LineEnd } from '../../history/lines.ts';
 import { CLAIM_FIELDS } from '../../model/contract.ts';
@@ -21,50 +25,63 @@ import { plainStatementIn } from '../wording/plain-wording.ts';
 import { NO_NAME, OUTCOME_FIELDS, type Roles } from './roles.ts';
 
 export interface FlatReaderOptions {
+  /** Which field of the log has which meaning. */
   readonly roles: Roles;
+  /** Receives the events, and sorts them. */
   readonly order: TimeOrder;
   /** @returns undefined if the text is no time */
   readonly timeIn: (text: string) => Nanos | undefined;
   /** Milliseconds since 1970 from which all logs count. */
   readonly zero: number;
-  /** Its numbers count from 1970. */
+  /** Whether numeric times in this log count from 1970. */
   readonly hasDates: boolean;
   /** Called for each lock event. */
   readonly onMatch: (line: number, hasTime: boolean) => void;
-  /** Reads all other lines. */
+  /** The general reader, for all other lines. */
   readonly rest: LineReader;
 }
 
-/** Whether these roles are fields that a flat object can have. */
+/** Whether the roles are all top-level fields of the log, and a single field names the worker. */
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined &&
   who.length === 1 &&
   [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
 
-/** Fields that change what a lock event means. They may first appear long after the sample. */
+/**
+ * Fields that change what a lock event means, such as `ok` or `permits`. They may first appear long
+ * after the lines from which the format was recognised.
+ */
 const QUALIFIERS = [...OUTCOME_FIELDS, ...CLAIM_FIELDS];
 const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
 
-/** In place of the type of an event. */
+/**
+ * The kinds of message that have no index in `EVENT_TYPES`. A qualified message has one of
+ * `QUALIFIERS` in its text, or is too long. A vague one, such as `got request`, may not be about a
+ * lock. Any other is no lock event.
+ */
 const QUALIFIED = 253;
 const VAGUE = 254;
 const OTHER = 255;
-/** Messages with numbers in them are all different. */
+/**
+ * The cache of messages is emptied at this size, since messages with numbers in them are all
+ * different.
+ */
 const MESSAGES_KEPT = 10_000;
-const MILLIS_SINCE_1970 = 13;
+const DIGITS_OF_EPOCH_MILLIS = 13;
 const NEVER = Number.POSITIVE_INFINITY;
 
 export class FlatReader implements LineReader {
   readonly #options: FlatReaderOptions;
   readonly #json: FlatJson;
   #messages = new Names();
-  /** By message: the type of its event. */
-  #types = new Uint8Array(MESSAGES_KEPT);
+  /** A cache of `#typeOfMessage`, by the number that `#messages` gave the message. */
+  #typeByMessage = new Uint8Array(MESSAGES_KEPT);
   #line = 0;
 
   constructor(options: FlatReaderOptions) {
     this.#options = options;
     const { change, key = '', who, time = '' } = options.roles;
+    // The offsets of a scan have this order: 0 is the change, 1 the lock, 2 the worker, 3 the time.
     this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
   }
 
@@ -72,22 +89,28 @@ export class FlatReader implements LineReader {
     this.#line += 1;
     const { from, to } = this.#json;
     const isRead = this.#json.scan(data, begin, end);
-    // No destructuring: an iterator for each line takes a tenth of the time.
+    // The offsets are not destructured, since an iterator for each line would take a tenth of the
+    // time.
     const change = from[0] ?? -1;
     if (!isRead || change === -1) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
-    const key = from[1] ?? -1;
-    const who = from[2] ?? -1;
-    const time = from[3] ?? -1;
     const type = this.#typeOf(data, change, to[0] ?? 0);
-    if (this.#needsRecord(type, key !== -1)) {
+    if (this.#needsRecord(type, from[1] !== -1)) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
     this.#options.rest.skip?.();
-    if (type >= VAGUE) return;
+    if (type < VAGUE) this.#addEvent(type, data);
+  }
+
+  /** Adds the event of the line that was scanned last. */
+  #addEvent(type: number, data: Buffer): void {
+    const { from, to } = this.#json;
+    const key = from[1] ?? -1;
+    const who = from[2] ?? -1;
+    const time = from[3] ?? -1;
     const { order, onMatch } = this.#options;
     const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
     order.put(
@@ -105,12 +128,14 @@ export class FlatReader implements LineReader {
     this.#options.rest.end?.();
   }
 
+  /** Whether the line must go to the general reader. */
   #needsRecord(type: number, hasKey: boolean): boolean {
     if (type < QUALIFIED) return this.#json.hasWatched;
     // Vague words beside the name of a lock may be the lock events of another program.
     return type === QUALIFIED || (type === VAGUE && hasKey);
   }
 
+  /** An index into `EVENT_TYPES`, or else `QUALIFIED`, `VAGUE` or `OTHER`. */
   #typeOfMessage(text: string): number {
     if (text.length > LONGEST_MESSAGE) return QUALIFIED;
     const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
@@ -126,13 +151,17 @@ export class FlatReader implements LineReader {
     const known = this.#messages.all.length;
     const message = this.#messages.idIn(data, from, to);
     if (message === known) {
-      this.#types[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
+      this.#typeByMessage[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
     }
-    return this.#types[message] ?? OTHER;
+    return this.#typeByMessage[message] ?? OTHER;
   }
 
+  /**
+   * Parses milliseconds since 1970 from the bytes. Any other time takes the slower way through a
+   * string.
+   */
   #timeIn(data: Buffer, from: number, to: number): Nanos | undefined {
-    if (this.#options.hasDates && to - from === MILLIS_SINCE_1970) {
+    if (this.#options.hasDates && to - from === DIGITS_OF_EPOCH_MILLIS) {
       let millis = 0;
       let at = from;
       for (; at < to; at += 1) {

@@ -1,15 +1,30 @@
 /**
- * Finds out what names the lock in a log. Two locks that are taken for one look like an overlap,
- * and one that is taken for two hides it.
+ * Works out which field of a log names the lock. A wrong guess matters: two locks that are taken
+ * for one look like an overlap, and one lock that is taken for two hides an overlap.
+ *
+ * It looks at samples: the first entries about a lock, as records of named fields. Besides the
+ * log's own fields, a record has fields that we add for the parts of its message, such as
+ * `the 2nd word`, or `ADDED.key` for `orders` in `acquired lock orders`. Throughout this file,
+ * `change` is the field that says whether a worker entered or left, and `who` lists the fields that
+ * name the worker.
  */
 
 import { ADDED, isAdded, type LogRecord, WORDS, WORDS_AFTER } from '../formats/log-record.ts';
 import { changeInField, mentionsLock } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
-import { changeIn, named, namesOf, namesWorker, type Sample, USUAL, whoIn } from './roles.ts';
+import {
+  changeIn,
+  fieldsNamed,
+  namesOf,
+  namesWorker,
+  type Sample,
+  USUAL_SHARE,
+  whoIn,
+} from './roles.ts';
 import { isThreadName } from './workers.ts';
 
-const KEYS =
+/** The usual names of a field that names a lock, the likeliest first. */
+const LOCK_FIELD_NAMES =
   'lock lockkey lockname key mutex mutexname resource resourcename resources semaphore leasename lockid resourceid lease'.split(
     ' ',
   );
@@ -17,7 +32,8 @@ const KEYS =
 /** The values of an entry that may name a lock. */
 export const lockNamesIn = (record: LogRecord): string[] =>
   Object.entries(record).flatMap(([field, value]) =>
-    field === ADDED.key || (!isAdded(field) && namesOf(field).some((name) => KEYS.includes(name)))
+    field === ADDED.key ||
+    (!isAdded(field) && namesOf(field).some((name) => LOCK_FIELD_NAMES.includes(name)))
       ? value
       : [],
   );
@@ -29,20 +45,22 @@ export const lockNamesIn = (record: LogRecord): string[] =>
 export const stemOf = (name: string): string => /^(?![a-f]*\d)\W*[a-z]+/i.exec(name)?.[0] ?? '';
 
 /**
- * Which field names the lock: one of its own, or the sentence. A token that is new for each hold is
- * no name.
+ * The field that names the lock: one of the log's own, or the name in the sentence. A field whose
+ * values recur is preferred, since a token that is new for each hold is no name. Undefined if no
+ * field does.
  */
 export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
   // Some programs do not say which lock they release.
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter');
   const withName = enters.filter(({ record }) => record[ADDED.leading] === undefined);
   const usual = [withName, enters, samples].find(({ length }) => length > 0) ?? [];
-  const fields = named(usual, KEYS, {
+  const fields = fieldsNamed(usual, LOCK_FIELD_NAMES, {
     isValid: (value) => changeInField(value) === undefined || value.length > 20,
   });
   const inSentence = [ADDED.key, ADDED.otherKey].filter(
     (field) =>
-      usual.filter(({ record }) => record[field] !== undefined).length >= USUAL * usual.length,
+      usual.filter(({ record }) => record[field] !== undefined).length >=
+      USUAL_SHARE * usual.length,
   );
   const candidates = [...fields.filter((field) => field !== change), ...inSentence];
   const isShared = (field: string): boolean =>
@@ -51,8 +69,10 @@ export const keyField = (samples: readonly Sample[], change: string): string | u
 };
 
 /**
- * A name may go on after its first word: `lock for order 4711`. It does if two workers have had a
- * lock of the same whole name. Otherwise the rest may be a token, or the number of a turn.
+ * Decides whether the words after a lock's name belong to it, as `4711` may in
+ * `lock for order 4711`.
+ * @returns `is one` if two workers have had a lock of the same whole name; `may be one` if the rest
+ *   could also be a token or the number of a turn; undefined if the rest is no part of the name
  */
 export const wholeKey = (
   samples: readonly Sample[],
@@ -71,7 +91,7 @@ export const wholeKey = (
   const isLonger =
     key === ADDED.key && workers.size > new Set(enters.map(({ record }) => record[key])).size;
   // One hold of each worker does not tell whether the rest belongs to the lock or to the worker.
-  const hasReturned =
+  const someEnteredTwice =
     enters.length > new Set(enters.map(({ record }) => whoIn(record, { who }))).size;
   const exitsHaveNames = samples.some(
     ({ record }) => changeIn(record, change) === 'exit' && record[ADDED.key] !== undefined,
@@ -79,17 +99,17 @@ export const wholeKey = (
   if (
     !isLonger ||
     (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, change)) ||
-    (hasReturned && isOfWorker(enters, ADDED.wholeKey, who))
+    (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, who))
   ) {
     return undefined;
   }
-  return [...workers.values()].some(({ size }) => size > 1) && !isCounted(enters, who)
+  return [...workers.values()].some(({ size }) => size > 1) && !countsOwnTurns(enters, who)
     ? 'is one'
     : 'may be one';
 };
 
-/** Each worker counts its own turns: `lock for run 1`, `lock for run 2`. */
-const isCounted = (enters: readonly Sample[], who: readonly string[]): boolean => {
+/** Whether each worker numbers its own turns: `lock for run 1`, `lock for run 2`. */
+const countsOwnTurns = (enters: readonly Sample[], who: readonly string[]): boolean => {
   const counts = new Map<string, number[]>();
   for (const { record } of enters) {
     const name = whoIn(record, { who });
@@ -114,7 +134,7 @@ const isPaired = (samples: readonly Sample[], field: string, change: string): bo
   const entered = valuesOf('enter');
   const left = valuesOf('exit');
   const pairs = [...entered].filter((value) => value !== undefined && left.has(value)).length;
-  return pairs > 0 && pairs >= USUAL * entered.size;
+  return pairs > 0 && pairs >= USUAL_SHARE * entered.size;
 };
 
 /** Whether the log names one lock at most, and does so in passing: `acquired shipping lock`. */
@@ -126,31 +146,35 @@ export const isVaguelyNamed = (samples: readonly Sample[], key: string | undefin
     ) &&
     new Set(samples.map(({ record }) => record[key])).size === 1);
 
-/** They tell requests apart, and not locks. */
-const OF_REQUESTS =
+/** Fields that differ from request to request or from line to line, and name no lock. */
+const REQUEST_FIELD =
   /trace|span|request|correlation|transaction|session|token|uuid|duration|took|elapsed|ms$|time$|timestamp|^(?:id|msg|message|text|level|severity|seq|sequence|offset|line|lineno|caller|file|filename|date|ts|v)$/;
 
-const IN_SENTENCE: readonly string[] = [ADDED.before, ...WORDS_AFTER, ...WORDS];
-const OF_WORKERS =
+/** The fields that we add for the words around the sentence about the lock. */
+const WORD_FIELDS: readonly string[] = [ADDED.before, ...WORDS_AFTER, ...WORDS];
+const WORKER_WORD =
   /work|node|pod|host|web|app|serv|instance|replica|sched|thread|pool|exec|main|pid|proc|client|consumer/i;
-const OF_WORK = /^(?:order|job|task|user|account|item|key|resource|file|tenant|invoice|report)/i;
+const WORK_WORD = /^(?:order|job|task|user|account|item|key|resource|file|tenant|invoice|report)/i;
 
-/** `worker-1`, `Thread 3` and `a` do. `import`, `job-1` and `Order 4711` do not. */
+/**
+ * Whether the words in this field look like names of workers. `worker-1`, `Thread 3` and `a` do.
+ * `import`, `job-1` and `Order 4711` do not.
+ */
 const looksLikeWorker = (samples: readonly Sample[], field: string): boolean =>
   samples.every(({ record }) => {
     const value = record[field] ?? '';
-    if (OF_WORKERS.test(value) || value === record[ADDED.labelled] || value === record[ADDED.by]) {
+    if (WORKER_WORD.test(value) || value === record[ADDED.labelled] || value === record[ADDED.by]) {
       return true;
     }
     if (WORDS_AFTER.includes(field)) return value === '';
     const place = WORDS.findLastIndex((word) => record[word] === value);
-    if (OF_WORK.test(value) || OF_WORK.test(record[WORDS[place - 1] ?? ''] ?? '')) return false;
+    if (WORK_WORD.test(value) || WORK_WORD.test(record[WORDS[place - 1] ?? ''] ?? '')) return false;
     return value !== record[ADDED.before] || /\d|^.?$/.test(value);
   });
 
 /**
- * A name without the number or ID of its copy: `mail-worker` for `mail-worker:5`, and nothing for
- * `3fa9c`.
+ * A name without the number or ID of its instance: `mail-worker` for `mail-worker:5`, and nothing
+ * for `3fa9c`.
  */
 const programIn = (name: string): string =>
   /^(?:[\W_]*[a-z]{2,}(?![a-z]|\d+[a-z]))*/i.exec(name)?.[0].toLowerCase() ?? '';
@@ -158,8 +182,8 @@ const programIn = (name: string): string =>
 const ELECTION = /\belect|master|primary|critical section/i;
 
 /**
- * `ticker:4` and `mailer:5` are no copies of one program. Each may run its own work, unless the
- * lines speak of a lock.
+ * Whether this field names different programs, such as `ticker:4` and `mailer:5`, and not instances
+ * of one. Each program may run its own work, unless the lines speak of a lock.
  */
 const namesPrograms = (samples: readonly Sample[], field: string): boolean => {
   const isOfLock = ({ record }: Sample): boolean =>
@@ -176,21 +200,25 @@ const namesPrograms = (samples: readonly Sample[], field: string): boolean => {
 export interface PossibleKeyOptions {
   readonly change: string;
   readonly who: readonly string[];
-  /** The question is how often work began, and the log need not have its ends. */
+  /**
+   * Set for `--once-per`, which asks how often work began, so that the log need not have the ends.
+   */
   readonly countsStarts: boolean;
 }
 
 /**
- * A field with which some holds begin and end that differ in it. Two locks that are taken for one
- * look like an overlap.
+ * For a log without a clear name of the lock: finds a field that may be that name after all, since
+ * it has several values that recur between `enter` and `exit` lines and does not just name the
+ * worker. The user is then asked, before an overlap is reported. Undefined if there is no such
+ * field.
  */
 export const possibleKeyField = (
   samples: readonly Sample[],
   { change, who, countsStarts }: PossibleKeyOptions,
 ): string | undefined => {
-  // Too few entries have any one of these fields for it to be the name, and yet they speak of
-  // several locks.
-  const [rareKey] = named(samples, KEYS, {
+  // A field with a usual name for a lock may be in too few entries to have been chosen, and yet
+  // show that there are several locks.
+  const [rareKey] = fieldsNamed(samples, LOCK_FIELD_NAMES, {
     share: 0,
     isValid: (value) => changeInField(value) === undefined,
   });
@@ -203,34 +231,36 @@ export const possibleKeyField = (
   const [enters = [], exits = []] = ['enter', 'exit'].map((type) =>
     samples.filter(({ record }) => changeIn(record, change) === type),
   );
-  const haveReturned =
+  const someEnteredTwice =
     new Set(enters.map(({ record }) => whoIn(record, { who }))).size < enters.length;
   const isAboutWorker = (name: string): boolean => {
-    if (!IN_SENTENCE.includes(name)) {
+    if (!WORD_FIELDS.includes(name)) {
       return (
         who.includes(name) ||
-        ((haveReturned || namesWorker(name)) && isOfWorker(samples, name, who))
+        ((someEnteredTwice || namesWorker(name)) && isFixedPerWorker(samples, name, who))
       );
     }
     if (
       who.some(
         (field) =>
-          IN_SENTENCE.includes(field) &&
+          WORD_FIELDS.includes(field) &&
           enters.every(({ record }) => record[field] === record[name]),
       )
     ) {
       return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
     }
     // One hold of each worker does not show whether a word belongs to the lock or to the worker.
-    return (haveReturned || looksLikeWorker(enters, name)) && isOfWorker(enters, name, who);
+    return (
+      (someEnteredTwice || looksLikeWorker(enters, name)) && isFixedPerWorker(enters, name, who)
+    );
   };
   const fields = [...new Set(samples.flatMap(({ record }) => Object.keys(record)))].filter(
-    (name) => name !== change && !isAdded(name) && !OF_REQUESTS.test(namesOf(name)[0] ?? ''),
+    (name) => name !== change && !isAdded(name) && !REQUEST_FIELD.test(namesOf(name)[0] ?? ''),
   );
   const onlyStarts = countsStarts && exits.length === 0;
-  return [...fields, ...IN_SENTENCE].find((name) => {
+  return [...fields, ...WORD_FIELDS].find((name) => {
     // In a sentence, the name may stand elsewhere when the worker leaves.
-    const places = IN_SENTENCE.includes(name) ? IN_SENTENCE : [name];
+    const places = WORD_FIELDS.includes(name) ? WORD_FIELDS : [name];
     const left = new Set(exits.flatMap(({ record }) => places.map((place) => record[place])));
     const values = new Set(enters.flatMap(({ record }) => record[name] ?? []));
     const count = [...values].filter((value) => onlyStarts || left.has(value)).length;
@@ -244,8 +274,12 @@ export const possibleKeyField = (
   });
 };
 
-/** Whether each worker has a value of its own in this field. */
-const isOfWorker = (samples: readonly Sample[], field: string, who: readonly string[]): boolean => {
+/** Whether each worker always has the same value in this field. */
+const isFixedPerWorker = (
+  samples: readonly Sample[],
+  field: string,
+  who: readonly string[],
+): boolean => {
   const values = new Map<string, string | undefined>();
   return samples.every(({ record }) => {
     const name = whoIn(record, { who });

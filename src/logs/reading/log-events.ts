@@ -1,4 +1,12 @@
-/** Reads the lock events of one log, in order. */
+/**
+ * Reads one whole log, and yields its lock events in order and in batches. An event says that a
+ * worker entered or left the critical section of a lock, or the like (see `EVENT_TYPES`).
+ *
+ * How to read the log was decided before, from samples: the `LogReading` gives the format, and the
+ * roles, which say what field names the worker, the lock, the change and the time. While it reads,
+ * this class also notes all that could make a verdict unreliable, such as broken lines and times
+ * that cannot be compared.
+ */
 
 import type { EachLine } from '../../history/lines.ts';
 import { parseObject } from '../../history/parse-object.ts';
@@ -15,6 +23,7 @@ import { MonitorLogReader } from '../formats/redis-monitor.ts';
 import type { ZoneChange } from '../time/calendar.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
 import { announcesRelease, isCount, mentionsLock } from '../wording/field-values.ts';
+import type { LoggedChange } from '../wording/statement.ts';
 import { namesMessages } from './asked-roles.ts';
 import { entryReader, hasPatterns, type SeeEntry } from './entries.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
@@ -23,21 +32,27 @@ import type { LogReading } from './log-reading.ts';
 import { changeIn, isOutcome, isRefused, lockChangeIn, type Roles, whoIn } from './roles.ts';
 
 export interface ReadOptions {
+  /** Whether events are sorted by their line numbers or by their times. */
   readonly by: 'line' | 'at';
   /** Milliseconds since 1970 from which all logs count. */
   readonly zero: number;
 }
 
-/** What a log held, complete after its last event. */
+/** What was found in a log besides its events. It is complete after the last event. */
 export interface LogSummary {
   readonly lines: number;
   /** Lines that were read as lock events. */
   readonly matched: number;
+  /** False if the log was put together from several, and so had to be sorted. */
   readonly isInOrder: boolean;
+  /** The first line that is much older than an earlier line of the same worker. */
   readonly late?: LateLine;
   /** The first time of an hour that comes twice, since summer time ends. */
   readonly hourTwice?: Nanos;
-  /** Some times have this origin, which is not that of the first one. */
+  /**
+   * Set if some times count from another origin than the first one, for example if only some have a
+   * zone.
+   */
   readonly otherEpoch?: Epoch;
   /**
    * The unresolved zone name of some times, if it is not that of the first one. Empty if they have
@@ -53,11 +68,17 @@ export interface LogSummary {
   /** The first lock event without a time, and the first one with a time. */
   readonly untimed?: number;
   readonly timed?: number;
-  /** Lines of the short format that are broken. Each may have been a lock event. */
+  /**
+   * The lines of a log in the short format (`{"who":…,"type":…,"key":…}`) that are no JSON. Each
+   * may have been a lock event.
+   */
   readonly broken: readonly number[];
   /** The first line that is too long to be read, and may be a lock event. */
   readonly tooLong?: number;
-  /** By key: the first command of MONITOR that is not understood. */
+  /**
+   * For the output of Redis' MONITOR: by key, the line of the first command whose effect is
+   * unknown.
+   */
   readonly unknownCommands: ReadonlyMap<string, number>;
   /** Lines about a lock that are written in another way than the rest. */
   readonly unread: { readonly count: number; readonly first?: number };
@@ -71,7 +92,7 @@ export interface LogSummary {
 const BROKEN_KEPT = 1_000;
 const MISSED_KEPT = 10_000;
 
-/** Known as far as the log has been read. */
+/** What is known about a log, as far as it has been read. */
 export interface LogFacts {
   readonly summary: LogSummary;
   /** Where the log's time zone changes, such as in summer. */
@@ -80,6 +101,7 @@ export interface LogFacts {
   readonly permits: ReadonlyMap<string, number>;
 }
 
+/** A log that is being read, in this thread or in another. */
 export interface LogStream {
   readonly facts: LogFacts;
   batches(): AsyncGenerator<EventBatch>;
@@ -178,6 +200,7 @@ export class LogEvents implements LogStream {
     yield this.#order.finish();
   }
 
+  /** Picks the reader for this log's format. */
   #reader(): LineReader {
     const { format, layout, wording, roles, fields, epoch } = this.#reading;
     const output: ReaderOutput = {
@@ -197,16 +220,10 @@ export class LogEvents implements LogStream {
     const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
     const reader = entryReader(this.#source, { layout, times: this.#times, wording }, see);
     const [first] = roles;
-    if (
-      !first ||
-      format !== 'records' ||
-      roles.length > 1 ||
-      layout !== 'lines' ||
-      fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field)) ||
-      !isFlat(first)
-    ) {
-      return reader;
-    }
+    const hasUniformLines = format === 'records' && layout === 'lines' && roles.length === 1;
+    // Fields such as `permits` or `ok` change what an event means, and need the general reader.
+    const hasQualifiers = fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field));
+    if (!first || !hasUniformLines || hasQualifiers || !isFlat(first)) return reader;
     return new FlatReader({
       roles: first,
       order: this.#order,
@@ -221,6 +238,10 @@ export class LogEvents implements LogStream {
     });
   }
 
+  /**
+   * Parses a time into nanoseconds since `zero`, and notes anything that makes it hard to compare.
+   * Undefined if the text is no time.
+   */
   #timeIn(text: string): Nanos | undefined {
     const time = this.#times.read(text);
     if (!time) return undefined;
@@ -244,6 +265,7 @@ export class LogEvents implements LogStream {
     else this.#untimed ??= line;
   }
 
+  /** Notes an entry that gave no event, if it looks as if it should have. */
   #noteUnread(record: LogRecord, line: number): void {
     const broken = record[ADDED.broken];
     const isAboutLock =
@@ -270,7 +292,10 @@ export class LogEvents implements LogStream {
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
   }
 
-  /** Only the merged logs show whether a vague line matters. */
+  /**
+   * Adds an event for a line such as `took orders`, which may be about a lock. Only the merged
+   * events of all logs show whether it matters.
+   */
   #addVague(record: LogRecord, line: number): void {
     const { roles, wording, epoch, lockStems } = this.#reading;
     const event =
@@ -291,7 +316,10 @@ export class LogEvents implements LogStream {
     }
   }
 
-  /** A new process of the same worker says nothing about how long the old one led. */
+  /**
+   * Whether a leader's line comes from a new process. The old process has then stopped leading, at
+   * an unknown time.
+   */
   #hasRestarted({ who, key }: RecordEvent, record: LogRecord, at: Nanos): boolean {
     const pid = record['pid'];
     if (!this.#processes || pid === undefined || record[ADDED.source] === undefined) return false;
@@ -312,11 +340,11 @@ export class LogEvents implements LogStream {
       return;
     }
     const { type, who, key, time } = event;
-    // Such a line only ends a hold early. A library beside the source may write it with another
-    // kind of time, or with none.
+    // Skip such a line if its time is of another kind, or missing, as when a library beside the
+    // known program wrote it. At most, it would have ended a hold early.
     if (
       this.#reading.wording.plainLocks &&
-      OPTIONAL.includes(type) &&
+      OPTIONAL_EVENTS.includes(type) &&
       this.#times.read(time ?? '')?.epoch !== this.#reading.epoch
     ) {
       return;
@@ -333,7 +361,10 @@ export class LogEvents implements LogStream {
     }
   };
 
-  /** @returns the type of this `enter` */
+  /**
+   * Notes the `permits` that an `enter` line states, and returns the type of its event:
+   * `enter-shared` for a reader.
+   */
   #noteClaim(record: LogRecord, key: string): LogEventType {
     const claim = statedClaim(record);
     if (typeof claim === 'string') return 'enter';
@@ -342,7 +373,8 @@ export class LogEvents implements LogStream {
   }
 }
 
-const OPTIONAL: readonly LogEventType[] = ['left', 'refused'];
+/** Events that a verdict can do without. */
+const OPTIONAL_EVENTS: readonly LogEventType[] = ['left', 'refused'];
 
 interface RecordEvent {
   readonly type: LogEventType;
@@ -351,6 +383,7 @@ interface RecordEvent {
   readonly time: string | undefined;
 }
 
+/** The lock event in a log entry, read with these roles. Undefined if the entry has none. */
 export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
   const type =
     lockChangeIn(record, roles) ??
@@ -361,18 +394,23 @@ export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefine
     (isKnown ? record[ADDED.key] : undefined) ??
     (roles.key === undefined ? '' : (record[roles.key] ?? ''));
   return {
-    type:
-      type === 'exit'
-        ? exitIn(record, roles)
-        : type === 'outside'
-          ? key === ''
-            ? 'interrupt'
-            : 'abandon'
-          : type,
+    type: eventTypeOf(type, key, record, roles),
     who: whoIn(record, roles),
     key,
     time: timeOf(record, roles),
   };
+};
+
+const eventTypeOf = (
+  change: LoggedChange,
+  key: string,
+  record: LogRecord,
+  roles: Roles,
+): LogEventType => {
+  if (change === 'exit') return exitTypeOf(record, roles);
+  if (change !== 'outside') return change;
+  // The worker does not have this lock. If the line names no lock, it has none at all.
+  return key === '' ? 'interrupt' : 'abandon';
 };
 
 const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
@@ -393,10 +431,10 @@ const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined 
 const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
   (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
 
-const exitIn = (record: LogRecord, roles: Roles): LogEventType => {
+const exitTypeOf = (record: LogRecord, roles: Roles): LogEventType => {
   if (record[ADDED.failed] !== undefined) return 'failed';
   if (isRefused(record)) return 'left';
-  // The fields that we add say only `exit`.
+  // A field that we add says only `exit`, so the words are in the message.
   const words = record[roles.change] === 'exit' ? record[ADDED.text] : record[roles.change];
   return announcesRelease(words ?? '') ? 'releasing' : 'exit';
 };

@@ -1,4 +1,12 @@
-/** Recognises the formats of logs from samples, and says how each is to be read. */
+/**
+ * Works out how each log is to be read, before it is read in full. It samples the first entries
+ * about a lock in every log, and infers the format, the known programs (sources) that wrote them,
+ * and the roles: which field says what happened, which names the lock, which the worker, and which
+ * has the time.
+ *
+ * For example, the roles of a pino log may be `msg`, `lock`, `hostname` and `time`. In a log of
+ * plain text they are fields that we add, such as `the 1st word`.
+ */
 
 import { UsageError } from '../../model/errors.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -55,26 +63,32 @@ export interface LogReading {
    * that need none.
    */
   readonly roles: readonly Roles[];
-  /** Some logs have the same lines. */
+  /** Whether some logs repeat the lines of others. */
   readonly hasCopies: boolean;
+  /** What gives the messages their meaning: the user's options and the chosen sources. */
   readonly wording: ChosenWording;
   readonly zone?: string;
   /** The first line that is not empty. */
   readonly firstLine: string;
   /** Names of the fields in the samples. */
   readonly fields: readonly string[];
-  /** The stems of the lock names in the samples of all logs. */
+  /** The stems of the lock names in the samples of all logs, such as `orders` for `orders:4711`. */
   readonly lockStems: readonly string[];
   readonly firstTime?: LogTime;
+  /** What its times count from. Absent if it has no times. */
   readonly epoch?: Epoch;
+  /** The coarsest resolution of its times. */
   readonly precision: Nanos;
   /** Dates in the samples, if only the time of day could be read. */
   readonly unreadDates: readonly string[];
-  /** It has no times, and seems to be several logs. */
+  /** Whether it has no times, and seems to be several logs pasted into one file. */
   readonly isPasted: boolean;
 }
 
-/** A vague entry, such as `acquired orders`, counts only if explicit entries name the same lock. */
+/**
+ * Drops each vague entry, such as `acquired orders`, unless an entry that is clearly about a lock
+ * names the same lock.
+ */
 const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
   const explicit = new Set(
     logs.flatMap(({ records }) => records.filter((record) => wordingOf(record) !== 'vague')),
@@ -85,7 +99,10 @@ const withoutNoise = (logs: readonly SampledLog[]): readonly SampledLog[] => {
   return logs.map((log) => ({ ...log, records: log.records.filter(counts) }));
 };
 
-/** @throws UsageError if `--source` names none */
+/**
+ * The sources to look for. One of the user's replaces a built-in source of the same name.
+ * @throws UsageError if `--source` names none of them
+ */
 const sourcesFor = ({ sources = [], source }: ReadingOptions): readonly LogSource[] => {
   const all = [
     ...sources,
@@ -102,8 +119,10 @@ const sourcesFor = ({ sources = [], source }: ReadingOptions): readonly LogSourc
 };
 
 /**
- * How to read each log. Logs of one format are compared with each other, since often only all of
- * them show which field names the worker. `countsStarts`: the question is how often work began.
+ * Decides how to read each log. Logs of one format are looked at together, since often only all of
+ * them show which field names the worker.
+ * @param countsStarts Set for `--once-per`, which asks how often work began.
+ * @throws UsageError if an option does not fit the logs
  */
 export const readingsOf = async (
   files: readonly LogFile[],
@@ -125,6 +144,7 @@ export const readingsOf = async (
   const first = await sampleAll(anySource);
   const wording = chooseSources(first, anySource, options.source !== undefined);
   const isKnown = options.source !== undefined || first.some(({ sources }) => sources.size > 0);
+  // The choice of sources changes what the lines mean, so the logs are sampled again.
   const logs = withoutNoise(isKnown ? await sampleAll(wording) : first);
   checkAsked(asked, logs);
   const context = {
@@ -133,13 +153,15 @@ export const readingsOf = async (
     isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
   };
   const distinct = withoutCopies(logs);
-  const together = allRolesOf(distinct ?? logs, context);
-  const isOneFormat = logs.every((log) => log.format !== 'records' || fits(log, together, context));
+  const commonRoles = allRolesOf(distinct ?? logs, context);
+  const isOneFormat = logs.every(
+    (log) => log.format !== 'records' || canShareRoles(log, commonRoles, context),
+  );
   const lockStems = [
     ...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf))),
   ];
   return logs.map((log): LogReading => {
-    const shared = together.filter(({ change }) =>
+    const shared = commonRoles.filter(({ change }) =>
       log.records.some((record) => record[change] !== undefined),
     );
     const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log], context);
@@ -148,8 +170,11 @@ export const readingsOf = async (
       format: log.format,
       layout: log.layout,
       formatName: formatNameOf(log),
-      roles: roles.map((one) =>
-        one.who.length === 0 && files.length > 1 && !distinct ? { ...one, who: [ADDED.file] } : one,
+      // If nothing in the lines names a worker, each file is taken for one worker's log.
+      roles: roles.map((ownRoles) =>
+        ownRoles.who.length === 0 && files.length > 1 && !distinct
+          ? { ...ownRoles, who: [ADDED.file] }
+          : ownRoles,
       ),
       hasCopies: distinct !== undefined,
       wording,
@@ -162,10 +187,10 @@ export const readingsOf = async (
       ...(time && { firstTime: time, epoch: time.epoch }),
       precision: Math.max(
         time?.precision ?? 1,
-        ...roles.flatMap((one) => coarsePrecisions(log, one)),
+        ...roles.flatMap((ownRoles) => coarsePrecisions(log, ownRoles)),
       ),
       unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],
-      isPasted: !time && roles.some((one) => looksPasted(log.records, one)),
+      isPasted: !time && roles.some((ownRoles) => looksPasted(log.records, ownRoles)),
     };
   });
 };
@@ -179,10 +204,10 @@ interface Context {
 }
 
 /**
- * Whether a log can be read with the roles that were found for all logs together: it has their
- * fields, or none of its own.
+ * Whether a log can be read with the roles that were found for all logs together. It can if it has
+ * their fields, or has no other fields for those roles.
  */
-const fits = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
+const canShareRoles = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
   const has = (field: string | undefined): boolean =>
     field !== undefined && log.records.some((record) => record[field] !== undefined);
   if (shared.some(({ change, key, time }) => [change, key, time].every(has))) return true;
@@ -214,8 +239,9 @@ const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
 };
 
 /**
- * Two programs may write to one log, each in its own way. One program may also say the same thing
- * twice, and then the first way counts.
+ * Finds one set of roles, or two if two programs write to the logs, each in its own way. If the
+ * second way has the same workers, one program says the same thing twice, and only the first way
+ * counts.
  */
 const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   const first = rolesOf(logs, context);
@@ -243,35 +269,59 @@ const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   return [...workersIn(rest, second)].some((name) => known.has(name)) ? [first] : [first, second];
 };
 
+type TimedSample = Sample & { readonly times: LogTimes };
+
+const hasField = (samples: readonly Sample[], field: string): boolean =>
+  samples.some(({ record }) => record[field] !== undefined);
+
+/** The field that says what happened. The user's options come first, and then a known source. */
+const chooseChangeField = (samples: readonly Sample[]): string | undefined => {
+  if (hasField(samples, ADDED.asked.change)) return ADDED.asked.change;
+  return hasField(samples, ADDED.source) ? ADDED.change : changeField(samples);
+};
+
+const sortedByTime = (samples: readonly TimedSample[], field = ''): Sample[] =>
+  samples
+    .map((event, place) => ({
+      event,
+      place,
+      at: event.times.read(event.record[field] ?? '')?.millis ?? 0,
+    }))
+    .toSorted((one, other) => one.at - other.at || one.place - other.place)
+    .map(({ event }) => event);
+
+/** The first two values of a field in `enter` lines, to show to the user. */
+const exampleValues = (samples: readonly Sample[], change: string, field: string): string[] => {
+  const values = samples.flatMap(({ record }) =>
+    changeIn(record, change) === 'enter' ? (record[field] ?? []) : [],
+  );
+  return [...new Set(values)].slice(0, 2);
+};
+
+/** Infers the roles from the samples of these logs. Undefined if no field says what happened. */
 const rolesOf = (
   logs: readonly SampledLog[],
   { countsStarts, isLeader, namesWorker }: Context,
 ): Roles | undefined => {
   const all = logs.flatMap(({ records, times }, log) =>
-    records.map((record): Sample & { times: LogTimes } => ({ log, record, times })),
+    records.map((record): TimedSample => ({ log, record, times })),
   );
-  const isAsked = (name: string): boolean => all.some(({ record }) => record[name] !== undefined);
   const { asked } = ADDED;
-  const isKnown = isAsked(ADDED.source);
-  const change = isAsked(asked.change) ? asked.change : isKnown ? ADDED.change : changeField(all);
+  const isKnown = hasField(all, ADDED.source);
+  const change = chooseChangeField(all);
   if (change === undefined) return undefined;
   const explicit = explicitChanges(all, change);
-  // A renewal may come from a watchdog's thread, and so says little about names.
+  // Renewals are left out. One may come from a watchdog's thread, and so says little about names.
   const events = all.filter(
     ({ record }) => (lockChangeIn(record, { change, explicit }) ?? 'inside') !== 'inside',
   );
-  const time = isAsked(asked.time) ? asked.time : timeField(events);
-  const millisOf = ({ record, times }: (typeof events)[number]): number =>
-    times.read(record[time ?? ''] ?? '')?.millis ?? 0;
-  const inOrder = events
-    .map((event, place) => ({ event, place, at: millisOf(event) }))
-    .toSorted((one, other) => one.at - other.at || one.place - other.place)
-    .map(({ event }) => event);
-  const firstKey = isAsked(asked.key) ? asked.key : keyField(inOrder, change);
+  const time = hasField(all, asked.time) ? asked.time : timeField(events);
+  const inOrder = sortedByTime(events, time);
+  const firstKey = hasField(all, asked.key) ? asked.key : keyField(inOrder, change);
   const isProcess = isLeader || events.some(({ record }) => record[change] === 'holds');
-  // A slot in some of the messages would give one worker two names.
+  // A `{who}` in only some of the messages is not used, since it would give one worker two names.
   const hasWho =
-    isAsked(asked.who) &&
+    hasField(all, asked.who) &&
     (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
   const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
   const whole = wholeKey(inOrder, change, who, firstKey);
@@ -282,17 +332,12 @@ const rolesOf = (
       ? possibleKeyField(inOrder, { change, who, countsStarts })
       : undefined;
   const possibleKey = whole === 'may be one' ? ADDED.wholeKey : vague;
-  const values = new Set(
-    inOrder.flatMap(({ record }) =>
-      changeIn(record, change) === 'enter' ? (record[possibleKey ?? ''] ?? []) : [],
-    ),
-  );
   return {
     change,
     explicit,
     ...(key !== undefined && { key }),
     ...(possibleKey !== undefined && {
-      possibleKey: { field: possibleKey, values: [...values].slice(0, 2) },
+      possibleKey: { field: possibleKey, values: exampleValues(inOrder, change, possibleKey) },
     }),
     who,
     ...(whoPrefix !== '' && { whoPrefix }),
@@ -300,16 +345,18 @@ const rolesOf = (
   };
 };
 
-const TIMES: Readonly<Partial<Record<Format, string>>> = {
+/** The field with the time, for formats that need no roles. */
+const FIXED_TIME_FIELDS: Readonly<Partial<Record<Format, string>>> = {
   monitor: ADDED.time,
   operations: 'Call',
 };
 
+/** The first time in the samples, with the finest precision of all of them. */
 const firstTimeOf = (
   { format, records, times }: SampledLog,
   roles: Roles | undefined,
 ): LogTime | undefined => {
-  const field = TIMES[format] ?? roles?.time;
+  const field = FIXED_TIME_FIELDS[format] ?? roles?.time;
   const read = records.map((record) =>
     field === undefined ? undefined : times.read(record[field] ?? ''),
   );
@@ -321,8 +368,8 @@ const firstTimeOf = (
 const SECOND: Nanos = 1e9;
 
 /**
- * One worker may write whole seconds into a log in which others write fractions. One such time
- * alone may have lost its trailing zeros.
+ * The precisions of the workers that write whole seconds, which may share a log with others that
+ * write fractions. A single such time proves nothing, since it may have lost its trailing zeros.
  */
 const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
   const byWorker = new Map<string, Nanos[]>();

@@ -1,4 +1,12 @@
-/** Finds out which fields of a log say who did what to which lock, and when. */
+/**
+ * The roles of a log say which of its fields tell who did what to which lock, and when. This file
+ * defines them, picks the field that says what happened (the change: `enter` for an acquire, `exit`
+ * for a release), and reads the change and the worker from an entry.
+ *
+ * An entry is given as a record, a flat map of its own fields plus those that we add (`ADDED`).
+ * Words are explicit if they are clearly about a lock, and vague if they may be about anything, as
+ * `got request` is.
+ */
 
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
 import { changeInMessage, isVague } from '../wording/field-values.ts';
@@ -13,11 +21,13 @@ export interface Roles {
    * about something else.
    */
   readonly explicit: readonly LoggedChange[];
-  /** Undefined if the log is about one lock. */
+  /** The field that names the lock. Undefined if the log is about one lock. */
   readonly key?: string;
-  /** Together they name a worker. Empty if nothing in the log does. */
+  /** The fields that together name a worker. Empty if nothing in the log does. */
   readonly who: readonly string[];
-  /** Begins the names of all workers, such as the path of a log stream, and is left out. */
+  /**
+   * A prefix that the names of all workers share, such as the path of a log stream. It is left out.
+   */
   readonly whoPrefix?: string;
   readonly time?: string;
   /**
@@ -26,17 +36,20 @@ export interface Roles {
   readonly possibleKey?: { readonly field: string; readonly values: readonly string[] };
 }
 
-/** An entry that says that a lock was acquired or released. */
+/** One of the first entries of a log that say that a lock was acquired or released. */
 export interface Sample {
   readonly log: number;
   readonly record: LogRecord;
 }
 
-/** `kubernetes.pod.name` is called `name` and `podname`. */
+/**
+ * The short names by which a field is recognised: `kubernetes.pod.name` gives `name` and `podname`.
+ */
 export const namesOf = (field: string): readonly string[] => {
   const parts = field.split('.').map((part) => part.replaceAll(/[^A-Za-z]/g, '').toLowerCase());
   return [parts.at(-1) ?? '', parts.slice(-2).join('')];
 };
+/** The position of a field's name in a list of usual names, or -1 if it is not listed. */
 const rankIn = (names: readonly string[], field: string): number => {
   if (isAdded(field)) return -1;
   const ranks = namesOf(field).flatMap((name) => (names.includes(name) ? names.indexOf(name) : []));
@@ -45,6 +58,7 @@ const rankIn = (names: readonly string[], field: string): number => {
 
 const words = (text: string): readonly string[] => text.split(' ');
 
+/** The usual names of fields for a worker, a host, a process and a thread, the likeliest first. */
 export const WORKERS = words(
   'worker workerid workername who owner holder holderidentity client clientid consumer instance instanceid replica node nodeid nodename',
 );
@@ -53,6 +67,7 @@ export const HOSTS = words(
 );
 export const PROCESSES = words('pid processid process procid');
 export const THREADS = words('tid thread threadname threadid goroutine');
+/** The usual names of a field that says whether an operation succeeded. */
 export const OUTCOME_FIELDS = words(
   'ok success succeeded acquired obtained locked granted result outcome status',
 );
@@ -70,18 +85,20 @@ export const isRefused = (record: LogRecord): boolean =>
   record[ADDED.ifHeld] !== undefined ||
   Object.keys(record).some((field) => REFUSED.test(record[field] ?? '') && isOutcome(field));
 
-/** The share of samples that must have a field. Some lines are broken, or lack it. */
-export const USUAL = 0.7;
+/**
+ * The share of samples that must have a field for it to count. Some lines are broken, or lack it.
+ */
+export const USUAL_SHARE = 0.7;
 
-/** The field that says most often both that a lock was acquired and that it was released. */
-export const changeField = (samples: readonly Sample[]): string | undefined => {
-  const counts = new Map<string, Record<'enter' | 'exit' | 'length', number>>();
+/** How often a field says `enter` and `exit`, and the length of its longest such value. */
+type ChangeCounts = Record<'enter' | 'exit' | 'length', number>;
+
+const changeCountsByField = (samples: readonly Sample[]): Map<string, ChangeCounts> => {
+  const counts = new Map<string, ChangeCounts>();
   for (const { record } of samples) {
     for (const [name, value] of Object.entries(record)) {
-      const change =
-        !isAdded(name) || name === ADDED.change || name === ADDED.vagueChange
-          ? changeIn(record, name)
-          : undefined;
+      const mayStateChange = !isAdded(name) || name === ADDED.change || name === ADDED.vagueChange;
+      const change = mayStateChange ? changeIn(record, name) : undefined;
       if (change !== 'enter' && change !== 'exit') continue;
       const count = counts.get(name) ?? { enter: 0, exit: 0, length: 0 };
       count[change] += 1;
@@ -89,24 +106,36 @@ export const changeField = (samples: readonly Sample[]): string | undefined => {
       counts.set(name, count);
     }
   }
-  const worthOf = ({ enter, exit }: { enter: number; exit: number }): number =>
+  return counts;
+};
+
+/**
+ * The field that says most often both that a lock was acquired and that it was released. Among
+ * equals, a field of the log beats a sentence, and shorter values beat longer ones. A verb without
+ * a word for a lock comes last.
+ */
+export const changeField = (samples: readonly Sample[]): string | undefined => {
+  const counts = changeCountsByField(samples);
+  // A field that has only one of the two changes scores far below one that has both.
+  const rawScore = ({ enter, exit }: ChangeCounts): number =>
     Math.min(enter, exit) || (enter + exit) / 1_000;
-  const most = Math.max(...[...counts.values()].map(worthOf));
-  // A few broken lines do not make a sentence better than a field.
-  const worth = (count: { enter: number; exit: number }): number =>
-    worthOf(count) >= USUAL * most ? most : worthOf(count);
+  const topScore = Math.max(...[...counts.values()].map(rawScore));
+  // Scores near the top count as equal, so that a few broken lines do not decide.
+  const score = (count: ChangeCounts): number =>
+    rawScore(count) >= USUAL_SHARE * topScore ? topScore : rawScore(count);
   const isVerbOnly = (name: string): number => Number(name === ADDED.vagueChange);
   const isSentence = (name: string): number => Number(name === ADDED.change);
   const [best] = [...counts].toSorted(
-    ([one, its], [other, others]) =>
-      isVerbOnly(one) - isVerbOnly(other) ||
-      worth(others) - worth(its) ||
-      isSentence(one) - isSentence(other) ||
-      its.length - others.length,
+    ([name, count], [otherName, otherCount]) =>
+      isVerbOnly(name) - isVerbOnly(otherName) ||
+      score(otherCount) - score(count) ||
+      isSentence(name) - isSentence(otherName) ||
+      count.length - otherCount.length,
   );
   return best?.[0];
 };
 
+/** The change that this field of an entry states, if any. */
 export const changeIn = (record: LogRecord, field: string): LoggedChange | undefined => {
   const value = record[field];
   if (value === undefined) return undefined;
@@ -117,8 +146,8 @@ export const changeIn = (record: LogRecord, field: string): LoggedChange | undef
 };
 
 /**
- * The change that an entry states, unless its words are vaguer than those with which this log
- * states it.
+ * The change that an entry states. Vague words are ignored if the log has explicit words for the
+ * same change.
  */
 export const lockChangeIn = (
   record: LogRecord,
@@ -133,6 +162,7 @@ export const lockChangeIn = (
     : change;
 };
 
+/** The changes that this field states explicitly in at least one sample. */
 export const explicitChanges = (samples: readonly Sample[], field: string): LoggedChange[] => [
   ...new Set(
     samples.flatMap(({ record }) =>
@@ -147,11 +177,14 @@ interface NamedOptions {
   readonly share?: number;
 }
 
-/** The fields with these names, in the order of the names. */
-export const named = (
+/**
+ * The fields that have one of these usual names and a valid value in enough samples, in the order
+ * of the names.
+ */
+export const fieldsNamed = (
   samples: readonly Sample[],
   names: readonly string[],
-  { isValid = () => true, share = USUAL }: NamedOptions = {},
+  { isValid = () => true, share = USUAL_SHARE }: NamedOptions = {},
 ): readonly string[] => {
   const countOf = (field: string): number =>
     samples.filter(({ record }) => record[field] && isValid(record[field])).length;
@@ -166,6 +199,7 @@ export const named = (
 /** Stands for the worker of a line that lacks its field. */
 export const NO_NAME = '?';
 
+/** The name of an entry's worker. The values of several fields are joined with slashes. */
 export const whoIn = (
   record: LogRecord,
   { who, whoPrefix = '' }: Pick<Roles, 'who' | 'whoPrefix'>,
@@ -177,7 +211,7 @@ export const whoIn = (
   return name.startsWith(whoPrefix) ? name.slice(whoPrefix.length) : name;
 };
 
-/** The folders that all names share. */
+/** The leading folders that all names share: `prod/web/` for `prod/web/a` and `prod/web/b`. */
 export const sharedPrefix = (names: readonly string[]): string => {
   const [first = '', ...others] = new Set(names);
   const folders = first.slice(0, first.lastIndexOf('/') + 1).split(/(?<=\/)/);

@@ -1,4 +1,8 @@
-/** Reads the beginning of a log: its format, and its first entries about a lock. */
+/**
+ * Samples a log: it recognises the format from the first lines, and collects the first few hundred
+ * entries about a lock as records, which are flat maps of their fields. From these samples,
+ * `log-reading.ts` works out which fields name the worker, the lock and the time.
+ */
 import { parseObject } from '../../history/parse-object.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { lineIn } from '../formats/line-reader.ts';
@@ -13,9 +17,15 @@ import { MAY_BE_EXPLICIT, MAY_BE_PLAIN } from '../wording/vocabulary.ts';
 import { namesMessages } from './asked-roles.ts';
 import { entryReader, hasPatterns, type Wording } from './entries.ts';
 
+/**
+ * `monitor` is the output of Redis' MONITOR, `jepsen` a history of Jepsen, and `operations` one of
+ * Porcupine. Any ordinary log is read as `records`.
+ */
 export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
+/** The format is recognised from this many lines. */
 const HEAD_LINES = 40;
+/** This many entries are kept of each kind of wording (see `wordingOf`). */
 const SAMPLES = 400;
 /**
  * After this many vague entries, such as `got request`, or entries of known sources, the search for
@@ -29,6 +39,7 @@ interface Recognised {
   readonly firstLine: string;
 }
 
+/** What the sample shows about a source, which is a program whose messages are known. */
 interface SourceSeen {
   /** One of its lines shows that a worker had the lock. */
   readonly hasHolds: boolean;
@@ -46,23 +57,23 @@ export interface SampledLog extends Recognised {
 const recognise = (head: readonly string[]): Recognised => {
   const lines = head.filter((line) => line.trim() !== '');
   const [firstLine = ''] = lines;
-  const all = { layout: 'lines', firstLine } as const;
-  if (lines.some((line) => MONITOR_LINE.test(line))) return { ...all, format: 'monitor' };
-  if (lines.filter(isJepsen).length > lines.length / 2) return { ...all, format: 'jepsen' };
+  const asLines = { layout: 'lines', firstLine } as const;
+  if (lines.some((line) => MONITOR_LINE.test(line))) return { ...asLines, format: 'monitor' };
+  if (lines.filter(isJepsen).length > lines.length / 2) return { ...asLines, format: 'jepsen' };
   const isList = /^\s*\[\s*(?:\{|$)/.test(firstLine);
   const isIndented =
     /^\s*\{\s*(?:"|$)/.test(firstLine) &&
-    !lines.some((line) => line.length === LONGEST_HEAD || parseObject(line));
-  if (isList || isIndented) return { ...all, format: 'records', layout: 'objects' };
-  return { ...all, format: 'records', layout: hasTable(lines) ? 'table' : 'lines' };
+    !lines.some((line) => line.length === LONGEST_HEAD_LINE || parseObject(line));
+  if (isList || isIndented) return { ...asLines, format: 'records', layout: 'objects' };
+  return { ...asLines, format: 'records', layout: hasTable(lines) ? 'table' : 'lines' };
 };
 
-const LONGEST_HEAD = 4_000;
+const LONGEST_HEAD_LINE = 4_000;
 
 const headOf = async (file: LogFile): Promise<string[]> => {
   const head: string[] = [];
   const lines = new LogLines(file.name, (bytes, from, to) => {
-    if (head.length < HEAD_LINES) head.push(lineIn(bytes, from, to).slice(0, LONGEST_HEAD));
+    if (head.length < HEAD_LINES) head.push(lineIn(bytes, from, to).slice(0, LONGEST_HEAD_LINE));
   });
   for await (const chunk of file.open()) {
     lines.push(chunk);
@@ -72,7 +83,12 @@ const headOf = async (file: LogFile): Promise<string[]> => {
   return head;
 };
 
-/** `vague`: the entry has a verb such as `acquired`, and does not say that it is about a lock. */
+/**
+ * How an entry speaks of a lock, or undefined if it does not.
+ * - `explicit`: it is clearly about a lock, or the user's options say so.
+ * - `known`: it is a message of a known program.
+ * - `vague`: it has a verb such as `acquired`, but may be about anything.
+ */
 export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | undefined => {
   if (record[ADDED.asked.change] !== undefined || isOperation(record)) return 'explicit';
   if (record[ADDED.source] !== undefined) {
@@ -104,6 +120,7 @@ export const sample = async (
   if (recognised.format !== 'records') return { ...recognised, records, times, sources };
   const seen = { explicit: 0, known: 0, vague: 0 };
   const hasMessages = namesMessages(wording.asked);
+  // Once there are enough vague entries, a stricter filter skips most further ones.
   const mayBePlain = {
     test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
   };

@@ -1,4 +1,8 @@
-/** Reads a log in a thread of its own, so that two large logs take both cores. */
+/**
+ * Reads a log in a worker thread, so that several large logs are read on several cores. This is the
+ * side of the main thread: it starts `log-thread.ts`, and yields the batches of lock events that
+ * the thread posts.
+ */
 import { on } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { UsageError } from '../../model/errors.ts';
@@ -8,6 +12,7 @@ import type { EventBatch } from '../events/time-order.ts';
 import type { LogFacts, LogStream, ReadOptions } from './log-events.ts';
 import type { LogReading } from './log-reading.ts';
 
+/** What the thread is given: the log, and how to read it. */
 export interface ThreadTask {
   readonly path: string;
   readonly name: string;
@@ -15,12 +20,16 @@ export interface ThreadTask {
   readonly options: ReadOptions;
 }
 
-/** `isNew`: the earlier names are forgotten. */
+/**
+ * Events refer to workers and locks by their index in a list of names. These names are to be
+ * appended to that list, or replace it if `isNew` is set.
+ */
 interface NewNames {
   readonly isNew: boolean;
   readonly names: readonly string[];
 }
 
+/** What the thread posts: a batch of events, the end of the log, its progress, or a usage error. */
 export type ThreadMessage =
   | {
       readonly columns: ColumnData;
@@ -32,7 +41,10 @@ export type ThreadMessage =
   | { readonly bytesRead: number }
   | { readonly refusal: string; readonly hint?: string };
 
-/** From source, Node.js 20 cannot start a thread. */
+/**
+ * False when we run from the TypeScript source, which needs options of Node.js. Node.js 20 cannot
+ * start a thread from source.
+ */
 export const canStartThreads = (): boolean => programOf('src/logs/log-thread').options.length === 0;
 
 export class ThreadedLog implements LogStream {
@@ -66,26 +78,23 @@ export class ThreadedLog implements LogStream {
     const worker = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
     const failed = new AbortController();
     worker.once('error', (error) => failed.abort(error));
-    let [who, key]: (readonly string[])[] = [[], []];
+    let who: readonly string[] = [];
+    let key: readonly string[] = [];
     try {
       for await (const [message] of on(worker, 'message', {
         signal: failed.signal,
       }) as AsyncIterable<[ThreadMessage]>) {
-        if ('refusal' in message) {
-          throw new UsageError(
-            message.refusal,
-            message.hint === undefined ? {} : { hint: message.hint },
-          );
-        }
+        if ('refusal' in message) throw usageErrorOf(message);
         if ('bytesRead' in message) {
           this.#onRead(message.bytesRead);
           continue;
         }
         this.#facts = message.facts;
         if ('isDone' in message) return;
-        who = message.who.isNew ? message.who.names : [...(who ?? []), ...message.who.names];
-        key = message.key.isNew ? message.key.names : [...(key ?? []), ...message.key.names];
+        who = withNewNames(who, message.who);
+        key = withNewNames(key, message.key);
         yield { events: EventColumns.of(message.columns), who, key };
+        // The thread waits for this answer before it gets too far ahead.
         worker.postMessage('taken');
       }
     } catch (error) {
@@ -95,3 +104,9 @@ export class ThreadedLog implements LogStream {
     }
   }
 }
+
+const withNewNames = (known: readonly string[], { isNew, names }: NewNames): readonly string[] =>
+  isNew ? names : [...known, ...names];
+
+const usageErrorOf = ({ refusal, hint }: { refusal: string; hint?: string }): UsageError =>
+  new UsageError(refusal, hint === undefined ? {} : { hint });

@@ -1,75 +1,94 @@
 /**
- * Finds out which field has the time at which a line was written. A log shipper adds the time at
- * which it received the line.
+ * Works out which field of a log has the time at which a line was written. An entry often has
+ * several times: a log shipper adds the time at which it received the line, and the message may
+ * mention an expiry. The shipper's time can put lines in the wrong order, so the program's own is
+ * preferred.
  */
 import { type Millis, millis } from '../../model/time.ts';
 import { ADDED } from '../formats/log-record.ts';
 import { type LogTime, LogTimes } from '../time/log-times.ts';
-import { named, type Sample, USUAL } from './roles.ts';
+import { fieldsNamed, type Sample, USUAL_SHARE } from './roles.ts';
 
-const TIMES =
+/** The usual names of a field with a time, the likeliest first. */
+const TIME_FIELD_NAMES =
   'time timestamp ts datetime date asctime at eventtime t logged created realtimetimestamp logtime timegenerated timestamputc timeutc timemillis createdat createddate'.split(
     ' ',
   );
-/** It may be the time at which a job was created, which also comes before the line's time. */
-const OF_CREATION = /creat/i;
+/**
+ * Such a field may have the time at which a job was created. That is also earlier than the line's
+ * time, so it must not be taken for the time of writing.
+ */
+const CREATION_FIELD = /creat/i;
 
 /** All time zones differ by a multiple of this. */
 const ZONE_STEP: Millis = 15 * 60_000;
 
+/**
+ * Chooses the field from samples of the log's entries. Besides the log's own fields, `ADDED.time`
+ * (the first time in the text) and `ADDED.innerTime` (the last time before the message) are
+ * candidates. Undefined if the entries have no time.
+ */
 export const timeField = (samples: readonly Sample[]): string | undefined => {
   const countOf = (field: string): number =>
     samples.filter(({ record }) => record[field] !== undefined).length;
   // Some lines without a time are no reason to ignore the others.
-  const fields = named(samples, TIMES, {
+  const fields = fieldsNamed(samples, TIME_FIELD_NAMES, {
     isValid: (value) => new LogTimes().read(value) !== undefined,
     share: 0,
   });
   const inText = countOf(ADDED.time) > 0 ? [ADDED.time] : [];
   const [first, ...others] =
-    countOf(ADDED.leadingTime) >= USUAL * samples.length
+    countOf(ADDED.leadingTime) >= USUAL_SHARE * samples.length
       ? [ADDED.time, ...fields]
       : [...fields, ...inText];
   if (first === undefined) return undefined;
   return (
     [ADDED.innerTime, ...others].find(
-      (field) => !OF_CREATION.test(field) && isTimeOfWriting(samples, field, first),
+      (field) => !CREATION_FIELD.test(field) && isTimeOfWriting(samples, field, first),
     ) ?? first
   );
 };
 
 /**
- * Whether `field` advances with `received` from line to line, and is earlier. An expiry or the date
- * of a run does not.
+ * Whether `field` has the time of writing, and `received` that of a shipper. Then `field` advances
+ * with `received` from line to line, and is a little earlier. An expiry or the date of a run does
+ * not behave so.
  */
 const isTimeOfWriting = (samples: readonly Sample[], field: string, received: string): boolean => {
   const own = new LogTimes();
   const shipper = new LogTimes();
-  const pairs = samples.flatMap(({ record }): (readonly [LogTime, LogTime])[] => {
+  const pairs = samples.flatMap(({ record }) => {
     const written = own.read(record[field] ?? '');
     const arrived = shipper.read(record[received] ?? '');
-    return written && arrived && isAsComplete(written, arrived) ? [[written, arrived]] : [];
+    return written && arrived && isAsComplete(written, arrived) ? [{ written, arrived }] : [];
   });
-  if (pairs.length < USUAL * samples.length) return false;
-  const step = Math.max(1, millis(Math.min(...pairs.map(([written]) => written.precision))));
-  const ticks = (side: 0 | 1): number =>
+  if (pairs.length < USUAL_SHARE * samples.length) return false;
+  const step = Math.max(1, millis(Math.min(...pairs.map(({ written }) => written.precision))));
+  const distinctTicks = (side: 'written' | 'arrived'): number =>
     new Set(pairs.map((pair) => Math.floor(pair[side].millis / step))).size;
   const lags = pairs
-    .map(([written, arrived]) => arrived.millis - written.millis)
+    .map(({ written, arrived }) => arrived.millis - written.millis)
     .toSorted((one, other) => one - other);
   const spread = (lags.at(-1) ?? 0) - (lags[0] ?? 0);
   const median = lags[lags.length >> 1] ?? 0;
-  // The place of an inner time shows that it came first, even if the shipper's clock is slow.
+  // The lag must be positive, apart from a difference of time zones. An inner time is known to be
+  // earlier from its place in the line, even if the shipper's clock is slow.
   const isEarlier =
     field === ADDED.innerTime || median > Math.round(median / ZONE_STEP) * ZONE_STEP;
   // A few lines may arrive very late. Where times name no zone, such a lag may be that of another
   // zone.
-  const share = pairs.every(([written]) => written.epoch === 'utc') ? USUAL : 1;
+  const share = pairs.every(({ written }) => written.epoch === 'utc') ? USUAL_SHARE : 1;
   const isNear =
     lags.filter((lag) => Math.abs(lag - median) < ZONE_STEP).length >= share * lags.length;
-  // A steady lag changes no order.
-  return isEarlier && isNear && spread >= step && ticks(0) >= USUAL * ticks(1);
+  // If the lag does not vary, both fields give the same order, and there is no reason to switch.
+  return (
+    isEarlier &&
+    isNear &&
+    spread >= step &&
+    distinctTicks('written') >= USUAL_SHARE * distinctTicks('arrived')
+  );
 };
 
+/** Whether `time` has a date, or is at least of the same kind as `other`. */
 const isAsComplete = (time: LogTime, other: LogTime): boolean =>
   time.epoch === other.epoch || (time.epoch !== 'daytime' && time.epoch !== 'unknown');

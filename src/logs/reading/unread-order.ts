@@ -1,4 +1,8 @@
-/** Finds signs in the samples that lines have an order other than the one that was read. */
+/**
+ * Looks in the samples of a log for signs that its lines cannot be put in order: dates in a form
+ * that we cannot parse, or several logs without times pasted into one file. In either case an
+ * overlap of two lock holders could be invented or missed, so the verdict stays open.
+ */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import { type Roles, whoIn } from './roles.ts';
 
@@ -22,10 +26,13 @@ const DATE = new RegExp(
   `(?<![\\w./-])(?:(?:${ANYWHERE})(?![\\d./-])|(?:${ANYWHERE}|${BEFORE_TIME.join('|')})(?=[\\W_T]{1,3}${CLOCK}))`,
   'u',
 );
-/** `12.345` or `20260304-101502`. */
+/** A leading number that may stand for a time, such as `12.345` or `20260304-101502`. */
 const COUNTER = /^\+?\d+[.:_T-]\d+[a-z]{0,2}$/i;
 
-/** The dates in entries of which only the time of day was read. */
+/**
+ * The distinct texts that look like dates, in entries of which only the time of day was read. More
+ * than one means that the entries may be from different days.
+ */
 export const datesIn = (records: readonly LogRecord[]): string[] => [
   ...new Set(
     records.flatMap(
@@ -39,12 +46,12 @@ export const datesIn = (records: readonly LogRecord[]): string[] => [
  * leading number starts again.
  */
 export const looksPasted = (records: readonly LogRecord[], roles: Roles): boolean => {
-  const distinct = (nameOf: (record: LogRecord) => string | undefined): number =>
+  const countDistinct = (nameOf: (record: LogRecord) => string | undefined): number =>
     new Set(records.map(nameOf)).size;
-  const blocks = distinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
+  const blocks = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
   if (
-    distinct((record) => record[ADDED.heading]) > 1 &&
-    blocks === distinct((record) => whoIn(record, roles))
+    countDistinct((record) => record[ADDED.heading]) > 1 &&
+    blocks === countDistinct((record) => whoIn(record, roles))
   ) {
     return true;
   }

@@ -1,45 +1,59 @@
-/** Finds out which fields of a log name the worker. */
+/**
+ * Works out which fields of a log name the worker, which is the process or thread that takes the
+ * lock. It looks at samples: the first entries about a lock, as records of named fields. Besides
+ * the log's own fields, a record has fields that we add (`ADDED`), such as its file, the prefix of
+ * Compose, or `the 1st word`.
+ *
+ * Unless a field is plainly called `worker`, several candidates are tried. The right one is that
+ * with which each worker enters and leaves in turn.
+ */
 import { ADDED, WORDS } from '../formats/log-record.ts';
 import {
   changeIn,
+  fieldsNamed,
   HOSTS,
-  named,
   namesOf,
   PROCESSES,
   type Sample,
   THREADS,
-  USUAL,
+  USUAL_SHARE,
   WORKERS,
   whoIn,
 } from './roles.ts';
 
-/** More turns that do not fit together than this show that the field names no worker. */
-const TOLERANCE = 0.05;
-/** Names that each process gives anew. */
-const LOCAL = /^(?:pool|(?:fork|spawn)pool|thread|main|exec|http|nio|task|scheduling|\d+$)/i;
+/**
+ * A candidate is rejected if its share of misfits exceeds that of the best candidate by more than
+ * this.
+ */
+const MISFIT_TOLERANCE = 0.05;
+/** Names that are unique only within one process, such as `pool-1` or `main`. */
+const LOCAL_NAME = /^(?:pool|(?:fork|spawn)pool|thread|main|exec|http|nio|task|scheduling|\d+$)/i;
 
 const THREAD = /schedul|thread|pool|exec/i;
 
 export const isThreadName = (name: string): boolean => THREAD.test(name) || name === 'MainProcess';
 
-const PLACES: readonly string[] = [ADDED.file, ADDED.heading, ADDED.prefix, ADDED.speaker];
+/** Fields that we add, and whose values tell processes apart. */
+const PROCESS_FIELDS: readonly string[] = [ADDED.file, ADDED.heading, ADDED.prefix, ADDED.speaker];
 
 /** Whether different values of this field are different processes. */
 export const namesProcess = (field: string): boolean =>
-  PLACES.includes(field) ||
+  PROCESS_FIELDS.includes(field) ||
   namesOf(field).some((name) => [WORKERS, HOSTS, PROCESSES].some((names) => names.includes(name)));
 
 export interface WorkerOptions {
+  /** The field that says whether the worker entered or left. */
   readonly change: string;
+  /** The field that names the lock, if any. */
   readonly key: string | undefined;
   /** A whole process has the lock, so its threads are one worker. */
   readonly isProcess: boolean;
 }
 
 /**
- * Where no field is called `worker`, the right ones are those with which each worker enters and
- * then leaves. So candidates are tried in turn on the samples, which stand in the order of time: in
- * containers every `pid` is the same, and a lock may be released by another thread.
+ * The fields that together name the worker, or none. The samples must be in the order of time. No
+ * fixed rule would do: in containers every `pid` is the same, and a lock may be released by another
+ * thread than took it.
  */
 export const whoFields = (
   samples: readonly Sample[],
@@ -56,24 +70,29 @@ export const whoFields = (
     samples.every(({ record }) => record[field] !== undefined);
   const hasPrefix =
     samples.filter(({ record }) => record[ADDED.prefix] !== undefined).length >=
-    USUAL * samples.length;
+    USUAL_SHARE * samples.length;
+  // The best field with a usual name, for each kind of name.
   const [worker, host, process, thread] = [WORKERS, HOSTS, PROCESSES, THREADS].map((names) => {
     const fields = [
-      ...named(samples, names),
+      ...fieldsNamed(samples, names),
       ...(names === HOSTS && hasPrefix ? [ADDED.prefix] : []),
     ].filter(isFree);
     return (names === HOSTS ? fields.find(varies) : undefined) ?? fields[0];
   });
   if (varies(worker)) return [worker];
+  // The words of the message that every sample has.
   const inText = [...WORDS, ADDED.by, ADDED.labelled].filter(isInAll);
   const words = inText.filter(varies);
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
-  // Workers come again, and numbers of orders seldom do.
+  // A second word may be part of the worker's name if its values recur. The numbers of orders
+  // seldom do.
   const secondWord = words
     .slice(1)
     .find((field) => field !== ADDED.labelled && countOf(field) < enters / 2);
+  // `origin` and `place` say where a line comes from: its file or heading, or better its host.
   const origin = [ADDED.file, ADDED.heading].filter(varies);
   const place = varies(host) ? [host] : origin;
+  // The names that the messages of a known program give their worker.
   const speakers = [
     ...words.filter((field) =>
       samples.some(({ record }) => record[field] === record[ADDED.speaker]),
@@ -88,10 +107,12 @@ export const whoFields = (
     field === process ||
     field === thread ||
     isSharedThread(field) ||
-    samples.every(({ record }) => LOCAL.test(record[field] ?? ''));
-  const only = [ADDED.speaker, ADDED.labelled, ...inText].find(
+    samples.every(({ record }) => LOCAL_NAME.test(record[field] ?? ''));
+  // The last resort is a name that is the same in all lines, as in the log of a single worker.
+  const constantName = [ADDED.speaker, ADDED.labelled, ...inText].find(
     (field) => isInAll(field) && /\d/.test(samples[0]?.record[field] ?? ''),
   );
+  // Each candidate is a list of fields. Earlier candidates are preferred.
   const candidates = [
     ...(isProcess ? [[host].filter(varies), ...speakers, origin] : speakers),
     [ADDED.by].filter((field) => inText.includes(field)),
@@ -103,27 +124,33 @@ export const whoFields = (
     ...origin.toReversed().map((field) => [field]),
     origin,
     ...words.map((field) => (place.length > 0 ? [...place, field] : [])),
-    [worker, host, only].flatMap((field) => field ?? []).slice(0, 1),
+    [worker, host, constantName].flatMap((field) => field ?? []).slice(0, 1),
   ]
     .filter((fields) => fields.length > 0)
-    // Two pods have threads of the same names, and their logs tell them apart.
+    // Two pods have threads of the same names, so a local name is combined with the place of its
+    // line.
     .map((fields) =>
       fields.every(isLocal) && !fields.includes(ADDED.speaker)
         ? [...new Set([...place, ...fields])]
         : fields,
     );
-  // Async code releases on any thread. If nothing else names the worker, no name fits better than
-  // that of the thread.
+  // Async code may release on any thread, so having no name at all may fit better than the
+  // thread's.
   if (varies(thread)) candidates.push([]);
   const rated = candidates.map((fields) => ({
     fields,
     misfits: misfits(samples, fields, change, key) / samples.length,
   }));
-  const least = Math.min(...rated.map((one) => one.misfits));
-  return rated.find((one) => one.misfits <= least + TOLERANCE)?.fields ?? [];
+  const fewestMisfits = Math.min(...rated.map((candidate) => candidate.misfits));
+  return (
+    rated.find((candidate) => candidate.misfits <= fewestMisfits + MISFIT_TOLERANCE)?.fields ?? []
+  );
 };
 
-/** How often a worker enters twice, or leaves without having entered. */
+/**
+ * Counts how often a worker enters twice, or leaves without having entered, if `who` names the
+ * workers.
+ */
 const misfits = (
   samples: readonly Sample[],
   who: readonly string[],
@@ -134,14 +161,14 @@ const misfits = (
   let count = 0;
   for (const { record } of samples) {
     const hold = `${whoIn(record, { who })}\n${key === undefined ? '' : record[key]}`;
-    const did = changeIn(record, change);
-    if (did === 'enter' && inside.has(hold)) count += 1;
-    if (did === 'enter' || did === 'holds') {
+    const loggedChange = changeIn(record, change);
+    if (loggedChange === 'enter' && inside.has(hold)) count += 1;
+    if (loggedChange === 'enter' || loggedChange === 'holds') {
       inside.add(hold);
-    } else if (did === 'outside') {
+    } else if (loggedChange === 'outside') {
       inside.delete(hold);
     } else if (
-      did === 'exit' &&
+      loggedChange === 'exit' &&
       !inside.delete(hold) &&
       (record[ADDED.source] === undefined || record[ADDED.ifHeld] === undefined)
     ) {

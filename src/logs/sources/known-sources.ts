@@ -1,10 +1,16 @@
 /**
- * The programs whose logs need no options. Each message is taken from the file that `origin` names,
+ * The programs whose logs `check` understands without options, with templates for their messages
+ * about locks, leadership and jobs. In a template, `{key}` stands for the name of the lock or job,
+ * `{who}` for the worker, `{*}` for any text and `{$}` for the end.
+ *
+ * `enter` lists the messages with which a worker gets the lock, `exit` those with which it gives
+ * the lock up, `holds` those that only the holder logs, and `outside` those of a worker without it.
+ * `LogSource` explains the other fields. Each message is taken from the file that `origin` names,
  * in its present or an earlier version.
  */
 import type { LogSource } from './log-source.ts';
 
-/** Sidekiq 5, Sidekiq 6 and 7, and Sidekiq 8. */
+/** The templates of one message in the formats of Sidekiq 5, Sidekiq 6 and 7, and Sidekiq 8. */
 const sidekiq = (word: string): string[] => [
   `{pid} TID-{tid} {class} JID-{key} {*}INFO: ${word}`,
   `jid={key} {*}INFO: ${word}`,
@@ -38,7 +44,8 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
       'failed to acquire lease" {*}lock="{key}"',
       'failed to acquire lease {key}',
     ],
-    // An event is recorded later, and any pod may print it.
+    // These lines are about Kubernetes events, which are recorded later, and which any pod may
+    // print.
     ignore: ['LeaderElection{*} became leader', 'LeaderElection{*} stopped leading'],
   },
   {

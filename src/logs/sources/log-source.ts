@@ -1,8 +1,20 @@
-/** A program whose messages are known, and how they are found in a line. */
+/**
+ * A log source is a program whose log messages are known, such as Patroni or Sidekiq. It is either
+ * built in (`known-sources.ts`) or described by the user in redlock-chaos.yaml. This file defines
+ * the description, and finds a source's messages in a line of a log.
+ */
 import type { FindStatement, LoggedChange, Statement } from '../wording/statement.ts';
 import { escapePattern, literalsOf, slotValue, templatePattern } from '../wording/template.ts';
 
-/** In the order in which they are tried. */
+/**
+ * The kinds of message, in the order in which they are tried.
+ * - `enter`, `exit`: the worker has got the lock, or has given it up.
+ * - `holds`, `outside`: the worker has the lock now, or does not have it.
+ * - `refused`: the worker asked for the lock in vain.
+ * - `exitIfHeld`: an exit that a worker without the lock logs too.
+ * - `failed`: an exit after which the job may run again.
+ * - `ignore`: the message belongs to this source, and changes nothing.
+ */
 export const MESSAGE_KINDS = [
   'ignore',
   'refused',
@@ -18,15 +30,15 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 export const SOURCE_KINDS = ['lock', 'leader', 'jobs', 'schedule'] as const;
 
 /**
- * Plain data. Each message is a template, whose `{key}` names the lock and whose `{who}` the
- * worker. `exitIfHeld`: a worker without the lock logs it too. `failed`: an exit after which the
- * job may run again. `ignore`: it belongs to this source, and changes nothing.
+ * Plain data, with a list of templates for each kind of message. In a template such as
+ * `node {who} takes over {key}`, `{key}` names the lock and `{who}` the worker.
  */
 export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly string[]>>> {
   readonly name: string;
   /**
-   * `leader`: a whole process holds the lock, whichever thread logs. `jobs`: a job is its own lock.
-   * `schedule`: it is also due once in a period.
+   * `lock`: an ordinary lock. `leader`: a whole process holds the lock, whichever thread logs.
+   * `jobs`: each job counts as a lock of its own. `schedule`: the same, and each job is due once in
+   * a period.
    */
   readonly kind: (typeof SOURCE_KINDS)[number];
   /**
@@ -35,15 +47,16 @@ export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly
    */
   readonly group?: string;
   /**
-   * It logs when a job is handed out (`refused`) and when it has succeeded (`enter`), and not when
-   * the work begins. So overlaps are unknown, and a second success is the violation.
+   * Set if the source logs when a job is handed out (listed under `refused`) and when it has
+   * succeeded (listed under `enter`), but not when the work begins. Overlaps are then unknown, and
+   * a second success is the violation.
    */
   readonly logsResults?: true;
   /** Its locks guard scheduled jobs, which a second worker may run again right after the first. */
   readonly guardsSchedule?: true;
-  /** Shown where its lines decide nothing. */
+  /** Shown to the user if no line of the logs is a lock event. */
   readonly advice?: string;
-  /** The repository and file that its messages were taken from. */
+  /** The repository and file that its messages were taken from. Absent for a source of the user. */
   readonly origin?: string;
 }
 
@@ -58,18 +71,22 @@ const CHANGES: Readonly<Record<MessageKind, LoggedChange | undefined>> = {
   enter: 'enter',
 };
 
+/** Whether the source logs who has a lock. Some are known only so that advice can be given. */
 export const hasEvents = ({ enter = [], holds = [] }: LogSource): boolean =>
   enter.length + holds.length > 0;
 
-/** Its workers compete for a lock with a fixed name. */
+/** Whether its workers compete for a lock with a fixed name. */
 export const isContested = (source: LogSource): boolean =>
   hasEvents(source) && (source.kind === 'lock' || source.kind === 'leader');
 
 export const namesLocks = ({ enter = [], holds = [] }: LogSource): boolean =>
   [...enter, ...holds].some((message) => message.includes('{key'));
 
-/** Each line with this message has this text. */
-const markOf = (template: string): string =>
+/**
+ * A pattern for the longest fixed text of a template. It is much cheaper to test than the whole
+ * template.
+ */
+const longestLiteralOf = (template: string): string =>
   escapePattern(
     literalsOf(template)
       .reduce((one, other) => (other.length > one.length ? other : one))
@@ -83,45 +100,53 @@ const messagesOf = (sources: readonly LogSource[]) =>
     ),
   );
 
-/** A quick look at a whole line. In JSON, its quotes are escaped. */
-export const mayBeOf = (sources: readonly LogSource[]): RegExp =>
+/**
+ * A cheap test of whether a raw line may have a message of these sources. It allows for quotes that
+ * JSON has escaped.
+ */
+export const prefilterFor = (sources: readonly LogSource[]): RegExp =>
   new RegExp(
     [
       ...new Set(
-        messagesOf(sources).map(({ template }) => markOf(template).replaceAll('"', '\\\\?"')),
+        messagesOf(sources).map(({ template }) =>
+          longestLiteralOf(template).replaceAll('"', '\\\\?"'),
+        ),
       ),
     ].join('|') || '(?!)',
     'i',
   );
 
-/** Finds the messages of these sources. Earlier sources win. */
+/** Returns a function that finds a message of these sources in a text. Earlier sources win. */
 export const sourceStatements = (sources: readonly LogSource[]): FindStatement => {
-  const quickLook = mayBeOf(sources);
+  const mayMatch = prefilterFor(sources);
   const messages = messagesOf(sources).map((message) => ({
     ...message,
-    mark: new RegExp(markOf(message.template), 'i'),
+    literal: new RegExp(longestLiteralOf(message.template), 'i'),
     pattern: templatePattern(message.template),
   }));
   return (text): Statement | undefined => {
-    if (messages.length === 0 || !quickLook.test(text)) return undefined;
-    for (const { source, kind, mark, pattern } of messages) {
-      const match = mark.test(text) ? pattern.exec(text) : null;
-      if (!match) continue;
-      const { key, ...slots } = Object.fromEntries(
-        Object.entries(match.groups ?? {}).map(([name, value]) => [name, slotValue(value)]),
-      );
-      const change = CHANGES[kind];
-      return {
-        from: match.index,
-        to: match.index + match[0].length,
-        source: source.name,
-        slots,
-        ...(change && { change }),
-        ...(key !== undefined && { key }),
-        ...(kind === 'exitIfHeld' && { isIfHeld: true }),
-        ...(kind === 'failed' && { hasFailed: true }),
-      };
+    if (messages.length === 0 || !mayMatch.test(text)) return undefined;
+    for (const { source, kind, literal, pattern } of messages) {
+      const match = literal.test(text) ? pattern.exec(text) : null;
+      if (match) return statementOf(source, kind, match);
     }
     return undefined;
+  };
+};
+
+const statementOf = (source: LogSource, kind: MessageKind, match: RegExpExecArray): Statement => {
+  const { key, ...slots } = Object.fromEntries(
+    Object.entries(match.groups ?? {}).map(([name, value]) => [name, slotValue(value)]),
+  );
+  const change = CHANGES[kind];
+  return {
+    from: match.index,
+    to: match.index + match[0].length,
+    source: source.name,
+    slots,
+    ...(change && { change }),
+    ...(key !== undefined && { key }),
+    ...(kind === 'exitIfHeld' && { isIfHeld: true }),
+    ...(kind === 'failed' && { hasFailed: true }),
   };
 };

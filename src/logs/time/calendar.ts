@@ -1,8 +1,12 @@
-/** Days and times of day, as the clocks behind a log showed them. */
+/**
+ * Converts the time of a log line back into the day and the time of day that a wall clock showed.
+ * Reports print these, and `--once-per` uses them to tell which calendar period a line falls in.
+ */
 import { isoDate, type Millis, millis, type Nanos } from '../../model/time.ts';
 import type { LogLine } from './chronology.ts';
 import { wallClockIn } from './time-zone.ts';
 
+/** From the time `from` on, the times of a log have this offset from UTC. */
 export interface ZoneChange {
   readonly from: Nanos;
   /** Minutes east of Greenwich. */
@@ -10,12 +14,18 @@ export interface ZoneChange {
 }
 
 export interface CalendarOptions {
-  /** Milliseconds since 1970 from which all logs count. */
+  /**
+   * The earliest time of all logs, in milliseconds since 1970. The `at` of each line counts from
+   * it.
+   */
   readonly zero: number;
-  /** Default: the time zones of the logs. */
+  /**
+   * The time zone that the user named. By default, each line is shown in the zone of its own log.
+   */
   readonly zone?: string;
   /** False if the logs leave out the year. */
   readonly hasYears: boolean;
+  /** The offsets of the log with this index, in the order in which they appeared. */
   readonly offsetsOf: (log: number) => readonly ZoneChange[];
 }
 
@@ -40,11 +50,12 @@ export class Calendar {
     return moment + offset * MINUTE;
   }
 
-  /** `03:14:07.345` */
+  /** Such as `03:14:07.345`, or `03:14:07` with 0 digits. */
   timeOfDay(line: LogLine, digits: 0 | 3 = 3): string {
     return isoDate(this.wallClock(line)).slice(11, digits === 0 ? 19 : 23);
   }
 
+  /** Such as `2026-03-04`, or `Mar 4` if the logs have no years. */
   day(line: LogLine): string {
     const date = isoDate(this.wallClock(line)).slice(0, 10);
     const month = 3 * (Number(date.slice(5, 7)) - 1);

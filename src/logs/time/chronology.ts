@@ -1,4 +1,8 @@
-/** What is known of the order of two lines. */
+/**
+ * Decides whether one log line was certainly written before another. Timestamps alone do not settle
+ * that, since clocks of different machines differ and some logs have only whole seconds. An overlap
+ * of two lock holders is reported only if the order of their lines is certain.
+ */
 import { type Millis, millis, type Nanos } from '../../model/time.ts';
 
 /** A line of a log. */
@@ -7,18 +11,17 @@ export interface LogLine {
   readonly log: number;
   /** Counted from 1. */
   readonly line: number;
+  /** Its time, counted from the earliest time of all logs. */
   readonly at: Nanos;
 }
 
 export interface ChronologyOptions {
-  /**
-   * `line`: one log whose lines were written in order. `at`: times decide, and clocks may differ.
-   */
+  /** What gives the order. `line`: the line numbers of a single log. `at`: the times. */
   readonly by: 'line' | 'at';
   /** By how much clocks may differ. */
   readonly clockError: Nanos;
   readonly logs: readonly TimedLog[];
-  /** The time from which `at` counts. */
+  /** The time from which `at` counts, in milliseconds since 1970. */
   readonly zero: Millis;
 }
 
@@ -30,7 +33,10 @@ export interface TimedLog {
    * seconds.
    */
   readonly finestPrecision: Nanos;
-  /** Whether its lines stand as they were written, and not as several logs were put together. */
+  /**
+   * Whether its lines stand in the order in which they were written. False if it was put together
+   * from several logs.
+   */
   readonly isInOrder: boolean;
 }
 
@@ -66,6 +72,10 @@ export class Chronology {
     return precision > this.clockError && Math.abs(other.at - one.at) < precision;
   }
 
+  /**
+   * The resolution of a line's time. In a log with both kinds of time, a time on a full second gets
+   * the coarser one.
+   */
   precisionOf({ log, at }: LogLine): Nanos {
     const timed = this.#logs[log];
     if (!timed) return 1;

@@ -1,12 +1,19 @@
-/** Reads the times that logs have: dates in the usual forms, and numbers. */
+/**
+ * Finds and parses the timestamps of a log: dates in the usual forms, times of day, and numbers
+ * such as milliseconds since 1970. Each result also says how precise the time is and what it counts
+ * from, since that decides whether it can be compared with the times of another log.
+ */
 import type { Nanos } from '../../model/time.ts';
 import { mayComeTwice, offsetIn } from './time-zone.ts';
 import { mayMean, UNCERTAIN_ZONES } from './zone-names.ts';
 
 /**
- * The origin of times. Only times with the same origin can be compared. `local`: dates without a
- * time zone. `daytime`: no date either. `yearless`: dates as syslog writes them. `unknown`: numbers
- * that are no date, such as the uptime of a machine.
+ * What a time counts from. Only times with the same origin can be compared.
+ * - `utc`: a date with a known offset, or a number that counts from 1970.
+ * - `local`: a date without a time zone.
+ * - `yearless`: a date without a year, as syslog writes it.
+ * - `daytime`: a time of day without a date.
+ * - `unknown`: a number that is no date, such as the uptime of a machine.
  */
 export type Epoch = 'utc' | 'local' | 'yearless' | 'daytime' | 'unknown';
 
@@ -14,7 +21,7 @@ export interface LogTime {
   readonly epoch: Epoch;
   /** Whole milliseconds since 1970, or since the unknown origin. */
   readonly millis: number;
-  /** What is left of the last millisecond. */
+  /** The nanoseconds after `millis`. */
   readonly nanos: number;
   /** The resolution of the log: a time in whole seconds may be almost a second too early. */
   readonly precision: Nanos;
@@ -24,7 +31,9 @@ export interface LogTime {
    * A zone name that gave no offset, such as CST. The time compares only with others of that name.
    */
   readonly unresolvedZone?: string;
-  /** It names no zone, and its hour comes twice where summer time ends. */
+  /**
+   * Set if the time names no zone, and falls in the hour that comes twice when summer time ends.
+   */
   readonly isTwice?: true;
 }
 
@@ -35,8 +44,8 @@ const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', '
 const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
 const HOURS = '(?<hour>\\d{1,2}):(?<minute>\\d\\d)';
 const SECONDS = ':(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?';
-const HALF = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
-const CLOCK = `${HOURS}(?:${SECONDS})?${HALF}`;
+const AM_OR_PM = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
+const CLOCK = `${HOURS}(?:${SECONDS})?${AM_OR_PM}`;
 /** Hours east of Greenwich. Names that several zones share, such as CST and IST, are left out. */
 const ZONE_NAMES = new Map(
   Object.entries({
@@ -63,19 +72,22 @@ const ZONE_NAMES = new Map(
 const OFFSET =
   '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
 const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
-/** In capitals only. Times without a year take no offset even from a certain name. */
+/**
+ * The name of any zone, in capitals only. It includes the names with a certain offset, since times
+ * without a year take no offset even from those.
+ */
 const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
 const ZONE_AFTER_TIME = new RegExp(`^ ?${ANY_ZONE}`);
 const ZONE_IN_TIME = new RegExp(`[\\d ]${ANY_ZONE}`);
 
-/** Between a date and its time. */
+/** What may stand between a date and its time. */
 const JOINER = '[T_+@|,/:-]';
 const GAP = `(?:${JOINER}|,?\\s+(?:[@|-] )?)`;
 const MONTH_AND_DAY = '(?<month>0[1-9]|1[0-2])(?<day>0[1-9]|[12]\\d|3[01])';
 
 const ANY_CLOCK = /\d:\d\d/;
 
-/** The one that matches furthest left in a line is taken. */
+/** The forms of a date or time. If several match in a line, the one furthest left is taken. */
 const FORMS: readonly RegExp[] = [
   // 2026-03-04T10:15:02.120Z · 2026/03/04 10:15:02 · 2026-03-04 10:15:02,120
   `(?<year>\\d{4})[-/.](?<month>\\d\\d?)[-/.](?<day>\\d\\d?)${GAP}${CLOCK}${ZONE}`,
@@ -90,14 +102,14 @@ const FORMS: readonly RegExp[] = [
   `${MONTH}\\s+(?<day>\\d{1,2})\\s+${CLOCK}`,
   // 04.03.2026 10:15:02, as it is written where dots are
   `(?<day>\\d{1,2})\\.(?<month>\\d{1,2})\\.(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
-  // 3/4/2026 10:15:02
+  // 3/4/2026 10:15:02, in which either `one` or `other` is the month
   `(?<one>\\d{1,2})/(?<other>\\d{1,2})/(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
   // I0304 10:15:02.120000, as Kubernetes writes it
   `\\b[IWEF](?<month>[01]\\d)(?<day>[0-3]\\d) ${CLOCK}`,
   // 0304+10:15:02. Before a space, a bar or a comma, four digits are more often a process.
   `(?<![\\w-])${MONTH_AND_DAY}[T_+-]${HOURS}${SECONDS}`,
   // 10:15:02
-  `${HOURS}${SECONDS}${HALF}`,
+  `${HOURS}${SECONDS}${AM_OR_PM}`,
 ].map((form) => new RegExp(`(?<![\\d:.])${form}(?!\\d)`, 'i'));
 
 const NUMBER = /^(-?\d+)(?:\.(\d+))?$/;
@@ -106,8 +118,9 @@ const SOME_YEAR = 2024;
 const HALF_DAY = 12 * 3_600_000;
 
 /**
- * A number that gives a date between 2008 and 2099 in one of these units counts from 1970. Any
- * other has an unknown origin.
+ * The units of numeric times: seconds, milli-, micro- and nanoseconds. `digits` is how many digits
+ * stand for parts of a second. A number that gives a date between 2008 and 2099 in one of these
+ * units counts from 1970. Any other has an unknown origin.
  */
 const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
   { digits: 0, nanos: SECOND },
@@ -115,8 +128,8 @@ const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
   { digits: 6, nanos: 1e3 },
   { digits: 9, nanos: 1 },
 ];
-const EARLIEST = 1.2e9;
-const LATEST = 4.1e9;
+const EARLIEST_SECONDS = 1.2e9;
+const LATEST_SECONDS = 4.1e9;
 
 /** Where in a line its time stands. */
 export interface TimeInText {
@@ -124,24 +137,28 @@ export interface TimeInText {
   readonly to: number;
 }
 
-/** A time further right belongs to the message. */
-const HEAD = 200;
+/** A time is looked for only this far into a line. One further right belongs to the message. */
+const SEARCHED_CHARACTERS = 200;
 
 /** Reads the times of one log. It remembers how the first ones are written. */
 export class LogTimes {
   readonly #zone: string | undefined;
-  /** The form of the last time that was read, and of the last that was found in a line. */
-  #form: RegExp | undefined;
-  #found: RegExp | undefined;
+  /**
+   * The form of the last time that was read, and of the last that was found in a line. Each is
+   * tried first.
+   */
+  #lastReadForm: RegExp | undefined;
+  #lastFoundForm: RegExp | undefined;
   #unit: (typeof UNITS)[number] | 'unknown' | undefined;
+  /** Whether 03/04/2026 is the 3rd of April. Undefined until a number above 12 settles it. */
   #dayFirst: boolean | undefined;
   #hasGuessedMonth = false;
-  #finest: Nanos = Number.POSITIVE_INFINITY;
+  #finestPrecision: Nanos = Number.POSITIVE_INFINITY;
   /** For times without a date: the last one, and the days that have passed since the first. */
-  #latest = 0;
-  #days = 0;
+  #lastTimeOfDay = 0;
+  #daysPassed = 0;
 
-  /** `zone`: of times that do not name theirs, such as `Europe/Berlin` or `+01:00`. */
+  /** @param zone The zone of times that do not name theirs, such as `Europe/Berlin` or `+01:00`. */
   constructor(zone?: string) {
     this.#zone = zone;
   }
@@ -156,13 +173,13 @@ export class LogTimes {
 
   /** @returns undefined if the value is no time */
   read(value: string): LogTime | undefined {
-    return NUMBER.test(value) ? this.#number(value) : this.#date(value);
+    return NUMBER.test(value) ? this.#readNumber(value) : this.#readDate(value);
   }
 
   /** The first time in a line of text. */
   find(line: string): TimeInText | undefined {
-    const head = line.slice(0, HEAD);
-    const known = this.#found?.exec(head);
+    const head = line.slice(0, SEARCHED_CHARACTERS);
+    const known = this.#lastFoundForm?.exec(head);
     if (known && known.index <= 1) return withZoneName(known);
     const seconds = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
     if (seconds?.[1] !== undefined) {
@@ -173,16 +190,19 @@ export class LogTimes {
     let first: RegExpExecArray | undefined;
     for (const form of FORMS) {
       const match = form.exec(head);
-      if (match && (!first || match.index < first.index)) [first, this.#found] = [match, form];
+      if (match && (!first || match.index < first.index)) {
+        first = match;
+        this.#lastFoundForm = form;
+      }
     }
     return first && withZoneName(first);
   }
 
-  #date(text: string): LogTime | undefined {
-    let match = this.#form?.exec(text);
+  #readDate(text: string): LogTime | undefined {
+    let match = this.#lastReadForm?.exec(text);
     if (match?.index !== 0) {
-      this.#form = FORMS.find((form) => form.test(text));
-      match = this.#form?.exec(text);
+      this.#lastReadForm = FORMS.find((form) => form.test(text));
+      match = this.#lastReadForm?.exec(text);
     }
     const parts = match?.groups;
     if (!parts) return undefined;
@@ -196,14 +216,8 @@ export class LogTimes {
     const offset =
       zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
     return {
-      epoch: !isDated
-        ? 'daytime'
-        : year === undefined
-          ? 'yearless'
-          : offset === undefined
-            ? 'local'
-            : 'utc',
-      millis: (isDated ? wall : this.#sameDay(wall)) + millis - (offset ?? 0) * 60_000,
+      epoch: isDated ? epochOfDate(year, offset) : 'daytime',
+      millis: (isDated ? wall : this.#withDaysPassed(wall)) + millis - (offset ?? 0) * 60_000,
       nanos: rest,
       precision: this.#precision(
         second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length,
@@ -213,7 +227,10 @@ export class LogTimes {
     };
   }
 
-  /** For a time without an offset of its own. `offset`: that of `--zone`. */
+  /**
+   * What is uncertain about a time that has no offset of its own. `offset` is that of `--zone`, if
+   * given.
+   */
   #zoneDoubts(
     text: string,
     wall: number | undefined,
@@ -227,13 +244,18 @@ export class LogTimes {
   }
 
   /**
-   * Go leaves out zeros at the end of a fraction, so the finest time tells the resolution of all.
+   * The resolution of the log. Go leaves out zeros at the end of a fraction, so the finest time so
+   * far stands for all.
    */
   #precision(ofThis: Nanos): Nanos {
-    this.#finest = Math.min(this.#finest, Math.max(1, ofThis));
-    return this.#finest;
+    this.#finestPrecision = Math.min(this.#finestPrecision, Math.max(1, ofThis));
+    return this.#finestPrecision;
   }
 
+  /**
+   * The date and time in whole seconds, as milliseconds since 1970 as if it were UTC. NaN if a part
+   * is out of range.
+   */
   #wallClock(parts: Readonly<Record<string, string | undefined>>): number {
     const { year, minute, second = '0', half } = parts;
     const hour = Number(parts['hour']);
@@ -253,6 +275,7 @@ export class LogTimes {
     return Date.UTC(Number(year ?? SOME_YEAR), month, day, hours, Number(minute), Number(second));
   }
 
+  /** The month counts from 0, and the day from 1. */
   #monthAndDay({
     name,
     month,
@@ -272,19 +295,23 @@ export class LogTimes {
     ];
   }
 
-  /** Past midnight, times of day begin anew. */
-  #sameDay(wall: number): number {
-    if (wall < this.#latest - HALF_DAY) this.#days += 1;
-    this.#latest = wall;
-    return wall + this.#days * 2 * HALF_DAY;
+  /**
+   * Keeps times without a date increasing: a jump back by more than half a day means that midnight
+   * has passed.
+   */
+  #withDaysPassed(wall: number): number {
+    if (wall < this.#lastTimeOfDay - HALF_DAY) this.#daysPassed += 1;
+    this.#lastTimeOfDay = wall;
+    return wall + this.#daysPassed * 2 * HALF_DAY;
   }
 
-  /** Digits are read apart, since a double rounds nanoseconds since 1970. */
-  #number(text: string): LogTime | undefined {
+  /** The digits are split as text, since a double cannot hold nanoseconds since 1970 exactly. */
+  #readNumber(text: string): LogTime | undefined {
     const [, whole = '', fraction = ''] = NUMBER.exec(text) ?? [];
     this.#unit ??= UNITS.find(({ digits }) => isDate(Number(whole) / 10 ** digits)) ?? 'unknown';
     if (this.#unit === 'unknown') {
-      // A fraction leaves open which unit it is, and only the order of these numbers counts.
+      // The unit is unknown, and only the order of these numbers counts. So the whole part is taken
+      // as nanoseconds.
       const count = Number(whole);
       return {
         epoch: 'unknown',
@@ -305,12 +332,18 @@ export class LogTimes {
   }
 }
 
+const epochOfDate = (year: string | undefined, offset: number | undefined): Epoch => {
+  if (year === undefined) return 'yearless';
+  return offset === undefined ? 'local' : 'utc';
+};
+
+/** The place of a matched time, including the name of a zone right after it. */
 const withZoneName = ({ index, input, 0: time }: RegExpExecArray): TimeInText => {
   const end = index + time.length;
   return { from: index, to: end + (ZONE_AFTER_TIME.exec(input.slice(end))?.[0].length ?? 0) };
 };
 
-const isDate = (seconds: number): boolean => seconds > EARLIEST && seconds < LATEST;
+const isDate = (seconds: number): boolean => seconds > EARLIEST_SECONDS && seconds < LATEST_SECONDS;
 
 /** Minutes east of Greenwich, if the time names its zone. */
 const offsetOf = ({

@@ -1,4 +1,10 @@
-/** Time zones by name or offset. */
+/**
+ * Time zone arithmetic for the times in logs. A zone is a name such as `Europe/Berlin`, or an
+ * offset such as `+01:00`.
+ *
+ * A `wall` time is what a clock in the zone shows, encoded as milliseconds since 1970 as if it were
+ * UTC.
+ */
 import { UsageError } from '../../model/errors.ts';
 import { isoDate } from '../../model/time.ts';
 
@@ -13,7 +19,10 @@ const formatIn = (zone: string): Intl.DateTimeFormat => {
   return format;
 };
 
-/** @throws UsageError if there is no such zone */
+/**
+ * Checks the value of `--zone`, and returns its canonical name.
+ * @throws UsageError if there is no such zone
+ */
 export const timeZone = (name: string): string => {
   if (OFFSET.test(name)) return name;
   try {
@@ -27,11 +36,11 @@ export const timeZone = (name: string): string => {
 
 const HOUR = 3_600_000;
 const DAY = 86_400_000;
-/** By zone and quarter of an hour, since to ask takes longer than to read a line. */
+/** A cache by zone and quarter of an hour, since asking `Intl` takes longer than reading a line. */
 const offsets = new Map<string, number>();
 const MOST_OFFSETS = 10_000;
 
-/** Minutes east of Greenwich at a moment, in milliseconds since 1970. */
+/** The zone's offset in minutes east of Greenwich, at a moment given in milliseconds since 1970. */
 const offsetAt = (zone: string, millis: number): number => {
   const name = `${zone} ${Math.floor((4 * millis) / HOUR)}`;
   const known = offsets.get(name);
@@ -52,22 +61,20 @@ const readOffset = (zone: string, millis: number): number => {
   return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));
 };
 
-/**
- * Minutes east of Greenwich when clocks in this zone show the given time, which is written as if it
- * were UTC.
- */
+/** The zone's offset in minutes east of Greenwich when its clocks show this wall time. */
 export const offsetIn = (zone: string, wall: number): number => {
   const guess = offsetAt(zone, wall);
   return offsetAt(zone, wall - guess * 60_000);
 };
 
-/** What clocks in this zone show at a moment, written as if it were UTC. */
+/** The wall time in this zone at a moment given in milliseconds since 1970. */
 export const wallClockIn = (zone: string, millis: number): number =>
   millis + offsetAt(zone, millis) * 60_000;
 
 /**
- * Whether clocks that show this time, written as if it were UTC, may show it again an hour later.
- * Without a zone, it may be one of Europe or America.
+ * Whether this wall time may fall in the hour that is repeated when summer time ends. Without a
+ * zone, the rules of Europe (the last Sunday of October) and North America (the first Sunday of
+ * November) are both assumed.
  */
 export const mayComeTwice = (wall: number, zone: string | undefined): boolean => {
   if (zone !== undefined) {

@@ -1,4 +1,8 @@
-/** Zone names that a log has beside its times, and that do not settle their offset. */
+/**
+ * Abbreviations of time zones that appear beside the times in logs, but do not settle their offset.
+ * For example, CST is used in both Chicago and China. A time with such a name can be compared with
+ * other times only if they have the same name, or if the user's `--zone` fits it.
+ */
 
 /**
  * The hours east of Greenwich that each name may mean. Some are shared by several zones, and others
@@ -45,6 +49,6 @@ const MEANINGS: Readonly<Record<string, readonly number[]>> = {
 
 export const UNCERTAIN_ZONES = Object.keys(MEANINGS);
 
-/** Whether this name may stand for an offset in minutes. */
+/** Whether this name may stand for this offset, which is in minutes east of Greenwich. */
 export const mayMean = (name: string, offset: number | undefined): boolean =>
   MEANINGS[name]?.some((hours) => 60 * hours === offset) ?? false;

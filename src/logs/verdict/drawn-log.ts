@@ -1,6 +1,8 @@
 /**
- * Writes what happened around the overlaps in people's logs as a history, so that every report can
- * draw it.
+ * Converts what was found in the user's logs into a history, which is the file of events that a
+ * chaos run writes. The reports that draw a run's timeline can then draw the logs too. The history
+ * has only the `enter` and `exit` events around the overlaps, or the last ones if there is no
+ * overlap.
  */
 
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../../model/event.ts';
@@ -10,13 +12,16 @@ import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 export interface DrawnLog {
-  /** The same result, with the lines of this history. */
+  /** The same result, but its findings refer to the lines of this history. */
   readonly result: RunResult;
   /** Lines of JSON. */
   readonly history: string;
 }
 
-/** Nothing is known of the lock, and it is expected to hold. */
+/**
+ * The `begin` event with which every history starts. Logs have no scenario, servers or seed, so
+ * most fields are empty. The lock is expected to have no violations.
+ */
 const beginOf = (
   { calendar, span, logs }: JudgedLogs,
   contenders: readonly string[],
@@ -53,16 +58,21 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
     ...(exit ? [{ who, key, type: 'exit' as const, line: exit }] : []),
   ]);
   const inOrder = marks.toSorted((one, other) => compare(judged, one.line, other.line));
-  const seqs = new Map<string, number>();
+  const lastSeqByWorker = new Map<string, number>();
   const events = inOrder.map(({ who, key, type, line }): HistoryEvent => {
-    const seq = (seqs.get(who) ?? 0) + 1;
-    seqs.set(who, seq);
+    const seq = (lastSeqByWorker.get(who) ?? 0) + 1;
+    lastSeqByWorker.set(who, seq);
     return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
   });
+  // Maps a line of a log to its line in the history, whose line 1 is the `begin` event.
   const lineOf = new Map(
     inOrder.map(({ line }, index) => [`${judged.logs[line.log]?.name}:${line.line}`, index + 2]),
   );
-  const begin = beginOf(judged, [...seqs.keys()], [...new Set(excerpt.map(({ key }) => key))]);
+  const begin = beginOf(
+    judged,
+    [...lastSeqByWorker.keys()],
+    [...new Set(excerpt.map(({ key }) => key))],
+  );
   return {
     result: {
       ...result,

@@ -1,4 +1,11 @@
-/** Says in words what was found in the logs of other programs. */
+/**
+ * Writes the sentences with which `check` reports what it found in the user's logs. There is one
+ * method for each kind of finding:
+ * - an overlap: two workers were in the critical section of one lock at once;
+ * - a repeat: a job ran twice in one period;
+ * - a doubt: the logs leave open whether there was an overlap;
+ * - disorder: the lines cannot be put in order at all.
+ */
 
 import { EVER } from '../../model/period.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -10,7 +17,7 @@ import type { LogLine } from '../time/chronology.ts';
 import type { Epoch } from '../time/log-times.ts';
 import { LONGEST_MESSAGE } from '../wording/field-values.ts';
 
-/** Coarser times give a length from … to. */
+/** If times are this coarse (100 ms) or coarser, the length of an overlap is given as a range. */
 const COARSE: Nanos = 1e8;
 
 export class LogWords {
@@ -67,6 +74,7 @@ export class LogWords {
     return count === 1 ? text : `${text} The same is true of ${plural(count - 1, 'other hold')}.`;
   }
 
+  /** For a line that may be a lock event, but was not read as one. */
   missed(line: LogLine): string {
     return asSentence(
       `${this.where(line)} may be a lock event, but it is cut off or written differently from the others. Repair it, or name the lines that count with --enter and --exit.`,
@@ -85,7 +93,10 @@ export class LogWords {
     );
   }
 
-  /** The shortest time between two holders. */
+  /**
+   * Describes the shortest time between one holder and the next. Undefined if there is none, or the
+   * logs have no times.
+   */
   get closest(): string | undefined {
     const { finder, chronology } = this.#judged;
     const { closest } = finder;
@@ -169,6 +180,7 @@ export class LogWords {
       : `for ${duration(millis(Math.max(1e6, length - precision)))} to ${duration(millis(length + precision))}`;
   }
 
+  /** Describes the first case of a kind of doubt, given the one or two holds that it is about. */
   #firstDoubt(kind: Doubt['kind'], first: LoggedHold, second: LoggedHold | undefined): string {
     const { clockError } = this.#judged.chronology;
     const who = first.who;
@@ -211,12 +223,14 @@ const whyIncomparable = (epochs: readonly Epoch[]): string => {
   return 'some have a time zone, and some have none. Say which: --zone Europe/Berlin.';
 };
 
+/** Capitalises a leading `line 7`. The name of a file or worker keeps its case. */
 const asSentence = (text: string): string =>
   text.startsWith('line ') ? `L${text.slice(1)}` : text;
 
 /** Some logs are about one lock without a name. */
 const keyInWords = (key: string): string => (key === '' ? 'The work' : key);
 
+/** Such as ` of orders`, with a leading space. Empty for a lock without a name. */
 const ofKey = (key: string | undefined, before = ' of'): string =>
   key === undefined || key === '' ? '' : `${before} ${key}`;
 

@@ -1,4 +1,8 @@
-/** What was read in the logs of other programs, so that a wrong guess is seen at once. */
+/**
+ * Writes the first lines of the report of `check`. They say what was read in the user's logs
+ * (lines, times, workers and locks), and which fields were taken for the worker and the lock. Much
+ * of that is guessed, so the user must be able to see a wrong guess at once.
+ */
 
 import { list, plural } from '../../model/phrases.ts';
 import { ADDED } from '../formats/log-record.ts';
@@ -8,7 +12,9 @@ import { hasEvents } from '../sources/log-source.ts';
 import { isOfOneDay } from './log-findings.ts';
 
 export interface LogOverview {
-  /** Logs, lines, times, workers and locks. */
+  /**
+   * Short phrases about the logs, their times, the workers and the locks, such as `workers w1, w2`.
+   */
   readonly parts: readonly string[];
   /** How each kind of log was read. */
   readonly readings: readonly string[];
@@ -69,20 +75,25 @@ const namesInWords = (what: string, { first, count, isCut }: SomeNames): string 
     : `${isCut ? 'more than ' : ''}${plural(count, what)} (${names}, …)`;
 };
 
+/**
+ * Such as `read as pino: the worker is hostname and the lock is key`. A log that two programs wrote
+ * in different ways gets two lines.
+ */
 const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
   if (format !== 'records') return [`read as ${formatName}`];
   const sources = wording.sources.filter(hasEvents).map(({ name }) => name);
   const what = sources.length > 0 ? `${list(sources)} (${formatName})` : formatName;
   return roles.map(({ change, key, who }, index) => {
-    const isField = fields.includes(change);
     return `${index === 0 ? `read as ${what}` : 'and other lines'}: ${list([
       `the worker is ${who.length === 0 ? 'not named' : who.join(' plus ')}`,
       `the lock ${key === undefined ? 'has no name' : `is ${key}`}`,
-      ...(isField
-        ? [`${change} says what happened`]
-        : change === ADDED.asked.change
-          ? [`your options say what happened`]
-          : []),
+      ...changeFieldInWords(change, fields),
     ])}`;
   });
+};
+
+/** Says what tells an acquire from a release, unless it is simply the sentence in each line. */
+const changeFieldInWords = (change: string, fields: readonly string[]): string[] => {
+  if (fields.includes(change)) return [`${change} says what happened`];
+  return change === ADDED.asked.change ? ['your options say what happened'] : [];
 };

@@ -1,4 +1,12 @@
-/** Comes to a verdict on the logs of other programs, in the form that a run's has. */
+/**
+ * Turns the facts that `judgeLogs` collected from the user's logs into a verdict. It has the same
+ * form as the result of a chaos run, so that the same reports can show it.
+ *
+ * There are two checks. `mutual-exclusion` fails on an overlap: more holds of one lock at once than
+ * it allows, where a hold is a worker's time in the critical section. `once-per` fails on a repeat:
+ * a job that ran twice in one period. A doubt is anything that leaves the answer open, such as a
+ * missing line, and it prevents a pass.
+ */
 
 import { judge } from '../../judge/verdict/judge.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -46,7 +54,9 @@ export const quotedLines = ({
   ),
 ];
 
-/** The first few on keys that were taken as locks. */
+/**
+ * For the output of Redis' MONITOR: the first few commands on a lock's key whose effect is unknown.
+ */
 const unknownCommands = (
   logs: JudgedLogs['logs'],
 ): { readonly key: string; readonly line: LogLine }[] =>
@@ -77,9 +87,9 @@ export const logVerdict = ({
   openQuestion,
   version,
 }: LogVerdictOptions): RunResult => {
-  const { finder, repeats, logs } = judged;
+  const { repeats, logs } = judged;
   const words = new LogWords(judged);
-  const find = (text: string, lines: readonly LogLine[], rest: Partial<Finding> = {}): Finding => ({
+  const makeFinding: MakeFinding = (text, lines, rest = {}) => ({
     check: 'mutual-exclusion',
     text,
     contenders: [],
@@ -90,62 +100,17 @@ export const logVerdict = ({
     ...rest,
   });
   const doubts = [
-    ...doubtsOf(judged, words, find),
-    ...(openQuestion === undefined ? [] : [find(openQuestion, [])]),
+    ...doubtsOf(judged, words, makeFinding),
+    ...(openQuestion === undefined ? [] : [makeFinding(openQuestion, [])]),
   ];
-  const isReadable = !judged.disorder && unnamedLock(judged) === undefined;
-  const overlaps = isReadable
-    ? finder.overlaps.filter(
-        (overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap),
-      )
-    : [];
-  const violations = overlaps.map(
-    (overlap): Finding =>
-      find(words.overlap(overlap), linesOfOverlap(overlap), {
-        class: overlap.isOverrun ? 'overrun' : 'split-brain',
-        key: overlap.holds[0]?.key ?? '',
-        contenders: overlap.holds.map(({ who }) => who),
-        from: overlap.from,
-        to: overlap.to,
-        counts: objectionTo(judged, overlap) === undefined,
-        ...objectionTo(judged, overlap),
-      }),
-  );
-  const isViolated = violations.some(({ counts }) => counts);
-  const exclusion: CheckResult = {
-    name: 'mutual-exclusion',
-    verdict: isViolated
-      ? 'fail'
-      : doubts.length > 0 || violations.length > 0
-        ? 'inconclusive'
-        : finder.holds > 0 && !hasOnlyStarts(judged)
-          ? 'pass'
-          : 'info',
-    measured: isViolated
-      ? { what: plural(finder.overlapCount, 'overlap'), value: lengthOf(finder.longest) }
-      : {
-          what: 'holds compared',
-          value:
-            doubts.length > 0 || hasOnlyStarts(judged)
-              ? 'not certain'
-              : `${finder.holds}, none overlap`,
-        },
-    values: {
-      holds: finder.holds,
-      ...Object.fromEntries(OVERLAP_CLASSES.map((name) => [name, 0])),
-      'split-brain': finder.overlapCount - finder.overrunCount,
-      overrun: finder.overrunCount,
-      indeterminate: finder.doubts.length,
-      longestMillis: finder.longest
-        ? Math.round(millis(finder.longest.to - finder.longest.from))
-        : 0,
-    },
-    findings: isViolated ? violations : [...violations, ...doubts],
-  };
-  const checks = [
-    exclusion,
-    ...(repeats ? [isReadable ? oncePer(judged, words, find) : ONCE_PER_UNKNOWN] : []),
-  ];
+  // Nothing is certain if the order of the lines or the name of the lock is in doubt.
+  const isReadable = !judged.disorder && unnamedLockDoubt(judged) === undefined;
+  const violations = isReadable ? overlapFindings(judged, words, makeFinding) : [];
+  const exclusion = exclusionCheck(judged, violations, doubts);
+  const checks = [exclusion];
+  if (repeats) {
+    checks.push(isReadable ? oncePerCheck(judged, words, makeFinding) : ONCE_PER_UNKNOWN);
+  }
   const damage = logs.flatMap(({ broken, name }) =>
     broken.slice(0, 10).map((line) => ({
       kind: 'unreadable' as const,
@@ -175,7 +140,7 @@ export const logVerdict = ({
     exitCode,
     checks,
     outcome:
-      found.length > 0 ? found.slice(0, 3) : verdict === 'holds' ? passInWords(judged, words) : [],
+      found.length === 0 && verdict === 'holds' ? passInWords(judged, words) : found.slice(0, 3),
     ...(found[0] !== undefined && { inShort: found[0] }),
     doubts: judgement.doubts,
     phases: [],
@@ -186,10 +151,70 @@ export const logVerdict = ({
   };
 };
 
-type Find = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
+/** Makes a finding that quotes these lines. It counts as a violation only if `rest` says so. */
+type MakeFinding = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
+
+const overlapFindings = (
+  judged: JudgedLogs,
+  words: LogWords,
+  makeFinding: MakeFinding,
+): Finding[] =>
+  judged.finder.overlaps
+    .filter((overlap) => !isInRepeatedHour(judged, overlap) && !isUnknownKey(judged, overlap))
+    .map((overlap) => {
+      const objection = objectionTo(judged, overlap);
+      return makeFinding(words.overlap(overlap), linesOfOverlap(overlap), {
+        class: overlap.isOverrun ? 'overrun' : 'split-brain',
+        key: overlap.holds[0]?.key ?? '',
+        contenders: overlap.holds.map(({ who }) => who),
+        from: overlap.from,
+        to: overlap.to,
+        counts: objection === undefined,
+        ...objection,
+      });
+    });
+
+const exclusionCheck = (
+  judged: JudgedLogs,
+  violations: readonly Finding[],
+  doubts: readonly Finding[],
+): CheckResult => {
+  const { finder } = judged;
+  const name = 'mutual-exclusion';
+  const values = {
+    holds: finder.holds,
+    ...Object.fromEntries(OVERLAP_CLASSES.map((overlapClass) => [overlapClass, 0])),
+    'split-brain': finder.overlapCount - finder.overrunCount,
+    overrun: finder.overrunCount,
+    indeterminate: finder.doubts.length,
+    longestMillis: finder.longest ? Math.round(millis(finder.longest.to - finder.longest.from)) : 0,
+  };
+  if (violations.some(({ counts }) => counts)) {
+    const measured = {
+      what: plural(finder.overlapCount, 'overlap'),
+      value: lengthOf(finder.longest),
+    };
+    return { name, verdict: 'fail', measured, values, findings: violations };
+  }
+  const findings = [...violations, ...doubts];
+  const verdictWithoutFindings = finder.holds > 0 && !hasOnlyStarts(judged) ? 'pass' : 'info';
+  const isUncertain = doubts.length > 0 || hasOnlyStarts(judged);
+  return {
+    name,
+    verdict: findings.length > 0 ? 'inconclusive' : verdictWithoutFindings,
+    measured: {
+      what: 'holds compared',
+      value: isUncertain ? 'not certain' : `${finder.holds}, none overlap`,
+    },
+    values,
+    findings,
+  };
+};
 
 /**
- * Two locks that are taken for one look like an overlap. If nothing met, their names do not matter.
+ * A field that may name the lock in logs that were read as if they had only one. That matters
+ * because two locks that are taken for one look like an overlap. Undefined if there is no such
+ * field, or if nothing was found that it could explain.
  */
 export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] =>
   finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0 ||
@@ -199,7 +224,7 @@ export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['pos
         matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
       )[0];
 
-const unnamedLock = (judged: JudgedLogs): string | undefined => {
+const unnamedLockDoubt = (judged: JudgedLogs): string | undefined => {
   const field = possibleKeyOf(judged)?.field;
   return (
     field &&
@@ -207,16 +232,20 @@ const unnamedLock = (judged: JudgedLogs): string | undefined => {
   );
 };
 
+/** Whether a Redis command with an unknown effect touched the lock of this overlap. */
 const isUnknownKey = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
   logs.some((log) => log.unknownCommands.has(holds[0]?.key ?? ''));
 
 const HOUR = nanos(3_600_000);
 const DAY = 24 * HOUR;
 /** Swapping day and month moves a date by at least this much. */
-const SWAP = 26 * DAY;
+const DAY_MONTH_SWAP = 26 * DAY;
 const HALF_YEAR = 183 * DAY;
 
-/** Where an hour came twice, two holds with the same times may have been an hour apart. */
+/**
+ * When summer time ends, one hour comes twice. Two holds with the same times may then have been an
+ * hour apart.
+ */
 const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): boolean =>
   logs.some(
     ({ hourTwice }) =>
@@ -224,10 +253,10 @@ const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): bo
   );
 
 /**
- * A line that was put on the wrong day meets nobody. It shows in how much time the logs seem to
- * cover.
+ * A line that was put on the wrong day overlaps with nothing, and so may hide a violation. The sign
+ * of it is that logs with incomplete dates seem to cover a long time.
  */
-const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
+const uncertainDayDoubts = ({ logs, span }: JudgedLogs): string[] => {
   const length = span ? span[1].at - span[0].at : 0;
   if (length >= DAY && logs.some(({ reading }) => reading.epoch === 'daytime')) {
     return [
@@ -238,7 +267,7 @@ const uncertainDays = ({ logs, span }: JudgedLogs): string[] => {
     return [`These dates have no year, and may pass New Year. ${WRITE_DATES}`];
   }
   const ambiguous = logs.find(({ hasAmbiguousDates }) => hasAmbiguousDates);
-  return ambiguous && length >= SWAP
+  return ambiguous && length >= DAY_MONTH_SWAP
     ? [
         `The dates of ${ambiguous.name} do not say whether the day or the month comes first. ${WRITE_DATES}`,
       ]
@@ -252,19 +281,28 @@ const hasOnlyStarts = ({ repeats, finder }: JudgedLogs): boolean =>
 const REDELIVERED =
   'A job was handed out again, and no line says that it had failed. It ran twice unless the first worker dropped it. Add the lines up to the end of both runs.';
 
-/** Disorder may have caused all other doubts, so it is reported alone. */
-const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Finding[] => {
+/**
+ * All that leaves the verdict open. A problem with the order of lines or the name of the lock may
+ * have caused all other doubts, so it is reported alone.
+ */
+const doubtsOf = (
+  judged: JudgedLogs,
+  words: LogWords,
+  makeFinding: MakeFinding,
+): readonly Finding[] => {
   const { disorder, logs, finder } = judged;
-  if (disorder) return [find(words.disorder(disorder), 'lines' in disorder ? disorder.lines : [])];
-  const unnamed = unnamedLock(judged);
-  if (unnamed !== undefined) return [find(unnamed, [])];
+  if (disorder) {
+    return [makeFinding(words.disorder(disorder), 'lines' in disorder ? disorder.lines : [])];
+  }
+  const unnamed = unnamedLockDoubt(judged);
+  if (unnamed !== undefined) return [makeFinding(unnamed, [])];
   const lateLines = logs.flatMap(({ late }, log) => {
     if (!late) return [];
     const [line, before] = [late.line, late.predecessor].map((number) =>
       words.where({ log, line: number, at: 0 }),
     );
     const text = `${line?.replace(/^line/, 'Line')} is ${duration(millis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
-    return find(text, [lateLine(log, late)]);
+    return makeFinding(text, [lateLine(log, late)]);
   });
   if (lateLines.length > 0) return lateLines;
   const twice = logs.flatMap(({ hourTwice }, log) =>
@@ -272,45 +310,49 @@ const doubtsOf = (judged: JudgedLogs, words: LogWords, find: Find): readonly Fin
   )[0];
   if (twice) {
     return [
-      find(
+      makeFinding(
         `Summer time ended on ${judged.calendar.day(twice)}, and one hour came twice. These times name no zone, so they may mean either. Check the lines before and after that hour separately.`,
         [],
       ),
     ];
   }
   const unread = [
-    ...uncertainDays(judged).map((text) => find(text, [])),
+    ...uncertainDayDoubts(judged).map((text) => makeFinding(text, [])),
     ...logs.flatMap(({ tooLong }, log) =>
-      tooLong === undefined ? [] : find(words.tooLong({ log, line: tooLong, at: 0 }), []),
+      tooLong === undefined ? [] : makeFinding(words.tooLong({ log, line: tooLong, at: 0 }), []),
     ),
-    ...unknownCommands(logs).map(({ key, line }) => find(words.unknownCommand(line, key), [line])),
-    ...judged.missed.map((line) => find(words.missed(line), [line])),
+    ...unknownCommands(logs).map(({ key, line }) =>
+      makeFinding(words.unknownCommand(line, key), [line]),
+    ),
+    ...judged.missed.map((line) => makeFinding(words.missed(line), [line])),
   ];
-  if (judged.redelivery) return [...unread, find(REDELIVERED, judged.redelivery)];
+  if (judged.redelivery) return [...unread, makeFinding(REDELIVERED, judged.redelivery)];
   if (
     hasOnlyStarts(judged) ||
     hasOnlyCopies(judged) ||
     (finder.exits === 0 && finder.holds > 1 && judged.workers.count === 1)
   ) {
-    return [...unread, ...oneSided(judged).map((text) => find(text, []))];
+    return [...unread, ...oneSided(judged).map((text) => makeFinding(text, []))];
   }
   if (finder.holds > 0 && judged.workers.count === 1 && judged.workers.first[0] === '') {
     return [
-      find(
+      makeFinding(
         "These lines do not say which worker it was. Name the field that does, such as --who hostname; or give each worker's log as a file of its own.",
         [],
       ),
     ];
   }
   return [
-    ...finder.doubts.map((doubt) => find(words.doubt(doubt), doubt.holds.flatMap(linesOfHold))),
+    ...finder.doubts.map((doubt) =>
+      makeFinding(words.doubt(doubt), doubt.holds.flatMap(linesOfHold)),
+    ),
     ...unread,
-    ...[...unreadLogs(judged), ...oneSided(judged)].map((text) => find(text, [])),
+    ...[...unreadLogDoubts(judged), ...oneSided(judged)].map((text) => makeFinding(text, [])),
   ];
 };
 
 /** A log without a lock event may be of a program that has other words for them. */
-const unreadLogs = ({ logs }: JudgedLogs): string[] => {
+const unreadLogDoubts = ({ logs }: JudgedLogs): string[] => {
   const understood = new Set(
     logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])),
   );
@@ -328,7 +370,10 @@ const unreadLogs = ({ logs }: JudgedLogs): string[] => {
   ];
 };
 
-/** The doubt about the order or the names of the locks is reported once, with mutual exclusion. */
+/**
+ * The result of `once-per` if the order of lines or the name of the lock is in doubt. That doubt is
+ * reported once, under mutual exclusion.
+ */
 const ONCE_PER_UNKNOWN: CheckResult = {
   name: 'once-per',
   verdict: 'info',
@@ -337,10 +382,14 @@ const ONCE_PER_UNKNOWN: CheckResult = {
   findings: [],
 };
 
-const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckResult => {
+const oncePerCheck = (
+  { repeats }: JudgedLogs,
+  words: LogWords,
+  makeFinding: MakeFinding,
+): CheckResult => {
   const { repeats: all = [], count = 0, close, zoneDependent, period } = repeats ?? {};
   const findings = all.map((repeat) =>
-    find(
+    makeFinding(
       words.repeat(repeat),
       repeat.turns.map(({ enter }) => enter),
       {
@@ -354,16 +403,17 @@ const oncePer = ({ repeats }: JudgedLogs, words: LogWords, find: Find): CheckRes
   const uncertain = zoneDependent ?? close;
   const doubts = uncertain
     ? [
-        find(
+        makeFinding(
           zoneDependent ? words.zoneDependentRepeat(uncertain) : words.closeRepeat(uncertain),
           uncertain.turns.map(({ enter }) => enter),
           { check: 'once-per' },
         ),
       ]
     : [];
+  const verdictWithoutRepeats = uncertain ? 'inconclusive' : 'pass';
   return {
     name: 'once-per',
-    verdict: count > 0 ? 'fail' : uncertain ? 'inconclusive' : 'pass',
+    verdict: count > 0 ? 'fail' : verdictWithoutRepeats,
     measured: {
       what: period === EVER ? 'once per job' : `once per ${period?.words}`,
       value: count > 0 ? `${plural(count, 'time')} more than once` : 'never more often',
@@ -378,7 +428,7 @@ const lengthOf = (longest: LoggedOverlap | undefined): string =>
     ? `the longest for ${duration(millis(longest.to - longest.from))}`
     : 'two holders at once';
 
-/** Why an overlap may not be one. */
+/** Why an overlap may not be real. Undefined if it is certain. */
 const objectionTo = (
   judged: JudgedLogs,
   overlap: LoggedOverlap,
@@ -427,6 +477,7 @@ const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): st
     : [];
 };
 
+/** The sentences of a pass: what was compared, and what the pass does not show. */
 const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   const { finder, repeats, workers, haveRivals } = judged;
   const [only] = workers.count === 1 ? workers.first : [];

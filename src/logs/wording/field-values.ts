@@ -1,5 +1,10 @@
 /**
- * Reads fields such as `event` or `msg`, whose value is the name of an event or a short message.
+ * Reads the value of a log field such as `event` or `msg`, which is the name of an event or a short
+ * message, and says what change it states. `lock.acquired` states `enter`: the worker has entered
+ * the critical section. `RELEASE` states `exit`.
+ *
+ * A value is explicit if it is clearly about a lock, and vague if it may be about anything, as
+ * `got request` is.
  */
 import { plainStatementIn } from './plain-wording.ts';
 import type { LoggedChange } from './statement.ts';
@@ -17,7 +22,7 @@ import {
 } from './vocabulary.ts';
 
 /** With one of these in the name of an event, nothing has changed yet, or never will. */
-const UNDONE = new Set([
+const NO_CHANGE_WORDS = new Set([
   ...DENIALS,
   ...REVERSALS,
   ...OTHER_LOCKS,
@@ -27,25 +32,34 @@ const UNDONE = new Set([
   ),
 ]);
 
-/** Longer values are sentences. */
+/** A value with more words or characters is a sentence, and not the name of an event. */
 const MOST_WORDS = 4;
-const LONGEST = 60;
+const LONGEST_EVENT_NAME = 60;
 /** A message that is longer is read only this far. */
 export const LONGEST_MESSAGE = 8_192;
 
-/** `lock.acquired`, `ACQUIRE` and `got request` all name a change. */
+/**
+ * The change that the name of an event states, as `lock.acquired`, `ACQUIRE` and `got request` all
+ * do. Undefined if it states none.
+ */
 export const changeInField = (value: string): LoggedChange | undefined => {
-  const words = value.length > LONGEST ? [] : wordsIn(value);
-  if (words.length > MOST_WORDS || words.some((word) => UNDONE.has(word)) || value.includes('0/')) {
+  const words = value.length > LONGEST_EVENT_NAME ? [] : wordsIn(value);
+  // `0/` is part of a failure such as `acquired 0/3`.
+  if (
+    words.length > MOST_WORDS ||
+    words.some((word) => NO_CHANGE_WORDS.has(word)) ||
+    value.includes('0/')
+  ) {
     return undefined;
   }
   const changes = words.map((word) => VERBS.get(word) ?? BASE_VERBS.get(word));
   if (changes.includes('exit')) return 'exit';
+  // A leader that has lost its leadership stops. A worker that has lost a lock may work on.
   if (words.includes('lost')) return words.includes('leadership') ? 'exit' : 'inside';
   return changes.includes('enter') || words.join() === 'lock' ? 'enter' : undefined;
 };
 
-const explicitIn = (value: string): LoggedChange | undefined => {
+const explicitChangeIn = (value: string): LoggedChange | undefined => {
   const statement =
     value.length > LONGEST_MESSAGE
       ? plainStatementIn(value.slice(0, LONGEST_MESSAGE))
@@ -53,9 +67,9 @@ const explicitIn = (value: string): LoggedChange | undefined => {
   return statement?.isVague || statement?.isIfHeld ? undefined : statement?.change;
 };
 
-/** The same in a field that may have a whole sentence. */
+/** The change that a value states, whether it is a whole sentence or the name of an event. */
 export const changeInMessage = (value: string): LoggedChange | undefined =>
-  explicitIn(value) ?? changeInField(value);
+  explicitChangeIn(value) ?? changeInField(value);
 
 /**
  * Whether a value with a verb may be about anything: `got request`, `connection released`. A verb
@@ -67,10 +81,13 @@ export const isVague = (value: string): boolean => {
   );
   const isEventName =
     !value.trim().includes(' ') && words.some((word) => NOUNS.has(word) || word === 'resource');
-  return words.length > 1 && !isEventName && explicitIn(value) === undefined;
+  return words.length > 1 && !isEventName && explicitChangeIn(value) === undefined;
 };
 
-/** `got 5 rows` and `3 rows left` are no lock events, even beside the name of a lock. */
+/**
+ * Whether a text counts things. `got 5 rows` and `3 rows left` are no lock events, even beside the
+ * name of a lock.
+ */
 export const isCount = (text: string): boolean =>
   /\b(?:got|took|returned|dropped) \d+ ?[a-z]*s\b|\b\d+ [a-z]+s (?:left|returned|dropped)\b/i.test(
     text,

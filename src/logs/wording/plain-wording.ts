@@ -1,6 +1,11 @@
 /**
- * Reads the only sentences that decide by themselves: `acquired lock X` and `lock X acquired`, with
- * nothing that could turn them round.
+ * Recognises log messages that say plainly what happened to a lock, such as `acquired lock orders`
+ * or `lock orders released`. Only such messages decide a verdict without options from the user.
+ *
+ * The message is split into tokens, and each of `FORMS` is tried at each token. A match is dropped
+ * if the words around it may negate it, as in `has not acquired lock orders`. The result is a
+ * `Statement`, whose change is `enter` for an acquire, `exit` for a release, or `inside` for a
+ * worker that is still at work.
  */
 import type { LoggedChange, Statement } from './statement.ts';
 import { type Token, tokensOf, wordSet } from './tokens.ts';
@@ -23,7 +28,10 @@ import {
 
 type Tokens = readonly Token[];
 
-/** A statement whose ends and names are places among the tokens. */
+/**
+ * A statement that is still described by indexes of tokens: its first and last token, and those
+ * that name the lock.
+ */
 interface Phrase extends Pick<Statement, 'isVague' | 'isKind' | 'isLeading' | 'isIfHeld'> {
   readonly change: LoggedChange;
   readonly first: number;
@@ -33,12 +41,18 @@ interface Phrase extends Pick<Statement, 'isVague' | 'isKind' | 'isLeading' | 'i
 
 const wordAt = (tokens: Tokens, at: number): string => tokens[at]?.word ?? '';
 
-const skip = (tokens: Tokens, from: number, words: ReadonlySet<string>): number => {
+/**
+ * The index of the first token from `from` on that is none of these words. At most six are skipped.
+ */
+const skipWords = (tokens: Tokens, from: number, words: ReadonlySet<string>): number => {
   let at = from;
   while (at < from + 6 && words.has(wordAt(tokens, at))) at += 1;
   return at;
 };
 
+/**
+ * Whether this token is a word for a lock, such as `mutex` or the `section` of `critical section`.
+ */
 const isNoun = (tokens: Tokens, at: number): boolean =>
   NOUNS.has(wordAt(tokens, at)) &&
   (wordAt(tokens, at) !== 'section' || wordAt(tokens, at - 1) === 'critical');
@@ -48,6 +62,10 @@ const UNITS = wordSet(
   'ms s sec secs seconds millis milliseconds minutes time times attempt attempts tries retries',
 );
 
+/**
+ * Whether this token can be the name of a lock. Anything in quotes can, and a duration or a count
+ * cannot.
+ */
 const isName = (tokens: Tokens, at: number): boolean => {
   const token = tokens[at];
   if (!token || token.isQuoted) return token !== undefined;
@@ -69,18 +87,19 @@ const isName = (tokens: Tokens, at: number): boolean => {
 };
 
 /**
- * The place of the name after a noun or verb: `lock for orders`, `Lock('orders')`,
- * `lock acquired (orders)`.
+ * The index of the name after a noun or verb, or an empty list if there is none: `lock for orders`,
+ * `Lock('orders')`, `lock acquired (orders)`.
  */
 const nameAfter = (tokens: Tokens, before: number): number[] => {
   if (tokens[before]?.endsSentence) return [];
-  const at = skip(tokens, before + 1, CONNECTORS);
+  const at = skipWords(tokens, before + 1, CONNECTORS);
   if (wordAt(tokens, at) === '(') {
     return isName(tokens, at + 1) && wordAt(tokens, at + 2) === ')' ? [at + 1] : [];
   }
   return isName(tokens, at) ? [at] : [];
 };
 
+/** The last token of a name, including its closing bracket. Without a name, it is `otherwise`. */
 const endOf = (tokens: Tokens, name: number | undefined, otherwise: number): number =>
   name === undefined ? otherwise : name + Number(wordAt(tokens, name - 1) === '(');
 
@@ -92,13 +111,14 @@ const changeOf = (verb: string, noun: string): LoggedChange | undefined =>
 const verbFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   const verb = wordAt(tokens, first);
   if ((!VERBS.has(verb) && !BASE_VERBS.has(verb)) || tokens[first]?.endsClause) return undefined;
-  const next = skip(tokens, first + 1, QUALIFIERS);
+  const next = skipWords(tokens, first + 1, QUALIFIERS);
+  // A word between the verb and the noun says what kind of lock it is: `released shipping lock`.
   const hasKind =
     !isNoun(tokens, next) &&
     !WEAK_VERBS.has(verb) &&
     isName(tokens, next) &&
     !tokens[next]?.endsClause;
-  const noun = hasKind ? skip(tokens, next + 1, QUALIFIERS) : next;
+  const noun = hasKind ? skipWords(tokens, next + 1, QUALIFIERS) : next;
   if (!isNoun(tokens, noun)) return undefined;
   const [name] = nameAfter(tokens, noun);
   const last = endOf(tokens, name, noun);
@@ -120,7 +140,7 @@ const verbFirst = (tokens: Tokens, first: number): Phrase | undefined => {
 const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   if (!isNoun(tokens, first)) return undefined;
   const names = nameAfter(tokens, first);
-  const verb = skip(tokens, endOf(tokens, names[0], first) + 1, AUXILIARIES);
+  const verb = skipWords(tokens, endOf(tokens, names[0], first) + 1, AUXILIARIES);
   const change = changeOf(wordAt(tokens, verb), wordAt(tokens, first));
   // `lock is locked` describes the lock, and `lock took 3 ms` the wait.
   if (
@@ -138,6 +158,7 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
 };
 
 const LOCKING = wordSet('locked unlocked unlocking');
+/** Before `locked`, these words show that it describes a state, or something other than a lock. */
 const STATES = wordSet("is are was still currently it's account user");
 const NAMED_AS_LOCK = /(?:^|[^a-z])(?:lock|mutex|lease)s?(?:[^a-z]|$)/i;
 
@@ -165,61 +186,73 @@ const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
     wordAt(tokens, verb).endsWith('ing') &&
     (wordAt(tokens, first) === 'not' || tokens[first]?.text === 'ERROR');
   if (!RELEASES.has(wordAt(tokens, verb)) || isOtherUse) return undefined;
-  const noun = skip(tokens, verb + 1, QUALIFIERS);
+  const noun = skipWords(tokens, verb + 1, QUALIFIERS);
   if (!isNoun(tokens, noun) && !wordAt(tokens, verb).startsWith('unlock')) return undefined;
   const before = isNoun(tokens, noun) ? noun : verb;
   const names = nameAfter(tokens, before);
   return { change: 'exit', first, last: names[0] ?? before, names, isIfHeld: true };
 };
 
-const leading = (tokens: Tokens, first: number): Phrase | undefined => {
+/** `became the leader`, `stopped leading` */
+const leadership = (tokens: Tokens, first: number): Phrase | undefined => {
   const [words, change] =
     LEADING.find(([all]) => all.every((word, at) => wordAt(tokens, first + at) === word)) ?? [];
   if (!words || !change) return undefined;
   return { change, first, last: first + words.length - 1, names: [], isLeading: true };
 };
 
-const FORMS = [failedRelease, nounFirst, verbFirst, verbAlone, leading];
-const JOINS = wordSet('and then but so');
-const ANSWERS = wordSet('false failed no 0');
+/**
+ * The forms of a statement, in the order in which they are tried. Each returns undefined if it does
+ * not begin at the given token.
+ */
+const FORMS = [failedRelease, nounFirst, verbFirst, verbAlone, leadership];
+const CONJUNCTIONS = wordSet('and then but so');
+const NEGATIVE_ANSWERS = wordSet('false failed no 0');
 
 /** The `May` of a date is no verb. */
 const isMonth = (tokens: Tokens, at: number): boolean =>
   wordAt(tokens, at) === 'may' && /^\d/.test(wordAt(tokens, at + 1));
 
-const isTurnedRound = (
+/**
+ * Whether a word such as `not` or `waiting` stands before the token `first`, in the same clause.
+ */
+const hasDenialBefore = (tokens: Tokens, first: number): boolean => {
+  for (let at = first - 1; at >= 0; at -= 1) {
+    if (tokens[at]?.endsClause || CONJUNCTIONS.has(wordAt(tokens, at))) return false;
+    if (DENIALS.has(wordAt(tokens, at)) && !isMonth(tokens, at)) return true;
+  }
+  return false;
+};
+
+/** Whether the words around a phrase may negate it, or show that it is about something else. */
+const isNegated = (
   tokens: Tokens,
   { change, first, last, names, isIfHeld }: Phrase,
   message: string,
 ): boolean => {
   if (OTHER_LOCKS.has(wordAt(tokens, first - 1))) return true;
   if (isIfHeld) return false;
-  for (
-    let at = first - 1;
-    at >= 0 && !tokens[at]?.endsClause && !JOINS.has(wordAt(tokens, at));
-    at -= 1
-  ) {
-    if (DENIALS.has(wordAt(tokens, at)) && !isMonth(tokens, at)) return true;
-  }
-  if (
-    names.some((at) =>
-      [REVERSALS, OTHER_THINGS, DENIALS].some((words) => words.has(wordAt(tokens, at))),
-    )
-  ) {
-    return true;
-  }
+  if (hasDenialBefore(tokens, first)) return true;
+  // `acquired lock failed`, `got lock request`
+  const hasFalseName = names.some((at) =>
+    [REVERSALS, OTHER_THINGS, DENIALS].some((words) => words.has(wordAt(tokens, at))),
+  );
+  if (hasFalseName) return true;
+  // `lock acquired = false`
   const answer = wordAt(tokens, last + (['=', ':'].includes(wordAt(tokens, last + 1)) ? 2 : 1));
   const isOtherThing =
     names.length === 0 &&
     OTHER_THINGS.has(wordAt(tokens, last + 1)) &&
     WEAK_VERBS.has(wordAt(tokens, first));
-  if (isOtherThing || ANSWERS.has(answer) || message.charAt((tokens[last]?.to ?? 0) - 1) === '?') {
-    return true;
-  }
+  const isQuestion = message.charAt((tokens[last]?.to ?? 0) - 1) === '?';
+  if (isOtherThing || NEGATIVE_ANSWERS.has(answer) || isQuestion) return true;
   return change !== 'exit' && tokens.some((_, at) => at > last && isReversal(tokens, at));
 };
 
-/** Neither `after waiting 2 s` nor `error=null` is one. `in 0/3 instances` is. */
+/**
+ * Whether this token says that an acquire failed. `in 0/3 instances` does, but `after waiting 2 s`
+ * and `error=null` do not.
+ */
 const isReversal = (tokens: Tokens, at: number): boolean =>
   wordAt(tokens, at).startsWith('0/') ||
   (REVERSALS.has(wordAt(tokens, at)) &&
@@ -230,14 +263,19 @@ const isReversal = (tokens: Tokens, at: number): boolean =>
 
 /** The memory address of an object, as Python's filelock writes it. */
 const ADDRESS = /^(?:\d{9,}|0x[\da-f]+)$/i;
-const MOST_WORDS = 4;
+const MOST_WORDS_AFTER_NAME = 4;
 
+/**
+ * The words after a statement that may continue the lock's name, such as `4711` in
+ * `lock for order 4711`.
+ */
 const wordsAfter = (tokens: Tokens, last: number): string[] => {
   const words: string[] = [];
   if (tokens[last]?.endsSentence) return words;
   for (
     let at = last + 1;
-    words.length < MOST_WORDS && (isName(tokens, at) || ['(', ':'].includes(wordAt(tokens, at)));
+    words.length < MOST_WORDS_AFTER_NAME &&
+    (isName(tokens, at) || ['(', ':'].includes(wordAt(tokens, at)));
     at += 1
   ) {
     if (isName(tokens, at)) words.push(tokens[at]?.text.replace(/^#/, '') ?? '');
@@ -259,7 +297,8 @@ const statementOf = (tokens: Tokens, { first, last, names, ...rest }: Phrase): S
   };
 };
 
-const STARTS = new Set([
+/** The words with which one of the forms can begin. */
+const FIRST_WORDS = new Set([
   ...NOUNS,
   ...VERBS.keys(),
   ...BASE_VERBS.keys(),
@@ -267,30 +306,38 @@ const STARTS = new Set([
   ...LEADING.map(([[word]]) => word),
 ]);
 
-const read = (message: string): Statement | undefined => {
+/** The first explicit phrase that begins at this token, or else the first vague one. */
+const phraseAt = (tokens: Tokens, at: number): Phrase | undefined => {
+  let vague: Phrase | undefined;
+  for (const form of FORMS) {
+    const phrase = form(tokens, at);
+    if (phrase && !phrase.isVague) return phrase;
+    vague ??= phrase;
+  }
+  return vague;
+};
+
+/**
+ * The first explicit phrase decides. A vague one, which has no word for a lock, is the last resort.
+ */
+const readStatement = (message: string): Statement | undefined => {
   const tokens = tokensOf(message);
   let vague: Phrase | undefined;
   for (let at = 0; at < tokens.length; at += 1) {
-    if (!STARTS.has(wordAt(tokens, at))) continue;
-    for (const form of FORMS) {
-      const phrase = form(tokens, at);
-      if (phrase?.isVague) {
-        vague ??= phrase;
-      } else if (phrase) {
-        return isTurnedRound(tokens, phrase, message) ? undefined : statementOf(tokens, phrase);
-      }
-    }
+    const phrase = FIRST_WORDS.has(wordAt(tokens, at)) ? phraseAt(tokens, at) : undefined;
+    if (phrase && !phrase.isVague) return unlessNegated(tokens, phrase, message);
+    vague ??= phrase;
   }
-  return (
-    inQuotes(tokens) ??
-    (vague && !isTurnedRound(tokens, vague, message) ? statementOf(tokens, vague) : undefined)
-  );
+  return statementInQuotes(tokens) ?? (vague && unlessNegated(tokens, vague, message));
 };
 
+const unlessNegated = (tokens: Tokens, phrase: Phrase, message: string): Statement | undefined =>
+  isNegated(tokens, phrase, message) ? undefined : statementOf(tokens, phrase);
+
 /** Some loggers put the whole message in quotes or brackets. */
-const inQuotes = (tokens: Tokens): Statement | undefined => {
+const statementInQuotes = (tokens: Tokens): Statement | undefined => {
   for (const { isQuoted, text, from } of tokens) {
-    const inner = isQuoted && text.includes(' ') ? read(text) : undefined;
+    const inner = isQuoted && text.includes(' ') ? readStatement(text) : undefined;
     if (inner && !inner.isVague) {
       return { ...inner, from: from + 1 + inner.from, to: from + 1 + inner.to };
     }
@@ -298,13 +345,13 @@ const inQuotes = (tokens: Tokens): Statement | undefined => {
   return undefined;
 };
 
-let latest: { readonly message: string; readonly statement: Statement | undefined } | undefined;
+let lastResult: { readonly message: string; readonly statement: Statement | undefined } | undefined;
 
 /**
- * A message is asked for twice in a row, as a sentence and as the value of its field, and read
- * once.
+ * What a message says plainly about a lock, or undefined if nothing. The last result is cached,
+ * since each message is looked at twice in a row: as a sentence, and as the value of its field.
  */
 export const plainStatementIn = (message: string): Statement | undefined => {
-  if (latest?.message !== message) latest = { message, statement: read(message) };
-  return latest.statement;
+  if (lastResult?.message !== message) lastResult = { message, statement: readStatement(message) };
+  return lastResult.statement;
 };

@@ -1,12 +1,20 @@
-/** What a line says about a lock. */
+/**
+ * The types for what a log message says about a lock. For example, `worker-2 acquired lock orders`
+ * has a statement with the change `enter` and the key `orders`. Statements are found by plain
+ * wording, by the templates of known programs, or by the user's own patterns.
+ */
 
 /**
- * `holds`: the worker has the lock now, even if the log lacks its entry. `inside`: a worker that
- * entered earlier is still at work. `outside`: the worker does not have the lock now. An earlier
- * hold ended at an unknown time. `refused`: it asked for the lock in vain.
+ * What a message says happened. A hold is the time that a worker spends in the critical section.
+ * - `enter`, `exit`: a hold begins or ends.
+ * - `holds`: the worker has the lock now, even if the log lacks its `enter`.
+ * - `inside`: a worker that entered earlier is still at work.
+ * - `outside`: the worker does not have the lock now. An earlier hold ended at an unknown time.
+ * - `refused`: the worker asked for the lock in vain.
  */
 export type LoggedChange = 'enter' | 'exit' | 'holds' | 'inside' | 'outside' | 'refused';
 
+/** A part of a text, from the offset `from` up to but not including `to`. */
 export interface Span {
   readonly from: number;
   readonly to: number;
@@ -32,8 +40,9 @@ export interface Statement extends Span {
   readonly isIfHeld?: true;
   /** An exit after which the job may run again. */
   readonly hasFailed?: true;
-  /** The known source whose message it is, and the other slots of that message. */
+  /** The name of the known program, such as Patroni, whose template matched. */
   readonly source?: string;
+  /** The values of that template's other slots, such as `who`. */
   readonly slots?: Readonly<Record<string, string>>;
 }
 

@@ -1,7 +1,11 @@
 /**
- * A message with slots, such as `Locked '{key}' until {*}`. `{*}` is any text. A named slot is one
- * word, or all that stands between quotes or brackets; `{key...}` may be several words. `{$}` is
- * the end of the message. Case and the number of spaces do not matter.
+ * Turns a template into a regular expression. A template describes a log message with slots for its
+ * variable parts, such as `Locked '{key}' until {*}`. Users write templates in `--enter` and
+ * `--exit`, and the messages of known programs are written the same way.
+ *
+ * `{*}` is any text, and `{$}` the end of the message. A named slot is one word, or all that stands
+ * between quotes or brackets; `{key...}` may be several words. Case and the number of spaces do not
+ * matter.
  */
 
 const SLOT = /\{([*$]|[a-z]+(?:\.\.\.)?)\}/;
@@ -16,32 +20,41 @@ export const escapePattern = (text: string): string =>
 /** An escaped character, a class of characters, or spaces that no quantifier follows. */
 const SPACES = /\\.|\[(?:\\.|[^\]\\])*\]|(\s+)(?![\s*+?{])/g;
 
+const anySpacesFor = (source: string): string => (/\p{Script=Han}/u.test(source) ? '\\s*' : '\\s+');
+
 /**
- * A regular expression whose spaces fit any number of spaces. The list of messages also puts spaces
- * around Chinese words.
+ * Rewrites a regular expression so that its spaces match any number of spaces. In one with Chinese
+ * characters they also match none, since our list of a log's messages adds spaces around Chinese
+ * words.
  */
 export const withAnySpaces = (source: string): string =>
-  source.replaceAll(SPACES, (text, spaces) =>
-    spaces === undefined ? text : /\p{Script=Han}/u.test(source) ? '\\s*' : '\\s+',
-  );
+  source.replaceAll(SPACES, (text, spaces) => (spaces === undefined ? text : anySpacesFor(source)));
 
 /** The fixed texts of a template. */
 export const literalsOf = (template: string): string[] =>
   template.split(SLOT).filter((_, at) => at % 2 === 0);
 
+/** What a named slot matches, given the fixed texts before and after it. */
+const valuePattern = (name: string, before: string, after: string): string => {
+  const lazy = after === '' ? '' : '?';
+  const isSeveralWords = name.endsWith('.');
+  if (isSeveralWords) return `.+${lazy}`;
+  const isEnclosed = after !== '' && before !== '' && OPENERS.includes(before.slice(-1));
+  if (isEnclosed) return '.+?';
+  const wordStart = before === '' ? '(?<!\\S)' : '';
+  return `${wordStart}\\S+${lazy}`;
+};
+
+/** A slot that is repeated gets no group, since a name may stand for only one group. */
 const slotPattern = (name: string, before: string, after: string, isRepeated: boolean): string => {
   if (name === '*') return '.*?';
   if (name === '$') return '\\s*$';
-  const isEnclosed = after !== '' && before !== '' && OPENERS.includes(before.slice(-1));
-  const value = name.endsWith('.')
-    ? `.+${after === '' ? '' : '?'}`
-    : isEnclosed
-      ? '.+?'
-      : `${before === '' ? '(?<!\\S)' : ''}\\S+${after === '' ? '' : '?'}`;
+  const value = valuePattern(name, before, after);
   return isRepeated ? value : `(?<${name.replace('...', '')}>${value})`;
 };
 
 export const templatePattern = (template: string): RegExp => {
+  // Fixed texts get the even indexes, and the names of slots the odd ones.
   const parts = template.trim().split(SLOT);
   const body = parts.map((part, at) =>
     at % 2 === 0
@@ -50,9 +63,10 @@ export const templatePattern = (template: string): RegExp => {
           part,
           parts[at - 1] ?? '',
           parts[at + 1] ?? '',
-          parts.slice(0, at).some((one, place) => place % 2 === 1 && one === part),
+          parts.slice(0, at).some((earlier, place) => place % 2 === 1 && earlier === part),
         ),
   );
+  // `locked` must not match within `unlocked`.
   const start = /^\w/.test(parts[0] ?? '') ? '(?<![a-z])' : '';
   const end = /\w$/.test(parts.at(-1) ?? '') ? '(?![a-z])' : '';
   return new RegExp(`${start}${body.join('')}${end}`, 'i');

@@ -1,22 +1,32 @@
-/** Splits a message into words, quoted names and punctuation, in linear time. */
+/**
+ * Splits a log message into tokens (words, quoted names and punctuation), in linear time.
+ * `plain-wording.ts` looks in these tokens for sentences such as `acquired lock 'orders'`.
+ */
 import type { Span } from './statement.ts';
 
 export interface Token extends Span {
   /** Without quotes, and without punctuation at its end. */
   readonly text: string;
-  /** The same in lower case. Empty for a quoted name, which is never one of our words. */
+  /**
+   * The same in lower case. It is empty for a quoted name, so that a name never matches our
+   * vocabulary.
+   */
   readonly word: string;
   readonly isQuoted: boolean;
   readonly endsClause: boolean;
   readonly endsSentence: boolean;
 }
 
+/** A name in quotes or brackets, or a word, or one punctuation mark. */
 const TOKEN =
   /"[^"]{1,300}"|'[^']{1,300}'|`[^`]{1,300}`|\[[^[\]]{1,300}\]|<[^<>]{1,300}>|[^\s"'`[\]<>(),;=][^\s"`[\]<>(),;=]*|[(),;=]/g;
 const QUOTES = '"\'`[<';
 const STOPS = ':.!?';
 
-/** `lock.acquired` and `[LOCK] acquired` are `lock acquired`. Every word keeps its place. */
+/**
+ * The characters that are replaced by spaces, so that `lock.acquired` and `[LOCK] acquired` read as
+ * `lock acquired`. The offsets of all words stay the same.
+ */
 const JOINED =
   /(?<=(?:^|\s)lock)[._:-](?=(?:acquired|released)(?:\s|$))|\[(?=lock\] )|(?<=\[lock)\](?= )/gi;
 
@@ -44,9 +54,13 @@ export const tokensOf = (text: string): Token[] => {
   return tokens;
 };
 
+/** The set of the words in a text, to write long lists of words compactly. */
 export const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
 
-/** `lock.acquired`, `LockAcquired`, `LOCK_ACQUIRED` and `Lock acquired` are the same words. */
+/**
+ * Splits a value into lower-case words. `lock.acquired`, `LockAcquired`, `LOCK_ACQUIRED` and
+ * `Lock acquired` all give the same two.
+ */
 export const wordsIn = (value: string): string[] =>
   value
     .replaceAll(/([a-z])([A-Z])/g, '$1 $2')

@@ -1,0 +1,167 @@
+import type { LogFile } from '../files/log-files.ts';
+import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
+import { ASKED_CHANGES, namesMessages } from '../reading/asked-roles.ts';
+import { judgeWithAnswer, type SuggestedOptions, type Suggestion, withAnswer } from './answers.ts';
+import { doubledMessages } from './doubled-messages.ts';
+import { hintsIn } from './hints.ts';
+import { type MessageShape, surveyMessages } from './message-shapes.ts';
+import { UNSTATED_PERIOD } from './periods.ts';
+import { byRelevance, optionsFor, type Picks, proposedPicks } from './picked-messages.ts';
+import {
+  combineWithEach,
+  repeatOrSettlingSuggestions,
+  settlingSuggestions,
+  withoutGuessedPasses,
+} from './suggest-options.ts';
+
+/** What the report asks the user, if anything. */
+export interface Question {
+  /**
+   * The messages of the logs, those likeliest to be lock events first. Empty if the question is not
+   * which lines count.
+   */
+  readonly messages: readonly MessageShape[];
+  /** The number of messages that are not listed. Infinite if some lines were not looked at. */
+  readonly moreMessages: number;
+  /** Our guess at which of the messages begin and end a hold. */
+  readonly proposed?: Picks;
+  readonly suggestions: readonly Suggestion[];
+}
+
+const MESSAGES_LISTED = 15;
+/** Larger logs are not read again to try a suggestion. */
+const LARGEST_REREAD_BYTES = 32 << 20;
+
+/** Whether reading other messages of the log could decide the verdict. */
+export const lacksLines = ({ finder, missed, logs, disorder, repeats }: JudgedLogs): boolean =>
+  !disorder &&
+  !(repeats && finder.holds > 0 && missed.length === 0 && finder.exits === 0) &&
+  (finder.holds === 0 ||
+    finder.exits === 0 ||
+    missed.length > 0 ||
+    logs.some(({ matched }) => matched === 0) ||
+    finder.doubts.some(({ kind }) =>
+      ['no-exit', 'no-enter', 'twice', 'vague', 'unseen'].includes(kind),
+    ));
+
+const MEANINGS = { enter: 'begins a hold', exit: 'ends it', holds: 'shows that it lasts' };
+
+/**
+ * Lists the messages of the logs, and suggests `--enter` and `--exit` for those whose words look
+ * like lock events.
+ */
+const messageQuestion = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<Question> => {
+  const { shapes, isPartial } = await surveyMessages(
+    files,
+    judged.logs.map(({ reading }) => reading),
+  );
+  const messages = byRelevance(shapes).slice(0, MESSAGES_LISTED);
+  const list = {
+    messages,
+    moreMessages: isPartial ? Number.POSITIVE_INFINITY : shapes.length - messages.length,
+  };
+  // If the holds come from a known program, its messages need no guessing.
+  const isKnown =
+    judged.finder.holds > 0 && judged.logs.some(({ reading }) => reading.wording.plainLocks);
+  const proposed = isKnown ? undefined : proposedPicks(messages);
+  const isWork = (proposed?.enter ?? []).every(({ example }) => hintsIn(example).topic !== 'lock');
+  const isSchedule = judged.logs[0]?.reading.wording.sources.some(
+    ({ kind }) => kind === 'schedule' || kind === 'jobs',
+  );
+  // The options for which the proposal differs from how the messages are read already.
+  const newChanges = ASKED_CHANGES.filter((change) =>
+    proposed?.[change]?.some((shape) => shape.change !== change),
+  );
+  if (!proposed || newChanges.length === 0) {
+    const isAboutJobs = isKnown ? isSchedule : isWork;
+    return {
+      ...list,
+      suggestions: isAboutJobs
+        ? await repeatOrSettlingSuggestions(files, options, judged)
+        : settlingSuggestions(judged, options),
+    };
+  }
+  const changes = (newChanges.includes('enter') ? ASKED_CHANGES : newChanges).filter(
+    (change) => proposed[change]?.length,
+  );
+  const conditions = changes.map(
+    (change) =>
+      `message ${proposed[change]?.map((shape) => messages.indexOf(shape) + 1).join(' or ')} ${MEANINGS[change]}`,
+  );
+  const suggestions: Suggestion[] = [];
+  for (const all of optionsFor(proposed)) {
+    const answer: SuggestedOptions = Object.fromEntries(
+      changes.map((change) => [change, all[change]]),
+    );
+    suggestions.push(
+      ...(await verifiedSuggestions(files, options, { conditions, answer }, isWork)),
+    );
+  }
+  return suggestions.length === 0
+    ? { ...list, suggestions: settlingSuggestions(judged, options) }
+    : { ...list, proposed, suggestions };
+};
+
+/**
+ * Asks which lines count. If the words of the messages suggest no complete command, the timing of a
+ * message may.
+ */
+export const questionAboutLines = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<Question> => {
+  const question = await messageQuestion(files, options, judged);
+  const suggestions = await withoutGuessedPasses(files, options, question.suggestions);
+  const isComplete = suggestions.some(({ answer }) => answer.oncePer !== UNSTATED_PERIOD);
+  if (isComplete || judged.finder.holds > 0 || options.oncePer || namesMessages(options)) {
+    return question;
+  }
+  return {
+    ...question,
+    suggestions: [...(await doubledMessages(files, options, question.messages)), ...suggestions],
+  };
+};
+
+/**
+ * Tries a proposal on the logs, and adds whatever else it needs to settle the verdict. Empty if it
+ * finds no holds. `isWork` says that the messages are about jobs, and not about a lock.
+ */
+const verifiedSuggestions = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  proposal: Suggestion,
+  isWork: boolean,
+): Promise<Suggestion[]> => {
+  if (files.some(({ bytes }) => bytes > LARGEST_REREAD_BYTES)) return [proposal];
+  const { conditions, answer } = proposal;
+  const judged = await judgeWithAnswer(files, options, answer);
+  if (!judged || judged.finder.holds === 0) return [];
+  // Some programs print the time only when a job begins.
+  if (judged.disorder?.why === 'untimed-line' && isWork && answer.enter && answer.exit) {
+    return await verifiedSuggestions(
+      files,
+      options,
+      { conditions: conditions.slice(0, 1), answer: { enter: answer.enter } },
+      isWork,
+    );
+  }
+  const next = isWork
+    ? await repeatOrSettlingSuggestions(files, withAnswer(options, answer), judged)
+    : settlingSuggestions(judged, withAnswer(options, answer));
+  const { keys } = judged;
+  const hasSlot =
+    String(answer.enter).includes('{key}') &&
+    keys.count > 1 &&
+    !next.some((one) => one.answer.key !== undefined);
+  return combineWithEach(
+    hasSlot
+      ? { conditions: [...conditions, `{key} (${keys.first[0]}) names the lock or job`], answer }
+      : proposal,
+    next,
+  );
+};

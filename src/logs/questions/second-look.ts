@@ -1,0 +1,208 @@
+import { EVER } from '../../model/period.ts';
+import type { LogFile } from '../files/log-files.ts';
+import { ADDED } from '../formats/log-record.ts';
+import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
+import type { Repeat, RepeatFinder } from '../overlaps/repeat-finder.ts';
+import { KNOWN_SOURCES } from '../sources/known-sources.ts';
+import { hasEvents, type LogSource } from '../sources/log-source.ts';
+import { judgeWithAnswer, ONE_LOCK, type Suggestion } from './answers.ts';
+import { combineWithEach, tryPeriods } from './suggest-options.ts';
+
+interface SecondLook {
+  /** What the logs leave open. If it is set, it prevents a pass. */
+  readonly openQuestion?: string;
+  readonly suggestions: readonly Suggestion[];
+}
+
+/**
+ * Looks for a job that ran again without a failure before it. A queue names a job by its ID, so
+ * that is the same work done twice.
+ */
+const jobRunAgain = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<SecondLook | undefined> => {
+  if (options.key !== undefined || options.oncePer) return undefined;
+  const answer = { oncePer: '1d' };
+  const [repeat] = (await judgeWithAnswer(files, options, answer))?.repeats?.repeats ?? [];
+  const job = repeat?.key ?? judged.finder.retaken;
+  if (job === undefined) return undefined;
+  return {
+    openQuestion: `No two runs overlapped, but job ${job} ran again, and no line says that it had failed.`,
+    suggestions: [
+      ...(repeat ? [{ conditions: ['a job may run again only after a failure'], answer }] : []),
+      { conditions: ['this job may run again'], answer: { key: ADDED.key } },
+    ],
+  };
+};
+
+/**
+ * Looks for repeats in the lines of a scheduler that was not judged, because another program in the
+ * logs was. A worker without the lock may do the scheduled work all the same.
+ */
+const guardedRepeats = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<SecondLook | undefined> => {
+  const passedOver = judged.logs[0]?.reading.wording.passedOver ?? [];
+  for (const { name: source, kind } of [...(options.sources ?? []), ...KNOWN_SOURCES]) {
+    if (kind !== 'schedule' || !passedOver.includes(source)) continue;
+    const look = await repeatsOfScheduler(files, options, judged, source);
+    if (look) return look;
+  }
+  return undefined;
+};
+
+const repeatsOfScheduler = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+  source: string,
+): Promise<SecondLook | undefined> => {
+  const periods = await tryPeriods(files, { ...options, source });
+  const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { source })))?.repeats;
+  // If a lock was judged, only a repeat by another worker speaks against it. If jobs were judged,
+  // the verdict says nothing about the scheduler, and any second start counts.
+  const isGuarded = judged.logs[0]?.reading.wording.sources.every(({ kind }) => kind !== 'jobs');
+  const repeat = possibleRepeats(repeats).find((found) => !isGuarded || isByTwoWorkers(found));
+  const job = repeat?.key ?? (isGuarded || !periods ? undefined : repeats?.tightest?.key);
+  if (job === undefined) return undefined;
+  return {
+    openQuestion: `Nothing else was found, but ${source} began ${job} more than once, and may have done so too often.`,
+    suggestions: combineWithEach(
+      { conditions: [`the jobs of ${source} are the question`], answer: { source } },
+      periods?.suggestions ?? [],
+    ),
+  };
+};
+
+/** The certain repeats, and the first pair of starts that is too close to call. */
+const possibleRepeats = (finder: RepeatFinder | undefined): Repeat[] => [
+  ...(finder?.repeats ?? []),
+  ...(finder?.close ? [finder.close] : []),
+];
+
+const isByTwoWorkers = ({ turns: [first, second] }: Repeat): boolean => first.who !== second.who;
+
+/**
+ * Looks for several jobs with the same value in the field `group`, such as their class. A job that
+ * was sent twice has two IDs, but so have two different jobs of one class, and only the user can
+ * tell.
+ */
+export const sentTwice = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  group: string,
+): Promise<SecondLook> => {
+  const periods = await tryPeriods(files, { ...options, key: group });
+  const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { key: group })))
+    ?.repeats;
+  if (
+    !repeats?.tightest ||
+    repeats.period === EVER ||
+    (!periods && repeats.count === 0 && !repeats.close)
+  ) {
+    return { suggestions: [] };
+  }
+  return {
+    openQuestion: `No ID ran twice, but ${repeats.tightest.key} ran under several IDs. The log does not say whether it may.`,
+    suggestions: [
+      ...combineWithEach(
+        { conditions: [`it is a periodic job`], answer: { key: group } },
+        periods?.suggestions ?? [],
+      ),
+      ...(periods
+        ? [{ conditions: ['each ID is a job of its own'], answer: { key: ADDED.key } }]
+        : []),
+    ],
+  };
+};
+
+/**
+ * Judges the logs as if all lines were about one lock. If no two workers had the same lock, a pass
+ * would rest on `--key` alone, which may have picked a name that differs for each hold. For jobs
+ * that is normal, so an overlap of jobs does not prevent the pass.
+ */
+const asOneLock = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<SecondLook> => {
+  const asOne =
+    options.key && !judged.finder.wasShared && !judged.repeats?.tightest
+      ? await judgeWithAnswer(files, options, ONE_LOCK.answer)
+      : undefined;
+  if (asOne?.repeats?.count) {
+    return {
+      openQuestion: 'With this --key, no job began more than once, so the period was never tested.',
+      suggestions: [ONE_LOCK],
+    };
+  }
+  if (!asOne?.finder.overlapCount) return { suggestions: [] };
+  const openQuestion =
+    'With this --key, no two workers had the same lock. So the logs show no violation, and do not show that the lock keeps workers apart.';
+  return {
+    ...(options.enter === undefined && !options.oncePer && { openQuestion }),
+    suggestions: [ONE_LOCK],
+  };
+};
+
+/** Tries the other readings of logs that have passed, and says what they leave open. */
+export const secondLook = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<SecondLook> => {
+  const guarded = await guardedRepeats(files, options, judged);
+  if (guarded) return guarded;
+  const source = judged.logs[0]?.reading.wording.sources.find(hasEvents);
+  if (!source) return await asOneLock(files, options, judged);
+  if (source.kind === 'leader') return { suggestions: [] };
+  const again =
+    source.kind === 'jobs' && !source.logsResults
+      ? await jobRunAgain(files, options, judged)
+      : undefined;
+  if (again) return again;
+  if (options.key === undefined && source.group !== undefined) {
+    const overlap = source.logsResults
+      ? undefined
+      : await overlapInGroup(files, options, source.group);
+    return overlap ?? (await sentTwice(files, options, source.group));
+  }
+  return await uncheckedSchedule(files, options, source);
+};
+
+/** Looks for different jobs of one group, such as a class, that ran at the same time. */
+const overlapInGroup = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  group: string,
+): Promise<SecondLook | undefined> => {
+  const grouped = await judgeWithAnswer(files, options, { key: group });
+  const [overlap] = [...(grouped?.finder.overlaps ?? []), ...(grouped?.finder.doubts ?? [])];
+  if (!overlap) return undefined;
+  return {
+    openQuestion: `No job ran twice at once, but different jobs of ${overlap.holds[0]?.key} seem to have overlapped. The log does not say whether they may.`,
+    suggestions: [
+      { conditions: [`only one job of a ${group} may run at a time`], answer: { key: group } },
+      { conditions: ['they may'], answer: { key: ADDED.key } },
+    ],
+  };
+};
+
+/** Suggests `--once-per` if a job began more than once, and the user has given no period. */
+const uncheckedSchedule = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  source: LogSource,
+): Promise<SecondLook> => {
+  const periods = await tryPeriods(files, options);
+  const job = periods?.judged.repeats?.tightest?.key;
+  if (!periods || job === undefined) return { suggestions: [] };
+  const openQuestion = `No two runs overlapped, but ${job} began more than once, and these logs were not compared with its schedule.`;
+  const isHandedOn = possibleRepeats(periods.judged.repeats).some(isByTwoWorkers);
+  const isOpen = source.kind === 'schedule' || (source.guardsSchedule && isHandedOn);
+  return { ...(isOpen && { openQuestion }), suggestions: periods.suggestions };
+};

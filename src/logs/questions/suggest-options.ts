@@ -1,0 +1,203 @@
+import { EVER } from '../../model/period.ts';
+import type { LogFile } from '../files/log-files.ts';
+import { ADDED } from '../formats/log-record.ts';
+import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
+import type { LoggedHold } from '../overlaps/overlap-finder.ts';
+import { possibleKeyOf } from '../verdict/log-verdict.ts';
+import { hasOnlyCopies } from '../verdict/one-sided-logs.ts';
+import { judgeWithAnswer, ONE_LOCK, type SuggestedOptions, type Suggestion } from './answers.ts';
+import { likelyPeriod, periodCondition, UNSTATED_PERIOD } from './periods.ts';
+
+interface PeriodTrial {
+  /** The logs as judged with the likeliest period. */
+  readonly judged: JudgedLogs;
+  /** Whether some job began more than once. Otherwise no period can show a repeat. */
+  readonly matters: boolean;
+  readonly suggestions: readonly Suggestion[];
+}
+
+/**
+ * Suggests `--once-per`, which looks for a job that ran twice in one period. A guessed period is
+ * suggested only if it shows a repeat, and there is always a suggestion that leaves the period to
+ * the user. Resolves to undefined if a period was given, or does not apply to these logs.
+ */
+export const tryPeriods = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+): Promise<PeriodTrial | undefined> => {
+  const byMinute = options.oncePer
+    ? undefined
+    : await judgeWithAnswer(files, options, { oncePer: '1m' });
+  if (!byMinute?.repeats || byMinute.repeats.period === EVER) return undefined;
+  const period = likelyPeriod(byMinute.repeats);
+  const judged =
+    (period === '1m' ? undefined : await judgeWithAnswer(files, options, { oncePer: period })) ??
+    byMinute;
+  const proposed: Suggestion[] = judged.repeats?.count
+    ? [
+        {
+          conditions: [`each job is due once every ${judged.repeats.period.words}`],
+          answer: { oncePer: period },
+        },
+      ]
+    : [];
+  const unstated: Suggestion = {
+    conditions: [periodCondition(byMinute.repeats)],
+    answer: { oncePer: UNSTATED_PERIOD },
+  };
+  return {
+    judged,
+    matters: byMinute.repeats.tightest !== undefined,
+    suggestions: [...proposed, unstated],
+  };
+};
+
+/** A long hexadecimal name, which is more likely the token of one hold than the name of a lock. */
+const TOKEN = /^[\da-f-]{16,}$/i;
+
+const EACH_ENTER_IS_A_RUN: Suggestion = {
+  conditions: ['each entry is by another worker or thread, and none takes the lock twice'],
+  answer: { who: '' },
+};
+
+const EACH_LOG_IS_A_WORKER: Suggestion = {
+  conditions: ['each log comes from a different worker'],
+  answer: { who: ADDED.file },
+};
+
+/**
+ * Suggests both readings of these names, the likelier first: as one lock, and as several. `answer`
+ * has the options that keep them apart.
+ */
+const oneOrSeveralLocks = (names: readonly string[], answer: SuggestedOptions): Suggestion[] => {
+  const several = {
+    conditions: [`${names.slice(0, 2).join(' and ')} are different locks or jobs`],
+    answer,
+  };
+  return names.every((name) => TOKEN.test(name)) ? [ONE_LOCK, several] : [several, ONE_LOCK];
+};
+
+/**
+ * Whether the later hold began in the second half of the earlier one. A release that is logged
+ * after the lock was freed looks like such an overlap.
+ */
+const mayBeHandover = ([earlier, later]: readonly LoggedHold[]): boolean => {
+  const from = earlier?.enter?.at ?? 0;
+  const to = earlier?.exit?.at ?? 0;
+  const next = later?.enter?.at ?? 0;
+  return to - next < (to - from) / 2;
+};
+
+/** Whether the lines seem not to tell the workers apart, so that several runs share one name. */
+const lacksWorkerNames = ({ finder, workers, logs }: JudgedLogs): boolean => {
+  const enteredTwice = finder.doubts.some(({ kind }) => kind === 'twice');
+  // A lock may be reentrant, and a job is not.
+  const isJob = logs.some(
+    ({ reading: { wording } }) =>
+      wording.asked.enter ?? wording.sources.some(({ kind }) => kind === 'jobs'),
+  );
+  const isUnnamed =
+    workers.count === 1 ? workers.first[0] === '' || enteredTwice : enteredTwice && isJob;
+  return isUnnamed && finder.holds > 1 && finder.exits > 0;
+};
+
+/**
+ * Suggests the one option, such as `--key`, `--who` or `--clock-error`, that would settle a doubt
+ * about these logs. Empty if none would.
+ */
+export const settlingSuggestions = (
+  judged: JudgedLogs,
+  options: JudgeLogsOptions,
+): Suggestion[] => {
+  const { finder, workers, keys, logs, disorder, repeats } = judged;
+  if (disorder) return [];
+  const key = possibleKeyOf(judged);
+  if (key) return oneOrSeveralLocks(key.values, { key: key.field });
+  if (hasOnlyCopies(judged) && options.who === undefined) return [EACH_LOG_IS_A_WORKER];
+  if (lacksWorkerNames(judged) && options.who === undefined) return [EACH_ENTER_IS_A_RUN];
+  const [field] = logs.flatMap(({ reading }) =>
+    reading.wording.plainLocks ? [] : reading.roles.flatMap((roles) => roles.key ?? []),
+  );
+  const isUnshared =
+    !finder.wasShared &&
+    !repeats?.tightest &&
+    workers.count > 1 &&
+    keys.count > 1 &&
+    options.key === undefined;
+  if (isUnshared && field !== undefined) {
+    return oneOrSeveralLocks(keys.first, field === ADDED.asked.key ? {} : { key: field });
+  }
+  const isClose = finder.doubts.some(
+    ({ kind, holds }) => kind === 'close' && !mayBeHandover(holds),
+  );
+  const isFine = logs.every(({ reading }) => reading.precision < judged.chronology.clockError);
+  return isClose && isFine
+    ? [{ conditions: ['all times come from one machine'], answer: { clockError: '0ms' } }]
+    : [];
+};
+
+/** Joins `first` with each of the `next` suggestions. If there are none, it stands alone. */
+export const combineWithEach = (first: Suggestion, next: readonly Suggestion[]): Suggestion[] =>
+  next.length === 0
+    ? [first]
+    : next.map(({ conditions, answer }) => ({
+        conditions: [...first.conditions, ...conditions],
+        answer: { ...first.answer, ...answer },
+      }));
+
+/**
+ * The same for a log of jobs. That may show work that was done twice, even if it has no ends or no
+ * overlap, so `--once-per` is suggested too.
+ */
+export const repeatOrSettlingSuggestions = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  judged: JudgedLogs,
+): Promise<Suggestion[]> => {
+  const { holds, exits, overlapCount } = judged.finder;
+  const others = settlingSuggestions(judged, options);
+  const periods = holds > 0 && overlapCount === 0 ? await tryPeriods(files, options) : undefined;
+  if (!periods || (exits > 0 && (!periods.matters || possibleKeyOf(judged) !== undefined))) {
+    return others;
+  }
+  const keys =
+    possibleKeyOf(periods.judged) === undefined ? [] : settlingSuggestions(periods.judged, options);
+  const repeats = periods.suggestions.flatMap((suggestion) => combineWithEach(suggestion, keys));
+  if (exits === 0) return repeats;
+  // A command that passes must not stand before one that finds the repeat.
+  const overlaps =
+    others[0] && (await judgeWithAnswer(files, options, others[0].answer))?.finder.overlapCount;
+  return overlaps
+    ? [...others, ...repeats]
+    : [...repeats, ...combineWithEach(ONLY_OVERLAPS, others)];
+};
+
+const ONLY_OVERLAPS: Suggestion = { conditions: ['only runs at the same time matter'], answer: {} };
+
+/**
+ * Keeps a guessed period from leading to a pass. Another option of the same command may hide the
+ * repeat for which the period was guessed. Such a suggestion is replaced by the one in which the
+ * user states the period.
+ */
+export const withoutGuessedPasses = async (
+  files: readonly LogFile[],
+  options: JudgeLogsOptions,
+  all: readonly Suggestion[],
+): Promise<Suggestion[]> => {
+  const suggestions = new Set<Suggestion>();
+  for (const suggestion of all) {
+    const { answer } = suggestion;
+    const isGuess =
+      answer.oncePer !== undefined &&
+      answer.oncePer !== UNSTATED_PERIOD &&
+      Object.keys(answer).length > 1;
+    const showsNoRepeat =
+      isGuess && !(await judgeWithAnswer(files, options, answer))?.repeats?.count;
+    const unstated = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
+    const shown = showsNoRepeat
+      ? all.find((other) => JSON.stringify(other.answer) === unstated)
+      : suggestion;
+    if (shown) suggestions.add(shown);
+  }
+  return [...suggestions];
+};
