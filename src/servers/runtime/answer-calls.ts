@@ -1,21 +1,27 @@
-/** Answers the calls of the process that has started this one as a ChildProgram. */
+/**
+ * The child's side of `ChildProgram` (child-program.ts). The parent sends numbered requests over
+ * Node's IPC channel, and this answers each with a result or an error.
+ */
 import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import type { ChildCall, FromChild } from './child-program.ts';
 
 const send = (message: FromChild): void => {
-  // the parent may have just ended
+  // The parent may have just ended, so an error in sending is ignored.
   if (process.connected) process.send?.(message, undefined, undefined, () => {});
 };
 
-/** Reports a line to the user of the parent. */
+/** Sends a line of progress, which the parent shows to the user. */
 export const sayToParent = (say: string): void => send({ say });
 
-/** A test runner shows nothing but the message, so it has the hint and the choices too. */
+/**
+ * A test runner shows nothing but an error's message, so the hint and the choices are put into it.
+ */
 const completeMessage = (error: unknown): string =>
   error instanceof RedlockChaosError
     ? [error.sentence, ...error.choices.map((choice) => `  ${choice}`)].join('\n')
     : messageOf(error);
 
+/** Answers every request of the parent with the result of `answerTo`. */
 export const answerCalls = (answerTo: (request: never) => Promise<unknown>): void => {
   process.on('message', async ({ id, request }: ChildCall) => {
     try {

@@ -1,6 +1,8 @@
 /**
- * Runs one of our programs as a child process that answers calls (answer-calls.ts). It removes what
- * it has started when this process ends, however it ends.
+ * Runs one of our own programs, such as the host of a test's servers, as a child process to which
+ * this process sends requests. The child answers them with `answerCalls` (answer-calls.ts). When
+ * this process ends, even by a crash, the channel closes, and the child removes what it has
+ * started.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -11,7 +13,7 @@ export interface ChildCall {
   readonly request: unknown;
 }
 
-/** What the child sends. `say`: a line for the user. */
+/** What the child sends: the answer to a call, its error, or a line to show to the user (`say`). */
 export type FromChild =
   | { readonly id: number; readonly answer: unknown }
   | { readonly id: number; readonly error: { readonly isUsage: boolean; readonly message: string } }
@@ -22,12 +24,13 @@ interface PendingCall {
   readonly reject: (error: unknown) => void;
 }
 
-/** Enough of its standard error to see why it has ended. */
-const KEPT_OUTPUT = 2_000;
+/** This much of the end of the child's standard error is kept, to explain why it has ended. */
+const KEPT_OUTPUT_CHARACTERS = 2_000;
 
 export interface ChildProgramOptions {
-  /** It has no terminal, and may outlive this process: see `release`. */
+  /** If set, the child has no terminal, and may outlive this process (see `release`). */
   readonly detached?: boolean;
+  /** Called with each line that the child wants to show to the user. */
   readonly say?: (line: string) => void;
 }
 
@@ -51,7 +54,7 @@ export class ChildProgram implements AsyncDisposable {
     });
     let output = '';
     this.#child.stderr?.on('data', (chunk) => {
-      output = `${output}${chunk}`.slice(-KEPT_OUTPUT);
+      output = `${output}${chunk}`.slice(-KEPT_OUTPUT_CHARACTERS);
     });
     this.#child.on('message', (message: FromChild) =>
       'say' in message ? say(message.say) : this.#settle(message),
@@ -75,7 +78,10 @@ export class ChildProgram implements AsyncDisposable {
     this.#keepAlive(false);
   }
 
-  /** @throws UsageError or InfrastructureError, as the child did */
+  /**
+   * Sends a request, and resolves to the child's answer.
+   * @throws UsageError or InfrastructureError, as the child did
+   */
   call<Answer>(request: object): Promise<Answer> {
     const id = this.#nextId++;
     return new Promise<Answer>((resolve, reject) => {
@@ -106,17 +112,21 @@ export class ChildProgram implements AsyncDisposable {
   }
 
   /**
-   * Only a pending call keeps this process alive. A test that forgets to stop its servers can still
-   * end.
+   * Sets whether the child keeps this process alive. It does so only during a call, so that a test
+   * that forgets to stop its servers can still end.
    */
   #keepAlive(isNeeded: boolean): void {
     const stderr = this.#child.stderr as { ref?(): void; unref?(): void } | null;
     for (const handle of [this.#child, this.#child.channel, stderr]) {
-      isNeeded ? handle?.ref?.() : handle?.unref?.();
+      if (isNeeded) handle?.ref?.();
+      else handle?.unref?.();
     }
   }
 
-  /** It ends by itself now; a detached one may go on without this process. */
+  /**
+   * Closes the channel without waiting. The child then ends by itself, unless it is detached and
+   * meant to stay.
+   */
   release(): void {
     this.#isReleased = true;
     if (this.#child.connected) this.#child.disconnect();

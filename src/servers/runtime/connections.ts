@@ -1,4 +1,11 @@
-/** The TCP connections of processes, from /proc or, if there is none (macOS), from `lsof`. */
+/**
+ * Lists the TCP connections of processes on this machine, from /proc or, if there is none (macOS),
+ * from `lsof`. A run uses this to see which servers the programs under test are really connected
+ * to.
+ *
+ * In /proc, a process lists its sockets by inode, and the tables /proc/net/tcp and tcp6 give the
+ * addresses for each inode.
+ */
 
 import { execFile } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
@@ -6,11 +13,14 @@ import { setImmediate } from 'node:timers/promises';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
-const LISTENING = '0A';
+const LISTENING_STATE = '0A';
 const STANDARD_STREAMS = 3;
 
-/** `0100007F:1F90` → `127.0.0.1:8080`. An IPv4 address inside an IPv6 one is at its end. */
-const inWords = (address: string): string => {
+/**
+ * Decodes an address of /proc/net/tcp: `0100007F:1F90` is `127.0.0.1:8080`. An IPv4 address inside
+ * an IPv6 one is at its end.
+ */
+const decodeAddress = (address: string): string => {
   const [host = '', port = ''] = address.split(':');
   const bytes = host.slice(-8).match(/../g) ?? [];
   return `${bytes
@@ -27,7 +37,10 @@ const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
   }
 };
 
-/** Inodes. The standard streams of a program are sockets too, and lead to its contender. */
+/**
+ * The inodes of a process's sockets. Its standard streams are skipped: they are sockets too, but
+ * lead to our process that started it.
+ */
 const socketsOf = (pid: number): readonly string[] =>
   orEmpty(() => readdirSync(`/proc/${pid}/fd`))
     .filter((fd) => Number(fd) >= STANDARD_STREAMS)
@@ -53,22 +66,21 @@ const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() 
 const peerOf = (socket: string): string | undefined =>
   peers.tcp.get(socket) ?? peers.tcp6.get(socket);
 
-/** A socket without a peer is mostly a listener or no TCP socket, but it may yet connect. */
-const PEERLESS_FOR: Millis = 2_000;
+/**
+ * A socket without a peer is mostly a listener or no TCP socket. It may yet connect, so that
+ * finding is trusted only this long.
+ */
+const PEERLESS_CACHE_TIME: Millis = 2_000;
 const { now } = clockFrom('0');
 let peerless = { sockets: new Set<string>(), until: 0 };
 
 /**
- * The kernel takes 5 ms or more for each table. A socket keeps its peer, so a table is read again
- * only for an unknown socket.
+ * Brings `peers` up to date for these sockets. The kernel takes 5 ms or more for each table, and a
+ * socket never changes its peer, so a table is read again only for an unknown socket.
  */
 const findPeers = (sockets: readonly string[]): void => {
-  if (
-    now() < peerless.until &&
-    sockets.every((socket) => peerOf(socket) ?? peerless.sockets.has(socket))
-  ) {
-    return;
-  }
+  const isKnown = (socket: string) => peerOf(socket) ?? peerless.sockets.has(socket);
+  if (now() < peerless.until && sockets.every(isKnown)) return;
   for (const table of TABLES) {
     if (!sockets.every(peerOf)) {
       peers[table] = new Map(
@@ -78,7 +90,7 @@ const findPeers = (sockets: readonly string[]): void => {
   }
   peerless = {
     sockets: new Set(sockets.filter((socket) => !peerOf(socket))),
-    until: now() + nanos(PEERLESS_FOR),
+    until: now() + nanos(PEERLESS_CACHE_TIME),
   };
 };
 
@@ -92,11 +104,11 @@ export const recentConnections = (): { readonly local: string; readonly remote: 
   );
   const portOf = (address: string): string => address.slice(-4);
   const listening = new Set(
-    sockets.filter(({ state }) => state === LISTENING).map(({ local }) => portOf(local)),
+    sockets.filter(({ state }) => state === LISTENING_STATE).map(({ local }) => portOf(local)),
   );
   return sockets
     .filter(({ local }) => !listening.has(portOf(local)))
-    .map(({ local, remote }) => ({ local: inWords(local), remote: inWords(remote) }));
+    .map(({ local, remote }) => ({ local: decodeAddress(local), remote: decodeAddress(remote) }));
 };
 
 /**
@@ -114,7 +126,7 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
   return new Map(
     [...sockets].map(([leader, own]) => [
       leader,
-      new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(inWords)),
+      new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(decodeAddress)),
     ]),
   );
 };
@@ -122,7 +134,7 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
 /** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */
 const REMOTE = /->\[?(?:::ffff:)?(.*?)\]?(:\d+)$/;
 
-/** Undefined without `lsof`. */
+/** The same as `connectionsFromProc`, by way of `lsof`. Undefined if that is not installed. */
 export const fromLsof = async (
   leaders: readonly number[],
 ): Promise<GroupConnections | undefined> => {
@@ -131,7 +143,7 @@ export const fromLsof = async (
   // A line for each process (p), its group (g), and each connection (n).
   const words = ['-nP', '-a', '-g', leaders.join(), '-iTCP', '-sTCP:ESTABLISHED', '-Fpgn'];
   const lines = await new Promise<string[] | undefined>((resolve) => {
-    // It fails if there is no connection.
+    // `lsof` also fails if there is no connection, so only its absence counts as an error.
     execFile('lsof', words, (error, stdout) =>
       resolve(error?.code === 'ENOENT' ? undefined : stdout.split('\n')),
     );
@@ -161,8 +173,8 @@ const listBatch = async (): Promise<GroupConnections | undefined> => {
 };
 
 /**
- * Runs that ask at the same time share one listing. Undefined if this machine has neither /proc nor
- * `lsof`.
+ * The connections of the process groups with these leaders. Runs that ask at the same time share
+ * one listing. Undefined if this machine has neither /proc nor `lsof`.
  */
 export const connectionsOfGroups = async (
   leaders: readonly number[],

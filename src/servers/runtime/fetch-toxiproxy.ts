@@ -1,6 +1,7 @@
 /**
- * Gets toxiproxy-server, of which Linux distributions have no package: as released, else built with
- * Go.
+ * Installs toxiproxy-server into our cache folder, for `redlock-chaos setup`. Runs without Docker
+ * need this proxy to inject network faults, and Linux distributions have no package of it. The
+ * released program is downloaded, or built with Go if that fails.
  */
 import { execFile } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,8 +31,8 @@ const reasonOf = (error: unknown): string =>
   messageOf(error instanceof Error && error.cause ? error.cause : error);
 
 /**
- * Puts it into the cache, where runs find it, and returns its path.
- * @param releases the address of the releases
+ * Puts the program into the cache, where runs find it, and returns its path.
+ * @param releases The URL under which the releases are.
  * @throws InfrastructureError that says how to get it by hand
  */
 export const fetchToxiproxy = async (
@@ -41,9 +42,10 @@ export const fetchToxiproxy = async (
   const bin = cacheFolder('bin');
   const target = join(bin, 'toxiproxy-server');
   const url = `${releases}/v${VERSION}/toxiproxy-server-linux-${ARCHITECTURE}`;
-  const byHand = { hint: `Download ${url}, save it as ${target}, and make it executable.` };
+  const manualSteps = { hint: `Download ${url}, save it as ${target}, and make it executable.` };
   mkdirSync(bin, { recursive: true });
-  // On the same disk, so that a run sees the whole program or none.
+  // The temporary folder is on the same disk as the target, so the rename is atomic, and a run sees
+  // the whole program or none.
   const folder = mkdtempSync(join(bin, 'toxiproxy-'));
   try {
     say(`Fetching toxiproxy-server ${VERSION}`);
@@ -58,15 +60,15 @@ export const fetchToxiproxy = async (
       if (go === undefined) {
         throw new InfrastructureError(
           `toxiproxy-server: ${reason}, and there is no Go to build it`,
-          { ...byHand, cause },
+          { ...manualSteps, cause },
         );
       }
       say(`toxiproxy-server: ${reason}. Building it with Go, which takes half a minute`);
-      // Without C: there may be no compiler.
+      // cgo is turned off, since there may be no C compiler.
       const env = { ...process.env, GOBIN: folder, CGO_ENABLED: '0' };
       await promisify(execFile)(go, ['install', MODULE], { env }).catch((cause: unknown) => {
         throw new InfrastructureError(`toxiproxy-server cannot be built: ${messageOf(cause)}`, {
-          ...byHand,
+          ...manualSteps,
           cause,
         });
       });

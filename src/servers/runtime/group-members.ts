@@ -1,10 +1,14 @@
-/** Finds the members of process groups in /proc, which has no index for that. */
+/**
+ * Finds the processes that belong to given process groups, on Linux. /proc has no index by group,
+ * so every process must be looked at. Since a run asks often, the result of the last scan is used
+ * to skip processes that belong to other groups.
+ */
 import { readdirSync } from 'node:fs';
 import { clockFrom, type Nanos, nanos } from '../../model/time.ts';
 import { type ProcStat, procStat } from './proc-stat.ts';
 
-/** After a longer time, an id may belong to another process. */
-const REMEMBERED: Nanos = nanos(1_000);
+/** An older scan is not trusted, since a process id may have been reused by then. */
+const SCAN_VALID_FOR: Nanos = nanos(1_000);
 
 const { now } = clockFrom('0');
 let lastScan = { at: 0, groupOf: new Map<number, number>() };
@@ -12,18 +16,20 @@ let lastScan = { at: 0, groupOf: new Map<number, number>() };
 export const everyPid = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
 
 /**
- * By process id, leaders included. Each of our groups has its own session, so no outsider can join
- * it. Processes that a recent scan found in other groups are therefore not read again.
+ * The members of these groups by process id, leaders included. Each of our groups has its own
+ * session, so no outsider can join it. Processes that a recent scan found in other groups are
+ * therefore not read again.
  */
 export const membersOf = (groups: readonly number[]): ReadonlyMap<number, ProcStat> => {
-  const known = now() - lastScan.at < REMEMBERED ? lastScan.groupOf : undefined;
+  const known = now() - lastScan.at < SCAN_VALID_FOR ? lastScan.groupOf : undefined;
   lastScan = { at: now(), groupOf: new Map() };
   const members = new Map<number, ProcStat>();
   for (const pid of everyPid()) {
-    const earlier = known?.get(pid);
-    const isOutsider = earlier !== undefined && !groups.includes(earlier) && !groups.includes(pid);
+    const earlierGroup = known?.get(pid);
+    const isOutsider =
+      earlierGroup !== undefined && !groups.includes(earlierGroup) && !groups.includes(pid);
     const stat = isOutsider ? undefined : procStat(pid);
-    const group = isOutsider ? earlier : stat?.group;
+    const group = isOutsider ? earlierGroup : stat?.group;
     if (group !== undefined) lastScan.groupOf.set(pid, group);
     if (stat && groups.includes(stat.group)) members.set(pid, stat);
   }

@@ -1,16 +1,18 @@
 /**
- * Starts a program with host names of its own, in a private mount namespace. Everything else looks
- * to it as it does outside.
+ * Starts a program with an /etc/hosts of its own, in a private mount namespace. A run uses this to
+ * make a server's host name lead to our proxy for the program under test, without changing the
+ * machine's file. Everything else looks to the program as it does outside.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { lookForProgram } from './programs.ts';
 
 /**
- * `$0`: the hosts file. The files are on a tmpfs that ends with the program. The machine's resolver
- * (systemd-resolved, nscd) has read the machine's hosts file, so it must not be asked first.
+ * A shell script that mounts the hosts file whose content is in `$0`, and then runs its arguments.
+ * The files are on a tmpfs that ends with the program. The machine's resolver (systemd-resolved,
+ * nscd) has read the machine's hosts file, so the script also keeps it from being asked first.
  */
-const MOUNT = `set -e
+const MOUNT_SCRIPT = `set -e
 mount -n -t tmpfs hosts /tmp
 printf '%s\\n' "$0" >/tmp/hosts
 mount -n --bind /tmp/hosts /etc/hosts
@@ -22,7 +24,10 @@ fi
 umount -n /tmp
 exec "$@"`;
 
-/** `hosts`: an address for each name. They replace what `original` says of these names. */
+/**
+ * The content of a hosts file in which `hosts`, a map from names to addresses, replaces what
+ * `original` says of these names.
+ */
 export const hostsFileWith = (original: string, hosts: ReadonlyMap<string, string>): string => {
   const replaced = new Set([...hosts.keys()].map((name) => name.toLowerCase()));
   const otherLines = original
@@ -32,22 +37,28 @@ export const hostsFileWith = (original: string, hosts: ReadonlyMap<string, strin
         (word) => !replaced.has(word.toLowerCase()),
       ),
     )
-    // Lists of blocked hosts may be longer than an argument can be.
+    // Lists of blocked hosts (0.0.0.0) are dropped, since they may be longer than an argument can
+    // be.
     .filter(([address, name]) => name !== undefined && address !== '0.0.0.0');
   return [...[...hosts].map(([name, address]) => [address, name]), ...otherLines]
     .map((words) => words.join(' '))
     .join('\n');
 };
 
-/** The program keeps the process id, and its user. */
+/**
+ * Wraps a command so that it sees this content as /etc/hosts. The program keeps the process id and
+ * the user. A user other than root becomes root in a user namespace for the mounts, and is then
+ * mapped back.
+ */
 export const withHostsFile = (
   content: string,
   command: readonly string[],
 ): readonly [string, ...string[]] => {
   const user = process.getuid?.();
   const group = process.getgid?.();
-  // dash would drop variables with names such as `spring.profiles`.
-  const mount = [lookForProgram('bash') ?? '/bin/sh', '-c', MOUNT, content];
+  // bash is preferred, since dash would drop environment variables with names such as
+  // `spring.profiles`.
+  const mount = [lookForProgram('bash') ?? '/bin/sh', '-c', MOUNT_SCRIPT, content];
   return user === 0
     ? ['unshare', '--mount', ...mount, ...command]
     : [
@@ -63,6 +74,7 @@ export const withHostsFile = (
       ];
 };
 
+/** Tries whether this machine allows the namespaces and mounts. */
 export const canReplaceHostsFile = (): Promise<boolean> => {
   const [program, ...words] = withHostsFile('', ['true']);
   return promisify(execFile)(program, words, { env: { ...process.env, SHLVL: '1' } }).then(

@@ -1,13 +1,19 @@
-/** How to install a missing program on this machine. */
+/**
+ * Tells the user how to install a program that a run needs and cannot find, such as
+ * `apt-get install redis-server`. The package's name depends on this machine's package manager.
+ */
 import { existsSync } from 'node:fs';
 import { LAYOUTS } from '../layouts.ts';
 
-/** The command that fetches what no package has, and names the packages of the rest. */
+/**
+ * The command that downloads the programs of which there is no package, and names the packages of
+ * the rest.
+ */
 export const SETUP = 'npx redlock-chaos setup';
 
 /**
- * Package managers, each with a file that only its systems have. Where none is found, Debian's
- * names still help.
+ * Package managers, each with the file by which it is recognised. If none is found, Debian's names
+ * are shown, which still help.
  */
 const MANAGERS = [
   { install: 'apt-get install', program: '/usr/bin/apt-get' },
@@ -23,7 +29,10 @@ const POSTGRESQL = {
   'apk add': 'postgresql',
 };
 
-/** The packages with each program. Systems that are not named have none that works here. */
+/**
+ * The package that has each program, by package manager. A manager that is not listed has none that
+ * works for us.
+ */
 const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>>>>> = {
   'redis-server': { 'apt-get install': 'redis-server', 'dnf install': 'redis', 'apk add': 'redis' },
   unshare: {
@@ -52,8 +61,8 @@ const PACKAGES: Readonly<Record<string, Readonly<Partial<Record<Install, string>
 
 const DOWNLOADS = LAYOUTS.flatMap(({ downloads = {} }) => Object.entries(downloads));
 
-/** No system has a package of these. */
-const ELSEWHERE: Readonly<Record<string, string>> = {
+/** What to do for programs of which no system has a package. */
+const WITHOUT_PACKAGE: Readonly<Record<string, string>> = {
   'toxiproxy-server': SETUP,
   ...Object.fromEntries(
     DOWNLOADS.map(([name, url]) => [name, `download it from ${url}, and put it on the PATH`]),
@@ -62,12 +71,15 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
 
 /**
  * The command that installs a program, or what else to do.
- * @param has whether a file exists
+ * @param fileExists Replaced in tests.
  */
-export const installHint = (name: string, has: (path: string) => boolean = existsSync): string => {
-  const { install } = MANAGERS.find(({ program }) => has(program)) ?? MANAGERS[0];
+export const installHint = (
+  name: string,
+  fileExists: (path: string) => boolean = existsSync,
+): string => {
+  const { install } = MANAGERS.find(({ program }) => fileExists(program)) ?? MANAGERS[0];
   const packages = PACKAGES[name]?.[install];
   return packages === undefined
-    ? (ELSEWHERE[name] ?? 'use --infra docker')
+    ? (WITHOUT_PACKAGE[name] ?? 'use --infra docker')
     : `${install} ${packages}`;
 };

@@ -1,6 +1,11 @@
 /**
- * Finds and removes what dead runs have left behind: contenders, temporary folders, containers,
- * networks and volumes.
+ * Finds and removes what test runs have left behind when their process was killed: contenders (the
+ * processes that compete for the lock), temporary folders, and Docker's containers, networks and
+ * volumes.
+ *
+ * Each of these carries a mark in its command line, name or labels. The mark names the run (its
+ * project) and its owner, which is the process that created it. A leftover is removed only if its
+ * owner is certainly dead.
  */
 import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
@@ -16,7 +21,9 @@ import { listTempFolders } from './temp-folder.ts';
 
 const GONE_LIMIT: Millis = 5_000;
 
-/** A run may have several: contenders, containers, a folder. */
+/**
+ * One thing that a run has created. A run may have several: contenders, containers and a folder.
+ */
 export interface Leftover extends OwnerMark {
   /** Left on purpose, by `up` or `--keep`. Only `down` removes it. */
   readonly kept: boolean;
@@ -24,14 +31,15 @@ export interface Leftover extends OwnerMark {
 }
 
 /**
- * Whether nobody uses it any more but the user who left it running: its owner has ended, or is the
- * process that `up --on` leaves beside the servers, for their clients and for faults.
+ * Whether it was left running on purpose, and no command is still using it. That is so if its owner
+ * has ended, or is the server host: the process that `up --on` leaves beside the servers, for their
+ * clients and for faults.
  */
 export const isLeftToUser = ({ kept, owner }: Leftover): boolean =>
-  kept && (ownerState(owner) === 'dead' || hostOf(owner) !== undefined);
+  kept && (ownerState(owner) === 'dead' || serverHostPidOf(owner) !== undefined);
 
-/** The process id of an owner that only serves those who use its servers. */
-const hostOf = (owner: string): number | undefined => {
+/** The owner's process id if it is a live server host, and otherwise undefined. */
+const serverHostPidOf = (owner: string): number | undefined => {
   const pid = pidOf(owner);
   const isHost =
     ownerState(owner) === 'alive' &&
@@ -41,7 +49,7 @@ const hostOf = (owner: string): number | undefined => {
 
 /** Ends the process that `up --on` has left beside the servers, if there is one. */
 export const endHost = async ({ owner }: Leftover): Promise<void> => {
-  const pid = hostOf(owner);
+  const pid = serverHostPidOf(owner);
   if (pid === undefined) return;
   kill(pid);
   await until(
@@ -52,8 +60,8 @@ export const endHost = async ({ owner }: Leftover): Promise<void> => {
 };
 
 /**
- * The last argument of a contender, of a supervisor and of the shell that waits for a program is
- * the mark of its run.
+ * Reads the mark from a command line, if it is that of a contender, of a supervisor, or of the
+ * shell that waits for a program. Each has the mark of its run as its last argument.
  */
 const markOfContender = (command: string): OwnerMark | undefined =>
   readMark(
@@ -62,7 +70,7 @@ const markOfContender = (command: string): OwnerMark | undefined =>
     )?.[1] ?? '',
   );
 
-const contenders = (): Leftover[] =>
+const contenderLeftovers = (): Leftover[] =>
   [...processTable.commands()].flatMap(([pid, command]) => {
     const mark = markOfContender(command);
     const remove = async (): Promise<void> => {
@@ -76,7 +84,7 @@ const contenders = (): Leftover[] =>
     return mark ? [{ ...mark, kept: false, remove }] : [];
   });
 
-const folders = (): Leftover[] =>
+const folderLeftovers = (): Leftover[] =>
   listTempFolders().map(({ path, ...found }) => ({
     ...found,
     remove: () => {
@@ -85,7 +93,7 @@ const folders = (): Leftover[] =>
     },
   }));
 
-const inEngine = async (): Promise<Leftover[]> => {
+const engineLeftovers = async (): Promise<Leftover[]> => {
   const docker = await connectEngine();
   return (await listRuns(docker)).map((run) => ({
     ...run,
@@ -94,13 +102,13 @@ const inEngine = async (): Promise<Leftover[]> => {
 };
 
 /**
- * Includes live runs. In docker mode it also asks the engine.
+ * Lists what all runs have created, including live ones. In docker mode it also asks the engine.
  * @throws InfrastructureError if the engine does not answer
  */
 export const findLeftovers = async (mode: Runtime['mode']): Promise<Leftover[]> => [
-  ...contenders(),
-  ...folders(),
-  ...(mode === 'docker' ? await inEngine() : []),
+  ...contenderLeftovers(),
+  ...folderLeftovers(),
+  ...(mode === 'docker' ? await engineLeftovers() : []),
 ];
 
 /**
@@ -113,8 +121,8 @@ export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
   const dead = (await findLeftovers(mode)).filter(
     ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
   );
-  // A run with a custom lock has a folder for as long as its programs may run, so its owner is
-  // among these.
+  // First end the programs that these owners started. A run with a custom lock has a folder for as
+  // long as its programs may run, so its owner is among these.
   for (const owner of new Set(dead.map(({ owner }) => owner))) {
     endFamily({ mark: marksOf(owner) }, 0);
   }

@@ -1,5 +1,8 @@
 /**
- * Identifies the process that created a resource, so that leftovers of dead runs can be removed.
+ * Identifies the process that created a resource, such as a container or a temporary folder. That
+ * process is the resource's owner, and is written into its name or labels as
+ * `<host>-<namespace>-<pid>-<start>`. Any later command can then tell whether the owner is still
+ * alive, and remove the leftovers of dead runs without touching those of live ones.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -31,8 +34,8 @@ const hostWord = (): string =>
     .slice(0, 60) || 'host';
 
 /**
- * `<host>-<namespace>-<pid>-<start>`: safe in labels, file names and command lines. The host is
- * only informative.
+ * The owner string of this process. It is safe in labels, file names and command lines. The host is
+ * only informative, and the start time tells this process from a later one with the same id.
  */
 export const thisOwner = (): string =>
   [hostWord(), thisPidNamespace(), process.pid, processTable.startOf(process.pid)].join('-');
@@ -43,8 +46,8 @@ export const thisOwner = (): string =>
  * engine.
  */
 export const ownerState = (owner: string): OwnerState => {
-  const [, , place, pid, start] = OWNER.exec(owner) ?? [];
-  if (place !== thisPidNamespace()) return 'unknown';
+  const [, , pidNamespace, pid, start] = OWNER.exec(owner) ?? [];
+  if (pidNamespace !== thisPidNamespace()) return 'unknown';
   const found = processTable.startOf(Number(pid));
   if (found === undefined && isHidden(Number(pid))) return 'unknown';
   return found === start ? 'alive' : 'dead';
@@ -66,13 +69,16 @@ const isHidden = (pid: number): boolean => {
   }
 };
 
-/** For messages. */
+/** Such as `process 812 on build-3`, for messages. */
 export const ownerInWords = (owner: string): string => {
   const [, host, , pid] = OWNER.exec(owner) ?? [];
   return pid === undefined ? 'a process unknown' : `process ${pid} on ${host}`;
 };
 
-/** The name of a process or a folder contains this: the run it belongs to, and its owner. */
+/**
+ * What the name of a folder, or the command line of a process, says: the run (project) that it
+ * belongs to, and its owner.
+ */
 export interface OwnerMark {
   readonly project: string;
   readonly owner: string;
@@ -80,7 +86,7 @@ export interface OwnerMark {
 
 export const markFor = (project: string): string => `${project}-${thisOwner()}`;
 
-/** Undefined if it is not ours. */
+/** Parses a mark that `markFor` made. Undefined if the word is none. */
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];
   return project !== undefined && owner !== undefined && OWNER.test(owner)

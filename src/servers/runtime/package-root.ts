@@ -1,4 +1,8 @@
-/** Paths inside this package. */
+/**
+ * Finds the files that ship with this package, such as its docker-compose.yml, its templates and
+ * its own programs. The paths are right both in the built package (dist/) and when tests run from
+ * the source.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,7 +28,9 @@ export interface NodeProgram {
   readonly options: readonly string[];
 }
 
-/** Each is an entry of vite.config.ts. */
+/**
+ * Our programs that run as a process or thread of their own. Each is an entry of vite.config.ts.
+ */
 type ProgramName =
   | 'bin/redlock-chaos'
   | 'bin/run-for-test'
@@ -45,7 +51,10 @@ export const packageVersion = (): string =>
   (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string })
     .version;
 
-/** The preload library for an architecture, if there is one. */
+/**
+ * Where the library that steps a server's clock (native/preload.c) is for an architecture. The file
+ * may not exist.
+ */
 export const preloadPath = (architecture: string): string =>
   join(packageRoot(), 'native', `preload-${architecture}.so`);
 
@@ -53,7 +62,7 @@ export const preloadPath = (architecture: string): string =>
 export const starterFile = (language: string, file: string): string =>
   join(packageRoot(), 'starters', language, file);
 
-/** The description of all servers. */
+/** The compose file that describes all servers that a run can start. */
 export const composePath = (): string => join(packageRoot(), 'docker-compose.yml');
 
 /** The same, parsed by the build. */
@@ -63,7 +72,10 @@ export const builtComposePath = (): string => join(packageRoot(), 'dist', 'docke
 export const reportPagePath = (kind: 'js' | 'css'): string =>
   join(packageRoot(), 'dist', 'report-page', `page.${kind}`);
 
-/** The path of the package's docs/, relative to `folder` if that is shorter. */
+/**
+ * The path of the package's docs/: relative to `folder` if it lies within that, and otherwise
+ * absolute.
+ */
 export const docsFrom = (folder: string): string => {
   const docs = join(packageRoot(), 'docs');
   const path = relative(folder, docs);

@@ -1,6 +1,10 @@
 /**
- * The plan of one run's infrastructure: network namespaces with their links, and the servers in
- * them.
+ * The types for the plan of one run's infrastructure, which a runtime starts as containers (docker
+ * mode) or as plain processes (local mode).
+ *
+ * A plan has nodes, which are the servers, in network namespaces. Each namespace has a Toxiproxy
+ * with links. A link is a proxy to one node, on which network faults act. For example, contenders
+ * (the processes that compete for the lock) reach redis-1 through the link `contenders>redis-1`.
  */
 
 import type { Servers } from '../../model/scenario.ts';
@@ -15,7 +19,10 @@ export const CONTROL_PORT = 18474;
 
 /** A network namespace with its own Toxiproxy. In local mode it is a loopback address. */
 export interface NamespacePlan {
-  /** The compose service that owns it; of merged namespaces, the first one's. */
+  /**
+   * The name of the compose service that owns it. If several namespaces were merged, it is that of
+   * the first.
+   */
   readonly name: string;
   /** Its host names for other namespaces: its own, and those of the namespaces merged into it. */
   readonly aliases: readonly string[];
@@ -24,8 +31,15 @@ export interface NamespacePlan {
   /** Ports that this machine must reach. */
   readonly ports: readonly number[];
   readonly links: readonly LinkPlan[];
-  /** Proxies that no fault touches: the admin links of servers in other namespaces. */
+  /**
+   * Proxies that no fault touches. They carry our own admin connections to servers in other
+   * namespaces.
+   */
   readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
+  /**
+   * The idle container that keeps the namespace alive while its servers are killed. Local mode
+   * needs none.
+   */
   readonly owner: ServicePlan;
   readonly toxiproxy: ServicePlan;
 }
@@ -33,8 +47,8 @@ export interface NamespacePlan {
 /** A link: a proxy of Toxiproxy from one namespace, or from contenders, to one node. */
 export interface LinkPlan {
   /**
-   * `<from>><to>`, e.g. `contenders>redis-1`, `replicas>redis-6`; `<from>><to>><what for>` where
-   * there are several.
+   * The source and the target with `>` between them, such as `contenders>redis-1` or
+   * `replicas>redis-6`. If two nodes have several links, a third part says what each is for.
    */
   readonly name: string;
   readonly from: string;
@@ -93,11 +107,11 @@ export interface NodePlan {
    * connections redirected through links.
    */
   readonly processControls: boolean;
-  /** A program that must be there, where the node's role does not tell. */
+  /** A program that must be installed, if the node's role does not say which. */
   readonly program?: string;
   /**
-   * It is a service of the user's compose file. Then `port` is forwarded to it, and `service` only
-   * lends its image to an idle container.
+   * Set if the node is a service of the user's compose file. Then `port` is forwarded to it, and
+   * `service` only lends its image to an idle container.
    */
   readonly stack?: Stack;
 }
@@ -120,8 +134,8 @@ export interface ClusterPlan {
   readonly dataNode?: NodePlan;
   readonly externalNodes: readonly ExternalNode[];
   /**
-   * Whether contenders' links can be taken down. Their toxics for that take CPU time for each
-   * connection and each packet.
+   * Whether contenders' links can be taken down. That needs Toxiproxy's toxics on them, which take
+   * CPU time for each connection and each packet.
    */
   readonly outages: boolean;
   /** The scenario's settings that are applied after the servers have started. */

@@ -1,6 +1,10 @@
 /**
- * The preload library (native/preload.c) steps a process' wall clock, slows its disk and redirects
- * its connections.
+ * The interface to our preload library (native/preload.c), which is loaded into a process with
+ * LD_PRELOAD. It can step that process's wall clock, slow its disk and redirect its connections.
+ *
+ * The clock's offset and the disk's delay are called process controls. The library reads them from
+ * a small file that it maps into memory, with one 64-bit number of nanoseconds for each. So writing
+ * to that file changes them while the process runs.
  */
 import { closeSync, existsSync, openSync, writeFileSync, writeSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
@@ -14,15 +18,18 @@ import { preloadPath } from './package-root.ts';
 export const PROCESS_CONTROLS = ['clock', 'fdatasync'] as const;
 export type ProcessControl = (typeof PROCESS_CONTROLS)[number];
 
-const BYTES_EACH = 8;
-export const CONTROLS_FILE_SIZE = PROCESS_CONTROLS.length * BYTES_EACH;
+const BYTES_PER_CONTROL = 8;
+export const CONTROLS_FILE_SIZE = PROCESS_CONTROLS.length * BYTES_PER_CONTROL;
 
 /** Tells a process where its controls are. `file` must exist, and begin with zeros. */
 export const controlsFileVariable = (file: string): Readonly<Record<string, string>> => ({
   REDLOCK_CHAOS_KNOBS: file,
 });
 
-/** Starts a process with the library. */
+/**
+ * The environment variables that make a process load the library, and read its controls from
+ * `file`.
+ */
 export const controlsEnvironment = (
   library: string,
   file: string,
@@ -32,14 +39,15 @@ export const controlsEnvironment = (
 });
 
 export const controlBytes = (value: Millis): Buffer => {
-  const bytes = Buffer.alloc(BYTES_EACH);
+  const bytes = Buffer.alloc(BYTES_PER_CONTROL);
   bytes.writeBigInt64LE(BigInt(Math.round(nanos(value))));
   return bytes;
 };
 
 export const controlOffset = (control: ProcessControl): number =>
-  PROCESS_CONTROLS.indexOf(control) * BYTES_EACH;
+  PROCESS_CONTROLS.indexOf(control) * BYTES_PER_CONTROL;
 
+/** Creates the file with all controls at zero, unless it exists. */
 export const createControls = (file: string): void => {
   if (!existsSync(file)) writeFileSync(file, Buffer.alloc(CONTROLS_FILE_SIZE));
 };
@@ -48,16 +56,16 @@ export const createControls = (file: string): void => {
 export const setProcessControl = (file: string, control: ProcessControl, value: Millis): void => {
   const fd = openSync(file, 'r+');
   try {
-    writeSync(fd, controlBytes(value), 0, BYTES_EACH, controlOffset(control));
+    writeSync(fd, controlBytes(value), 0, BYTES_PER_CONTROL, controlOffset(control));
   } finally {
     closeSync(fd);
   }
 };
 
 /**
- * `architecture`: the name that container images have for it. The library is not linked with a C
- * library, so it fits any.
- * @throws UsageError that names `program` if the library is not made for its architecture
+ * The path of the library for an architecture, named as container images name it. The library is
+ * not linked with a C library, so it works with glibc and musl alike.
+ * @throws UsageError that names `program` if there is no library for that architecture
  */
 export const preloadLibrary = (architecture: string, program: string): string => {
   const library = preloadPath(architecture);

@@ -1,8 +1,12 @@
-/** Reads /proc/<pid>/stat of a process. */
+/**
+ * Parses Linux's /proc/<pid>/stat, which has a process's state, parent, group, start time and CPU
+ * time. Runs use it to see whether a process is running, stopped or dead. The indexes of the fields
+ * here are the numbers in proc(5) minus 3.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import type { Millis } from '../../model/time.ts';
 
-/** USER_HZ is 100 on all current architectures. */
+/** The unit of the times in the file. USER_HZ is 100 on all current architectures. */
 const TICK: Millis = 10;
 
 export interface ProcStat {
@@ -28,7 +32,10 @@ export const stateIn = (stat: string): string => fieldsOf(stat)[0] ?? '';
 
 export const threadCountIn = (stat: string): number => Number(fieldsOf(stat)[17]);
 
-/** The CPU time in the content of a `stat` file. */
+/**
+ * The CPU time in the content of a `stat` file: user and system time, of the process and of its
+ * ended children.
+ */
 export const cpuIn = (stat: string): Millis =>
   TICK *
   fieldsOf(stat)
@@ -38,8 +45,8 @@ export const cpuIn = (stat: string): Millis =>
 export const HAS_PROC = existsSync('/proc/self/stat');
 
 /**
- * Whether all its threads have ended, also if its parent has not heard of that yet. False without
- * /proc.
+ * Whether all threads of a process have ended, even if its parent has not yet waited for it. Always
+ * false without /proc.
  */
 export const hasJustEnded = (pid: number): boolean => {
   try {

@@ -1,12 +1,13 @@
 /**
- * Finds, stops and ends everything that a program has started, also a daemon that has left its
- * process group and lost its parent.
+ * Finds, stops and ends a process family: everything that a program under test has started,
+ * including a daemon that has left its process group and lost its parent. A pause or a kill of the
+ * program must reach all of them.
  *
- * Such a process is known by a mark that it has inherited, in two forms. One is a variable. A
- * daemon may clear or overwrite its environment, and root in a container may not read that of
- * another user. So the other is the soft limit on file locks, which everybody can read and Linux
- * does not enforce (getrlimit(2)). `su` resets that limit, and keeps the variable. Without /proc
- * (macOS), only groups and parents are known.
+ * Such a process is recognised by a mark, a number of 19 digits that it has inherited in two forms.
+ * One is an environment variable. But a daemon may clear or overwrite its environment, and root in
+ * a container may not read that of another user. So the other is the soft limit on file locks,
+ * which everybody can read and Linux does not enforce (getrlimit(2)). `su` resets that limit, and
+ * keeps the variable. Without /proc (macOS), only groups and parents are known.
  */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -21,13 +22,16 @@ export const FAMILY_VARIABLE = 'REDLOCK_CHAOS_FAMILY';
 const MOST_SEARCHES = 20;
 
 export interface Family {
-  /** A mark, or with `marksOf` the beginning of several. */
+  /** A whole mark from `newMark`, or a prefix from `marksOf`, which stands for several families. */
   readonly mark?: string | undefined;
   /** The id of its process group. */
   readonly group?: number | undefined;
 }
 
-/** The twelve digits with which all marks of a command begin. */
+/**
+ * The twelve digits with which all marks of one owner begin. The owner is the redlock-chaos process
+ * that started the families.
+ */
 export const marksOf = (owner: string): string =>
   String(
     10 ** 11 + (createHash('sha256').update(owner).digest().readUIntBE(0, 6) % (8 * 10 ** 11)),
@@ -36,7 +40,9 @@ export const marksOf = (owner: string): string =>
 let ownMarks: string | undefined;
 let lastMark = 0;
 
-/** The value of the variable for a new family. It fits a limit of 63 bits. */
+/**
+ * The mark for a new family: this process's prefix, and a counter. It fits into a limit of 63 bits.
+ */
 export const newMark = (): string => {
   ownMarks ??= marksOf(thisOwner());
   lastMark += 1;
@@ -44,15 +50,16 @@ export const newMark = (): string => {
 };
 
 /**
- * A shell command that gives a process the mark of the variable as its limit. Without `prlimit`,
- * the variable is the only mark.
+ * A shell command that copies the mark from the variable into this process's limit on file locks.
+ * Without `prlimit`, the variable remains the only mark.
  */
 export const markingCommand = (pid: string): string =>
   `prlimit --pid ${pid} --locks="$${FAMILY_VARIABLE}:" 2>/dev/null`;
 
-/** Marks this process, which must come before it starts another. */
-export const markOwnProcess = (): void =>
-  void spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
+/** Puts the mark into the limit of this process. Call it before this process starts another. */
+export const markOwnProcess = (): void => {
+  spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
+};
 
 const procFile = (pid: number, name: string): string => {
   try {
@@ -62,35 +69,42 @@ const procFile = (pid: number, name: string): string => {
   }
 };
 
+/** The limit decides if it looks like a mark, and otherwise the environment does. */
 const hasMark = (pid: number, mark: string): boolean =>
   /^Max file locks +(\d{19}) /m.exec(procFile(pid, 'limits'))?.[1]?.startsWith(mark) ??
   `\0${procFile(pid, 'environ')}`.includes(`\0${FAMILY_VARIABLE}=${mark}`);
 
 /**
- * The members outside the group. `since`: no marked process has started earlier, in ticks since
- * boot.
+ * The strays of a family: its members that a signal to its process group does not reach. Members
+ * are the processes of the group, those with the mark, and all their descendants.
+ * @param since Processes that started before this time, in ticks since boot, are not checked for
+ *   the mark.
  */
 const straysOf = ({ mark, group }: Family, since: number): number[] => {
   const all = processTable.relations();
   const members = new Set(
     all.filter(
-      (one) =>
-        one.group === group ||
-        (mark !== undefined && one.startedAt >= since && hasMark(one.pid, mark)),
+      (entry) =>
+        entry.group === group ||
+        (mark !== undefined && entry.startedAt >= since && hasMark(entry.pid, mark)),
     ),
   );
+  // The loop also visits the members that it adds, and so finds all descendants.
   for (const { pid } of members) {
-    for (const one of all) {
-      if (one.parent === pid) members.add(one);
+    for (const entry of all) {
+      if (entry.parent === pid) members.add(entry);
     }
   }
-  // This process cannot signal its own group, so there it takes the members one by one.
-  return [...members].flatMap((one) =>
-    one.pid !== process.pid && (one.group !== group || group === process.pid) ? [one.pid] : [],
+  // If the group is that of this process, a signal to it would hit this process too. Its members
+  // are then listed one by one.
+  return [...members].flatMap((entry) =>
+    entry.pid !== process.pid && (entry.group !== group || group === process.pid)
+      ? [entry.pid]
+      : [],
   );
 };
 
-/** A process may have ended, or have become root's. */
+/** Signals each process, and ignores failures: a process may have ended, or have become root's. */
 export const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids) {
     try {
@@ -118,7 +132,10 @@ export const stopFamily = (family: Family, since = OWN_START): number[] => {
   return stopped;
 };
 
-/** The states of a group's processes and of some strays, one letter each as in proc(5). */
+/**
+ * The states of a group's processes and of these processes outside it, one letter each as in
+ * proc(5). Ended processes are left out.
+ */
 export const statesOf = (group: number | undefined, strays: readonly number[]): string[] => [
   ...(group === undefined ? [] : processTable.statesOfGroup(group)),
   ...strays.flatMap((pid) => processTable.stateOf(pid) ?? []).filter((state) => state !== 'Z'),

@@ -1,5 +1,7 @@
 /**
- * Information on the processes of this machine, from /proc or, if there is none (macOS), from `ps`.
+ * Answers questions about the processes of this machine, such as their state, parent and CPU time.
+ * Runs use it to confirm that a program is paused or dead, and to find leftovers. There are two
+ * implementations: one reads /proc, and the other runs `ps` if there is none (macOS).
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -43,7 +45,10 @@ const commandOf = (pid: number): string => {
   }
 };
 
-/** A process shows the state of its first thread, and that of a JVM always sleeps. */
+/**
+ * All threads are read, since a process shows only the state of its first thread, and that of a JVM
+ * always sleeps.
+ */
 const hasRunnableThread = (pid: number): boolean => {
   try {
     return readdirSync(`/proc/${pid}/task`).some(
@@ -76,15 +81,15 @@ export const fromProc: ProcessTable = {
 };
 
 /**
- * `ps` with these columns: the first one of each line, and the rest. Times do not depend on the
- * user's language and time zone. Each column has an option of its own, since a header, also an
- * empty one, may extend to the end of its option.
+ * Runs `ps` with these columns, and returns for each line its first column and the rest. The
+ * environment keeps times independent of the user's language and time zone. Each column has an
+ * option of its own, since a header, even an empty one, may extend to the end of its option.
  */
 const ps = (
   columns: readonly string[],
-  ...which: readonly string[]
+  ...selection: readonly string[]
 ): [first: string, rest: string][] => {
-  const words = [...which, ...columns.flatMap((column) => ['-o', `${column}=`])];
+  const words = [...selection, ...columns.flatMap((column) => ['-o', `${column}=`])];
   const env = { PATH: process.env['PATH'] ?? '', LC_ALL: 'C', TZ: 'UTC' };
   try {
     const lines = execFileSync('ps', words, {
@@ -103,8 +108,11 @@ const ps = (
   }
 };
 
-/** `1-02:03:04.05`: days, hours, minutes and seconds, of which the first may be missing. */
-const clockTime = (text: string): Millis =>
+/**
+ * Parses a time such as `1-02:03:04.05`: days, hours, minutes and seconds, of which the first may
+ * be missing.
+ */
+const parseCpuTime = (text: string): Millis =>
   text
     .split(/[-:]/)
     .reverse()
@@ -128,7 +136,7 @@ export const fromPs: ProcessTable = {
   cpuOfMembers: (leader) =>
     ps(['pid', 'pgid', 'time'], '-ax').reduce((sum, [pid, rest]) => {
       const [group, time = ''] = rest.split(/\s+/);
-      return Number(group) === leader && Number(pid) !== leader ? sum + clockTime(time) : sum;
+      return Number(group) === leader && Number(pid) !== leader ? sum + parseCpuTime(time) : sum;
     }, 0),
   relations: () =>
     ps(['pid', 'ppid', 'pgid', 'comm'], '-ax').flatMap(([pid, rest]) => {
@@ -144,7 +152,10 @@ export const fromPs: ProcessTable = {
 
 export const processTable = HAS_PROC ? fromProc : fromPs;
 
-/** Signals a process, or with a negative id its whole group. */
+/**
+ * Signals a process, or with a negative id its whole group. It is no error if that has ended
+ * already.
+ */
 export const kill = (pid: number, signal: NodeJS.Signals = 'SIGKILL'): void => {
   try {
     process.kill(pid, signal);

@@ -1,6 +1,7 @@
 /**
- * The CPU time of a program's threads, and how long they waited for a CPU. See proc(5),
- * `schedstat`.
+ * Measures how long the threads of a program ran on a CPU, and how long they waited for one, from
+ * Linux's `schedstat` files (see proc(5)). A run uses this to tell a program that a busy machine
+ * has held up from one that was paused or is idle.
  */
 import { closeSync, openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import type { Nanos } from '../../model/time.ts';
@@ -9,7 +10,10 @@ import { stateIn, threadCountIn } from './proc-stat.ts';
 /** Totals since the thread began. */
 export interface ThreadTime {
   readonly ran: Nanos;
-  /** Ready to run, but without a CPU. The kernel adds the time when the thread runs again. */
+  /**
+   * The time for which it was ready to run, but had no CPU. The kernel adds a wait only when the
+   * thread runs again.
+   */
   readonly waited: Nanos;
 }
 
@@ -21,7 +25,7 @@ export interface ProgramTime {
 }
 
 /** Undefined for a process that has just ended, and on systems that do not report it. */
-const read = (file: string): string | undefined => {
+const readIfPresent = (file: string): string | undefined => {
   try {
     return readFileSync(file, 'utf8');
   } catch {
@@ -41,14 +45,17 @@ const threadsOf = (pid: number): number[] => {
 export const descendantsOf = (pid: number): number[] =>
   threadsOf(pid)
     .flatMap((thread) =>
-      (read(`/proc/${pid}/task/${thread}/children`) ?? '').split(' ').filter(Boolean).map(Number),
+      (readIfPresent(`/proc/${pid}/task/${thread}/children`) ?? '')
+        .split(' ')
+        .filter(Boolean)
+        .map(Number),
     )
     .flatMap((child) => [child, ...descendantsOf(child)]);
 
 const buffer = Buffer.alloc(512);
 
 /**
- * Each read from its start gives the present values.
+ * Reads an open file of /proc from its start, which gives its current values each time.
  * @throws if the thread has ended
  */
 const reread = (descriptor: number): string =>
@@ -59,7 +66,7 @@ const timeIn = (schedstat: string): ThreadTime => {
   return { ran: Number(ran), waited: Number(waited) };
 };
 
-/** The open files of one process. */
+/** Measures the threads of one process, and keeps their files open. */
 class ProcessMeter implements Disposable {
   readonly #pid: number;
   #stat: number | undefined;
@@ -79,6 +86,7 @@ class ProcessMeter implements Disposable {
       this.#stat ??= openSync(`/proc/${this.#pid}/stat`, 'r');
       const stat = reread(this.#stat);
       for (const thread of this.#threads.keys()) this.#measureThread(thread, times);
+      // Threads are listed only if their number shows that there are new ones.
       if (this.#threads.size !== threadCountIn(stat)) {
         for (const thread of threadsOf(this.#pid)) {
           if (!this.#threads.has(thread)) this.#measureThread(thread, times);
@@ -143,7 +151,10 @@ export const ownCpuTime = (): Nanos => {
 
 let ownSchedstat: number | undefined;
 
-/** How long this process's main thread has waited for a CPU. It needs `hasProcessorTime`. */
+/**
+ * How long this process's main thread has waited for a CPU. Call it only if `hasProcessorTime` is
+ * true.
+ */
 export const ownWaitForCpu = (): Nanos => {
   ownSchedstat ??= openSync(`/proc/${process.pid}/schedstat`, 'r');
   return timeIn(reread(ownSchedstat)).waited;
@@ -151,5 +162,5 @@ export const ownWaitForCpu = (): Nanos => {
 
 /** Whether this system has the necessary files: only Linux does, and some kernels omit them. */
 export const hasProcessorTime = (): boolean =>
-  /^[1-9]\d* \d+ \d+/.test(read(`/proc/${process.pid}/schedstat`) ?? '') &&
-  read(`/proc/${process.pid}/task/${process.pid}/children`) !== undefined;
+  /^[1-9]\d* \d+ \d+/.test(readIfPresent(`/proc/${process.pid}/schedstat`) ?? '') &&
+  readIfPresent(`/proc/${process.pid}/task/${process.pid}/children`) !== undefined;

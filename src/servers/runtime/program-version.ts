@@ -1,4 +1,7 @@
-/** Asks a program for its version. */
+/**
+ * Finds out the version of a server program that is installed on this machine, by running it with
+ * `--version`. The version is checked against what a run needs, and tags the images that we build.
+ */
 import { execFile } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
@@ -14,8 +17,9 @@ const versionOfJar = (jar: string): string => {
 };
 
 /**
- * `Redis server v=7.0.15 …`, `toxiproxy-server version 2.12.0`, `etcd Version: 3.4.23`,
- * `postgres (PostgreSQL) 15.18 …`, `PgBouncer 1.18.0`, `Consul v1.14.11`.
+ * The version, or `unknown`. These outputs are understood: `Redis server v=7.0.15 …`,
+ * `toxiproxy-server version 2.12.0`, `etcd Version: 3.4.23`, `postgres (PostgreSQL) 15.18 …`,
+ * `PgBouncer 1.18.0` and `Consul v1.14.11`.
  */
 export const versionOf = async (program: string): Promise<string> => {
   if (program.endsWith('.jar')) return versionOfJar(program);

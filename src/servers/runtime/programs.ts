@@ -1,4 +1,8 @@
-/** Finds the programs that a run needs, before anything starts. */
+/**
+ * Finds the programs on this machine that a run needs, such as redis-server, and checks that local
+ * mode works here. Local mode runs the servers as plain processes instead of containers. The checks
+ * come before anything starts, and each error says how to install what is missing.
+ */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, existsSync, readdirSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -9,8 +13,8 @@ import { installHint, SETUP } from './install-hint.ts';
 import { versionOf } from './program-version.ts';
 
 /**
- * The cache: `bin` has downloaded programs, `data` databases to copy, `own-locks` locks that tests
- * have built.
+ * A folder of our cache. `bin` has downloaded programs, `data` has databases to copy, and
+ * `own-locks` has the locks that our tests have built.
  */
 export const cacheFolder = (part: 'bin' | 'data' | 'own-locks'): string =>
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'redlock-chaos', part);
@@ -21,23 +25,23 @@ export const LOCAL_MODE = ['redis-server', 'toxiproxy-server', 'unshare', 'setpr
 const pathFolders = (): string[] => (process.env['PATH'] ?? '').split(delimiter);
 
 /** Debian installs PostgreSQL here, in a folder for each version. */
-const DEBIAN = '/usr/lib/postgresql';
+const DEBIAN_POSTGRESQL = '/usr/lib/postgresql';
 
 /**
- * The PostgreSQL of the PATH, else Debian's newest. Its programs must be of one version, and those
- * on Debian's PATH are wrappers that choose one.
+ * The folder of the PostgreSQL on the PATH, or else of Debian's newest, as a list of at most one.
+ * All its programs must be of one version, and those on Debian's PATH are wrappers that choose one.
  */
 const postgresqlFolder = (): string[] => {
   const onPath = pathFolders()
     .map((folder) => join(folder, 'postgres'))
     .find(existsSync);
   if (onPath !== undefined) return [dirname(realpathSync(onPath))];
-  const versions = existsSync(DEBIAN) ? readdirSync(DEBIAN).map(Number) : [];
-  return versions.length > 0 ? [join(DEBIAN, String(Math.max(...versions)), 'bin')] : [];
+  const versions = existsSync(DEBIAN_POSTGRESQL) ? readdirSync(DEBIAN_POSTGRESQL).map(Number) : [];
+  return versions.length > 0 ? [join(DEBIAN_POSTGRESQL, String(Math.max(...versions)), 'bin')] : [];
 };
 
 /** Debian's folder for Java libraries. */
-const JARS = '/usr/share/java';
+const JAR_FOLDER = '/usr/share/java';
 
 /** The PATH for us and for the servers that we start. */
 export const programFolders = (): string[] => [
@@ -48,9 +52,9 @@ export const programFolders = (): string[] => [
 
 /** The path of a program or a jar; undefined if it is not installed. */
 export const lookForProgram = (name: string): string | undefined => {
-  const [folders, access] = name.endsWith('.jar')
-    ? [[JARS], constants.R_OK]
-    : [programFolders(), constants.X_OK];
+  const isJar = name.endsWith('.jar');
+  const folders = isJar ? [JAR_FOLDER] : programFolders();
+  const access = isJar ? constants.R_OK : constants.X_OK;
   return folders
     .map((folder) => join(folder, name))
     .filter(existsSync)
@@ -65,7 +69,7 @@ export const lookForProgram = (name: string): string | undefined => {
 };
 
 /**
- * The same.
+ * The path of a program or a jar.
  * @throws InfrastructureError that says how to install it
  */
 export const findProgram = (name: string): string => {
@@ -73,7 +77,7 @@ export const findProgram = (name: string): string => {
   if (path !== undefined) return path;
   const install = installHint(name);
   throw new InfrastructureError(
-    `${name} is not ${name.endsWith('.jar') ? `in ${JARS}` : 'on the PATH'}, and this run needs it`,
+    `${name} is not ${name.endsWith('.jar') ? `in ${JAR_FOLDER}` : 'on the PATH'}, and this run needs it`,
     {
       hint:
         install === SETUP
@@ -93,7 +97,7 @@ export interface Program {
   readonly remedy: string;
 }
 
-/** By path. Each run asks for them, and each answer starts a process. */
+/** A cache by path, since each run asks for the versions, and finding one out starts a process. */
 const versions = new Map<string, string>();
 
 /**

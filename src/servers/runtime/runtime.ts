@@ -1,14 +1,27 @@
-/** Runs the servers of a plan. Docker mode and local mode implement it. */
+/**
+ * The interface through which a test run starts its servers, and kills, pauses or throttles them.
+ * It has two implementations: docker mode runs containers, and local mode runs plain processes.
+ *
+ * A node is one server, such as redis-1. Nodes live in network namespaces, each of which has a
+ * Toxiproxy: the proxy on which network faults act. A stack is a set of servers from the user's own
+ * compose file.
+ */
 import type { Millis } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
 import type { NamespacePlan, NodePlan } from './plan.ts';
 import type { ProcessControl } from './preload.ts';
 import type { Program } from './programs.ts';
 
-/** The state of a server's process. `stopped`: by SIGSTOP or the engine's pause. */
+/**
+ * The state of a server's process. `stopped` means paused, by SIGSTOP or by the engine. `absent`
+ * means that there is no such process or container.
+ */
 export type ProcessState = 'running' | 'stopped' | 'exited' | 'absent';
 
-/** The period of CPU throttling: a server gets its share of each period. The kernel's default. */
+/**
+ * A throttled server gets its share of the CPU in each period of this length, which is the kernel's
+ * default.
+ */
 export const THROTTLE_PERIOD: Millis = 100;
 
 /** The start command of a server deletes its data if this file in its working folder is empty. */
@@ -17,7 +30,10 @@ export const KEPT_FILE = 'kept';
 /** `stop`: SIGSTOP to the process. `freeze`: the engine's pause. */
 export type PauseKind = 'stop' | 'freeze';
 
-/** Prepares servers for the lock, within the limit. */
+/**
+ * A step that prepares the servers for the lock, such as a migration, and the time that it may
+ * take.
+ */
 export interface Setup {
   run(): Promise<void>;
   readonly limit: Millis;
@@ -33,7 +49,7 @@ export interface Runtime extends AsyncDisposable {
    * @throws UsageError or InfrastructureError, before anything has started
    */
   prepare(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void>;
-  /** The program of that name that this node will run. */
+  /** Finds the program of this name that the node will run, so that its version can be checked. */
   program(name: string, node: NodePlan, signal: AbortSignal): Promise<Program>;
   /** Starts network namespaces with their Toxiproxies, in parallel. */
   startNamespaces(namespaces: readonly NamespacePlan[], signal: AbortSignal): Promise<void>;
@@ -61,7 +77,10 @@ export interface Runtime extends AsyncDisposable {
   throttle(node: string, share: number): Promise<void>;
   /** The number of periods in which it was throttled. */
   throttled(node: string): Promise<number>;
-  /** Only for a node that was planned with process controls. */
+  /**
+   * Sets the offset of the node's wall clock, or the delay of its disk. The node must have been
+   * planned with `processControls`.
+   */
   setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void>;
   /**
    * Reads a file in the node's working folder, also while it is dead; undefined if there is none.
@@ -69,12 +88,12 @@ export interface Runtime extends AsyncDisposable {
   readFile(node: string, path: string): Promise<Buffer | undefined>;
   /** Whether the node's working folder has that file or folder. */
   has(node: string, path: string): Promise<boolean>;
-  /** Replaces an existing file, and keeps its owner. Only while the node is dead. */
+  /** Replaces an existing file, and keeps its owner. The node must be dead. */
   writeFile(node: string, path: string, content: Buffer): Promise<void>;
-  /** Its next start finds nothing of what it has written. Only while the node is dead. */
+  /** Makes the node lose all its data by its next start. The node must be dead. */
   emptyDisk(node: string): Promise<void>;
   state(node: string): Promise<ProcessState>;
-  /** Tells the server's process from the one after a restart. */
+  /** The id of the server's process, which changes when it restarts. */
   processId(node: string): Promise<number | undefined>;
   /** Sets up a started stack again, after all its servers have lost their data. */
   readonly stackSetup?: Setup | undefined;

@@ -7,14 +7,17 @@ import { createHash } from 'node:crypto';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-const linkTo = (folder: string): string =>
+const linkPathFor = (folder: string): string =>
   `/tmp/rlc-${createHash('sha256').update(folder).digest('hex').slice(0, 10)}`;
 
-/** @returns the folder's own path if /tmp is read-only, or the name is taken */
+/**
+ * Creates the link, and returns its path. If /tmp is read-only or the name is taken, it returns the
+ * folder's own path.
+ */
 export const makeShortPath = (folder: string): string => {
   try {
-    symlinkSync(resolve(folder), linkTo(folder));
-    return linkTo(folder);
+    symlinkSync(resolve(folder), linkPathFor(folder));
+    return linkPathFor(folder);
   } catch {
     return folder;
   }
@@ -22,6 +25,6 @@ export const makeShortPath = (folder: string): string => {
 
 export const removeShortPath = (folder: string): void => {
   try {
-    if (readlinkSync(linkTo(folder)) === resolve(folder)) unlinkSync(linkTo(folder));
-  } catch {} // it has none
+    if (readlinkSync(linkPathFor(folder)) === resolve(folder)) unlinkSync(linkPathFor(folder));
+  } catch {} // the folder has no link
 };

@@ -1,4 +1,8 @@
-/** Creates and lists temporary folders. Their names contain the run and its owner. */
+/**
+ * Creates and lists the temporary folders of runs. A folder's name says which run it belongs to and
+ * which process created it (its owner), so that a later command can remove it if that process was
+ * killed.
+ */
 import { lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, parse } from 'node:path';
@@ -6,14 +10,15 @@ import { markFor, type OwnerMark, readMark } from './owner.ts';
 
 export interface TempFolder extends OwnerMark {
   readonly path: string;
+  /** Whether the run was left running on purpose, so that only `down` removes the folder. */
   readonly kept: boolean;
 }
 
 const KEPT = 'kept-';
 
 /**
- * The name has all information. A file inside could be missing, if the process is killed in
- * between.
+ * Creates a folder for the run `project`. All information is in its name, since a file inside would
+ * be missing if the process were killed before writing it.
  */
 export const makeTempFolder = (project: string, { kept = false } = {}): string =>
   mkdtempSync(join(tmpdir(), `${markFor(project)}.${kept ? KEPT : ''}`));
@@ -23,7 +28,10 @@ const isOurs = (path: string): boolean => {
   return found?.isDirectory() === true && found.uid === process.getuid?.();
 };
 
-/** Only folders of this user: other users can create folders of any name there. */
+/**
+ * Lists the folders of all runs. Only this user's folders count, since other users can create
+ * folders of any name there.
+ */
 export const listTempFolders = (): TempFolder[] =>
   readdirSync(tmpdir()).flatMap((name) => {
     const { name: word, ext } = parse(name);

@@ -1,12 +1,16 @@
-/** A second process that runs `redlock-chaos clean` if this one is killed. */
+/**
+ * Starts a watchdog: a second process that runs `redlock-chaos clean` if this one is killed. Even
+ * after SIGKILL, the containers, servers and folders of a run are then removed.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Socket } from 'node:net';
 import { dirname } from 'node:path';
 import { programOf } from './package-root.ts';
 
 /**
- * A shell starts in a millisecond. Its `read` ends when our end of the pipe closes, however this
- * process ends. It cleans twice, since containers that were being created appear late.
+ * The watchdog is a shell, which starts in a millisecond. Its `read` returns when our end of the
+ * pipe closes, however this process ends. It cleans twice, since containers that were being created
+ * appear late.
  */
 const SCRIPT = 'read -r _; "$@"; sleep 2; exec "$@"';
 
@@ -32,7 +36,10 @@ const spawnWatchdog = (): ChildProcess => {
 let watchdog: ChildProcess | undefined;
 const users = new Set<Disposable>();
 
-/** Runs that go on at once share one. Dispose of it when everything has been removed. */
+/**
+ * Makes sure that a watchdog runs. Runs at the same time share one. Dispose of the result when
+ * everything has been removed: the last user then kills the watchdog.
+ */
 export const startWatchdog = (): Disposable => {
   if (users.size === 0) watchdog = spawnWatchdog();
   const user: Disposable = {

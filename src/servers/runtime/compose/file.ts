@@ -1,6 +1,10 @@
 /**
- * Reads docker-compose.yml. Only the part of the compose specification that both modes support is
- * accepted.
+ * Reads and validates this package's docker-compose.yml, which describes every server that a run
+ * can start. Both runtimes follow it: docker mode starts containers, and local mode starts plain
+ * processes. So only the part of the Compose specification that both support is accepted.
+ *
+ * The label `redlock-chaos.role` says what a service is: a server, a Toxiproxy, or a `pod`, which
+ * is an idle container that owns a network namespace.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
@@ -34,7 +38,7 @@ const service = z.strictObject({
     'redlock-chaos.role': z.enum([...NODE_ROLES, 'pod', 'toxiproxy']),
     'redlock-chaos.port': z.coerce.number().int().optional(),
   }),
-  /** For `docker compose` alone: a run derives its services from the scenario. */
+  /** Used only by a plain `docker compose up`. A run derives its services from the scenario. */
   profiles: z.array(z.string()).default([]),
   user: z.string().optional(),
   working_dir: z.string().optional(),
@@ -88,10 +92,10 @@ export const readComposeText = (text: string): unknown =>
   readYaml(text, { merge: true, maxAliasCount: MOST_ALIASES });
 
 /**
- * The package's own file, as parsed by the build. Parsing it again would cost each command a fifth
- * of a second.
+ * The tree that the build has parsed, if this is the package's own file. Parsing it again would
+ * cost each command a fifth of a second.
  */
-const readByBuild = (text: string): unknown => {
+const parsedByBuild = (text: string): unknown => {
   if (!existsSync(builtComposePath())) return undefined;
   const built = JSON.parse(readFileSync(builtComposePath(), 'utf8')) as {
     text: string;
@@ -112,7 +116,7 @@ export const readComposeFile = (path: string): ComposeFile => {
   let tree: unknown;
   try {
     text = decodeText(readFileSync(path));
-    tree = readByBuild(text) ?? readComposeText(text);
+    tree = parsedByBuild(text) ?? readComposeText(text);
   } catch (cause) {
     return refuse(firstLineOf(cause), cause);
   }

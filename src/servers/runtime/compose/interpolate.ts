@@ -1,20 +1,29 @@
 /**
- * Fills in `${NAME}` and `${NAME:-default}` as Docker Compose does; `$$` is a plain dollar sign.
+ * Fills in the variables in a value from our docker-compose.yml, as Docker Compose would. The forms
+ * are `${NAME}`, `${NAME:-default}`, and `$$` for a plain dollar sign.
+ *
+ * Local mode, which runs servers as plain processes, sets three variables of its own. In docker
+ * mode they are unset, so that their defaults apply.
  */
 import { UsageError } from '../../../model/errors.ts';
 
+/** Any use of `$`. The groups are the name and the default, and are unset for any other form. */
 const VARIABLE = /\$(?:\$|\{([A-Za-z_]\w*)(?::-([^}]*))?\}|.?)/gs;
 
 /**
  * Variables that only local mode sets: the loopback address of a network namespace, the cache
  * folder, and the working folder of a server.
  */
-const LOCAL = ['REDLOCK_CHAOS_ADDRESS', 'REDLOCK_CHAOS_CACHE', 'REDLOCK_CHAOS_FOLDER'] as const;
+const LOCAL_MODE_VARIABLES = [
+  'REDLOCK_CHAOS_ADDRESS',
+  'REDLOCK_CHAOS_CACHE',
+  'REDLOCK_CHAOS_FOLDER',
+] as const;
 
-type Values = (name: string) => string | undefined;
+type LookUpVariable = (name: string) => string | undefined;
 
 /** @throws UsageError for any other form of substitution, which compose would treat differently. */
-export const interpolate = (text: string, value: Values): string =>
+export const interpolate = (text: string, value: LookUpVariable): string =>
   text.replace(VARIABLE, (form, name: string | undefined, fallback: string | undefined) => {
     if (form === '$$') return '$';
     if (name === undefined) {
@@ -25,12 +34,20 @@ export const interpolate = (text: string, value: Values): string =>
     return value(name) || (fallback ?? '');
   });
 
-/** Reads the user's environment. The variables of local mode are unset there. */
-export const userValue: Values = (name) =>
-  LOCAL.some((ours) => ours === name) ? undefined : process.env[name];
+/**
+ * Looks a variable up for docker mode: in the user's environment, without the variables of local
+ * mode.
+ */
+export const userValue: LookUpVariable = (name) =>
+  LOCAL_MODE_VARIABLES.some((ours) => ours === name) ? undefined : process.env[name];
 
-/** The same for local mode, whose variables are passed in. */
+/**
+ * Looks a variable up for local mode: first in the given values, and then in the user's
+ * environment.
+ */
 export const valueWith =
-  (ours: Readonly<Partial<Record<(typeof LOCAL)[number], string>>>): Values =>
+  (
+    ours: Readonly<Partial<Record<(typeof LOCAL_MODE_VARIABLES)[number], string>>>,
+  ): LookUpVariable =>
   (name) =>
     Object.hasOwn(ours, name) ? ours[name as keyof typeof ours] : process.env[name];

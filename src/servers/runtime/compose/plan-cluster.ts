@@ -1,6 +1,11 @@
 /**
- * Selects what one run needs of the compose file: the servers of its topology, in as few network
- * namespaces as its faults allow. Fewer namespaces start faster.
+ * Plans the servers of one run from our docker-compose.yml. It selects the servers (nodes) of the
+ * run's topology, and their links. A link is a Toxiproxy proxy to one node, on which network faults
+ * act; `contenders>redis-1` leads from the processes that compete for the lock to redis-1.
+ *
+ * In the file, each source of traffic has its own network namespace with its own Toxiproxy, so that
+ * its links can be cut separately. Since namespaces are slow to start, those that the run's faults
+ * need not tell apart are merged.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Servers } from '../../../model/scenario.ts';
@@ -27,23 +32,27 @@ export interface ClusterRequirements {
   /** Nodes that need a network namespace of their own, and so links of their own. */
   readonly apart: readonly string[];
   /**
-   * `apart`: contenders with links of their own. `others`: whether there are more contenders, which
-   * share links.
+   * `apart` lists the contenders that get links of their own. `others` says whether there are more
+   * contenders, which share links.
    */
   readonly contenders?: { readonly apart: readonly string[]; readonly others: boolean };
   /** Settings that replace those of the file. */
   readonly servers?: Servers;
   /** Whether contenders' links can be taken down. Default: they can. */
   readonly outages?: boolean;
-  /** Whether nodes that store keys run with native/preload.c. */
+  /**
+   * Whether nodes that store keys run with native/preload.c, which can step their clock and slow
+   * their disk.
+   */
   readonly processControls?: boolean;
 }
 
 /** The links of the n-th contender use the ports of the shared links plus n times this. */
-const PORTS_EACH = 100;
+const PORTS_PER_CONTENDER = 100;
 
-const BYTES: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
+const BYTES_PER_UNIT: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
+/** Converts a service of the compose file into the form that both runtimes start. */
 export const servicePlan = (
   name: string,
   service: ComposeService,
@@ -62,7 +71,8 @@ export const servicePlan = (
   securityOpt: service.security_opt,
   ...(service.pids_limit && { pidsLimit: service.pids_limit }),
   ...(service.mem_limit && {
-    memLimit: Number(service.mem_limit.slice(0, -1)) * (BYTES[service.mem_limit.slice(-1)] ?? 1),
+    memLimit:
+      Number(service.mem_limit.slice(0, -1)) * (BYTES_PER_UNIT[service.mem_limit.slice(-1)] ?? 1),
   }),
   labels: Object.fromEntries(
     Object.entries(service.labels).map(([key, value]) => [key, String(value)]),
@@ -81,8 +91,9 @@ const namespaceOf = (name: string, service: ComposeService): string =>
 const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(':') + 1));
 
 /**
- * Merges these namespaces into one. Ports are unique in the whole file, so only links to the same
- * node coincide.
+ * Merges the namespaces `names` into one, with their links to the run's `nodes`. Ports are unique
+ * in the whole file, so only links to the same node coincide. `source` names the merged group in
+ * its links, such as `replicas`.
  */
 const mergeNamespaces = (
   file: ComposeFile,
@@ -156,7 +167,7 @@ const withOwnLinks = (
       ...link,
       name: `${contender}>${link.to}`,
       from: contender,
-      port: link.port + PORTS_EACH * (index + 1),
+      port: link.port + PORTS_PER_CONTENDER * (index + 1),
     })),
   );
   const sharedLinks = others
@@ -186,7 +197,10 @@ const settingsOf = (role: NodeRole, name: string, servers: Servers): string[] =>
  * Publishes only the ports that the run needs: publishing takes most of the time that a container
  * needs to start.
  */
-const onlyNeeded = (namespace: NamespacePlan, nodes: readonly NodePlan[]): NamespacePlan => {
+const withOnlyNeededPorts = (
+  namespace: NamespacePlan,
+  nodes: readonly NodePlan[],
+): NamespacePlan => {
   const needed = new Set([
     CONTROL_PORT,
     ...namespace.links.map((link) => link.port),
@@ -195,17 +209,21 @@ const onlyNeeded = (namespace: NamespacePlan, nodes: readonly NodePlan[]): Names
   return { ...namespace, ports: namespace.ports.filter((port) => needed.has(port)) };
 };
 
-/** The servers of these topologies, and the ledger. */
+/**
+ * The servers of these topologies, and the ledger, which is the server with the test's own data.
+ */
 export const servicesFor = (
   file: ComposeFile,
-  wish: Pick<ClusterRequirements, 'topologies' | 'servers'>,
+  requirements: Pick<ClusterRequirements, 'topologies' | 'servers'>,
 ): [string, ComposeService][] => {
   const wanted = new Set<NodeRole>([
     'ledger',
-    ...wish.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
+    ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
   ]);
-  const onlyOne = wish.topologies.every((kind) => kind === 'single');
-  const count = onlyOne ? 1 : (wish.servers?.independent ?? Number.POSITIVE_INFINITY);
+  const onlyOne = requirements.topologies.every((kind) => kind === 'single');
+  // Of the independent servers, such as those of Redlock, only as many are started as the run
+  // needs.
+  const count = onlyOne ? 1 : (requirements.servers?.independent ?? Number.POSITIVE_INFINITY);
   const all = Object.entries(file.services).filter(([, service]) =>
     wanted.has(service.labels['redlock-chaos.role'] as NodeRole),
   );
@@ -215,37 +233,50 @@ export const servicesFor = (
   return all.filter((entry) => !surplus.includes(entry));
 };
 
-/** @throws UsageError if the file lacks something that the run needs */
-export const planCluster = (file: ComposeFile, wish: ClusterRequirements): ClusterPlan => {
-  const services = servicesFor(file, wish);
-  checkNames(file, wish, new Set(services.map(([name]) => name)));
+/**
+ * Decides which namespaces are merged, and returns the members of each group. The sentinels form
+ * one group and all other servers another, except for nodes that need a namespace of their own.
+ */
+const groupNamespaces = (
+  services: readonly [string, ComposeService][],
+  requirements: ClusterRequirements,
+): Map<string, string[]> => {
   const sentinelNamespaces = services
     .filter(([, service]) => service.labels['redlock-chaos.role'] === 'sentinel')
     .map(([name, service]) => namespaceOf(name, service));
-
-  // One namespace for all servers and one for the sentinels, unless a node needs its own.
-  const ownNamespaces = new Set(
-    wish.topologies.flatMap((kind) =>
+  const rolesWithOwnLinks = new Set(
+    requirements.topologies.flatMap((kind) =>
       ARRANGEMENTS[kind].hasOwnLinks ? ARRANGEMENTS[kind].roles : [],
     ),
   );
-  const apart = services
+  const separateNamespaces = services
     .filter(
       ([name, { labels }]) =>
-        wish.apart.includes(name) || ownNamespaces.has(labels['redlock-chaos.role'] as NodeRole),
+        requirements.apart.includes(name) ||
+        rolesWithOwnLinks.has(labels['redlock-chaos.role'] as NodeRole),
     )
     .map(([name, service]) => namespaceOf(name, service));
+  const groupOf = (namespace: string): string => {
+    if (separateNamespaces.includes(namespace)) return namespace;
+    return sentinelNamespaces.includes(namespace) ? 'sentinels' : 'replicas';
+  };
   const groups = new Map<string, string[]>();
   for (const [name, service] of services) {
     const namespace = namespaceOf(name, service);
-    const group = apart.includes(namespace)
-      ? namespace
-      : sentinelNamespaces.includes(namespace)
-        ? 'sentinels'
-        : 'replicas';
-    const members = groups.get(group) ?? groups.set(group, []).get(group);
-    if (members && !members.includes(namespace)) members.push(namespace);
+    const group = groupOf(namespace);
+    const members = groups.get(group) ?? [];
+    if (!members.includes(namespace)) members.push(namespace);
+    groups.set(group, members);
   }
+  return groups;
+};
+
+/** @throws UsageError if the file lacks something that the run needs */
+export const planCluster = (file: ComposeFile, requirements: ClusterRequirements): ClusterPlan => {
+  const services = servicesFor(file, requirements);
+  checkNames(file, requirements, new Set(services.map(([name]) => name)));
+  const groups = groupNamespaces(services, requirements);
+  // A merged namespace takes the name of its first member.
   const merged = new Map(
     [...groups].flatMap(([, members]) =>
       members.map((namespace) => [namespace, members[0] ?? namespace] as const),
@@ -258,7 +289,7 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
     }
     const namespace = namespaceOf(name, service);
     const role = service.labels['redlock-chaos.role'] as NodeRole;
-    const command = [...service.command, ...settingsOf(role, name, wish.servers ?? {})];
+    const command = [...service.command, ...settingsOf(role, name, requirements.servers ?? {})];
     return {
       name,
       role,
@@ -273,20 +304,23 @@ export const planCluster = (file: ComposeFile, wish: ClusterRequirements): Clust
       },
       processControls:
         roleDefinition(role).isRedirected === true ||
-        (wish.processControls === true && KEY_STORING_ROLES.includes(role)),
+        (requirements.processControls === true && KEY_STORING_ROLES.includes(role)),
     };
   });
   const names = nodes.map((node) => node.name);
-  const contenders = wish.contenders ?? { apart: [], others: true };
+  const contenders = requirements.contenders ?? { apart: [], others: true };
   const namespaces = [...groups].map(([group, members]) =>
-    withOwnLinks(onlyNeeded(mergeNamespaces(file, members, names, group), nodes), contenders),
+    withOwnLinks(
+      withOnlyNeededPorts(mergeNamespaces(file, members, names, group), nodes),
+      contenders,
+    ),
   );
   return {
     namespaces,
     nodes,
     externalNodes: [],
-    outages: wish.outages ?? true,
-    settings: wish.servers ?? {},
+    outages: requirements.outages ?? true,
+    settings: requirements.servers ?? {},
     file: file.path,
   };
 };
@@ -297,10 +331,12 @@ const checkNames = (
   { apart, servers }: ClusterRequirements,
   names: ReadonlySet<string>,
 ): void => {
-  const stray = [...apart, ...Object.keys(servers?.nodes ?? {})].find((name) => !names.has(name));
-  if (stray === undefined) return;
+  const unknownName = [...apart, ...Object.keys(servers?.nodes ?? {})].find(
+    (name) => !names.has(name),
+  );
+  if (unknownName === undefined) return;
   throw new UsageError(
-    `the scenario names the node ${stray}, which ${file.path} does not have for this topology`,
+    `the scenario names the node ${unknownName}, which ${file.path} does not have for this topology`,
     {
       hint: `It has: ${[...names].join(', ')}.`,
     },

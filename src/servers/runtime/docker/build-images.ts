@@ -1,6 +1,8 @@
 /**
- * `images build`: builds images from the programs of this machine, for machines that reach no
- * registry.
+ * Implements `redlock-chaos images build`, for machines that can reach no image registry. It makes
+ * a minimal Docker image from each server program that is installed here: the program and its
+ * shared libraries are copied into an empty root folder, which the engine then imports as a tar
+ * archive.
  */
 import { execFile, spawn } from 'node:child_process';
 import {
@@ -35,6 +37,7 @@ const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = {
   arm64: ['aarch64', 'arm64'],
 };
 
+/** What goes into the image of one server. */
 export interface ImageRecipe {
   /** The public image's name without registry and tag. */
   readonly name: string;
@@ -43,15 +46,15 @@ export interface ImageRecipe {
   /** The path of each program in the image, as in the public one. */
   readonly paths: Readonly<Record<string, string>>;
   /**
-   * Folders that the program reads: from the path on this machine to that in the image. `program`:
-   * its own path on this machine.
+   * Folders that the program reads, as a map from the path on this machine to that in the image.
+   * The argument is the program's own path on this machine.
    */
   folders?(program: string): Readonly<Record<string, string>>;
   /** Libraries that it loads at runtime. Their own libraries are copied too. */
   loads?(program: string): readonly string[];
   /** The environment variable with the version, in public images. */
   readonly versionVariable?: string;
-  /** Few runs need it, so a missing program is no error. */
+  /** Set if few runs need this image, so that a missing program is no error. */
   readonly optional?: true;
 }
 
@@ -94,7 +97,10 @@ const programFor = (name: string): string => {
   }
 };
 
-/** toxiproxy-server built from source says `git`. */
+/**
+ * The tag of a built image. The version need not be a number: a toxiproxy-server that was built
+ * from source reports `git`.
+ */
 const tagOf = (version: string): string => `${version}-local`;
 
 /** The shared libraries and the loader of a program; a static one has none. */
@@ -108,6 +114,7 @@ const copyInto = (root: string, from: string, to: string): void => {
   cpSync(realpathSync(from), join(root, to), { dereference: true });
 };
 
+/** Copies into the folder `root` all that the image needs. */
 const fillRoot = async (
   root: string,
   { program, paths, folders, loads }: ImageRecipe,
@@ -151,7 +158,7 @@ const importRoot = async (
   const what = `importing ${repo}:${tag}`;
   const versionChange = versionVariable === undefined ? [] : [`ENV ${versionVariable}=${version}`];
   const changes = ['ENV PATH=/usr/bin:/bin', 'LABEL redlock-chaos.image=local', ...versionChange];
-  const imported = async (): Promise<void> => {
+  const importArchive = async (): Promise<void> => {
     // Podman reads the tag only if it is part of `repo`.
     const options = { repo: `${repo}:${tag}`, changes };
     const stream = await call(
@@ -161,7 +168,7 @@ const importRoot = async (
     );
     await followToEnd(what, stream as Readable, IMPORT_LIMIT);
   };
-  const [code] = await Promise.all([packed, imported()]);
+  const [code] = await Promise.all([packed, importArchive()]);
   // The engine imports a truncated archive without an error.
   if (code !== 0) throw new InfrastructureError(`Docker, ${what}: tar ended with ${code}`);
 };
@@ -172,12 +179,12 @@ const importRoot = async (
  */
 const removeReplaced = async (
   docker: Docker,
-  before: string | undefined,
-  now: string | undefined,
+  oldId: string | undefined,
+  newId: string | undefined,
 ): Promise<void> => {
-  if (before === undefined || before === now) return;
-  await callUnlessGone(`removing the image ${before}`, (abortSignal) =>
-    docker.getImage(before).remove({ abortSignal }),
+  if (oldId === undefined || oldId === newId) return;
+  await callUnlessGone(`removing the image ${oldId}`, (abortSignal) =>
+    docker.getImage(oldId).remove({ abortSignal }),
   );
 };
 
@@ -200,13 +207,13 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
  * The recipes of these names, or all if there are none.
  * @throws UsageError for an unknown name
  */
-const chosen = (
+const recipesNamed = (
   recipes: readonly ImageRecipe[],
   names: readonly string[],
 ): readonly ImageRecipe[] => {
-  const stray = names.find((wanted) => !recipes.some(({ name }) => name === wanted));
-  if (stray !== undefined) {
-    throw new UsageError(`no image is called "${stray}"`, {
+  const unknownName = names.find((wanted) => !recipes.some(({ name }) => name === wanted));
+  if (unknownName !== undefined) {
+    throw new UsageError(`no image is called "${unknownName}"`, {
       hint: `There are: ${recipes.map(({ name }) => name).join(', ')}.`,
     });
   }
@@ -214,14 +221,14 @@ const chosen = (
 };
 
 interface ImageRequest {
-  /** All but Toxiproxy's. */
+  /** The recipes of all servers. That of Toxiproxy is added here. */
   readonly recipes: readonly ImageRecipe[];
-  /** Empty: all images. */
+  /** The images to build. If it is empty, all are built. */
   readonly names: readonly string[];
 }
 
 /**
- * Replaces images of the same name.
+ * Builds the images, and replaces earlier ones of the same name.
  * @throws UsageError, InfrastructureError
  */
 export const buildImages = async (
@@ -229,17 +236,17 @@ export const buildImages = async (
   { recipes, names }: ImageRequest,
   say: (line: string) => void,
 ): Promise<void> => {
-  const wanted = chosen([...recipes, TOXIPROXY], names);
+  const wanted = recipesNamed([...recipes, TOXIPROXY], names);
   await checkPlatform(docker);
-  const able: ImageRecipe[] = [];
+  const buildable: ImageRecipe[] = [];
   for (const recipe of wanted) {
     try {
       for (const program of Object.keys(recipe.paths)) programFor(program);
-      able.push(recipe);
+      buildable.push(recipe);
     } catch (cause) {
       if (!recipe.optional) throw cause;
       say(`No image of ${recipe.program}: it is not installed here.`);
     }
   }
-  for (const recipe of able) say(`Built ${await build(docker, recipe)}.`);
+  for (const recipe of buildable) say(`Built ${await build(docker, recipe)}.`);
 };

@@ -1,15 +1,18 @@
-/** Calls the engine with a deadline. An error names the call and its object. */
+/**
+ * Wraps each call to the Docker engine with a deadline and a readable error. For example,
+ * `call('starting redis-1', …)` fails with `Docker, starting redis-1: …` and the engine's reason.
+ */
 import { within } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 
-const LIMIT: Millis = 10_000;
+const DEFAULT_LIMIT: Millis = 10_000;
 
 /** Status codes for a removal, kill or unpause that is no longer necessary. */
-const GONE: readonly (number | undefined)[] = [304, 404, 409];
+const ALREADY_DONE_STATUSES: readonly (number | undefined)[] = [304, 404, 409];
 
 /** The engine's message, without dockerode's prefix `(HTTP code 500) server error - `. */
-const inWords = (cause: unknown): string => {
+const engineMessageOf = (cause: unknown): string => {
   const {
     json,
     message = String(cause),
@@ -35,26 +38,27 @@ const adviceOn = (words: string): { readonly hint?: string } => {
   return hint === undefined ? {} : { hint };
 };
 
+/** The HTTP status in an error of dockerode, if it has one. */
 export const statusOf = (cause: unknown): number | undefined =>
   (cause as { statusCode?: number }).statusCode;
 
 /**
- * `ask` passes the signal to dockerode. It aborts the request at the deadline, so that a silent
- * engine keeps no process alive.
- * @throws InfrastructureError; its `cause` is the engine's answer.
+ * Runs `request`, which must pass the signal on to dockerode. The signal aborts the request at the
+ * deadline, so that an engine that never answers does not keep this process alive.
+ * @throws InfrastructureError whose `cause` is the engine's answer
  */
 export const call = async <T>(
   what: string,
-  ask: (abortSignal: AbortSignal) => Promise<T>,
-  limit: Millis = LIMIT,
+  request: (abortSignal: AbortSignal) => Promise<T>,
+  limit: Millis = DEFAULT_LIMIT,
 ): Promise<T> => {
-  const late = new AbortController();
+  const timeout = new AbortController();
   try {
-    return await within(limit, `Docker, ${what}`, ask(late.signal));
+    return await within(limit, `Docker, ${what}`, request(timeout.signal));
   } catch (cause) {
-    late.abort();
+    timeout.abort();
     if (cause instanceof InfrastructureError) throw cause;
-    const words = inWords(cause);
+    const words = engineMessageOf(cause);
     throw new InfrastructureError(`Docker, ${what}: ${words}`, { ...adviceOn(words), cause });
   }
 };
@@ -62,11 +66,11 @@ export const call = async <T>(
 /** The same, but no error if the object is gone already. */
 export const callUnlessGone = async (
   what: string,
-  ask: (abortSignal: AbortSignal) => Promise<unknown>,
+  request: (abortSignal: AbortSignal) => Promise<unknown>,
 ): Promise<void> => {
   await call(what, (abortSignal) =>
-    ask(abortSignal).catch((cause: unknown) => {
-      if (!GONE.includes(statusOf(cause))) throw cause;
+    request(abortSignal).catch((cause: unknown) => {
+      if (!ALREADY_DONE_STATUSES.includes(statusOf(cause))) throw cause;
     }),
   );
 };

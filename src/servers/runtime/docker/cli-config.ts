@@ -1,4 +1,7 @@
-/** Reads the configuration of the `docker` command: its current context, and logins. */
+/**
+ * Reads config.json of the `docker` command. We talk to the engine's API directly, and need this
+ * file to use the same engine (the current context) and the same registry logins as `docker` would.
+ */
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -17,6 +20,7 @@ const cliConfig = z.object({
   credHelpers: z.record(z.string(), z.string()).optional().catch(undefined),
 });
 
+/** Parses a JSON file. Undefined if it is missing or invalid. */
 export const readConfigFile = (path: string): unknown => {
   try {
     return JSON.parse(readFileSync(path, 'utf8'));

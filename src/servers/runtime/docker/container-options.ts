@@ -1,29 +1,36 @@
-/** Turns a service of the plan into options for the engine's API. */
+/**
+ * Turns a service of a run's plan into the options with which the Docker API creates its container.
+ * There are two kinds of container. An idle one owns each network namespace, with its host names
+ * and published ports. Servers and Toxiproxy are members that join such a namespace, so that it
+ * survives when they are killed.
+ */
 import type { ContainerCreateOptions } from 'dockerode';
 import { interpolate, userValue } from '../compose/interpolate.ts';
 import type { NamespacePlan, ServicePlan } from '../plan.ts';
 import { containerLabels, type LabelOptions } from './labels.ts';
 
-const fill = (text: string): string => interpolate(text, userValue);
+const withVariables = (text: string): string => interpolate(text, userValue);
 
 /** Options of every container. `image` is the one chosen for the service. */
-const common = (
+const commonOptions = (
   service: ServicePlan,
   image: string,
   labels: LabelOptions,
 ): ContainerCreateOptions => ({
   name: `${labels.project}-${service.name}-1`,
   Image: image,
-  Cmd: service.command.map(fill),
-  ...(service.entrypoint && { Entrypoint: service.entrypoint.map(fill) }),
-  Env: Object.entries(service.environment).map(([name, value]) => `${name}=${fill(value)}`),
+  Cmd: service.command.map(withVariables),
+  ...(service.entrypoint && { Entrypoint: service.entrypoint.map(withVariables) }),
+  Env: Object.entries(service.environment).map(
+    ([name, value]) => `${name}=${withVariables(value)}`,
+  ),
   ...(service.user && { User: service.user }),
   ...(service.workingDir && { WorkingDir: service.workingDir }),
   ...(service.stopSignal && { StopSignal: service.stopSignal }),
   Labels: { ...service.labels, ...containerLabels(labels, service.name) },
 });
 
-const limits = (service: ServicePlan): ContainerCreateOptions['HostConfig'] => ({
+const limitOptions = (service: ServicePlan): ContainerCreateOptions['HostConfig'] => ({
   CapDrop: [...service.capDrop],
   ...(service.capAdd && { CapAdd: [...service.capAdd] }),
   SecurityOpt: [...service.securityOpt],
@@ -40,12 +47,14 @@ export const namespaceOptions = (
 ): ContainerCreateOptions => {
   const ports = namespace.ports.map((port) => `${port}/tcp`);
   return {
-    ...common(namespace.owner, image, labels),
+    ...commonOptions(namespace.owner, image, labels),
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
     HostConfig: {
-      ...limits(namespace.owner),
+      ...limitOptions(namespace.owner),
       NetworkMode: labels.project,
-      ExtraHosts: Object.entries(namespace.hosts).map(([name, to]) => `${name}:${fill(to)}`),
+      ExtraHosts: Object.entries(namespace.hosts).map(
+        ([name, to]) => `${name}:${withVariables(to)}`,
+      ),
       // The engine chooses free ports.
       PortBindings: Object.fromEntries(
         ports.map((port) => [port, [{ HostIp: publishOn, HostPort: '0' }]]),
@@ -64,6 +73,6 @@ export const memberOptions = (
   image: string,
   labels: LabelOptions,
 ): ContainerCreateOptions => ({
-  ...common(service, image, labels),
-  HostConfig: { ...limits(service), NetworkMode: `container:${namespaceContainer}` },
+  ...commonOptions(service, image, labels),
+  HostConfig: { ...limitOptions(service), NetworkMode: `container:${namespaceContainer}` },
 });

@@ -1,6 +1,7 @@
 /**
- * Finds the engine that the `docker` command would use: by DOCKER_HOST, else the current context,
- * else the default socket.
+ * Finds the address of the Docker engine that the `docker` command would use: DOCKER_HOST, or else
+ * the current context, or else the default socket. An engine is reached through a Unix socket, TCP
+ * (with or without TLS) or SSH.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -11,7 +12,7 @@ import { cliFolder, readCliConfig, readConfigFile } from './cli-config.ts';
 
 const DEFAULT_SOCKET = '/var/run/docker.sock';
 
-/** Names as Node's TLS options have them. */
+/** Certificates and key, under the names that Node's TLS options use. */
 export interface TlsMaterial {
   readonly ca?: Buffer;
   readonly cert?: Buffer;
@@ -19,7 +20,7 @@ export interface TlsMaterial {
   readonly rejectUnauthorized: boolean;
 }
 
-/** `name`: as the user wrote it, for messages. */
+/** The address of an engine. `name` is the address as the user wrote it, for messages. */
 export type EngineEndpoint = { readonly name: string } & (
   | { readonly kind: 'socket'; readonly path: string }
   | {
@@ -62,18 +63,22 @@ const readMaterial = (folder: string): Omit<TlsMaterial, 'rejectUnauthorized'> |
 };
 
 /**
- * Forms and defaults as in docker/cli, opts/hosts.go and cli/connhelper/ssh.
- * @throws InfrastructureError
+ * Parses an address such as `tcp://host:2376` or `ssh://user@host`. The forms and defaults are
+ * those of docker/cli, in opts/hosts.go and cli/connhelper/ssh.
+ * @throws InfrastructureError if it is not valid
  */
-const parse = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
-  const [, scheme = /^\.{0,2}\//.test(name) ? 'unix' : 'tcp', rest = ''] =
-    /^(?:(\w+):\/\/)?(.*)$/s.exec(name.trim()) ?? [];
+const parseEndpoint = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
+  const defaultScheme = /^\.{0,2}\//.test(name) ? 'unix' : 'tcp';
+  const [, scheme = defaultScheme, rest = ''] = /^(?:(\w+):\/\/)?(.*)$/s.exec(name.trim()) ?? [];
   if (scheme === 'unix' || scheme === 'npipe') {
     return { name, kind: 'socket', path: rest || DEFAULT_SOCKET };
   }
-  const place = /^(?:([^:@/]+)@)?(?:\[([\da-f:.]+)\]|([^:@/[\]]*))(?::(\d*))?(\/.*)?$/i.exec(rest);
-  const [, user = '', ipv6, host = ipv6, port = '', socket = ''] = place ?? [];
-  if (place && scheme === 'tcp') {
+  // [user@](host or [IPv6])[:port][/path]
+  const address = /^(?:([^:@/]+)@)?(?:\[([\da-f:.]+)\]|([^:@/[\]]*))(?::(\d*))?(\/.*)?$/i.exec(
+    rest,
+  );
+  const [, user = '', ipv6, host = ipv6, port = '', socket = ''] = address ?? [];
+  if (address && scheme === 'tcp') {
     return {
       name,
       kind: 'tcp',
@@ -90,7 +95,8 @@ const parse = (name: string, tls: TlsMaterial | undefined): EngineEndpoint => {
   });
 };
 
-const ofContext = (context: string, folder: string): EngineEndpoint => {
+/** Reads the files of a context, which `docker` stores under the SHA-256 of its name. */
+const endpointOfContext = (context: string, folder: string): EngineEndpoint => {
   const digest = createHash('sha256').update(context).digest('hex');
   const meta = contextMeta.safeParse(
     readConfigFile(join(folder, 'contexts', 'meta', digest, 'meta.json')),
@@ -102,7 +108,7 @@ const ofContext = (context: string, folder: string): EngineEndpoint => {
   }
   const { Host, SkipTLSVerify = false } = meta.data.Endpoints.docker;
   const material = readMaterial(join(folder, 'contexts', 'tls', digest, 'docker'));
-  return parse(
+  return parseEndpoint(
     Host,
     material || SkipTLSVerify ? { ...material, rejectUnauthorized: !SkipTLSVerify } : undefined,
   );
@@ -114,7 +120,7 @@ export const findEndpoint = (): EngineEndpoint => {
     process.env;
   const folder = cliFolder();
   const context = DOCKER_HOST ? 'default' : DOCKER_CONTEXT || readCliConfig().currentContext;
-  if (context && context !== 'default') return ofContext(context, folder);
+  if (context && context !== 'default') return endpointOfContext(context, folder);
   // These variables belong to DOCKER_HOST; a context has its own TLS settings. Any value means yes,
   // as in docker/cli, cli/flags/options.go.
   const tls = DOCKER_TLS || DOCKER_TLS_VERIFY;
@@ -124,7 +130,7 @@ export const findEndpoint = (): EngineEndpoint => {
         rejectUnauthorized: Boolean(DOCKER_TLS_VERIFY),
       }
     : undefined;
-  return parse(
+  return parseEndpoint(
     DOCKER_HOST || (tls ? 'tcp://localhost:2376' : `unix://${DEFAULT_SOCKET}`),
     material,
   );

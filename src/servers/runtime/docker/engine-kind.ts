@@ -1,4 +1,8 @@
-/** Differences between Docker, Docker Desktop, rootless Docker and Podman that matter to a run. */
+/**
+ * Handles the differences between container engines that matter to a run. Docker, Docker Desktop,
+ * rootless Docker and Podman all serve the same API, and are told apart by their answer to
+ * `version`.
+ */
 import type Docker from 'dockerode';
 import { UsageError } from '../../../model/errors.ts';
 import { call } from './call.ts';
@@ -12,23 +16,24 @@ interface EngineVersion {
 const askVersion = (docker: Docker): Promise<EngineVersion> =>
   call('asking for its version', () => docker.version() as Promise<EngineVersion>);
 
-const hasPart = ({ Components = [] }: EngineVersion, part: string): boolean =>
+const hasComponent = ({ Components = [] }: EngineVersion, part: string): boolean =>
   Components.some(({ Name }) => Name.startsWith(part));
 
 /**
- * The columns for `top`. Podman has its own names for them, and runs options of `ps` as a command
- * inside the container.
+ * The argument for the engine's `top` call that lists the id and state of each process. Podman has
+ * its own names for the columns, and would run options of `ps` as a command inside the container.
  */
 export const psColumns = async (docker: Docker): Promise<string> =>
-  hasPart(await askVersion(docker), 'Podman') ? 'pid,state' : '-o pid,stat';
+  hasComponent(await askVersion(docker), 'Podman') ? 'pid,state' : '-o pid,stat';
 
 /**
- * @throws UsageError for an engine that does not count throttled periods: without that the fault
- *   throttle cannot be proved
+ * Checks that the engine counts how often it throttled a container's CPU. Without that count, a run
+ * cannot prove that the fault `throttle` took effect.
+ * @throws UsageError on Podman, which does not
  */
 export const checkCounters = async (docker: Docker): Promise<void> => {
   const version = await askVersion(docker);
-  if (!hasPart(version, 'Podman')) return;
+  if (!hasComponent(version, 'Podman')) return;
   throw new UsageError(
     `the fault throttle cannot be proved on Podman ${version.Version}, which does not count how often it throttled a container`,
     {
@@ -37,18 +42,23 @@ export const checkCounters = async (docker: Docker): Promise<void> => {
   );
 };
 
-/** The first version that blocks neighbours: https://docs.docker.com/engine/release-notes/28/ */
-const CLOSED_SINCE = 28;
+/**
+ * The first Docker that keeps other machines away from ports on 127.0.0.1:
+ * https://docs.docker.com/engine/release-notes/28/
+ */
+const FIRST_SAFE_VERSION = 28;
 
 /**
- * A warning if machines of the local network can reach published ports. Rootless engines and Docker
- * Desktop are not affected.
+ * Returns a warning if machines of the local network can reach the ports that we publish, and
+ * otherwise undefined. Rootless engines and Docker Desktop are not affected.
  */
 export const openPorts = async (docker: Docker): Promise<string | undefined> => {
   const version = await askVersion(docker);
   const { Version, Platform } = version;
-  const closed =
-    Number.parseInt(Version, 10) >= CLOSED_SINCE || /Desktop/.test(Platform?.Name ?? '');
-  if (closed || hasPart(version, 'rootlesskit') || hasPart(version, 'Podman')) return undefined;
-  return `Docker ${Version} lets machines of its local network reach the ports of containers on 127.0.0.1, and these servers ask for no password. Docker ${CLOSED_SINCE} does not.`;
+  const blocksNeighbours =
+    Number.parseInt(Version, 10) >= FIRST_SAFE_VERSION || /Desktop/.test(Platform?.Name ?? '');
+  if (blocksNeighbours || hasComponent(version, 'rootlesskit') || hasComponent(version, 'Podman')) {
+    return undefined;
+  }
+  return `Docker ${Version} lets machines of its local network reach the ports of containers on 127.0.0.1, and these servers ask for no password. Docker ${FIRST_SAFE_VERSION} does not.`;
 };

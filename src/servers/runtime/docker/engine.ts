@@ -1,4 +1,8 @@
-/** Connects to the Docker engine that the `docker` command would use. */
+/**
+ * Connects to the Docker engine that the `docker` command would use, and returns a dockerode client
+ * for it. If no engine answers, the error has advice that fits the reason, such as missing
+ * permissions or TLS.
+ */
 import { existsSync } from 'node:fs';
 import { Agent } from 'node:https';
 import { homedir } from 'node:os';
@@ -11,15 +15,15 @@ import { statusOf } from './call.ts';
 import { type EngineEndpoint, findEndpoint } from './endpoint.ts';
 import { SshAgent } from './ssh.ts';
 
-const LIMIT: Millis = 5_000;
+const PING_LIMIT: Millis = 5_000;
 /** A login takes a while, and longer on a busy machine. */
-const SSH_LIMIT: Millis = 15_000;
+const SSH_PING_LIMIT: Millis = 15_000;
 const RESTART_LIMIT: Millis = 20_000;
-const LOOK_EVERY: Millis = 100;
+const POLL_INTERVAL: Millis = 100;
 
 /**
- * dockerode accepts an agent, though its types do not say so. It loads slowly, and most commands
- * need no engine, so it is imported here.
+ * Creates the client. dockerode is imported only here, since it loads slowly and most commands need
+ * no engine. It accepts an agent, though its types do not say so.
  */
 const clientFor = async (endpoint: EngineEndpoint): Promise<Docker> => {
   const { default: Docker } = await import('dockerode');
@@ -48,14 +52,14 @@ const ping = (docker: Docker, abortSignal: AbortSignal): Promise<unknown> =>
   });
 
 /**
- * The socket of a rootless engine, Podman or Docker Desktop. `docker` finds these by a context or
- * DOCKER_HOST only.
+ * Looks for the socket of a rootless engine, Podman or Docker Desktop, to mention it in a hint.
+ * `docker` finds these only by a context or DOCKER_HOST.
  */
 const otherSocket = (): string | undefined => {
-  const own = process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`;
+  const runtimeFolder = process.env['XDG_RUNTIME_DIR'] ?? `/run/user/${process.getuid?.() ?? 0}`;
   return [
-    join(own, 'docker.sock'),
-    join(own, 'podman/podman.sock'),
+    join(runtimeFolder, 'docker.sock'),
+    join(runtimeFolder, 'podman/podman.sock'),
     join(homedir(), '.docker/run/docker.sock'),
   ].find(existsSync);
 };
@@ -68,7 +72,7 @@ const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
   if (endpoint.kind === 'tcp' && statusOf(cause) === 400) {
     return 'It wants TLS: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
   }
-  // ENOENT: a file of DOCKER_CERT_PATH.
+  // Over TCP, ENOENT means that a file in DOCKER_CERT_PATH is missing.
   if (endpoint.kind === 'tcp' && /SSL|TLS|CERT|ENOENT/.test(code)) {
     return 'Set DOCKER_CERT_PATH to the folder of its ca.pem, cert.pem and key.pem.';
   }
@@ -82,15 +86,15 @@ const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
 /** @throws InfrastructureError with the endpoint that was tried, and a hint */
 export const connectEngine = async (atMost?: Millis): Promise<Docker> => {
   const endpoint = findEndpoint();
-  const limit = atMost ?? (endpoint.kind === 'ssh' ? SSH_LIMIT : LIMIT);
-  const late = new AbortController();
+  const limit = atMost ?? (endpoint.kind === 'ssh' ? SSH_PING_LIMIT : PING_LIMIT);
+  const timeout = new AbortController();
   try {
     const docker = await clientFor(endpoint);
-    await within(limit, 'the engine', ping(docker, late.signal));
+    await within(limit, 'the engine', ping(docker, timeout.signal));
     return docker;
   } catch (cause) {
-    // an engine that accepts the connection and never answers must not keep this process alive
-    late.abort();
+    // An engine that accepts the connection and never answers must not keep this process alive.
+    timeout.abort();
     const reason = (cause as NodeJS.ErrnoException).code ?? messageOf(cause);
     throw new InfrastructureError(`no Docker engine answers at ${endpoint.name} (${reason})`, {
       hint: adviceFor(endpoint, cause),
@@ -99,7 +103,9 @@ export const connectEngine = async (atMost?: Millis): Promise<Docker> => {
   }
 };
 
-/** Whether the engine has ended, or is being restarted. */
+/**
+ * Whether an error, or one of its causes, shows that the engine has ended or is being restarted.
+ */
 const isGone = (cause: unknown): boolean =>
   cause instanceof Error &&
   (['ENOENT', 'ECONNREFUSED', 'ECONNRESET'].includes((cause as NodeJS.ErrnoException).code ?? '') ||
@@ -112,11 +118,11 @@ export const despiteRestart = async (docker: Docker, work: () => Promise<void>):
   } catch (cause) {
     if (!isGone(cause)) throw cause;
     const answers = (): Promise<true | undefined> =>
-      ping(docker, AbortSignal.timeout(LIMIT)).then(
+      ping(docker, AbortSignal.timeout(PING_LIMIT)).then(
         () => true,
         () => undefined,
       );
-    await until(RESTART_LIMIT, 'the engine', answers, undefined, LOOK_EVERY).catch(() => {
+    await until(RESTART_LIMIT, 'the engine', answers, undefined, POLL_INTERVAL).catch(() => {
       throw cause;
     });
     await work();

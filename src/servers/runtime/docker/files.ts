@@ -1,5 +1,7 @@
 /**
- * Reads and writes files of a container, running or not. The engine exchanges them as tar archives.
+ * Reads and writes files in a Docker container, whether or not it is running. That is how a run
+ * installs a server's configuration, and changes its data while it is dead. The engine's API
+ * exchanges files as tar archives.
  */
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -42,7 +44,7 @@ export const readContainerFile = async (
 };
 
 /**
- * Whether there is a file or folder of that path.
+ * Whether the container has a file or folder at this path.
  * @throws InfrastructureError
  */
 export const containerHas = async (container: Container, path: string): Promise<boolean> => {
@@ -60,7 +62,7 @@ export const containerHas = async (container: Container, path: string): Promise<
 };
 
 /**
- * Creates missing folders.
+ * Writes these files, and creates their folders if they are missing.
  * @throws InfrastructureError
  */
 export const writeContainerFiles = async (
@@ -79,7 +81,8 @@ export const writeContainerFiles = async (
 };
 
 /**
- * Must be called before the container starts.
+ * Writes the files that the compose file lists under a service's `configs`. Call it before the
+ * container starts.
  * @throws InfrastructureError
  */
 export const copyServiceFiles = async (

@@ -1,6 +1,8 @@
 /**
- * Chooses the image of a service: the one the user named, the public one, or one that
- * `images build` made here.
+ * Chooses the Docker image for a service of our compose file, where it is written as a template
+ * such as `${REDIS_IMAGE:-redis:7.4}`. An image of that name is used if the engine has it.
+ * Otherwise, unless the user has set the variable, one that `redlock-chaos images build` made here
+ * stands in. As a last resort the image is pulled.
  */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -13,17 +15,17 @@ import { followToEnd } from './progress-lines.ts';
 import { findLogin, registryOf } from './registry-login.ts';
 
 /** A pull without progress for so long has failed. */
-const NO_PROGRESS: Millis = 30_000;
+const PULL_SILENCE_LIMIT: Millis = 30_000;
 
 /**
  * The repository prefix of images that `images build` makes. Their tags are `<version>-local`,
  * unlike any public tag.
  */
-const OWN = 'redlock-chaos/';
-export const ownRepository = (name: string): string => `${OWN}${name}`;
+const OWN_PREFIX = 'redlock-chaos/';
+export const ownRepository = (name: string): string => `${OWN_PREFIX}${name}`;
 
-/** In the environment of Docker's official images of Redis and PostgreSQL. */
-const VERSION = /^(?:REDIS|PG)_VERSION=([\d.]+)/;
+/** The variable that gives the version in Docker's official images of Redis and PostgreSQL. */
+const VERSION_VARIABLE = /^(?:REDIS|PG)_VERSION=([\d.]+)/;
 
 export interface ChosenImage {
   readonly name: string;
@@ -31,13 +33,16 @@ export interface ChosenImage {
 }
 
 /** `registry:5000/some/redis:7@sha256:…` → `redis`. */
-const lastWord = (name: string): string => /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
+const baseNameOf = (name: string): string =>
+  /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
 
+/** Whether the user has set one of the variables in this template. */
 const namedByUser = (template: string): boolean =>
   [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) =>
     Boolean(userValue(variable)),
   );
 
+/** The id of an image, or undefined if the engine does not have it. */
 export const imageId = async (docker: Docker, name: string): Promise<string | undefined> => {
   try {
     const { Id } = await call(`looking for the image ${name}`, () =>
@@ -50,7 +55,10 @@ export const imageId = async (docker: Docker, name: string): Promise<string | un
   }
 };
 
-/** `template`: its name in the compose file, with the variable that names another. */
+/**
+ * Describes the server program in an image, for a check of its version. `template` is the image as
+ * the compose file writes it, and gives the variable with which the user can name another.
+ */
 export const programIn = async (
   docker: Docker,
   name: string,
@@ -59,31 +67,36 @@ export const programIn = async (
   const { Config } = await call(`looking at the image ${name}`, () =>
     docker.getImage(name).inspect(),
   );
-  const [version] = (Config.Env ?? []).flatMap((variable) => VERSION.exec(variable)?.[1] ?? []);
+  const [version] = (Config.Env ?? []).flatMap(
+    (variable) => VERSION_VARIABLE.exec(variable)?.[1] ?? [],
+  );
   const [, variable = ''] = /\$\{(\w+)/.exec(template) ?? [];
   return { where: `the image ${name}`, version, remedy: `Name a newer one with ${variable}.` };
 };
 
 /**
- * `redis@sha256:…`, by which the same image can be pulled again, or the id of an image that was
- * made here. Podman, and Docker with containerd's image store, give local images a digest too, but
- * no registry has it.
+ * A name that identifies exactly this image, for the record of a run. It is `redis@sha256:…`, by
+ * which the image can be pulled again, or else the id of an image that was made here. Podman, and
+ * Docker with containerd's image store, give local images a digest too, but no registry has it.
  */
 export const lastingName = async (docker: Docker, { name, id }: ChosenImage): Promise<string> => {
   const { RepoDigests = [] } = await call(`looking at the image ${name}`, () =>
     docker.getImage(id).inspect(),
   );
-  return RepoDigests?.find((digest) => !digest.includes(OWN)) ?? id;
+  return RepoDigests?.find((digest) => !digest.includes(OWN_PREFIX)) ?? id;
 };
 
 /** The newest local image that can replace a public one. */
-const findOwn = async (docker: Docker, publicName: string): Promise<ChosenImage | undefined> => {
-  const repository = ownRepository(lastWord(publicName));
+const findBuiltImage = async (
+  docker: Docker,
+  publicName: string,
+): Promise<ChosenImage | undefined> => {
+  const repository = ownRepository(baseNameOf(publicName));
   const images = await call(`looking for images of ${repository}`, (abortSignal) =>
     docker.listImages({ filters: { reference: [repository] }, abortSignal }),
   );
   const [newest] = images.sort((one, other) => other.Created - one.Created);
-  // Podman puts `docker.io/` before it.
+  // Podman puts `docker.io/` before the tag, so it is not compared from its start.
   const name = newest?.RepoTags?.find((tag) => tag.includes(`${repository}:`));
   return newest && name !== undefined ? { name, id: newest.Id } : undefined;
 };
@@ -97,13 +110,13 @@ const pull = async (
   const authconfig = await findLogin(name).catch((error: InfrastructureError) =>
     say(`${error.message}. Pulling without a login.`),
   );
-  const begin = (late: AbortSignal): Promise<NodeJS.ReadableStream> =>
+  const begin = (timeout: AbortSignal): Promise<NodeJS.ReadableStream> =>
     docker.pull(name, {
       ...(authconfig && { authconfig }),
-      abortSignal: AbortSignal.any([late, signal]),
+      abortSignal: AbortSignal.any([timeout, signal]),
     });
-  const stream = await call(`pulling ${name}`, begin, NO_PROGRESS);
-  await followToEnd(`pulling ${name}`, stream as Readable, NO_PROGRESS, signal);
+  const stream = await call(`pulling ${name}`, begin, PULL_SILENCE_LIMIT);
+  await followToEnd(`pulling ${name}`, stream as Readable, PULL_SILENCE_LIMIT, signal);
   const id = await imageId(docker, name);
   if (id === undefined) {
     throw new InfrastructureError(
@@ -129,7 +142,7 @@ export const chooseImage = async (
   const name = interpolate(template, userValue);
   const id = await imageId(docker, name);
   if (id !== undefined) return { name, id };
-  const own = namedByUser(template) ? undefined : await findOwn(docker, name);
+  const own = namedByUser(template) ? undefined : await findBuiltImage(docker, name);
   if (own) {
     say(`The image ${name} is not here: using ${own.name}, built from programs of this machine.`);
     return own;

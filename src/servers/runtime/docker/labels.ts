@@ -1,6 +1,7 @@
 /**
- * The labels of all containers and networks of a run: those of compose, so that `docker compose -p`
- * works on them, and ours.
+ * The labels that a run puts on its Docker containers and networks. Our own labels name the run and
+ * the process that created it, so that leftovers can be found and removed. The labels of Compose
+ * are set too, so that the user can inspect a run with `docker compose -p`.
  */
 import { dirname } from 'node:path';
 
@@ -9,10 +10,13 @@ export const KEPT_LABEL = 'redlock-chaos.kept';
 export const OWNER_LABEL = 'redlock-chaos.owner';
 
 export interface LabelOptions {
+  /** The name of the run, which is also the name of its Compose project. */
   readonly project: string;
+  /** Whether the run is left running on purpose, by `up` or `--keep`. */
   readonly kept: boolean;
+  /** Identifies the process that created the run (see `owner.ts`). */
   readonly owner: string;
-  /** The compose file. */
+  /** The path of the compose file. */
   readonly file: string;
 }
 
@@ -32,8 +36,8 @@ export const networkLabels = (
 });
 
 /**
- * `docker compose ps`, `logs` and `down` ignore containers without a config-hash. Its value matters
- * to `up` alone.
+ * The config-hash is a dummy. `docker compose ps`, `logs` and `down` ignore containers without one,
+ * and only `up` looks at its value.
  */
 export const containerLabels = (
   options: LabelOptions,

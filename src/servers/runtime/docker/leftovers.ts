@@ -1,4 +1,8 @@
-/** Finds containers, networks and volumes of runs by their labels, and removes those of one run. */
+/**
+ * Finds the containers, networks and volumes that runs have created in the Docker engine, by their
+ * labels, and removes those of one run. It is used at the end of each run, and to clean up after
+ * runs whose process was killed. A project is the name of a run.
+ */
 import type Docker from 'dockerode';
 import { pause, within } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
@@ -6,18 +10,21 @@ import type { Millis } from '../../../model/time.ts';
 import { call, callUnlessGone } from './call.ts';
 import { KEPT_LABEL, OWNER_LABEL, RUN_LABEL } from './labels.ts';
 
-/** For a busy engine. If it does not answer at all, each call has its own limit. */
-const LIMIT: Millis = 60_000;
 /**
- * Rounds before we give up: if the engine refuses a removal, and if another process is removing the
- * same things.
+ * The time for a whole removal, which is generous for a busy engine. If the engine does not answer
+ * at all, the limit of a single call ends it sooner.
  */
-const REFUSED_ROUNDS = 5;
-const ROUNDS = 90;
+const REMOVAL_LIMIT: Millis = 60_000;
+/** Removal is repeated in rounds. We give up after this many if the engine refuses a removal. */
+const MOST_ROUNDS_IF_REFUSED = 5;
+/**
+ * Without a refusal we wait much longer, since another process may be removing the same resources.
+ */
+const MOST_ROUNDS = 90;
 const BETWEEN_ROUNDS: Millis = 200;
 
 interface EngineResource {
-  /** In words, for messages. */
+  /** Such as `the container redis-1`, for messages. */
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
   readonly remove: () => Promise<void>;
@@ -37,7 +44,8 @@ const listContainers = async (docker: Docker, label: string): Promise<EngineReso
           container.unpause({ abortSignal }),
         ).catch(() => {});
       }
-      // v: the public Redis image declares a volume, which would be left behind.
+      // `v` also removes its volumes. The public Redis image declares one, which would be left
+      // behind.
       await callUnlessGone(`removing ${name}`, (abortSignal) =>
         container.remove({ force: true, v: true, abortSignal }),
       );
@@ -74,21 +82,22 @@ const listVolumes = async (docker: Docker, label: string): Promise<EngineResourc
   });
 };
 
-/** In the order of removal. */
-const LISTS = [listContainers, listNetworks, listVolumes];
+/** The functions that list each kind of resource, in the order in which they must be removed. */
+const LISTERS = [listContainers, listNetworks, listVolumes];
 
 /** A run that has something in the engine. */
 export interface EngineRun {
   readonly project: string;
-  /** See `owner.ts`. */
+  /** Identifies the process that created the run (see `owner.ts`). */
   readonly owner: string;
+  /** Whether it was left running on purpose. */
   readonly kept: boolean;
 }
 
-/** Includes runs whose process has ended. */
+/** Lists all runs with resources in the engine, including those whose process has ended. */
 export const listRuns = async (docker: Docker): Promise<EngineRun[]> => {
-  const things = (await Promise.all(LISTS.map((list) => list(docker, RUN_LABEL)))).flat();
-  const runs = things.map(({ labels }): [string, EngineRun] => {
+  const resources = (await Promise.all(LISTERS.map((list) => list(docker, RUN_LABEL)))).flat();
+  const runs = resources.map(({ labels }): [string, EngineRun] => {
     const project = labels[RUN_LABEL] ?? '';
     return [
       project,
@@ -104,10 +113,10 @@ const removeOnce = async (
   docker: Docker,
   project: string,
 ): Promise<RemovalRound> => {
-  const things = await list(docker, `${RUN_LABEL}=${project}`);
-  const outcomes = await Promise.allSettled(things.map(({ remove }) => remove()));
+  const resources = await list(docker, `${RUN_LABEL}=${project}`);
+  const outcomes = await Promise.allSettled(resources.map(({ remove }) => remove()));
   return {
-    found: things.map(({ name }) => name),
+    found: resources.map(({ name }) => name),
     failures: outcomes.flatMap((outcome) =>
       outcome.status === 'rejected' ? [outcome.reason] : [],
     ),
@@ -125,12 +134,12 @@ interface RemovalRound {
  */
 const removeEverything = async (docker: Docker, project: string): Promise<void> => {
   for (let round = 1; ; round += 1) {
-    const looks: RemovalRound[] = [];
-    for (const list of LISTS) looks.push(await removeOnce(list, docker, project));
-    const found = looks.flatMap((look) => look.found);
+    const results: RemovalRound[] = [];
+    for (const list of LISTERS) results.push(await removeOnce(list, docker, project));
+    const found = results.flatMap((result) => result.found);
     if (found.length === 0) return;
-    const [cause] = looks.flatMap(({ failures }) => failures);
-    if (round === ROUNDS || (cause !== undefined && round >= REFUSED_ROUNDS)) {
+    const [cause] = results.flatMap(({ failures }) => failures);
+    if (round === MOST_ROUNDS || (cause !== undefined && round >= MOST_ROUNDS_IF_REFUSED)) {
       throw new InfrastructureError(
         cause instanceof Error ? `${found.join(', ')} (${cause.message})` : found.join(', '),
         { cause },
@@ -143,7 +152,7 @@ const removeEverything = async (docker: Docker, project: string): Promise<void> 
 /** @throws InfrastructureError with the names of what is left, and the command that removes it */
 export const removeProject = async (docker: Docker, project: string): Promise<void> => {
   try {
-    await within(LIMIT, `removing ${project}`, removeEverything(docker, project));
+    await within(REMOVAL_LIMIT, `removing ${project}`, removeEverything(docker, project));
   } catch (cause) {
     throw new InfrastructureError(
       `not everything of ${project} could be removed: ${messageOf(cause)}`,

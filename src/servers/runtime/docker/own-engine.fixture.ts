@@ -1,6 +1,7 @@
 /**
- * A Docker engine of a test's own: own socket, own data, and a network of its own, as if it were
- * another machine.
+ * Starts a private Docker engine for an end-to-end test. It has its own socket, data and network
+ * namespace, so that the test can stop it, or treat it as an engine on another machine. It needs
+ * root and `dockerd`.
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -19,26 +20,31 @@ const hasDockerd = ['/usr/sbin', '/usr/bin', '/usr/local/bin'].some((folder) => 
   }
 });
 
-/** Why there can be none here; undefined where there can. */
-export const NO_OWN_ENGINE = !isRoot ? 'not root' : hasDockerd ? undefined : 'no dockerd here';
+const whyNoOwnEngine = (): string | undefined => {
+  if (!isRoot) return 'not root';
+  return hasDockerd ? undefined : 'no dockerd here';
+};
+
+/** Why this machine cannot run a private engine. Undefined if it can. */
+export const NO_OWN_ENGINE = whyNoOwnEngine();
 
 const COMMAND = new URL('../../../../dist/bin/redlock-chaos.js', import.meta.url).pathname;
 
-/** Two ends of a cable: ours, and the engine's. */
+/** The addresses at the two ends of a veth pair: the test's, and the engine's. */
 const ADDRESSES = ['10.213.77.1', '10.213.77.2'] as const;
 
 export class OwnEngine implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'rlc-engine-'));
   readonly socket = join(this.folder, 'docker.sock');
   readonly docker = new Docker({ socketPath: this.socket });
-  /** Holds the namespaces. */
-  readonly #space: ChildProcess;
-  readonly #words: readonly string[];
+  /** An idle process that keeps the engine's namespaces alive while dockerd restarts. */
+  readonly #namespaceHolder: ChildProcess;
+  readonly #dockerdArguments: readonly string[];
   #engine: ChildProcess | undefined;
 
   private constructor(words: readonly string[]) {
-    this.#words = words;
-    this.#space = this.#spawn(
+    this.#dockerdArguments = words;
+    this.#namespaceHolder = this.#spawn(
       [
         'unshare',
         '--net',
@@ -51,11 +57,14 @@ export class OwnEngine implements AsyncDisposable {
     );
   }
 
-  /** With images of Redis and Toxiproxy in it. `words`: more for dockerd. */
+  /**
+   * Starts an engine that has images of Redis and Toxiproxy. `words` are further arguments for
+   * dockerd.
+   */
   static async start(...words: readonly string[]): Promise<OwnEngine> {
     const engine = new OwnEngine(words);
     try {
-      await once(engine.#space.stdout ?? engine.#space, 'data');
+      await once(engine.#namespaceHolder.stdout ?? engine.#namespaceHolder, 'data');
       await engine.startAgain();
       const environment = { ...process.env, DOCKER_HOST: `unix://${engine.socket}` };
       execFileSync(process.execPath, [COMMAND, 'images', 'build', 'redis', 'toxiproxy'], {
@@ -76,11 +85,11 @@ export class OwnEngine implements AsyncDisposable {
   }
 
   /**
-   * Put before a command, these words run it beside the engine: what is loopback there is loopback
-   * to it.
+   * A prefix for a command that runs it in the engine's network namespace, so that both have the
+   * same loopback interface.
    */
   get beside(): readonly string[] {
-    return ['nsenter', '--target', String(this.#space.pid), '--net'];
+    return ['nsenter', '--target', String(this.#namespaceHolder.pid), '--net'];
   }
 
   get pid(): number {
@@ -100,11 +109,11 @@ export class OwnEngine implements AsyncDisposable {
       '--pidfile',
       at('pid'),
     ];
-    // In a PID namespace systemd, which counts otherwise, would look for our processes among its
-    // own.
+    // The systemd driver would fail inside a PID namespace: systemd has other ids for our
+    // processes, and would not find them.
     const cgroups = ['--exec-opt', 'native.cgroupdriver=cgroupfs'];
     this.#engine = this.#spawn(
-      [...this.beside, '--mount', 'dockerd', ...places, ...cgroups, ...this.#words],
+      [...this.beside, '--mount', 'dockerd', ...places, ...cgroups, ...this.#dockerdArguments],
       openSync(at('log'), 'a'),
     );
     const ended = once(this.#engine, 'exit').then(() => {
@@ -130,8 +139,8 @@ export class OwnEngine implements AsyncDisposable {
   }
 
   /**
-   * Lays a cable between the test's network and the engine's.
-   * @returns the address of the engine's end.
+   * Connects the test's network and the engine's with a veth pair.
+   * @returns the address of the engine's end
    */
   connect(): string {
     const [ours, its] = ADDRESSES;
@@ -146,7 +155,7 @@ export class OwnEngine implements AsyncDisposable {
       'name',
       'rlc-test',
       'netns',
-      String(this.#space.pid),
+      String(this.#namespaceHolder.pid),
     );
     ip('address', 'add', `${ours}/30`, 'dev', 'rlc-test');
     ip('link', 'set', 'rlc-test', 'up');
@@ -162,8 +171,8 @@ export class OwnEngine implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop();
-    const ended = once(this.#space, 'exit');
-    this.#space.kill('SIGKILL');
+    const ended = once(this.#namespaceHolder, 'exit');
+    this.#namespaceHolder.kill('SIGKILL');
     await ended;
     rmSync(this.folder, { recursive: true, force: true });
   }

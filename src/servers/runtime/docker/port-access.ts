@@ -1,6 +1,8 @@
 /**
- * How this machine reaches published ports of containers: directly, or through SSH tunnels if the
- * engine is remote.
+ * Works out how this machine reaches the ports that a run's containers publish. With a local engine
+ * they are on our own loopback interface. With an engine that is reached over SSH, they stay on the
+ * loopback interface of its machine, and are forwarded through tunnels. The user can also have them
+ * published on another address, with `--publish-address`.
  */
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
@@ -13,7 +15,7 @@ import { remoteDocker, type SshEndpoint, SshStream } from './ssh.ts';
 
 const LOOPBACK = '127.0.0.1';
 const TUNNEL_LIMIT: Millis = 10_000;
-const TRIES = 5;
+const MOST_TRIES = 5;
 
 export interface PortAccess extends AsyncDisposable {
   /** The address that containers publish their ports on. */
@@ -25,8 +27,8 @@ export interface PortAccess extends AsyncDisposable {
 }
 
 /**
- * From the ports inside a container to those of its host. Ports that the image exposes are listed
- * too, without a binding if nobody published them.
+ * Maps the ports inside a container to those on its host, given the engine's list. That list also
+ * has ports that the image exposes and nobody published, which are left out.
  */
 export const publishedPorts = (
   listed: Readonly<Record<string, readonly { readonly HostPort: string }[] | null>>,
@@ -37,14 +39,15 @@ export const publishedPorts = (
     ),
   );
 
-const direct = (publishOn: string, host = publishOn): PortAccess => ({
+const directAccess = (publishOn: string, host = publishOn): PortAccess => ({
   publishOn,
   addressesOf: async (_, published) => published.map((port) => ({ host, port })),
   async [Symbol.asyncDispose]() {},
 });
 
-export const LOOPBACK_ACCESS = direct(LOOPBACK);
+export const LOOPBACK_ACCESS = directAccess(LOOPBACK);
 
+/** Finds ports on the loopback interface that are free at this moment. */
 export const freePorts = async (count: number): Promise<number[]> => {
   const servers = Array.from({ length: count }, () => createServer().listen(0, LOOPBACK));
   await Promise.all(servers.map((server) => once(server, 'listening')));
@@ -57,7 +60,7 @@ export const freePorts = async (count: number): Promise<number[]> => {
  * Ports stay on the loopback of the engine's machine. An `ssh` process forwards them, and ends with
  * the container.
  */
-class Tunnels implements PortAccess {
+class TunnelAccess implements PortAccess {
   readonly publishOn = LOOPBACK;
   readonly #endpoint: SshEndpoint;
   readonly #open: SshStream[] = [];
@@ -74,7 +77,10 @@ class Tunnels implements PortAccess {
         await this.#tunnel(container, published, ports);
         return ports.map((port) => ({ host: LOOPBACK, port }));
       } catch (cause) {
-        if (tries === TRIES || !messageOf(cause).includes('Could not request local forwarding')) {
+        if (
+          tries === MOST_TRIES ||
+          !messageOf(cause).includes('Could not request local forwarding')
+        ) {
           throw cause;
         }
       }
@@ -90,8 +96,10 @@ class Tunnels implements PortAccess {
       '-L',
       `${LOOPBACK}:${port}:${LOOPBACK}:${published[index]}`,
     ]);
-    // Without the user's shared connection: the forwards would stay in it.
+    // `-S none` avoids the user's shared SSH connection, in which the forwards would outlive the
+    // tunnel.
     const options = ['-S', 'none', '-o', 'ExitOnForwardFailure=yes', ...forwards];
+    // `docker wait` returns when the container ends, and so closes the tunnel.
     const tunnel = new SshStream(
       this.#endpoint,
       options,
@@ -112,25 +120,25 @@ class Tunnels implements PortAccess {
   }
 }
 
-const ofThisMachine = (host: string): boolean => /^(localhost|127\..*|::1)$/.test(host);
+const isLoopbackHost = (host: string): boolean => /^(localhost|127\..*|::1)$/.test(host);
 
 /**
- * `publishAddress`: an address of the engine's machine on which the user allows the ports.
- * @throws UsageError if a remote engine has no SSH endpoint, and there is no such address
+ * Chooses the way to this engine's ports.
+ * @param publishAddress An address of the engine's machine on which the user allows the ports to be
+ *   published.
+ * @throws UsageError if the engine is remote, and there is neither SSH nor such an address
  */
 export const portAccessTo = (
   endpoint: EngineEndpoint,
   publishAddress: string | undefined,
 ): PortAccess => {
   if (publishAddress !== undefined) {
-    const everywhere = /^(0\.0\.0\.0|::)$/.test(publishAddress);
-    return direct(
-      publishAddress,
-      everywhere ? (endpoint.kind === 'socket' ? LOOPBACK : endpoint.host) : publishAddress,
-    );
+    const isEveryAddress = /^(0\.0\.0\.0|::)$/.test(publishAddress);
+    const engineHost = endpoint.kind === 'socket' ? LOOPBACK : endpoint.host;
+    return directAccess(publishAddress, isEveryAddress ? engineHost : publishAddress);
   }
-  if (endpoint.kind === 'ssh') return new Tunnels(endpoint);
-  if (endpoint.kind === 'socket' || ofThisMachine(endpoint.host)) return LOOPBACK_ACCESS;
+  if (endpoint.kind === 'ssh') return new TunnelAccess(endpoint);
+  if (endpoint.kind === 'socket' || isLoopbackHost(endpoint.host)) return LOOPBACK_ACCESS;
   throw new UsageError(
     `the ports of containers on ${endpoint.name} cannot be reached: they are on the loopback interface of that machine`,
     {

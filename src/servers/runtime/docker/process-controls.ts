@@ -1,6 +1,8 @@
 /**
- * Runs a container's process with native/preload.c, and sets its process controls (wall clock, disk
- * delay) by a command inside.
+ * Lets a run step the wall clock or slow the disk of a server in a container. These two values are
+ * called process controls. The server is started with our preload library (native/preload.c), which
+ * reads them from a small file that it has mapped into memory. This file copies the library and
+ * that file into the container, and changes the values while the server runs.
  */
 import { readFileSync } from 'node:fs';
 import type Docker from 'dockerode';
@@ -18,14 +20,14 @@ import {
 import { call } from './call.ts';
 import { writeContainerFiles } from './files.ts';
 
-const LIBRARY = '/redlock-chaos/preload.so';
-const FILE = '/redlock-chaos/knobs';
+const LIBRARY_PATH = '/redlock-chaos/preload.so';
+const CONTROLS_PATH = '/redlock-chaos/knobs';
 
-export const CONTROLS_ENVIRONMENT = controlsEnvironment(LIBRARY, FILE);
+export const CONTROLS_ENVIRONMENT = controlsEnvironment(LIBRARY_PATH, CONTROLS_PATH);
 
 /**
- * The library for an image.
- * @throws UsageError if there is none for its architecture
+ * The content of the preload library for an image's architecture.
+ * @throws UsageError if there is none for it
  */
 export const preloadFor = async (docker: Docker, image: string): Promise<Buffer> => {
   const { Architecture } = await call(`looking at the image ${image}`, () =>
@@ -35,27 +37,36 @@ export const preloadFor = async (docker: Docker, image: string): Promise<Buffer>
 };
 
 /**
- * Writable for all, since a command inside writes it as the server's user. The process has mapped
- * the file, so it must not be replaced.
+ * The file with the values. It is writable for all, since a command inside writes it as the
+ * server's user. The running process has mapped it, so it must be changed in place, and not
+ * replaced.
  */
-const controlsFile = (content: Buffer) => ({ path: FILE, content, mode: 0o666, uid: 0, gid: 0 });
+const controlsFile = (content: Buffer) => ({
+  path: CONTROLS_PATH,
+  content,
+  mode: 0o666,
+  uid: 0,
+  gid: 0,
+});
 
-/** Must be called before the container starts. */
+/**
+ * Copies the library, and a file with all controls at zero. Call it before the container starts.
+ */
 export const copyControls = (container: Container, library: Buffer): Promise<void> =>
   writeContainerFiles(container, [
-    { path: LIBRARY, content: library, mode: 0o755, uid: 0, gid: 0 },
+    { path: LIBRARY_PATH, content: library, mode: 0o755, uid: 0, gid: 0 },
     controlsFile(Buffer.alloc(CONTROLS_FILE_SIZE)),
   ]);
 
 /**
- * The engine's exit codes for a command that is not in the image. One without a shell, such as
- * etcd's, has a static program, which loads no library. So this is no error: the proof of the fault
- * says that the clock did not move.
+ * The engine's exit codes for a command that is not in the image. An image without a shell, such as
+ * etcd's, has a static program, which loads no library anyway. So this is no error here: the run's
+ * later check of the fault reports that the clock did not move.
  */
-const NO_SHELL: readonly number[] = [126, 127];
+const NO_SHELL_EXIT_CODES: readonly number[] = [126, 127];
 
 /** Bytes as arguments for `printf` of sh. */
-const octal = (bytes: Buffer): string =>
+const asOctalEscapes = (bytes: Buffer): string =>
   [...bytes].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
 /**
@@ -72,7 +83,7 @@ export const setContainerControl = async (
   const bytes = Buffer.alloc(CONTROLS_FILE_SIZE);
   for (const [control, value] of values) controlBytes(value).copy(bytes, controlOffset(control));
   if (isDead) return writeContainerFiles(container, [controlsFile(bytes)]);
-  const script = `printf '${octal(bytes)}' 1<>${FILE}`;
+  const script = `printf '${asOctalEscapes(bytes)}' 1<>${CONTROLS_PATH}`;
   const what = `setting a process control of ${name}`;
   const exec = await call(what, (abortSignal) =>
     container.exec({
@@ -86,7 +97,7 @@ export const setContainerControl = async (
   const output = await call(what, (abortSignal) => exec.start({ abortSignal }));
   await call(what, () => output.resume().toArray());
   const { ExitCode } = await call(what, (abortSignal) => exec.inspect({ abortSignal }));
-  if (ExitCode !== 0 && !NO_SHELL.includes(ExitCode ?? 0)) {
+  if (ExitCode !== 0 && !NO_SHELL_EXIT_CODES.includes(ExitCode ?? 0)) {
     throw new InfrastructureError(`Docker, ${what}: the command inside ended with ${ExitCode}`);
   }
 };

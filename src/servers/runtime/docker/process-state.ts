@@ -1,10 +1,17 @@
-/** The state of a container's process, as the engine reports it. */
+/**
+ * Finds out from the Docker engine whether a container's server is running, stopped (paused by a
+ * signal or by the engine), exited or absent. A run uses this to confirm that a fault took effect.
+ */
 import type { Container } from 'dockerode';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { ProcessState } from '../runtime.ts';
 import { call, statusOf } from './call.ts';
 
-const inspect = async (container: Container, name: string): Promise<ProcessState> => {
+/**
+ * The state as `inspect` reports it, in which a process that SIGSTOP has stopped still counts as
+ * running.
+ */
+const containerState = async (container: Container, name: string): Promise<ProcessState> => {
   try {
     const { State } = await call(`looking at ${name}`, (abortSignal) =>
       container.inspect({ abortSignal }),
@@ -18,8 +25,8 @@ const inspect = async (container: Container, name: string): Promise<ProcessState
 };
 
 /**
- * `inspect` does not show SIGSTOP, but `top` does. It runs `ps` on the engine's machine, so it also
- * works remotely.
+ * The state letters of all processes in the container. `inspect` does not show SIGSTOP, but `top`
+ * does. It runs `ps` on the engine's machine, so it also works with a remote engine.
  */
 const statesOf = async (container: Container, name: string, columns: string): Promise<string[]> => {
   const what = `looking at the processes of ${name}`;
@@ -31,7 +38,9 @@ const statesOf = async (container: Container, name: string, columns: string): Pr
 };
 
 /**
- * Signals reach only the first process of a container. `columns`: see `psColumns`.
+ * Whether the container has more than one process. That matters because a signal from the engine
+ * reaches only the first.
+ * @param columns The result of `psColumns` for this engine.
  * @throws InfrastructureError
  */
 export const hasSeveralProcesses = async (
@@ -41,7 +50,8 @@ export const hasSeveralProcesses = async (
 ): Promise<boolean> => (await statesOf(container, name, columns)).length > 1;
 
 /**
- * `columns`: see `psColumns`.
+ * The server counts as stopped only if all its processes are.
+ * @param columns The result of `psColumns` for this engine.
  * @throws InfrastructureError
  */
 export const processState = async (
@@ -49,7 +59,7 @@ export const processState = async (
   name: string,
   columns: string,
 ): Promise<ProcessState> => {
-  const state = await inspect(container, name);
+  const state = await containerState(container, name);
   if (state !== 'running') return state;
   try {
     return (await statesOf(container, name, columns)).every((stat) => stat.startsWith('T'))
@@ -57,8 +67,8 @@ export const processState = async (
       : 'running';
   } catch (error) {
     // It may have ended between the two calls.
-    const now = await inspect(container, name);
-    if (now === 'running') throw error;
-    return now;
+    const laterState = await containerState(container, name);
+    if (laterState === 'running') throw error;
+    return laterState;
   }
 };

@@ -1,6 +1,7 @@
 /**
- * Follows the JSON lines by which the engine reports a long task. Errors come in these lines too,
- * with status 200.
+ * Waits for a long task of the Docker engine, such as pulling an image. The engine answers such a
+ * request at once with status 200, and then streams lines of JSON with its progress. A failure is
+ * reported only in those lines, so they must be read to the end.
  */
 import type { Readable } from 'node:stream';
 import { within } from '../../../model/deadline.ts';
@@ -21,7 +22,8 @@ async function* linesOf(stream: Readable): AsyncGenerator<string> {
 /**
  * Resolves when the task is done. The call that began it resolves long before (apocas/dockerode
  * #647).
- * @throws InfrastructureError with the error in the stream, after `silence` without a line, or when
+ * @param silence How long to wait for the next line.
+ * @throws InfrastructureError with the error in the stream, after too long a silence, or when
  *   `signal` aborts
  */
 export const followToEnd = async (

@@ -1,6 +1,7 @@
 /**
- * Finds the login for an image's registry like the `docker` command: in DOCKER_AUTH_CONFIG, a
- * credential helper, or config.json.
+ * Finds the user's login for the registry of an image that we are about to pull. The engine's API
+ * expects the client to send it, so this looks where the `docker` command does: in
+ * DOCKER_AUTH_CONFIG, then in a credential helper or in config.json.
  */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
@@ -15,7 +16,7 @@ const HELPER_LIMIT: Millis = 60_000;
 /** The key of a login to Docker Hub. */
 const HUB = 'https://index.docker.io/v1/';
 
-/** Names of the engine's API. Sent to the engine only. */
+/** A login, with the field names of the engine's API. It is sent only to the engine. */
 export interface RegistryLogin {
   readonly serveraddress: string;
   readonly username?: string;
@@ -24,17 +25,19 @@ export interface RegistryLogin {
 }
 
 /**
- * `ghcr.io/some/redis:7` → `ghcr.io`. A first part without a dot or a port is a user of Docker Hub.
+ * The registry of an image, such as `ghcr.io` for `ghcr.io/some/redis:7`. A first part without a
+ * dot or a port is a user of Docker Hub.
  */
 export const registryOf = (image: string): string => {
   const [first = '', ...rest] = image.split('/');
-  const named = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost');
-  return named && !/^(index\.)?docker\.io$/.test(first) ? first : HUB;
+  const namesRegistry = rest.length > 0 && (/[.:]/.test(first) || first === 'localhost');
+  return namesRegistry && !/^(index\.)?docker\.io$/.test(first) ? first : HUB;
 };
 
 /** Old versions of `docker` stored `https://host/v1/`, new ones store the host. */
 const hostOf = (key: string): string => key.replace(/^https?:\/\//, '').replace(/\/.*$/, '');
 
+/** The stored login for a registry, if any. Its `auth` is `user:password` in Base64. */
 const loginIn = (stored: Logins | undefined, registry: string): RegistryLogin | undefined => {
   const found =
     stored?.[registry] ??
@@ -59,7 +62,7 @@ const parseJson = (text: string): unknown => {
   }
 };
 
-const environment = z.object({ auths: logins });
+const authConfigVariable = z.object({ auths: logins });
 const helperAnswer = z.object({ Username: z.string(), Secret: z.string() });
 
 /** A credential helper prints its errors on standard output too. */
@@ -80,8 +83,8 @@ const runHelper = async (
 };
 
 /**
- * https://github.com/docker/docker-credential-helpers: the registry on standard input, JSON on
- * standard output.
+ * Asks a credential helper, which takes the registry on standard input and answers in JSON
+ * (https://github.com/docker/docker-credential-helpers). Undefined if it has no login.
  */
 const askHelper = async (name: string, registry: string): Promise<RegistryLogin | undefined> => {
   const program = `docker-credential-${name}`;
@@ -108,7 +111,7 @@ export const findLogin = async (image: string): Promise<RegistryLogin | undefine
   const registry = registryOf(image);
   const { auths, credsStore, credHelpers } = readCliConfig();
   const fromEnvironment = loginIn(
-    environment.safeParse(parseJson(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths,
+    authConfigVariable.safeParse(parseJson(process.env['DOCKER_AUTH_CONFIG'] ?? '')).data?.auths,
     registry,
   );
   if (fromEnvironment) return fromEnvironment;

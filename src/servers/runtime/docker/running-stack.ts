@@ -1,6 +1,10 @@
 /**
- * One run's copy of the user's stack. Compose creates and starts its containers. Their labels are
- * the run's, so they are removed with it.
+ * Runs one run's private copy of the user's stack, which is the part of their compose project that
+ * `--stack` selects. A stack has servers, which faults hit; setups, which run to their end to
+ * prepare the servers, such as a migration; and support services, which just run.
+ *
+ * Docker Compose creates and starts the containers, from a rewritten file that shares nothing with
+ * the user's own containers. They carry the run's labels, and so are removed with the run.
  */
 import type Docker from 'dockerode';
 import type { Container, ContainerInspectInfo } from 'dockerode';
@@ -27,14 +31,19 @@ import { call, callUnlessGone } from './call.ts';
 import { readLog } from './logs.ts';
 import { StackCopier } from './stack-copies.ts';
 
-/** Less than a run allows for its start, so that the error can name the service. */
+/**
+ * How long the services may take to get ready. It is less than a run allows for its start, so that
+ * the error can name the service.
+ */
 export const READY_LIMIT: Millis = 100_000;
-const LOOK_EVERY: Millis = 200;
+const POLL_INTERVAL: Millis = 200;
 
 /** Why a service is not ready. */
-interface Delay {
+interface NotReady {
   readonly service: string;
+  /** The reason, worded to follow the service's name. */
   readonly words: string;
+  /** Whether waiting longer cannot help. */
   readonly isFinal: boolean;
 }
 
@@ -43,8 +52,14 @@ export class RunningStack implements AsyncDisposable {
   readonly #stack: Stack;
   readonly #file: IsolatedFile;
   readonly #ended = new AbortController();
-  /** Servers without a disk, and the setups that prepare their volumes. */
+  /**
+   * Services whose containers `emptyDisk` has removed, and which the next start must create again:
+   * servers, and the setups that prepare their volumes.
+   */
   readonly #removed = new Set<string>();
+  /**
+   * For each service, the user's files and folders that are copied in, since they are not mounted.
+   */
   readonly #copies: ReadonlyMap<string, readonly Copy[]>;
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
@@ -62,7 +77,10 @@ export class RunningStack implements AsyncDisposable {
     return servicesOf(this.#stack).map(([name]) => name);
   }
 
-  /** By its name, which stays when the container is replaced. */
+  /**
+   * A service's container. It is addressed by name, which stays the same when the container is
+   * replaced.
+   */
   container(service: string): Container {
     return this.#docker.getContainer(containerName(this.#file.name, service));
   }
@@ -72,10 +90,13 @@ export class RunningStack implements AsyncDisposable {
    * @throws InfrastructureError that names one that is not
    */
   up(signal: AbortSignal): Promise<void> {
-    return this.#inTurn(() => this.#bringUp(Object.keys(this.#file.services), signal));
+    return this.#enqueue(() => this.#bringUp(Object.keys(this.#file.services), signal));
   }
 
-  /** If the server is on two networks, returns the address that this machine can reach. */
+  /**
+   * The IP address of a server. If it is on two networks, this is the address that this machine can
+   * reach.
+   */
   async ipAddressOf(server: string): Promise<string | undefined> {
     const { Networks } = (await this.#inspect(namespaceOwnerOf(server))).NetworkSettings;
     return (Networks[this.#file.name] ?? Networks[closedNetworkOf(this.#file.name)])?.IPAddress;
@@ -83,7 +104,7 @@ export class RunningStack implements AsyncDisposable {
 
   /** Removes the container and the volumes of a dead server, which `start` creates anew. */
   emptyDisk(server: string): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const { volumes, setups } = diskOf(this.#stack, this.#file, server);
       await Promise.all(
         [server, ...setups].map((service) =>
@@ -112,7 +133,7 @@ export class RunningStack implements AsyncDisposable {
    */
   async start(server: string): Promise<void> {
     if (this.#removed.has(server)) {
-      await this.#inTurn(() => this.#recreate());
+      await this.#enqueue(() => this.#recreate());
     } else {
       await call(`starting ${server}`, (abortSignal) =>
         this.container(server).start({ abortSignal }),
@@ -120,7 +141,10 @@ export class RunningStack implements AsyncDisposable {
     }
   }
 
-  /** All in one call: the holder's lease runs out meanwhile. */
+  /**
+   * Creates all removed services in one call of Compose. That must be quick, since the lease of the
+   * lock's holder keeps running out meanwhile.
+   */
   async #recreate(): Promise<void> {
     if (this.#removed.size > 0) {
       await this.#composeUp([...this.#removed], abortedAfter(READY_LIMIT, this.#ended.signal));
@@ -135,19 +159,26 @@ export class RunningStack implements AsyncDisposable {
     const { project, setups } = this.#stack;
     const servers = this.#stack.servers.map(({ name }) => name);
     const earlier = servers.flatMap((server) => dependenciesOf(project, server));
-    return this.#inTurn(() =>
+    return this.#enqueue(() =>
       this.#bringUp([...servers, ...setups.filter((setup) => !earlier.includes(setup))]),
     );
   }
 
-  /** Compose does not lock a project. */
-  #inTurn(change: () => Promise<void>): Promise<void> {
+  /**
+   * Runs changes one after the other, since Compose does not lock a project against concurrent
+   * commands.
+   */
+  #enqueue(change: () => Promise<void>): Promise<void> {
     const done = this.#lastChange.then(change);
     this.#lastChange = done.catch(() => {});
     return done;
   }
 
-  /** Compose heeds `depends_on` among these services, and leaves all others alone. */
+  /**
+   * Starts these services. Compose heeds `depends_on` among them, and leaves all others alone.
+   * Containers that need copies of the user's files are created first, and filled before they
+   * start.
+   */
   async #composeUp(services: readonly string[], signal: AbortSignal): Promise<void> {
     const up = (option: string): Promise<void> =>
       runCompose(
@@ -159,12 +190,12 @@ export class RunningStack implements AsyncDisposable {
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
     if (unfilled.some((service) => this.#copies.get(service)?.length)) await up('--no-start');
-    for (const service of unfilled) await this.#fill(service, signal);
+    for (const service of unfilled) await this.#copyUserFiles(service, signal);
     await up('--detach');
   }
 
-  /** Folders first: the copy of a file may lie in the copy of a folder. */
-  async #fill(service: string, signal: AbortSignal): Promise<void> {
+  /** Folders are copied first, since the copy of a file may lie in the copy of a folder. */
+  async #copyUserFiles(service: string, signal: AbortSignal): Promise<void> {
     const copies = this.#copies.get(service) ?? [];
     for (const copy of copies) {
       if (!('volume' in copy) || this.#filled.volumes.has(copy.volume)) continue;
@@ -179,29 +210,33 @@ export class RunningStack implements AsyncDisposable {
     this.#filled.services.add(service);
   }
 
-  /** `up --wait` would not do: it fails when a setup ends for which no service waits. */
+  /**
+   * Starts these services, and polls until they are ready. `up --wait` would not do: it fails when
+   * a setup ends for which no service waits.
+   */
   async #bringUp(services: readonly string[], signal = this.#ended.signal): Promise<void> {
     const stop = AbortSignal.any([signal, this.#ended.signal]);
-    const late = abortedAfter(READY_LIMIT, stop);
+    const deadline = abortedAfter(READY_LIMIT, stop);
     try {
-      await this.#composeUp(services, late);
-      for (
-        let delay = await this.#delayOf(services);
-        delay;
-        delay = await this.#delayOf(services)
-      ) {
-        if (delay.isFinal) throw new InfrastructureError(`${delay.service} ${delay.words}`);
-        await pause(LOOK_EVERY, late);
+      await this.#composeUp(services, deadline);
+      let notReady = await this.#firstNotReady(services);
+      while (notReady) {
+        if (notReady.isFinal) {
+          throw new InfrastructureError(`${notReady.service} ${notReady.words}`);
+        }
+        await pause(POLL_INTERVAL, deadline);
+        notReady = await this.#firstNotReady(services);
       }
     } catch (cause) {
       stop.throwIfAborted();
-      const delay = await this.#delayOf(services).catch(() => undefined);
-      if (!delay || !(delay.isFinal || late.aborted)) throw cause;
-      const { service, words, isFinal } = delay;
+      const notReady = await this.#firstNotReady(services).catch(() => undefined);
+      if (!notReady || !(notReady.isFinal || deadline.aborted)) throw cause;
+      const { service, words, isFinal } = notReady;
       const log = lastLineOf(await readLog(this.container(service), service));
       const when = isFinal ? '' : ` after ${duration(READY_LIMIT)}`;
-      const { file, services: written } = this.#stack.project;
-      const isClosed = written[service] !== undefined && !hasOpenNetwork(written[service]);
+      const { file, services: userServices } = this.#stack.project;
+      const isClosed =
+        userServices[service] !== undefined && !hasOpenNetwork(userServices[service]);
       throw new InfrastructureError(
         `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
         {
@@ -215,32 +250,40 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * A final one first. A service that Compose has not started waits for another, which is the one
-   * to name.
+   * A service that is not ready, preferably one that has failed for good. Undefined if all are
+   * ready.
    */
-  async #delayOf(services: readonly string[]): Promise<Delay | undefined> {
-    const delaysOf = async (service: string): Promise<Delay[]> => {
-      const { Status, Running, ExitCode, Health } = (await this.#inspect(service)).State;
-      const isSetup = this.#stack.setups.includes(service);
-      const isServer = this.#stack.servers.some(({ name }) => name === service);
-      if (Status === 'created') return [];
-      if (!Running) {
-        return ExitCode === 0 && !isServer
-          ? []
-          : [{ service, words: `ended with code ${ExitCode}`, isFinal: true }];
-      }
-      if (isSetup) {
-        return [{ service, words: 'is taken for a setup, and has not ended', isFinal: false }];
-      }
-      if (!Health?.Status || Health.Status === 'healthy') return [];
-      const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
-      const words = `does not pass its health check${output ? ` (${output})` : ''}`;
-      return [
-        { service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' },
-      ];
-    };
-    const delays = (await Promise.all(services.map(delaysOf))).flat();
-    return delays.find(({ isFinal }) => isFinal) ?? delays[0];
+  async #firstNotReady(services: readonly string[]): Promise<NotReady | undefined> {
+    const reasons = await Promise.all(
+      services.map(async (service) =>
+        this.#whyNotReady(service, (await this.#inspect(service)).State),
+      ),
+    );
+    return (
+      reasons.find((reason) => reason?.isFinal) ?? reasons.find((reason) => reason !== undefined)
+    );
+  }
+
+  #whyNotReady(
+    service: string,
+    { Status, Running, ExitCode, Health }: ContainerInspectInfo['State'],
+  ): NotReady | undefined {
+    const isSetup = this.#stack.setups.includes(service);
+    const isServer = this.#stack.servers.some(({ name }) => name === service);
+    // A service that Compose has not started waits for another, which is the one to name.
+    if (Status === 'created') return undefined;
+    if (!Running) {
+      return ExitCode === 0 && !isServer
+        ? undefined
+        : { service, words: `ended with code ${ExitCode}`, isFinal: true };
+    }
+    if (isSetup) {
+      return { service, words: 'is taken for a setup, and has not ended', isFinal: false };
+    }
+    if (!Health?.Status || Health.Status === 'healthy') return undefined;
+    const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
+    const words = `does not pass its health check${output ? ` (${output})` : ''}`;
+    return { service, words, isFinal: Health.Status === 'unhealthy' && Status !== 'restarting' };
   }
 
   #inspect(service: string): Promise<ContainerInspectInfo> {

@@ -1,5 +1,10 @@
 /**
- * Docker mode. An idle container owns each network namespace; Toxiproxy and the servers join it.
+ * The runtime of docker mode: it runs the servers (nodes) of one test run as containers, and kills,
+ * pauses, throttles and restarts them when a fault asks for it. `Runtime` documents the methods.
+ *
+ * An idle container owns each network namespace, with its address and published ports. Toxiproxy,
+ * on which network faults act, and the servers join that namespace as members, so a killed server
+ * keeps its address. Servers from the user's own compose file (a stack) are left to `RunningStack`.
  */
 
 import { posix } from 'node:path';
@@ -43,28 +48,29 @@ import {
 import { hasSeveralProcesses, processState } from './process-state.ts';
 import { READY_LIMIT, RunningStack } from './running-stack.ts';
 
-/** Microseconds. */
+/** The period of CPU throttling, in microseconds. */
 const CPU_PERIOD = 1_000 * THROTTLE_PERIOD;
 
 /**
- * To create or start one container. With six runs on two busy cores the engine has taken more than
- * ten seconds.
+ * The time to create or start one container. With six runs on two busy cores, the engine has taken
+ * more than ten seconds.
  */
 const START_LIMIT: Millis = 60_000;
 const STOP_LIMIT: Millis = 5_000;
 /**
- * A server may write its data first. Less than a fault may take, so that the error names the
- * signal.
+ * The time for a server to end after a signal, before which it may write its data. It is less than
+ * a fault may take, so that the error names the signal.
  */
-const END_LIMIT: Millis = 9_000;
+const KILL_LIMIT: Millis = 9_000;
 
 /** How long the end of a run waits for containers that are being created. */
 const CREATIONS_LIMIT: Millis = 10_000;
 
 /**
- * `Internal` alone leaves the bridge an address, through which containers reach every port that
- * this machine has open. Docker publishes no port from such a network, so the namespace with the
- * links joins it as a second one.
+ * The settings of the network for a stack, which has no way out. `Internal` alone leaves the bridge
+ * an address, through which containers reach every port that this machine has open. Docker
+ * publishes no port from such a network, so the namespace with our proxies joins it as a second
+ * network.
  */
 const CLOSED_NETWORK = {
   Internal: true,
@@ -73,9 +79,11 @@ const CLOSED_NETWORK = {
 
 export interface DockerRuntimeOptions {
   readonly docker: Docker;
-  /** Default: the engine is on this machine. */
+  /** How this machine reaches published ports. By default, the engine is on this machine. */
   readonly reach?: PortAccess;
+  /** The name of the run. */
   readonly project: string;
+  /** Whether the containers are to stay after this process, until `redlock-chaos down`. */
   readonly kept: boolean;
   /** The compose file, for compose's own labels. */
   readonly file: string;
@@ -89,8 +97,9 @@ interface RunningNamespace {
 }
 
 /**
- * @returns undefined if the container must be frozen again: cgroups v1 may fail on a busy machine
- *   (runc #4388)
+ * Pauses a container with the engine's freezer.
+ * @returns undefined if that must be tried again: cgroups v1 may fail on a busy machine (runc
+ *   #4388)
  */
 const freeze = async (node: string, container: Container): Promise<true | undefined> => {
   try {
@@ -107,10 +116,11 @@ export class DockerRuntime implements Runtime {
   readonly project: string;
   readonly hint: string;
   readonly #docker: Docker;
-  readonly #reach: PortAccess;
+  readonly #portAccess: PortAccess;
   readonly #labels: LabelOptions;
   readonly #say: (line: string) => void;
   readonly #namespaces = new Map<string, RunningNamespace>();
+  /** The containers of servers, Toxiproxies and a stack's services, by service name. */
   readonly #members = new Map<string, Container>();
   readonly #services = new Map<string, ServicePlan>();
   /**
@@ -118,8 +128,9 @@ export class DockerRuntime implements Runtime {
    * processes.
    */
   readonly #frozen = new Set<string>();
+  /** For each server, the current offset of its clock and delay of its disk. */
   readonly #processControls = new Map<string, Map<ProcessControl, Millis>>();
-  /** By the image's name in the compose file. */
+  /** The content of the preload library, by the image's name in the compose file. */
   readonly #preloads = new Map<string, Buffer>();
   #psColumns: Promise<string> | undefined;
   readonly #images = new Map<string, Promise<ChosenImage>>();
@@ -137,7 +148,7 @@ export class DockerRuntime implements Runtime {
     this.project = project;
     this.hint = `docker compose -p ${project} ps`;
     this.#docker = docker;
-    this.#reach = reach;
+    this.#portAccess = reach;
     this.#labels = { project, kept, file, owner: thisOwner() };
     this.#say = say;
   }
@@ -164,7 +175,7 @@ export class DockerRuntime implements Runtime {
     ])) {
       await this.#image(service, signal);
     }
-    await this.#creating('making the network', signal, (abortSignal) =>
+    await this.#trackCreation('making the network', signal, (abortSignal) =>
       this.#docker.createNetwork({
         Name: this.project,
         Labels: networkLabels(this.#labels),
@@ -179,33 +190,35 @@ export class DockerRuntime implements Runtime {
    * Toxiproxy's container is created while the owner of the namespace starts: it needs only its id.
    */
   async #startNamespace(namespace: NamespacePlan, signal: AbortSignal): Promise<void> {
-    const container = await this.#make(
+    const container = await this.#createContainer(
       namespace.owner.name,
       namespaceOptions(
         namespace,
         await this.#image(namespace.owner, signal),
         this.#labels,
-        this.#reach.publishOn,
+        this.#portAccess.publishOn,
       ),
       signal,
     );
     const [ports, toxiproxy] = await Promise.all([
-      this.#launch(namespace.owner.name, container, signal).then(() =>
+      this.#startContainer(namespace.owner.name, container, signal).then(() =>
         this.#publishedPorts(namespace.name, container),
       ),
-      this.#makeMember(namespace.toxiproxy, container, signal),
+      this.#createMember(namespace.toxiproxy, container, signal),
     ]);
     this.#namespaces.set(namespace.name, { container, ports });
-    await this.#launch(namespace.toxiproxy.name, toxiproxy, signal);
+    await this.#startContainer(namespace.toxiproxy.name, toxiproxy, signal);
   }
 
   async #publishedPorts(name: string, container: Container): Promise<RunningNamespace['ports']> {
     const { NetworkSettings, State } = await call(`looking at ${name}`, (abortSignal) =>
       container.inspect({ abortSignal }),
     );
-    if (!State.Running) throw new InfrastructureError(await this.#lastWords(name, container));
+    if (!State.Running) {
+      throw new InfrastructureError(await this.#earlyExitMessage(name, container));
+    }
     const published = publishedPorts(NetworkSettings.Ports);
-    const addresses = await this.#reach.addressesOf(container.id, [...published.values()]);
+    const addresses = await this.#portAccess.addressesOf(container.id, [...published.values()]);
     return new Map(
       [...published.keys()].flatMap((port, index) =>
         addresses[index] ? [[port, addresses[index]]] : [],
@@ -214,8 +227,8 @@ export class DockerRuntime implements Runtime {
   }
 
   async startNodes(nodes: readonly NodePlan[], signal: AbortSignal): Promise<void> {
-    const inStack = nodes.find(({ stack }) => stack);
-    if (inStack?.stack) await this.#startStack(inStack.stack, inStack, signal);
+    const stackNode = nodes.find(({ stack }) => stack);
+    if (stackNode?.stack) await this.#startStack(stackNode.stack, stackNode, signal);
     await Promise.all(
       nodes
         .filter(({ stack }) => !stack)
@@ -223,7 +236,7 @@ export class DockerRuntime implements Runtime {
           const wanted = processControls
             ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } }
             : service;
-          const container = await this.#makeMember(
+          const container = await this.#createMember(
             wanted,
             this.#namespace(namespace).container,
             signal,
@@ -232,11 +245,12 @@ export class DockerRuntime implements Runtime {
           if (preload) await copyControls(container, preload);
           await copyServiceFiles(container, service);
           this.#services.set(service.name, service);
-          await this.#launch(service.name, container, signal);
+          await this.#startContainer(service.name, container, signal);
         }),
     );
   }
 
+  /** Starts the user's stack on a closed network, which the namespace of this node joins. */
   async #startStack(
     stack: Stack,
     { service, namespace }: NodePlan,
@@ -248,12 +262,12 @@ export class DockerRuntime implements Runtime {
       Name: closedNetworkOf(this.project),
       Labels: networkLabels(this.#labels, 'closed'),
     };
-    const network = await this.#creating('making the closed network', signal, (abortSignal) =>
+    const network = await this.#trackCreation('making the closed network', signal, (abortSignal) =>
       this.#docker.createNetwork({ ...settings, CheckDuplicate: true, abortSignal }),
     );
     const Container = this.#namespace(namespace).container.id;
     const join = (abortSignal: AbortSignal) => {
-      // dockerode accepts the signal, though its types do not say so
+      // dockerode accepts the signal, though its types do not say so.
       const options = { Container, abortSignal };
       return network.connect(options);
     };
@@ -280,7 +294,7 @@ export class DockerRuntime implements Runtime {
     return this.#stack?.services.includes(node) ? this.#stack : undefined;
   }
 
-  async #makeMember(
+  async #createMember(
     service: ServicePlan,
     namespace: Container,
     signal: AbortSignal,
@@ -291,24 +305,32 @@ export class DockerRuntime implements Runtime {
       await this.#image(service, signal),
       this.#labels,
     );
-    const container = await this.#make(service.name, options, signal);
+    const container = await this.#createContainer(service.name, options, signal);
     this.#members.set(service.name, container);
     return container;
   }
 
-  #make(name: string, options: ContainerCreateOptions, signal: AbortSignal): Promise<Container> {
-    return this.#creating(`making the container ${name}`, signal, (abortSignal) =>
+  #createContainer(
+    name: string,
+    options: ContainerCreateOptions,
+    signal: AbortSignal,
+  ): Promise<Container> {
+    return this.#trackCreation(`making the container ${name}`, signal, (abortSignal) =>
       this.#docker.createContainer({ ...options, abortSignal }),
     );
   }
 
-  async #launch(name: string, container: Container, signal: AbortSignal): Promise<void> {
+  async #startContainer(name: string, container: Container, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
     this.#failIfDisposed(`starting ${name}`);
     await call(`starting ${name}`, (abortSignal) => container.start({ abortSignal }), START_LIMIT);
   }
 
-  async #creating<T>(
+  /**
+   * Creates something in the engine, and remembers the request until it is answered, so that the
+   * end of the run can wait for it.
+   */
+  async #trackCreation<T>(
     what: string,
     signal: AbortSignal,
     create: (abortSignal: AbortSignal) => Promise<T>,
@@ -317,7 +339,9 @@ export class DockerRuntime implements Runtime {
     this.#failIfDisposed(what);
     const work = create(this.#ended.signal);
     this.#creations.add(work);
-    const settled = (): void => void this.#creations.delete(work);
+    const settled = (): void => {
+      this.#creations.delete(work);
+    };
     work.then(settled, settled);
     return await call(what, () => work, START_LIMIT);
   }
@@ -326,6 +350,7 @@ export class DockerRuntime implements Runtime {
     if (this.#disposed) throw new InfrastructureError(`${what}: the run is over`);
   }
 
+  /** The name of a service's image. It is chosen, and pulled if need be, only once. */
   async #image(service: Pick<ServicePlan, 'image'>, signal: AbortSignal): Promise<string> {
     const known =
       this.#images.get(service.image) ??
@@ -347,8 +372,10 @@ export class DockerRuntime implements Runtime {
   }
 
   address(namespace: string, port: number): Address {
-    // Nothing on this machine uses a port that is not published.
-    return this.#namespace(namespace).ports.get(port) ?? { host: this.#reach.publishOn, port: 0 };
+    // A port that is not published gets the port number 0. Nothing on this machine uses it.
+    return (
+      this.#namespace(namespace).ports.get(port) ?? { host: this.#portAccess.publishOn, port: 0 }
+    );
   }
 
   listenAddress(): string {
@@ -377,22 +404,23 @@ export class DockerRuntime implements Runtime {
     );
     // We compare process ids instead of waiting for the container: if something has started it
     // again, the wait would not end.
-    await until(END_LIMIT, `${node} ending after ${sent}`, async () => {
-      const now = await this.processId(node);
-      return now === 0 || now !== State.Pid || undefined;
+    await until(KILL_LIMIT, `${node} ending after ${sent}`, async () => {
+      const currentPid = await this.processId(node);
+      return currentPid === 0 || currentPid !== State.Pid || undefined;
     });
   }
 
   async pause(node: string, how: PauseKind): Promise<void> {
     const container = this.#member(node);
     if (this.#frozen.has(node)) return;
-    // In a stack, a health check may add a process at any time.
-    const several =
+    // SIGSTOP reaches only the first process, so a server with several is frozen instead. So is
+    // every server of a stack, where a health check may add a process at any time.
+    const needsFreezer =
       how === 'stop' &&
       (this.#stackOf(node) !== undefined ||
-        (await hasSeveralProcesses(container, node, await this.#columns())));
-    if (several) this.#frozen.add(node);
-    if (several || how === 'freeze') {
+        (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
+    if (needsFreezer) this.#frozen.add(node);
+    if (needsFreezer || how === 'freeze') {
       await until(STOP_LIMIT, `${node} freezing`, () => freeze(node, container));
     } else {
       await call(`stopping ${node}`, (abortSignal) =>
@@ -424,7 +452,7 @@ export class DockerRuntime implements Runtime {
 
   async throttled(node: string): Promise<number> {
     const { cpu_stats } = await call(`asking how often ${node} was throttled`, (abortSignal) => {
-      // dockerode accepts the signal, though its types do not say so
+      // dockerode accepts the signal, though its types do not say so.
       const options = { stream: false, 'one-shot': true, abortSignal } as const;
       return this.#member(node).stats(options);
     });
@@ -442,6 +470,7 @@ export class DockerRuntime implements Runtime {
     );
   }
 
+  /** Resolves a path in the server's working folder. */
   #path(node: string, path: string): string {
     return posix.join(this.#services.get(node)?.workingDir ?? '/', path);
   }
@@ -456,9 +485,9 @@ export class DockerRuntime implements Runtime {
 
   async writeFile(node: string, path: string, content: Buffer): Promise<void> {
     const container = this.#member(node);
-    const there = await readContainerFile(container, this.#path(node, path));
-    if (!there) throw new InfrastructureError(`${node} has no file ${path}`);
-    await writeContainerFiles(container, [{ ...there, content }]);
+    const existing = await readContainerFile(container, this.#path(node, path));
+    if (!existing) throw new InfrastructureError(`${node} has no file ${path}`);
+    await writeContainerFiles(container, [{ ...existing, content }]);
   }
 
   emptyDisk(node: string): Promise<void> {
@@ -475,10 +504,10 @@ export class DockerRuntime implements Runtime {
   async state(node: string): Promise<ProcessState> {
     const container = this.#members.get(node);
     if (!container) return 'absent';
-    return processState(container, node, await this.#columns());
+    return processState(container, node, await this.#psColumnsOfEngine());
   }
 
-  #columns(): Promise<string> {
+  #psColumnsOfEngine(): Promise<string> {
     this.#psColumns ??= psColumns(this.#docker);
     return this.#psColumns;
   }
@@ -494,7 +523,7 @@ export class DockerRuntime implements Runtime {
     return new Map(await Promise.all([...this.#members].map(read)));
   }
 
-  async #lastWords(name: string, container: Container): Promise<string> {
+  async #earlyExitMessage(name: string, container: Container): Promise<string> {
     const log = await readLog(container, name);
     return `the container of ${name} ended at once; the last line of its log: ${log.trimEnd().split('\n').at(-1) || 'none'}`;
   }
@@ -515,7 +544,8 @@ export class DockerRuntime implements Runtime {
       () => {},
     );
     this.#ended.abort();
-    await using _ = this.#reach;
+    // This closes any SSH tunnels after the removal, even if that fails.
+    await using _ = this.#portAccess;
     await despiteRestart(this.#docker, () => removeProject(this.#docker, this.project));
   }
 }

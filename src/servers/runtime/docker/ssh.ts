@@ -1,6 +1,7 @@
 /**
- * Reaches an engine on another machine through the system's `ssh`, like the `docker` command, with
- * the user's configuration and keys.
+ * Reaches a Docker engine on another machine (`DOCKER_HOST=ssh://…`) as the `docker` command does.
+ * Each HTTP connection is a process of the system's `ssh` that runs `docker system dial-stdio`
+ * there, so the user's own SSH configuration and keys apply.
  */
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { Agent } from 'node:http';
@@ -10,11 +11,22 @@ import type { EngineEndpoint } from './endpoint.ts';
 export type SshEndpoint = Extract<EngineEndpoint, { readonly kind: 'ssh' }>;
 
 /** Each connection is a login, and sshd refuses some if more than ten are pending (MaxStartups). */
-const CONNECTIONS = 4;
+const MOST_CONNECTIONS = 4;
 
-const OPTIONS = ['-T', '-o', 'BatchMode=yes', '-o', 'ConnectTimeout=5', '-o', 'ControlMaster=no'];
+const SSH_OPTIONS = [
+  '-T',
+  '-o',
+  'BatchMode=yes',
+  '-o',
+  'ConnectTimeout=5',
+  '-o',
+  'ControlMaster=no',
+];
 
-/** Standard input and output of a remote command. Fails with the last error line of `ssh`. */
+/**
+ * The standard input and output of a remote command, as one stream. It fails with the last error
+ * line of `ssh`.
+ */
 export class SshStream extends Duplex {
   readonly #child: ChildProcessByStdio<Writable, Readable, Readable>;
 
@@ -28,14 +40,14 @@ export class SshStream extends Duplex {
     ];
     // A session of its own, so that Ctrl-C does not reach `ssh`, and it cannot prompt in the
     // terminal.
-    const child = spawn('ssh', [...OPTIONS, ...options, ...destination, command], {
+    const child = spawn('ssh', [...SSH_OPTIONS, ...options, ...destination, command], {
       detached: true,
       stdio: 'pipe',
     });
     this.#child = child;
-    let words = '';
+    let errorOutput = '';
     child.stderr.on('data', (chunk) => {
-      words += String(chunk);
+      errorOutput += String(chunk);
     });
     child.stdout.on('data', (chunk) => {
       if (!this.push(chunk)) child.stdout.pause();
@@ -44,7 +56,8 @@ export class SshStream extends Duplex {
     child.once('error', (cause) => this.destroy(cause));
     child.once('close', (code) => {
       if (code === 0) this.push(null);
-      else this.destroy(new Error(words.trim().split('\n').at(-1) || `ssh ended with ${code}`));
+      else
+        this.destroy(new Error(errorOutput.trim().split('\n').at(-1) || `ssh ended with ${code}`));
     });
   }
 
@@ -65,13 +78,14 @@ export class SshStream extends Duplex {
     done(error);
   }
 
-  /** Whether the stream keeps this process alive. */
+  /** Sets whether the stream keeps this process alive. */
   hold(held: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
-    for (const part of [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<
+    const handles = [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<
       NodeJS.Timeout,
       'ref' | 'unref'
-    >[]) {
+    >[];
+    for (const part of handles) {
       if (held) part.ref();
       else part.unref();
     }
@@ -82,12 +96,12 @@ export class SshStream extends Duplex {
 export const remoteDocker = ({ socket }: SshEndpoint, words: string): string =>
   `docker ${socket === '' ? '' : `--host='unix://${socket.replaceAll("'", '')}' `}${words}`;
 
-/** For requests to the engine. Connections are reused, since each needs a login. */
+/** An HTTP agent for requests to the engine. Connections are reused, since each needs a login. */
 export class SshAgent extends Agent {
   readonly #endpoint: SshEndpoint;
 
   constructor(endpoint: SshEndpoint) {
-    super({ keepAlive: true, maxSockets: CONNECTIONS });
+    super({ keepAlive: true, maxSockets: MOST_CONNECTIONS });
     this.#endpoint = endpoint;
   }
 

@@ -1,7 +1,10 @@
 /**
- * Copies the user's folders and files into a run. The engine reads them through a container that
- * never starts. So owners and modes stay as a mount shows them, files that only a server's user may
- * read are included, and sockets are left out.
+ * Copies the folders and files that the user's compose file mounts into a run's own volumes and
+ * containers, so that a test never changes the originals.
+ *
+ * The engine reads them for us, through a helper container that mounts them and never starts. That
+ * way owners and modes stay as a mount would show them, files that only a server's user may read
+ * are included, and sockets are left out.
  */
 import { Readable } from 'node:stream';
 import type Docker from 'dockerode';
@@ -13,9 +16,9 @@ import { call, callUnlessGone } from './call.ts';
 import { readContainerFile, writeContainerFiles } from './files.ts';
 
 const MOUNTED_AT = '/copy';
-const LIMIT: Millis = 90_000;
-/** Bytes. Each run makes its own copy. */
-const LARGEST_FOLDER = 2 ** 30;
+const COPY_LIMIT: Millis = 90_000;
+/** Larger folders are refused, since each run makes its own copy. */
+const LARGEST_FOLDER_BYTES = 2 ** 30;
 
 export class StackCopier {
   readonly #docker: Docker;
@@ -27,14 +30,15 @@ export class StackCopier {
   }
 
   /**
-   * A missing folder leaves the volume empty.
+   * Copies a folder into a volume. A missing folder leaves the volume empty.
    * @throws UsageError if the folder is too large, InfrastructureError, or the signal's reason
    */
   async copyFolder(source: string, volume: string, signal: AbortSignal): Promise<void> {
     try {
       await this.#copyFolder(source, volume, signal);
     } catch (error) {
-      // Only the engine can tell: it may be on another machine, or see more than this user.
+      // Only the engine can tell whether the folder exists: it may be on another machine, or see
+      // more than this user.
       if (!messageOf(error).includes('bind source path does not exist')) throw error;
     }
   }
@@ -45,13 +49,13 @@ export class StackCopier {
     await using to = await this.#mount({ Type: 'volume', Source: volume });
     const ended = new AbortController();
     const stop = AbortSignal.any([signal, ended.signal]);
-    async function* limited(
+    async function* withSizeLimit(
       archive: AsyncIterable<Buffer | string>,
     ): AsyncIterable<Buffer | string> {
       let size = 0;
       for await (const chunk of archive) {
         size += chunk.length;
-        if (size <= LARGEST_FOLDER) {
+        if (size <= LARGEST_FOLDER_BYTES) {
           yield chunk;
         } else {
           ended.abort(
@@ -67,13 +71,13 @@ export class StackCopier {
     }
     const copy = async (): Promise<void> => {
       const archive = await from.container.getArchive({ path: MOUNTED_AT, abortSignal: stop });
-      await to.container.putArchive(Readable.from(limited(archive), { objectMode: false }), {
+      await to.container.putArchive(Readable.from(withSizeLimit(archive), { objectMode: false }), {
         path: '/',
         abortSignal: stop,
       });
     };
     try {
-      await call(`copying ${source}`, copy, LIMIT);
+      await call(`copying ${source}`, copy, COPY_LIMIT);
     } catch (error) {
       stop.throwIfAborted();
       throw error;
@@ -83,7 +87,7 @@ export class StackCopier {
   }
 
   /**
-   * `container` must not have started yet.
+   * Copies a file to `path` in a container that has not started yet.
    * @throws InfrastructureError
    */
   async copyFile(source: string, container: Container, path: string): Promise<void> {
@@ -93,6 +97,9 @@ export class StackCopier {
     await writeContainerFiles(container, [{ ...file, path }]);
   }
 
+  /**
+   * Creates a helper container with this mount at `MOUNTED_AT`. Disposing of the result removes it.
+   */
   async #mount(
     mount: Omit<MountSettings, 'Target'>,
   ): Promise<AsyncDisposable & { readonly container: Container }> {
@@ -108,7 +115,7 @@ export class StackCopier {
           HostConfig,
           abortSignal,
         }),
-      LIMIT,
+      COPY_LIMIT,
     );
     // The end of the run removes a container that is left here.
     const remove = (): Promise<void> =>

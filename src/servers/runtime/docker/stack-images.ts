@@ -1,6 +1,7 @@
 /**
- * Gets the images of a stack before the first run, so that no run's deadline includes a pull or a
- * build.
+ * Pulls or builds the images of a stack, which is the part of the user's compose project that
+ * `--stack` starts for each run. That happens before the first run, so that no run's deadline
+ * includes a pull or a build.
  */
 import { runCompose } from '../stack/compose-program.ts';
 import { imageOf } from '../stack/project.ts';
@@ -10,8 +11,9 @@ import { connectEngine } from './engine.ts';
 import { imageId } from './images.ts';
 
 /**
- * An image that is there is never replaced.
- * @returns the servers, with the ports that only their images tell
+ * Gets each image that the engine lacks. One that it has is never replaced.
+ * @returns the stack's servers. One whose port the compose file does not name gets the port that
+ *   its image exposes, if there is exactly one.
  */
 export const fetchStackImages = async (
   stack: Stack,
@@ -25,15 +27,15 @@ export const fetchStackImages = async (
     if ((await imageId(docker, image)) !== undefined) continue;
     // One service may use the image that another builds.
     const builder = [name, ...Object.keys(project.services)].find(
-      (one) => project.services[one]?.['build'] && imageOf(project, one) === image,
+      (candidate) =>
+        project.services[candidate]?.['build'] && imageOf(project, candidate) === image,
     );
     say(`${builder === undefined ? 'Pulling' : 'Building'} ${image} …`);
     const content = { name: project.name, services: { [name]: { image, platform } } };
     if (builder === undefined) {
       await runCompose({ content, folder: project.folder }, ['pull', name], signal);
-    }
-    // From the user's own files: a build may refer to other services.
-    else {
+    } else {
+      // The build uses the user's own files, since it may refer to other services.
       await runCompose({ files: project.files }, ['build', builder], signal);
     }
   }

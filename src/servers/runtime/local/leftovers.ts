@@ -1,4 +1,9 @@
-/** What a run in local mode may leave behind: its folder, and the servers that belong to it. */
+/**
+ * Cleans up after a run in local mode, in which servers are plain processes. A run has one
+ * temporary folder, with a working folder and a log for each server. No list of process ids is
+ * kept, since the run may have been killed. Its servers are found in /proc instead, by the folder
+ * that they work in or log to.
+ */
 import { readlinkSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { dirname, sep } from 'node:path';
@@ -9,7 +14,7 @@ import { kill } from '../process-table.ts';
 
 const GONE_LIMIT: Millis = 5_000;
 
-const linkOf = (pid: string, name: string): string | undefined => {
+const procLink = (pid: string, name: string): string | undefined => {
   try {
     return readlinkSync(`/proc/${pid}/${name}`);
   } catch {
@@ -18,30 +23,34 @@ const linkOf = (pid: string, name: string): string | undefined => {
 };
 
 /**
- * A second descriptor of a server's log. It marks the processes of a command that has redirected
- * its output, or gone into the background.
+ * Each server gets its log on this descriptor too. That identifies its processes even if they have
+ * redirected their output, or gone into the background.
  */
 export const LOG_DESCRIPTOR = 9;
 
 /**
  * Finds the processes of a run's folder, or of one server's working folder in it. Our own servers
- * work there, in a mount namespace of their own; a user's shell in the same folder has none. A
- * command of the user may work anywhere, and is known by its log.
+ * work there, and have a mount namespace of their own, unlike a user's shell in the same folder. A
+ * command of the user may work anywhere, and is recognised by its log.
  */
 export const serversIn = (folder: string): number[] => {
-  const ours = linkOf('self', 'ns/mnt');
-  if (ours === undefined) return []; // local mode runs on Linux only
+  const ownMountNamespace = procLink('self', 'ns/mnt');
+  if (ownMountNamespace === undefined) return []; // local mode runs on Linux only
   const worksThere = (pid: string): boolean =>
-    `${linkOf(pid, 'cwd')}${sep}`.startsWith(folder + sep) && linkOf(pid, 'ns/mnt') !== ours;
+    `${procLink(pid, 'cwd')}${sep}`.startsWith(folder + sep) &&
+    procLink(pid, 'ns/mnt') !== ownMountNamespace;
   const isLog = (file = ''): boolean =>
     file === `${folder}.log` || (dirname(file) === folder && file.endsWith('.log'));
   const logsThere = (pid: string): boolean =>
-    [2, LOG_DESCRIPTOR].some((descriptor) => isLog(linkOf(pid, `fd/${descriptor}`)));
+    [2, LOG_DESCRIPTOR].some((descriptor) => isLog(procLink(pid, `fd/${descriptor}`)));
   const others = everyPid().filter((pid) => pid !== process.pid);
   return others.filter((pid) => worksThere(String(pid)) || logsThere(String(pid)));
 };
 
-/** @throws InfrastructureError if one does not end */
+/**
+ * Kills the processes of a folder, until none is left.
+ * @throws InfrastructureError if one does not end
+ */
 export const endServersIn = (folder: string): Promise<true> =>
   until(GONE_LIMIT, `the servers in ${folder} ending`, async () => {
     const servers = serversIn(folder);
@@ -59,11 +68,12 @@ export const removeFolder = async (folder: string): Promise<void> => {
   try {
     renameSync(folder, leaving);
   } catch (cause) {
-    // another process is removing it
+    // Another process is removing it.
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw cause;
   }
   await endServersIn(leaving);
-  // A database has thousands of files, and other runs need this thread meanwhile.
+  // The removal is asynchronous: a database has thousands of files, and other runs need this thread
+  // meanwhile.
   await rm(leaving, { recursive: true, force: true });
 };

@@ -1,9 +1,17 @@
-/** Reserves a loopback /24 network for each run, so that all runs can use the same ports. */
+/**
+ * Reserves a loopback /24 network, such as 127.23.5.0, for a run in local mode, where servers are
+ * plain processes on this machine. Each run binds its servers to addresses of its own network, so
+ * that runs at the same time can all use the same ports.
+ */
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
 import { InfrastructureError } from '../../../model/errors.ts';
 import { CONTROL_PORT } from '../plan.ts';
 
+/**
+ * Listens on Toxiproxy's control port of this address. Undefined if that fails, as when the port is
+ * taken.
+ */
 const listen = (host: string): Promise<Server | undefined> =>
   new Promise((resolve) => {
     const server = createServer();
@@ -14,7 +22,7 @@ const listen = (host: string): Promise<Server | undefined> =>
 const close = (server: Server): Promise<void> =>
   new Promise((resolve) => server.close(() => resolve()));
 
-/** address(1) … address(253) belong to this run until it is disposed of. */
+/** The addresses .1 to .253 belong to this run until it is disposed of. */
 export class LoopbackNetwork implements AsyncDisposable {
   readonly #prefix: string;
   readonly #reservation: Server;
@@ -25,8 +33,9 @@ export class LoopbackNetwork implements AsyncDisposable {
   }
 
   /**
-   * A listening socket on .254 is the reservation: the kernel closes it with its process. A cluster
-   * that was left running uses .1.
+   * Picks a free network at random. A listening socket on .254 is the reservation, which the kernel
+   * releases when its process ends. A cluster that was left running has no reservation any more,
+   * but its Toxiproxy listens on .1, so that address is checked too.
    */
   static async reserve(): Promise<LoopbackNetwork> {
     for (let attempt = 0; attempt < 100; attempt += 1) {

@@ -1,7 +1,10 @@
 /**
- * Files that a server sees instead of this machine's own, so that it can resolve the names of the
- * other servers. A hosts file alone is not enough: if the machine uses a resolver
- * (systemd-resolved, nscd), that has read the machine's hosts file.
+ * Lets servers in local mode, which are plain processes, resolve the names of the other servers.
+ * Each runs in a mount namespace in which the files made here are mounted over the machine's own.
+ *
+ * A hosts file alone is not enough, since a resolver of the machine (systemd-resolved, nscd) would
+ * answer from the machine's hosts file. So nsswitch.conf is replaced too, and the socket of nscd is
+ * hidden.
  */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +15,7 @@ export interface FileMount {
   readonly at: string;
 }
 
-const SOURCES = '/etc/nsswitch.conf';
+const NSSWITCH = '/etc/nsswitch.conf';
 /** The socket folder of nscd. */
 const NSCD = '/var/run/nscd';
 
@@ -26,7 +29,7 @@ export const makeNameMounts = (folder: string): FileMount[] => {
   writeFileSync(sources, 'hosts: files\n');
   mkdirSync(emptyFolder);
   return [
-    { from: sources, at: SOURCES },
+    { from: sources, at: NSSWITCH },
     { from: emptyFolder, at: NSCD },
   ].filter(({ at }) => existsSync(at));
 };

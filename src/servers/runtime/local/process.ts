@@ -1,6 +1,10 @@
 /**
- * A server as a process of this machine, together with its child processes. It ends with this
- * process, unless the cluster is to stay.
+ * Runs one server as a process of this machine, for local mode, and signals it together with its
+ * child processes. Our own servers get a mount namespace with their own hosts file. A command that
+ * the user has given runs as it would in their shell, and may put its server into the background.
+ *
+ * The server is killed when this process ends, unless it is `kept`, which means that it is to stay
+ * after the command.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { chmodSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
@@ -22,9 +26,12 @@ export interface LocalProcessOptions {
   readonly environment: Readonly<Record<string, string>>;
   /** Holds the process' working folder and its log. */
   readonly folder: string;
-  /** Files that replace those of this machine. */
+  /** Files that are mounted over those of this machine, such as /etc/hosts. */
   readonly mounts: readonly FileMount[];
-  /** It gets no mounts, and no user namespace: in one it could neither drop nor gain privileges. */
+  /**
+   * Set for a command of the user. That gets no mounts and no user namespace, in which it could
+   * neither drop nor gain privileges.
+   */
   readonly userCommand?: ServicePlan['userCommand'];
   readonly kept: boolean;
   /** The signal for a clean shutdown; default SIGTERM. */
@@ -35,13 +42,16 @@ export interface LocalProcessOptions {
 const PROGRAMS: Readonly<Record<string, string>> = { '/toxiproxy': 'toxiproxy-server' };
 
 /**
- * Mounts as many pairs of paths as `$0` has words, then runs the command. Each mount runs in a
- * subshell: dash starts programs with vfork, and if the program is stopped at that moment, no
- * signal reaches the shell.
+ * A shell script that bind-mounts pairs of its arguments, and then runs the rest as a command. `$0`
+ * has one word for each pair. Each mount runs in a subshell: dash starts programs with vfork, and
+ * if the program is stopped at that moment, no signal reaches the shell.
  */
 const WITH_MOUNTS = 'for _ in $0; do (mount --bind "$1" "$2") || exit; shift 2; done; exec "$@"';
 
-/** If our process died before `--pdeathsig` took effect, nothing would end the server. */
+/**
+ * Exits if our process has died before `--pdeathsig` took effect, since nothing would end the
+ * server then.
+ */
 const UNLESS_ORPHAN = `[ "$PPID" = ${process.pid} ] || exit; `;
 
 const SHUTDOWN_LIMIT: Millis = 30_000;
@@ -55,7 +65,7 @@ export class LocalProcess {
     this.name = options.name;
     this.#options = options;
     mkdirSync(this.#workingFolder, { recursive: true });
-    // Root's server may drop its privileges, and must still reach its data.
+    // A server that root starts may drop its privileges, and must still reach its data.
     if (options.userCommand === 'server' && process.getuid?.() === 0) {
       for (const folder of [options.folder, this.#workingFolder]) chmodSync(folder, 0o711);
     }
@@ -66,8 +76,8 @@ export class LocalProcess {
   }
 
   /**
-   * The first process that a user's server has left in the background, once its command has ended
-   * well.
+   * The first process that a user's server command has left in the background, once the command has
+   * exited with 0. Otherwise undefined.
    */
   get #daemon(): number | undefined {
     return this.#options.userCommand === 'server' && this.#child?.exitCode === 0
@@ -83,7 +93,11 @@ export class LocalProcess {
     return join(this.#options.folder, `${this.name}.log`);
   }
 
-  /** @throws InfrastructureError if it runs already: we could end only one of the two */
+  /**
+   * Starts the server, as `unshare -rm setpriv --pdeathsig KILL sh -c …`. Each of these replaces
+   * itself with the next, so the child's process id is the server's.
+   * @throws InfrastructureError if it runs already, since we could end only one of the two
+   */
   start(): void {
     if (['running', 'stopped'].includes(this.state())) {
       throw new InfrastructureError(`${this.name} runs already`);
@@ -142,8 +156,9 @@ export class LocalProcess {
   }
 
   /**
-   * Ends the first process alone. Resolves when the kernel has reported the end, with whether it
-   * ran.
+   * Sends the signal to the server's main process. Once our own child has ended, the rest of its
+   * process group is killed.
+   * @returns whether it was running, once the kernel has reported its end
    */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<boolean> {
     const child = this.#child;
@@ -167,7 +182,10 @@ export class LocalProcess {
     return true;
   }
 
-  /** Signals the first process first: once stopped, it starts no more children. */
+  /**
+   * Stops or continues all processes of the server. The main process is signalled first, so that it
+   * starts no more children.
+   */
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
     if (this.state() === 'exited') return;
     this.#child?.kill(signal);
@@ -187,8 +205,10 @@ export class LocalProcess {
     const child = this.#child;
     if (!child) return 'absent';
     const pid = child.exitCode === null && child.signalCode === null ? child.pid : this.#daemon;
+    // In /proc, `T` is a stopped process, and `Z` one that has ended.
     const state = (pid !== undefined && procStat(pid)?.state) || 'Z';
-    return state === 'T' ? 'stopped' : state === 'Z' ? 'exited' : 'running';
+    if (state === 'T') return 'stopped';
+    return state === 'Z' ? 'exited' : 'running';
   }
 
   log(): string {

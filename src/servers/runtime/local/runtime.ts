@@ -1,5 +1,11 @@
 /**
- * Local mode: servers are processes, and each network namespace of the plan is a loopback address.
+ * The runtime of local mode, which needs no Docker. It runs the servers (nodes) of one test run as
+ * processes of this machine, and kills, pauses, throttles and restarts them when a fault asks for
+ * it. `Runtime` documents the methods.
+ *
+ * The plan puts servers into network namespaces, each with a Toxiproxy on which network faults act.
+ * Here each namespace is only a loopback address and a hosts file, which its processes see in place
+ * of /etc/hosts.
  */
 
 import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -36,7 +42,11 @@ interface LocalNamespace {
   readonly mounts: readonly FileMount[];
 }
 
-const fill = (text: string, address: string, folder = ''): string =>
+/**
+ * Fills in the variables of the compose file, for a process with this loopback address and working
+ * folder.
+ */
+const withVariables = (text: string, address: string, folder = ''): string =>
   interpolate(
     text,
     valueWith({
@@ -57,6 +67,10 @@ export class LocalRuntime implements Runtime {
   readonly #processes = new Map<string, LocalProcess>();
   readonly #throttles = new Map<string, Throttle>();
   readonly #paused = new Set<string>();
+  /**
+   * The path of the library that lets a run step a server's clock and slow its disk, if any server
+   * needs it.
+   */
   #preload: string | undefined;
   #disposed = false;
 
@@ -69,9 +83,10 @@ export class LocalRuntime implements Runtime {
   }
 
   /**
-   * `kept`: the cluster stays after this process, until `redlock-chaos down`.
-   * @throws UsageError or InfrastructureError if this machine does not support it; then nothing has
-   *   started
+   * Checks this machine, and reserves a loopback network and a folder. With `kept`, the servers
+   * stay after this process, until `redlock-chaos down`.
+   * @throws UsageError or InfrastructureError if this machine does not support local mode; nothing
+   *   has started then
    */
   static async open(project: string, options: { readonly kept: boolean }): Promise<LocalRuntime> {
     await checkLocalMode();
@@ -82,7 +97,8 @@ export class LocalRuntime implements Runtime {
   async prepare(nodes: readonly NodePlan[]): Promise<void> {
     if (!nodes.some(({ processControls }) => processControls)) return;
     this.#preload = join(this.#folder, 'preload.so');
-    // The path of this package may have blanks, which LD_PRELOAD cannot have.
+    // The library gets a link here, since the path of this package may have blanks, which
+    // LD_PRELOAD cannot have.
     symlinkSync(ownPreload(), this.#preload);
   }
 
@@ -99,7 +115,7 @@ export class LocalRuntime implements Runtime {
     for (const [index, plan] of namespaces.entries()) {
       const address = addresses[index] ?? '';
       const extraHosts = Object.entries(plan.hosts).map(
-        ([name, to]) => `${fill(to, address)} ${name}`,
+        ([name, to]) => `${withVariables(to, address)} ${name}`,
       );
       const hosts = hostsMount(join(this.#folder, `${plan.name}.hosts`), [
         '127.0.0.1 localhost',
@@ -114,11 +130,13 @@ export class LocalRuntime implements Runtime {
   async startNodes(nodes: readonly NodePlan[]): Promise<void> {
     for (const node of nodes) {
       this.#launch(node.service, node.namespace, node.processControls ? this.#preload : undefined);
-      await setImmediate(); // a launch blocks the event loop, on which other runs time their probes
+      // A launch blocks the event loop, on which other runs time their probes, so give them a turn.
+      await setImmediate();
     }
   }
 
-  #processControls(node: string): string {
+  /** The file from which the preload library reads a server's clock offset and disk delay. */
+  #controlsFileOf(node: string): string {
     return join(this.#folder, `${node}.knobs`);
   }
 
@@ -128,19 +146,22 @@ export class LocalRuntime implements Runtime {
       throw new InfrastructureError(`${service.name} was not started: the run is over`);
     }
     const namespace = this.#namespace(namespaceName);
-    if (preload !== undefined) createControls(this.#processControls(service.name));
+    if (preload !== undefined) createControls(this.#controlsFileOf(service.name));
     const environment = {
       ...service.environment,
       ...(preload !== undefined &&
-        controlsEnvironment(preload, this.#processControls(service.name))),
+        controlsEnvironment(preload, this.#controlsFileOf(service.name))),
     };
     const process = new LocalProcess({
       name: service.name,
       argv: [...(service.entrypoint ?? []), ...service.command].map((word) =>
-        fill(word, namespace.address, join(this.#folder, service.name)),
+        withVariables(word, namespace.address, join(this.#folder, service.name)),
       ),
       environment: Object.fromEntries(
-        Object.entries(environment).map(([key, value]) => [key, fill(value, namespace.address)]),
+        Object.entries(environment).map(([key, value]) => [
+          key,
+          withVariables(value, namespace.address),
+        ]),
       ),
       folder: this.#folder,
       mounts: namespace.mounts,
@@ -150,7 +171,7 @@ export class LocalRuntime implements Runtime {
     });
     this.#processes.set(service.name, process);
     for (const { path, content } of service.files ?? []) {
-      writeFileSync(process.path(basename(path)), fill(content, namespace.address));
+      writeFileSync(process.path(basename(path)), withVariables(content, namespace.address));
     }
     process.start();
   }
@@ -214,7 +235,7 @@ export class LocalRuntime implements Runtime {
   }
 
   async setProcessControl(node: string, control: ProcessControl, value: Millis): Promise<void> {
-    setProcessControl(this.#processControls(node), control, value);
+    setProcessControl(this.#controlsFileOf(node), control, value);
   }
 
   async readFile(node: string, path: string): Promise<Buffer | undefined> {

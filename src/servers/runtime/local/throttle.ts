@@ -1,34 +1,38 @@
 /**
- * Throttles a process by stopping it for a part of each period. Unlike a cgroup this needs no
- * privileges.
+ * Limits a server to a share of a CPU in local mode, where servers are plain processes. It stops
+ * the process with SIGSTOP for a part of each period: with a share of 0.1, for 90 of every 100 ms.
+ * Unlike a cgroup, this needs no privileges.
  */
 import { THROTTLE_PERIOD } from '../runtime.ts';
 import type { LocalProcess } from './process.ts';
 
 export class Throttle implements Disposable {
   readonly #continue: () => void;
-  readonly #timer: NodeJS.Timeout;
-  #resume: NodeJS.Timeout | undefined;
+  readonly #periodTimer: NodeJS.Timeout;
+  #resumeTimer: NodeJS.Timeout | undefined;
   /** The number of periods in which it was stopped. */
   times = 0;
 
-  /** `paused`: whether another fault has stopped the process. Then it must not continue. */
-  constructor(process: LocalProcess, share: number, paused: () => boolean) {
+  /**
+   * Starts throttling at once. `isPaused` says whether another fault has stopped the process, which
+   * must then not be continued.
+   */
+  constructor(process: LocalProcess, share: number, isPaused: () => boolean) {
     this.#continue = () => {
-      if (!paused()) process.signal('SIGCONT');
+      if (!isPaused()) process.signal('SIGCONT');
     };
-    const period = (): void => {
+    const beginPeriod = (): void => {
       process.signal('SIGSTOP');
       this.times += 1;
-      this.#resume = setTimeout(this.#continue, THROTTLE_PERIOD * (1 - share));
+      this.#resumeTimer = setTimeout(this.#continue, THROTTLE_PERIOD * (1 - share));
     };
-    this.#timer = setInterval(period, THROTTLE_PERIOD);
-    period();
+    this.#periodTimer = setInterval(beginPeriod, THROTTLE_PERIOD);
+    beginPeriod();
   }
 
   [Symbol.dispose](): void {
-    clearInterval(this.#timer);
-    clearTimeout(this.#resume);
+    clearInterval(this.#periodTimer);
+    clearTimeout(this.#resumeTimer);
     this.#continue();
   }
 }

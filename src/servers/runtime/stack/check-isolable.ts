@@ -1,13 +1,16 @@
 /**
- * Refuses services whose copy cannot be kept inside the run, or could not run beside the user's own
- * stack.
+ * Checks whether a service of the user's compose file can be isolated. With `--stack`, each run
+ * starts its own copy of the service, and injects faults into it. That copy must not be able to
+ * touch the user's real containers or data, and several copies must be able to run at once. So a
+ * service is refused if it has, for example, `network_mode: host`, a fixed IP address, or a mount
+ * of the Docker socket.
  */
 import { UsageError } from '../../../model/errors.ts';
 import { kindAt, unescapedPath } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
 import { unsafeSettingOf } from './service-keys.ts';
 
-/** Services of docker-compose.yml that share the run's project. */
+/** The names of our own services, which are in the same Compose project as the user's. */
 const OUR_SERVICES = ['nodes', 'toxiproxy-nodes', 'ledger'];
 
 export const NETWORK_LABEL = 'redlock-chaos.network';
@@ -17,17 +20,20 @@ export const hasOpenNetwork = ({ labels }: Service): boolean => labels[NETWORK_L
 
 const CANNOT_ISOLATE = 'which a run cannot keep apart from your own stack';
 
+/**
+ * What in the service's network settings prevents isolation, worded to follow its name. Undefined
+ * if nothing does.
+ */
 const networkObstacle = (service: Service, isServer: boolean): string | undefined => {
   const { network_mode: mode = 'bridge', networks, labels } = service;
   const staysInStack = mode === 'none' || mode.startsWith('service:');
   if (mode !== 'bridge' && (isServer || !staysInStack)) {
     return `has network_mode ${mode}, and must be on the network of the run`;
   }
-  if (
-    Object.values(networks).some(
-      (network) => network?.['ipv4_address'] ?? network?.['ipv6_address'],
-    )
-  ) {
+  const hasFixedAddress = Object.values(networks).some(
+    (network) => network?.['ipv4_address'] ?? network?.['ipv6_address'],
+  );
+  if (hasFixedAddress) {
     return 'has a fixed IP address, which several runs cannot share';
   }
   if (!(NETWORK_LABEL in labels)) return undefined;
@@ -48,7 +54,10 @@ const mountObstacle = ({ type, source = '', target }: Mount): string | undefined
     : `mounts the ${kind} ${unescapedPath(source)}, ${CANNOT_ISOLATE}`;
 };
 
-/** Compose mounts these files read-only, which protects a regular file and nothing else. */
+/**
+ * Checks the files of `configs` and `secrets`. Compose mounts them read-only, which protects a
+ * regular file, but not a socket or a device.
+ */
 const fileObstacles = (project: Project, service: Service): string[] =>
   (['configs', 'secrets'] as const).flatMap((key) =>
     (service[key] ?? []).flatMap(({ source }) => {
@@ -74,7 +83,10 @@ const obstacleIn = (project: Project, service: Service, isServer: boolean): stri
   ].find(Boolean);
 };
 
-/** @throws UsageError */
+/**
+ * Checks one service. `isServer` says whether it is one of the lock's servers, which faults hit.
+ * @throws UsageError with the first obstacle
+ */
 export const checkIsolable = (project: Project, name: string, isServer: boolean): void => {
   const place = `${project.file}: services.${name}`;
   if (OUR_SERVICES.includes(name)) {

@@ -1,6 +1,7 @@
 /**
- * Finds the files that a plain `docker compose` merges. With `--file`, Compose reads only the named
- * ones.
+ * Finds the files that a plain `docker compose` would merge with the one that the user names in
+ * `--stack`, such as compose.override.yml. We pass files with `--file`, and Compose then reads only
+ * the named ones, so we have to add the others ourselves.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, delimiter, dirname, isAbsolute, join, resolve } from 'node:path';
@@ -26,8 +27,9 @@ const dotEnvIn = (folder: string): Variables => {
 };
 
 /**
- * A single file brings its override, or the rest of COMPOSE_FILE if that begins with it. Several
- * files are taken as they are named.
+ * The files to pass to Compose. If the user has named several, they are taken as they are. A single
+ * file is followed by the rest of COMPOSE_FILE if that list begins with it, or else by its override
+ * file.
  */
 export const filesToMerge = (
   named: readonly string[],
@@ -37,8 +39,8 @@ export const filesToMerge = (
   if (file === undefined || others.length > 0) return named;
   const folder = dirname(file);
   const { COMPOSE_FILE = '', COMPOSE_PATH_SEPARATOR } = { ...dotEnvIn(folder), ...environment };
-  const [first, ...listed] = COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR || delimiter).map((one) =>
-    isAbsolute(one) ? one : join(folder, one),
+  const [first, ...listed] = COMPOSE_FILE.split(COMPOSE_PATH_SEPARATOR || delimiter).map((path) =>
+    isAbsolute(path) ? path : join(folder, path),
   );
   if (resolve(first ?? '') === resolve(file)) return [file, ...listed];
   const override = OVERRIDES.map((name) => join(folder, name)).find((path) => existsSync(path));

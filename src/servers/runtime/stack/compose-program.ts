@@ -1,4 +1,8 @@
-/** Runs Docker Compose: the plugin of `docker`, or the standalone program. */
+/**
+ * Runs Docker Compose, as the plugin of `docker` or as the standalone program. `--stack` needs it
+ * to resolve the user's compose files, to get their images, and to start each run's copy of their
+ * services.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
@@ -19,14 +23,17 @@ const outputOf = ([program, ...words]: Command) =>
     maxBuffer: Number.POSITIVE_INFINITY,
   });
 
-let installed: Command | undefined;
+let foundCommand: Command | undefined;
 
-/** Version 1 calls itself `docker-compose`, and cannot write JSON. */
+/**
+ * The command for Compose 2 or later, or undefined. Version 1 cannot write JSON, and is recognised
+ * by calling itself `docker-compose`.
+ */
 export const lookForCompose = (): Command | undefined => {
-  installed ??= CANDIDATES.map(
+  foundCommand ??= CANDIDATES.map(
     ([name, ...words]): Command => [lookForProgram(name) ?? name, ...words],
   ).find((command) => outputOf([...command, 'version']).stdout?.includes('Docker Compose'));
-  return installed;
+  return foundCommand;
 };
 
 const findCompose = (): Command => {
@@ -65,26 +72,33 @@ export const composeConfig = (files: readonly string[]): string => {
 };
 
 /**
- * `read` returns when this process has died. Compose must not go on to create containers after the
- * cleanup.
+ * A shell script that runs its arguments, and kills their process group if this process dies.
+ * Descriptor 3 is a pipe from us, so `read` returns when we are gone. Without this, Compose could
+ * go on creating containers after the cleanup.
  */
-const ENDS_WITH_US = '(read -r _ <&3; kill -9 0) 2>/dev/null & exec "$@" 3<&-';
+const END_WITH_PARENT_SCRIPT = '(read -r _ <&3; kill -9 0) 2>/dev/null & exec "$@" 3<&-';
 
-/** Our own containers are in the same project, and not in the file. */
+/**
+ * Our own containers are in the same project but not in the file, so Compose must not treat them as
+ * orphans.
+ */
 const KEEP_ORPHANS = { COMPOSE_IGNORE_ORPHANS: 'true', COMPOSE_REMOVE_ORPHANS: 'false' };
 
 /** The user's own files, or a file of ours. */
 export type ComposeInput =
   | { readonly files: readonly string[] }
   | {
-      /** It may contain secrets, so it goes through a pipe. */
+      /**
+       * The content of our file. It may contain secrets, so it goes through a pipe and never to
+       * disk.
+       */
       readonly content: { readonly name: string };
       /** The folder with the user's `.env`. */
       readonly folder: string;
     };
 
 /**
- * Compose has ended when this settles.
+ * Runs Compose with these arguments, such as `up`. It has ended when the promise settles.
  * @throws InfrastructureError with its last line, or the signal's reason
  */
 export const runCompose = async (
@@ -99,7 +113,7 @@ export const runCompose = async (
       : ['--project-name', input.content.name, '--project-directory', input.folder, '--file', '-'];
   const child = spawn(
     '/bin/sh',
-    ['-c', ENDS_WITH_US, 'sh', ...findCompose(), '--ansi', 'never', ...options, ...words],
+    ['-c', END_WITH_PARENT_SCRIPT, 'sh', ...findCompose(), '--ansi', 'never', ...options, ...words],
     {
       env: { ...process.env, ...KEEP_ORPHANS },
       detached: true,
@@ -110,7 +124,7 @@ export const runCompose = async (
   child.stderr?.on('data', (chunk) => {
     output += String(chunk);
   });
-  // if it does not read, its exit code tells
+  // An error in writing is ignored: if Compose does not read its input, its exit code says why.
   child.stdin?.on('error', () => {}).end('content' in input ? JSON.stringify(input.content) : '');
   const endGroup = (): void => {
     if (child.pid !== undefined) kill(-child.pid);

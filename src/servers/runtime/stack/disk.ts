@@ -1,4 +1,9 @@
-/** What belongs to the disk of a server in a stack, besides its container. */
+/**
+ * Works out what must be removed, besides its container, when a fault makes a server from the
+ * user's compose file lose its disk. That is the volumes to which it can write, and the containers
+ * of the setups that mount them. A setup is a service that runs once to prepare the servers, such
+ * as a migration.
+ */
 import { UsageError } from '../../../model/errors.ts';
 import type { IsolatedFile } from './isolate.ts';
 import { namedVolumesIn } from './mounts.ts';
@@ -11,7 +16,10 @@ interface Disk {
   readonly setups: readonly string[];
 }
 
-/** @throws UsageError if a running service would lose its files too */
+/**
+ * The disk of a server, given the compose file as it was rewritten for the run.
+ * @throws UsageError if a service that keeps running would lose its files too
+ */
 export const diskOf = (stack: Stack, { services }: IsolatedFile, server: string): Disk => {
   const mountsOf = (name: string) => services[name]?.volumes ?? [];
   const volumes = namedVolumesIn(mountsOf(server).filter(({ read_only }) => !read_only));

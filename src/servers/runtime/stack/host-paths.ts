@@ -1,11 +1,16 @@
-/** Looks at the paths of this machine that a compose file mounts. */
+/**
+ * Looks at the paths on this machine that the user's compose file mounts, so that `--stack` can
+ * decide whether to copy each into a run, or to refuse it. A `written` path is as
+ * `docker compose config` prints it.
+ */
 import { readdirSync, realpathSync, type Stats, statSync } from 'node:fs';
 
 /** Compose writes a literal `$` as `$$`. */
 export const unescapedPath = (written: string): string => written.replaceAll('$$', '$');
 
-/** Every container has these devices anyway. */
+/** Every container has these devices anyway, so they count as harmless files. */
 const COMMON_DEVICE = /^\/dev\/(null|zero|u?random)$/;
+/** /proc and /sys with all that is in them, /dev itself, and the root folder. */
 const KERNEL_PATH = /^\/((proc|sys)(\/|$)|dev$|$)/;
 
 export const statOf = (written: string): Stats | undefined => {
@@ -16,7 +21,7 @@ export const statOf = (written: string): Stats | undefined => {
   }
 };
 
-/** `missing` also if this user may not look at it. */
+/** What is at this path. It also counts as `missing` if this user may not look at it. */
 export const kindAt = (
   written: string,
 ): 'file' | 'folder' | 'missing' | 'socket' | 'pipe' | 'device' | 'system path' => {
@@ -30,6 +35,7 @@ export const kindAt = (
   return stats.isFile() || COMMON_DEVICE.test(path) ? 'file' : 'device';
 };
 
+/** Whether we can list this folder, and it has anything besides hidden files. */
 export const hasReadableFiles = (written: string): boolean => {
   try {
     return readdirSync(unescapedPath(written)).some((name) => !name.startsWith('.'));

@@ -1,6 +1,8 @@
 /**
- * Rewrites a stack as the compose file of one run, which shares no name, port, network, namespace,
- * folder or volume with the user's own stack.
+ * Rewrites the user's stack as the compose file of one run. The stack is the part of their compose
+ * project that `--stack` selects: the lock's servers, and the services that these need. The run's
+ * copy shares no name, port, network, namespace, folder or volume with the user's own containers,
+ * so that faults cannot harm those.
  *
  * As for our own servers, an idle container owns each server's network namespace. So a killed
  * server keeps its name and address, and refuses connections at once.
@@ -15,11 +17,11 @@ export interface IsolateOptions {
   /** The name of the run, and of its ordinary network, which has a way out. */
   readonly run: string;
   /**
-   * They replace the user's labels, by which a proxy such as Traefik would send real traffic to the
-   * copy.
+   * The run's labels. They replace those of the user, by which a proxy such as Traefik would send
+   * real traffic to the copy.
    */
   readonly labels: Readonly<Record<string, string>>;
-  /** An image with `sleep`. */
+  /** An image that has `sleep`, for the idle containers. */
   readonly idleImage: string;
 }
 
@@ -32,7 +34,7 @@ export interface IsolatedFile extends Settings {
 
 export interface IsolatedStack {
   readonly file: IsolatedFile;
-  /** By service. */
+  /** For each service, the user's files and folders that must be copied in before it starts. */
   readonly copies: ReadonlyMap<string, readonly Copy[]>;
 }
 
@@ -55,13 +57,13 @@ export const isolateStack = (
   const isServer = (name: string): boolean => servers.some((server) => server.name === name);
   const mounts = new Map(started.map(([name]) => [name, isolateMounts(stack, name)]));
 
-  const ofRun = (name: string): Settings => ({
+  const runSettingsOf = (name: string): Settings => ({
     container_name: containerName(run, name),
     labels,
     pull_policy: 'never',
   });
 
-  const networkOf = (name: string, service: Service): Settings => {
+  const networkSettingsOf = (name: string, service: Service): Settings => {
     const { network_mode: mode = 'bridge' } = service;
     const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
@@ -69,10 +71,11 @@ export const isolateStack = (
       ...(hasOpenNetwork(service) && { open: {} }),
     };
     if (mode === 'bridge') return { ...settings, networks };
-    const [, joined = ''] = mode.split(':');
+    // The mode is `none`, or `service:NAME`. A server's network is that of its idle container.
+    const [, joinedService = ''] = mode.split(':');
     return {
       ...settings,
-      network_mode: isServer(joined) ? `service:${namespaceOwnerOf(joined)}` : mode,
+      network_mode: isServer(joinedService) ? `service:${namespaceOwnerOf(joinedService)}` : mode,
     };
   };
 
@@ -80,8 +83,8 @@ export const isolateStack = (
     ...withKeys(service, isCopiedKey),
     ...(isServer(name)
       ? { network_mode: `service:${namespaceOwnerOf(name)}` }
-      : networkOf(name, service)),
-    ...ofRun(name),
+      : networkSettingsOf(name, service)),
+    ...runSettingsOf(name),
     image: imageOf(project, name),
     depends_on: withKeys(service.depends_on, (dependency) => dependency in project.services),
     // A killed server must stay dead. Other services may rely on restarts to wait for a server.
@@ -91,11 +94,11 @@ export const isolateStack = (
     volumes: mounts.get(name)?.volumes ?? [],
   });
 
-  const ownerOf = (name: string, service: Service): Settings => ({
+  const namespaceOwnerFor = (name: string, service: Service): Settings => ({
     // A server may announce its host name, which would be the container's id.
     hostname: name,
-    ...networkOf(name, service),
-    ...ofRun(namespaceOwnerOf(name)),
+    ...networkSettingsOf(name, service),
+    ...runSettingsOf(namespaceOwnerOf(name)),
     image: idleImage,
     entrypoint: ['sleep', 'infinity'],
     stop_signal: 'SIGKILL',
@@ -105,7 +108,7 @@ export const isolateStack = (
   const services = started.map(([name, service]) => [name, copyOf(name, service)] as const);
   const owners = started
     .filter(([name]) => isServer(name))
-    .map(([name, service]) => [namespaceOwnerOf(name), ownerOf(name, service)] as const);
+    .map(([name, service]) => [namespaceOwnerOf(name), namespaceOwnerFor(name, service)] as const);
   const volumes = namedVolumesIn(services.flatMap(([, copy]) => copy.volumes));
   const file = {
     name: run,

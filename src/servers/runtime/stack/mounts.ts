@@ -1,7 +1,11 @@
 /**
- * Replaces bind mounts. No folder of the user is mounted in a run, not even read-only: a socket in
- * it would still lead to the user's server. A folder becomes a volume, which is empty or holds a
- * copy. A regular file is copied into the container, or mounted read-only.
+ * Replaces the bind mounts of a service from the user's compose file, so that a run's copy of that
+ * service cannot change the user's files. No folder of the user is mounted, not even read-only,
+ * since a socket in it would still lead to the user's real server.
+ *
+ * A folder becomes a volume. That is empty if the folder seems to hold a server's data, and
+ * otherwise gets a copy of it. A regular file is copied into the container, or mounted read-only. A
+ * setup is a service that runs once to prepare the servers, such as a migration.
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
@@ -10,15 +14,15 @@ import type { Mount, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
 /**
- * Where images keep what a server writes. People seldom mark their scripts and settings as
- * read-only, so the path has to tell.
+ * Paths at which images keep what a server writes. People seldom mark their scripts and settings as
+ * read-only, so only the path can tell data from those.
  */
 const DATA_PATH =
   /^\/(var\/(lib|opt)|bitnami)\/|(data|datadir|datalog|\blogs?|storage|store)(\b|_|\d)/i;
 
 /** Bytes. A larger file is an input, such as a dump, and not a setting that a server rewrites. */
 const LARGEST_COPIED_FILE = 16 * 2 ** 20;
-/** The engine mounts its own files there. */
+/** Paths at which the engine mounts files of its own, which would hide a copy. */
 const ENGINE_PATH = /^\/(etc\/(hosts|hostname|resolv\.conf)$|(dev|proc|sys)\/)/;
 
 /**
@@ -37,14 +41,19 @@ export interface IsolatedMounts {
 }
 
 /**
- * `isSetup`: such a service reads its input from folders with any name. A wrong guess harms nothing
- * of the user's.
+ * Guesses whether a mounted folder holds a server's data, so that the run should start with it
+ * empty. A setup reads its input from folders of any name, so for it the path does not count. A
+ * wrong guess harms nothing of the user's.
  */
 const isDataFolder = ({ type, source = '', target, read_only }: Mount, isSetup: boolean): boolean =>
   type === 'bind' &&
   !read_only &&
   (!hasReadableFiles(source) || (!isSetup && DATA_PATH.test(target)));
 
+/**
+ * The name of the volume that replaces a folder. Services that mount the same folder get the same
+ * volume.
+ */
 const volumeFor = (source: string): string =>
   `folder-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
 
@@ -54,21 +63,22 @@ const isInside = (path: string, folder: string): boolean =>
 export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
   const started = servicesOf(stack);
   const service = stack.project.services[name] as Service;
-  const isSetup = (one: string): boolean => stack.setups.includes(one);
+  const isSetup = (serviceName: string): boolean => stack.setups.includes(serviceName);
   const othersThatMount = (source: string | undefined): string[] =>
     started.flatMap(([other, { volumes }]) =>
-      other !== name && source && volumes.some((one) => one.source === source) ? other : [],
+      other !== name && source && volumes.some((mount) => mount.source === source) ? other : [],
     );
 
-  const folder = ({ source = '', target, read_only = false }: Mount): IsolatedMounts => {
+  const replaceFolder = ({ source = '', target, read_only = false }: Mount): IsolatedMounts => {
     const volume = volumeFor(source);
-    const holdsData = started.some(([one, { volumes }]) =>
-      volumes.some((mount) => mount.source === source && isDataFolder(mount, isSetup(one))),
+    const holdsData = started.some(([serviceName, { volumes }]) =>
+      volumes.some((mount) => mount.source === source && isDataFolder(mount, isSetup(serviceName))),
     );
     if (holdsData) {
       return { volumes: [{ type: 'volume', source: volume, target, read_only }], copies: [] };
     }
-    // What a server wrote into a shared copy would survive the loss of its disk.
+    // A server gets a shared copy read-only. What it wrote there would survive a fault that empties
+    // its disk.
     const isShared =
       stack.servers.some((server) => server.name === name) &&
       !othersThatMount(source).every(isSetup);
@@ -86,23 +96,26 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     };
   };
 
-  /** Whether a file that is written there before the start stays, and is this container's alone. */
+  /**
+   * Whether a file that is written to this path before the container starts stays there, and is
+   * seen by no other container.
+   */
   const canHoldFile = (path: string): boolean => {
     const tmpfs = [service.tmpfs ?? []]
       .flat()
-      .map((one): Mount => ({ type: 'tmpfs', target: one.replace(/:.*/, '') }));
-    const [around] = [...service.volumes, ...tmpfs]
+      .map((entry): Mount => ({ type: 'tmpfs', target: entry.replace(/:.*/, '') }));
+    const [enclosingMount] = [...service.volumes, ...tmpfs]
       .filter(({ target }) => isInside(path, target))
       .sort((one, other) => other.target.length - one.target.length);
-    if (!around) return !service.read_only && !ENGINE_PATH.test(path);
+    if (!enclosingMount) return !service.read_only && !ENGINE_PATH.test(path);
     return (
-      ['volume', 'bind'].includes(around.type) &&
-      !around.read_only &&
-      othersThatMount(around.source).length === 0
+      ['volume', 'bind'].includes(enclosingMount.type) &&
+      !enclosingMount.read_only &&
+      othersThatMount(enclosingMount.source).length === 0
     );
   };
 
-  const file = ({ source = '', target, read_only, bind }: Mount): IsolatedMounts => {
+  const replaceFile = ({ source = '', target, read_only, bind }: Mount): IsolatedMounts => {
     const stats = statOf(source);
     // Under SELinux a mount would need a new label on the user's file. A private one (`Z`) would
     // lock the user's own container out.
@@ -122,7 +135,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
 
   const replaced = service.volumes.map((mount): IsolatedMounts => {
     if (mount.type !== 'bind') return { volumes: [mount], copies: [] };
-    return kindAt(mount.source ?? '') === 'file' ? file(mount) : folder(mount);
+    return kindAt(mount.source ?? '') === 'file' ? replaceFile(mount) : replaceFolder(mount);
   });
   return {
     volumes: replaced.flatMap(({ volumes }) => volumes),

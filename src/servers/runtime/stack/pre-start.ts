@@ -1,26 +1,30 @@
 /**
- * Turns `pre_start` hooks into services that their own service waits for. So they are checked,
- * isolated and removed like any setup.
+ * Turns the `pre_start` hooks in the user's compose file into ordinary services, which run in their
+ * order before the service that had them. For example, the first hook of `db` becomes the service
+ * `db-pre-start-1`. The rest of `--stack` then checks, isolates and removes them like any other
+ * service that runs once.
  */
 import { imageOf, type Mount, type Project, type Service } from './project.ts';
 
 /** A hook must see the volumes of its service, so anonymous ones get names. */
-const withNames = (volumes: readonly Mount[], service: string): Mount[] =>
+const withVolumeNames = (volumes: readonly Mount[], service: string): Mount[] =>
   volumes.map((mount, index) =>
     mount.type === 'volume' && !mount.source
       ? { ...mount, source: `${service}-anonymous-${index}` }
       : mount,
   );
 
-const expand = (
+/** The services for the hooks of one service, followed by that service itself. */
+const serviceWithHooks = (
   project: Project,
   name: string,
   { pre_start: hooks = [], ...service }: Service,
 ): [string, Service][] => {
   if (hooks.length === 0) return [[name, service]];
-  const volumes = withNames(service.volumes, name);
+  const volumes = withVolumeNames(service.volumes, name);
   const hookName = (index: number): string => `${name}-pre-start-${index + 1}`;
-  const after = (index: number): Service['depends_on'] => ({
+  // The service's own dependencies, and the hook with this index. -1 stands for no hook.
+  const dependenciesAfterHook = (index: number): Service['depends_on'] => ({
     ...service.depends_on,
     ...(index >= 0 && { [hookName(index)]: { condition: 'service_completed_successfully' } }),
   });
@@ -35,19 +39,24 @@ const expand = (
       environment: { ...environment, ...hook.environment },
       labels,
       volumes,
-      depends_on: after(index - 1),
+      depends_on: dependenciesAfterHook(index - 1),
       networks: {},
       ports: [],
       expose: [],
       links: [],
     },
   ]);
-  return [...setups, [name, { ...service, volumes, depends_on: after(hooks.length - 1) }]];
+  return [
+    ...setups,
+    [name, { ...service, volumes, depends_on: dependenciesAfterHook(hooks.length - 1) }],
+  ];
 };
 
 export const withHooksAsServices = (project: Project): Project => ({
   ...project,
   services: Object.fromEntries(
-    Object.entries(project.services).flatMap(([name, service]) => expand(project, name, service)),
+    Object.entries(project.services).flatMap(([name, service]) =>
+      serviceWithHooks(project, name, service),
+    ),
   ),
 });

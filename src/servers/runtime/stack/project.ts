@@ -1,6 +1,7 @@
 /**
- * The user's compose files, as `docker compose config` resolves them. Keys that we do not read are
- * kept unchanged.
+ * Reads the compose files that the user names with `--stack`. Compose itself merges and resolves
+ * them (`docker compose config`), and the result is validated here as a `Project`. The schemas list
+ * only the keys that we read; other keys of a service are kept unchanged.
  */
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -72,8 +73,8 @@ export type Mount = z.output<typeof mount>;
 export type Service = z.output<typeof service>;
 
 /**
- * Variables are filled in, so it may contain secrets, and must not be stored or shown. A literal
- * `$` is still written `$$`.
+ * The user's compose project. Its variables are filled in, so it may contain secrets, and must not
+ * be stored or shown. A literal `$` is still written `$$`.
  */
 export interface Project extends z.output<typeof schema> {
   /** The merged files, in their order. */
@@ -92,8 +93,8 @@ export const parseProject = (files: readonly string[], config: unknown): Project
 };
 
 /**
- * Later files override earlier ones.
- * @throws UsageError, or InfrastructureError without Compose
+ * Reads these files, of which later ones override earlier ones.
+ * @throws UsageError, or InfrastructureError if Compose is not installed
  */
 export const readProject = (named: readonly string[]): Project => {
   const missing = named.find((file) => !existsSync(file));
@@ -107,18 +108,23 @@ export const readProject = (named: readonly string[]): Project => {
 };
 
 /**
- * The services that this one depends on, directly or not. Compose refuses cycles. An optional
- * dependency may be missing.
+ * The services that this one depends on, directly or not. The recursion ends because Compose
+ * refuses cycles. An optional dependency that the project lacks is left out.
  */
 export const dependenciesOf = (project: Project, name: string): string[] => {
   const direct = Object.keys(project.services[name]?.depends_on ?? {}).filter(
-    (one) => one in project.services,
+    (dependency) => dependency in project.services,
   );
-  return [...new Set(direct.flatMap((one) => [...dependenciesOf(project, one), one]))];
+  return [
+    ...new Set(
+      direct.flatMap((dependency) => [...dependenciesOf(project, dependency), dependency]),
+    ),
+  ];
 };
 
 /**
- * Without `image`, it is the name under which Compose builds the image for the user's own stack.
+ * The image of a service. If the service names none, it is the name under which Compose builds the
+ * image for the user's own containers.
  */
 export const imageOf = (project: Project, name: string): string =>
   project.services[name]?.image ?? `${project.name}-${name}`;

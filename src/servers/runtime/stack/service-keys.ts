@@ -1,58 +1,55 @@
 /**
- * The keys of a service that are known to keep its copy inside the run. A key that is not listed
- * here is refused.
+ * Classifies the keys of a service in the user's compose file. With `--stack`, each run starts its
+ * own copy of the service, which must not be able to reach the user's real containers or this
+ * machine. So each key is either copied, or replaced, or copied only with a safe value. A key that
+ * is not listed here, such as `privileged`, is refused.
  */
 import type { Service } from './project.ts';
 
-/** They act only inside the container, so the copy gets them as they are. */
+/** Keys that act only inside the container, so the copy gets them as they are. */
 const HARMLESS_KEYS = [
-  ...[
-    'command',
-    'entrypoint',
-    'environment',
-    'env_file',
-    'working_dir',
-    'user',
-    'group_add',
-    'init',
-    'platform',
-    'stdin_open',
-  ],
-  ...[
-    'healthcheck',
-    'stop_signal',
-    'stop_grace_period',
-    'read_only',
-    'tmpfs',
-    'sysctls',
-    'cap_drop',
-    'configs',
-    'secrets',
-  ],
-  ...[
-    'cpus',
-    'cpuset',
-    'cpu_count',
-    'cpu_percent',
-    'cpu_shares',
-    'cpu_quota',
-    'cpu_period',
-    'cpu_rt_period',
-    'cpu_rt_runtime',
-  ],
-  ...[
-    'mem_limit',
-    'mem_reservation',
-    'mem_swappiness',
-    'memswap_limit',
-    'oom_kill_disable',
-    'oom_score_adj',
-    'shm_size',
-  ],
-  ...['pids_limit', 'ulimits', 'blkio_config', 'storage_opt'],
+  'command',
+  'entrypoint',
+  'environment',
+  'env_file',
+  'working_dir',
+  'user',
+  'group_add',
+  'init',
+  'platform',
+  'stdin_open',
+  'healthcheck',
+  'stop_signal',
+  'stop_grace_period',
+  'read_only',
+  'tmpfs',
+  'sysctls',
+  'cap_drop',
+  'configs',
+  'secrets',
+  'cpus',
+  'cpuset',
+  'cpu_count',
+  'cpu_percent',
+  'cpu_shares',
+  'cpu_quota',
+  'cpu_period',
+  'cpu_rt_period',
+  'cpu_rt_runtime',
+  'mem_limit',
+  'mem_reservation',
+  'mem_swappiness',
+  'memswap_limit',
+  'oom_kill_disable',
+  'oom_score_adj',
+  'shm_size',
+  'pids_limit',
+  'ulimits',
+  'blkio_config',
+  'storage_opt',
 ];
 
-/** They belong to the owner of a network namespace. */
+/** Keys that must be set on the container that owns the service's network namespace. */
 export const NETWORK_KEYS = [
   'hostname',
   'domainname',
@@ -63,62 +60,60 @@ export const NETWORK_KEYS = [
 ];
 
 /**
- * The copy has its own value, or none. With `logging` or `tty`, the engine's log would be missing
- * or in another format.
+ * Keys for which the copy has its own value, or none. With `logging` or `tty`, the engine's log
+ * would be missing or in another format.
  */
 const REPLACED_KEYS = [
-  ...[
-    'image',
-    'build',
-    'pull_policy',
-    'pull_refresh_after',
-    'container_name',
-    'restart',
-    'depends_on',
-    'volumes',
-    'scale',
-  ],
-  ...[
-    'networks',
-    'network_mode',
-    'ports',
-    'expose',
-    'links',
-    'mac_address',
-    'labels',
-    'label_file',
-    'annotations',
-  ],
-  ...['profiles', 'extends', 'develop', 'attach', 'logging', 'tty', 'cgroup_parent'],
+  'image',
+  'build',
+  'pull_policy',
+  'pull_refresh_after',
+  'container_name',
+  'restart',
+  'depends_on',
+  'volumes',
+  'scale',
+  'networks',
+  'network_mode',
+  'ports',
+  'expose',
+  'links',
+  'mac_address',
+  'labels',
+  'label_file',
+  'annotations',
+  'profiles',
+  'extends',
+  'develop',
+  'attach',
+  'logging',
+  'tty',
+  'cgroup_parent',
 ];
 
 /**
- * Docker's default set, and four that databases ask for. NET_ADMIN, for one, could add a route out
- * of the network.
+ * The capabilities that a copy may add: Docker's default set, and four that databases ask for.
+ * Others are unsafe. NET_ADMIN, for example, could add a route out of the run's network.
  */
 const CAPABILITIES = [
-  ...[
-    'AUDIT_WRITE',
-    'CHOWN',
-    'DAC_OVERRIDE',
-    'FOWNER',
-    'FSETID',
-    'KILL',
-    'MKNOD',
-    'NET_BIND_SERVICE',
-    'NET_RAW',
-  ],
-  ...[
-    'SETFCAP',
-    'SETGID',
-    'SETPCAP',
-    'SETUID',
-    'SYS_CHROOT',
-    'IPC_LOCK',
-    'SYS_NICE',
-    'SYS_PTRACE',
-    'SYS_RESOURCE',
-  ],
+  'AUDIT_WRITE',
+  'CHOWN',
+  'DAC_OVERRIDE',
+  'FOWNER',
+  'FSETID',
+  'KILL',
+  'MKNOD',
+  'NET_BIND_SERVICE',
+  'NET_RAW',
+  'SETFCAP',
+  'SETGID',
+  'SETPCAP',
+  'SETUID',
+  'SYS_CHROOT',
+  'IPC_LOCK',
+  'SYS_NICE',
+  'SYS_PTRACE',
+  'SYS_RESOURCE',
 ];
 
 const matches =
@@ -145,18 +140,15 @@ export const isCopiedKey = (key: string): boolean =>
   HARMLESS_KEYS.includes(key) || SAFE_VALUES.has(key);
 
 /**
- * The first setting that is not known to be safe, such as `pid: host`. Values of unknown keys may
- * be secrets, and are left out.
+ * The first setting that is not known to be safe, such as `pid: host`, or undefined. The values of
+ * unknown keys may be secrets, and are left out.
  */
 export const unsafeSettingOf = (service: Service): string | undefined => {
   for (const [key, value] of Object.entries(service)) {
-    if (
-      !value ||
-      key.startsWith('x-') ||
-      [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) => keys.includes(key))
-    ) {
-      continue;
-    }
+    const isListed = [HARMLESS_KEYS, NETWORK_KEYS, REPLACED_KEYS].some((keys) =>
+      keys.includes(key),
+    );
+    if (!value || key.startsWith('x-') || isListed) continue;
     const isSafe = SAFE_VALUES.get(key);
     const unsafe = [value].flat().find((item) => !isSafe?.(item));
     if (unsafe === undefined) continue;

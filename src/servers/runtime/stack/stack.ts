@@ -1,6 +1,10 @@
 /**
- * A stack is the part of the user's compose project that a run starts: the lock's servers, and what
- * they need.
+ * Chooses which services of the user's compose project a run starts, for `--stack`. That part is
+ * called the stack: the lock's servers, and what they need. For example, of `db`, `migrate` and
+ * `app`, faults hit `db`, `migrate` runs once as a setup, and `app` is not started.
+ *
+ * The choice is guessed from `depends_on` and from the names of services. The label
+ * `redlock-chaos.role` overrides the guess.
  */
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
@@ -28,9 +32,9 @@ export interface StackServer {
 
 export interface Stack {
   readonly project: Project;
-  /** Links lead to these, and faults hit them. */
+  /** The lock's servers. Our proxies lead to these, and faults hit them. */
   readonly servers: readonly StackServer[];
-  /** Services that run to their end before contenders start. */
+  /** Services that run to their end before the processes under test start. */
   readonly setups: readonly string[];
   /** Services that run beside the servers, without faults. */
   readonly support: readonly string[];
@@ -47,7 +51,10 @@ export const servicesOf = ({
     project.services[name] as Service,
   ]);
 
-/** `exposed`: as in `expose`, such as `6379`, `53/udp` or `7000-7005/tcp`. */
+/**
+ * The TCP ports in a list as `expose` has it, such as `6379`, `53/udp` or `7000-7005/tcp`. A range
+ * gives its first port.
+ */
 export const tcpPortsIn = (exposed: readonly string[]): number[] =>
   exposed.filter((port) => !port.endsWith('/udp')).map((port) => Number.parseInt(port, 10));
 
@@ -68,7 +75,10 @@ const serverOf = (project: Project, name: string): StackServer => {
   };
 };
 
-/** @throws UsageError if neither the file nor the image tells */
+/**
+ * The port on which clients reach a server.
+ * @throws UsageError if neither the file nor the image names one
+ */
 export const portOf = ({ project }: Stack, { name, port }: StackServer): number => {
   if (port !== undefined) return port;
   throw new UsageError(
@@ -88,12 +98,12 @@ const roleOf = ({ file, services }: Project, name: string): string | undefined =
 };
 
 /**
- * `servers`: services of the project.
- * @throws UsageError if a needed service cannot run apart from the user's own stack
+ * Chooses the stack for these `servers`, which are names of services in the project.
+ * @throws UsageError if a needed service cannot run apart from the user's own containers
  */
-export const chooseStack = (written: Project, servers: readonly string[]): Stack => {
-  const project = withHooksAsServices(written);
-  const others = Object.keys(project.services).filter((name) => !servers.includes(name));
+export const chooseStack = (userProject: Project, servers: readonly string[]): Stack => {
+  const project = withHooksAsServices(userProject);
+  const nonServers = Object.keys(project.services).filter((name) => !servers.includes(name));
   const isAwaited = (name: string): boolean =>
     Object.values(project.services).some(
       ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
@@ -103,11 +113,11 @@ export const chooseStack = (written: Project, servers: readonly string[]): Stack
     return role === 'setup' || isAwaited(name) || (role === undefined && SETUP_NAME.test(name));
   };
   const usesServer = (name: string): boolean =>
-    dependenciesOf(project, name).some((one) => servers.includes(one));
-  // An application depends on the servers just as a setup does. It would compete for the lock, so
-  // no guess may bring it in.
+    dependenciesOf(project, name).some((dependency) => servers.includes(dependency));
+  // An application depends on the servers just as a setup does. It would compete for the lock, so a
+  // setup that depends on it is not started without a label.
   const isApplication = (name: string): boolean =>
-    others.includes(name) &&
+    nonServers.includes(name) &&
     usesServer(name) &&
     !isSetup(name) &&
     roleOf(project, name) !== 'support';
@@ -118,12 +128,12 @@ export const chooseStack = (written: Project, servers: readonly string[]): Stack
       : role !== 'unused';
   };
   const needed = new Set(
-    [...servers, ...others.filter(isWanted)].flatMap((name) => [
+    [...servers, ...nonServers.filter(isWanted)].flatMap((name) => [
       name,
       ...dependenciesOf(project, name),
     ]),
   );
-  const started = others.filter((name) => needed.has(name));
+  const started = nonServers.filter((name) => needed.has(name));
   const stack = {
     project,
     servers: servers.map((name) => serverOf(project, name)),
@@ -134,7 +144,10 @@ export const chooseStack = (written: Project, servers: readonly string[]): Stack
   return stack;
 };
 
-/** `compose.yml: faults hit db:5432; setup: migrate; not started: app.` */
+/**
+ * Describes the choice to the user: `compose.yml: faults hit db:5432; setup: migrate; not started:
+ * app.`
+ */
 export const stackInWords = (stack: Stack): string => {
   const { project, servers, setups, support } = stack;
   const started = new Map(servicesOf(stack));
