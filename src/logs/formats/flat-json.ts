@@ -36,6 +36,8 @@ const UNWANTED = -1;
 
 export class FlatJson {
   readonly #names: readonly Buffer[];
+  /** The length of each name. Comparing these first is faster than asking each buffer. */
+  readonly #nameLengths: readonly number[];
   /**
    * After a scan: where the value of each wanted field begins and ends, without quotes, in the
    * order of `names`. `from` is -1 if the field is missing or null.
@@ -62,52 +64,55 @@ export class FlatJson {
       .toSorted((one, other) => other.length - one.length);
     for (const name of this.#watched) this.#shortest[endingAt(name, name.length)] = name.length;
     this.#names = names.map((name) => Buffer.from(name));
+    this.#nameLengths = this.#names.map(({ length }) => length);
     this.from = new Int32Array(names.length);
     this.to = new Int32Array(names.length);
   }
 
   /**
+   * Scans the line between the offsets `begin` and `to`.
    * @returns false if the line needs JSON.parse: it has nested values, or escapes in a name or in
-   *   one of these fields
+   *   the value of a wanted field
    */
   scan(data: Buffer, begin: number, to: number): boolean {
     const end = data[to - 1] === RETURN ? to - 1 : to;
-    // A call of `fill` costs more than this loop.
-    for (let field = 0; field < this.from.length; field += 1) this.from[field] = -1;
-    this.hasWatched = false;
+    this.#reset();
     let at = begin;
     if (data[at] !== OPEN) return false;
+    // Each round scans one `"name": value`.
     do {
-      at = this.#scanField(data, at + 1, end);
+      at = skipSpaces(data, at + 1);
+      if (data[at] !== QUOTE) return false;
+      const nameFrom = at + 1;
+      at = endOfUnescapedString(data, nameFrom, end);
       if (at === NEEDS_PARSER) return false;
+      const field = this.#fieldAt(data, nameFrom, at);
+      if (field === UNWANTED) this.#watch(data, nameFrom, at);
+      at = skipSpaces(data, at + 1);
+      if (data[at] !== COLON) return false;
+      at = this.#scanValue(data, skipSpaces(data, at + 1), end, field);
+      if (at === NEEDS_PARSER) return false;
+      at = skipSpaces(data, at);
     } while (data[at] === COMMA && at < end);
     return data[at] === CLOSE && at === end - 1;
   }
 
-  /** Scans one `"name": value`, and returns the offset of the comma or brace after it. */
-  #scanField(data: Buffer, from: number, end: number): number {
-    const quote = skipSpaces(data, from);
-    if (data[quote] !== QUOTE) return NEEDS_PARSER;
-    const nameFrom = quote + 1;
-    const nameTo = endOfUnescapedString(data, nameFrom, end);
-    if (nameTo === NEEDS_PARSER) return NEEDS_PARSER;
-    const field = this.#fieldAt(data, nameFrom, nameTo);
-    if (field === UNWANTED) this.#watch(data, nameFrom, nameTo);
-    const colon = skipSpaces(data, nameTo + 1);
-    if (data[colon] !== COLON) return NEEDS_PARSER;
-    return this.#scanValue(data, skipSpaces(data, colon + 1), end, field);
+  #reset(): void {
+    // A call of `fill` costs more than this loop.
+    for (let field = 0; field < this.from.length; field += 1) this.from[field] = -1;
+    this.hasWatched = false;
   }
 
-  /** Notes where the value of a wanted field is, and returns the offset of what follows it. */
+  /** Notes where the value of a wanted field is, and returns the offset after the value. */
   #scanValue(data: Buffer, from: number, end: number, field: number): number {
     const first = data[from];
     if (first === QUOTE) {
-      if (field === UNWANTED) return skipSpaces(data, endOfString(data, from + 1, end) + 1);
+      if (field === UNWANTED) return endOfString(data, from + 1, end) + 1;
       const to = endOfUnescapedString(data, from + 1, end);
       if (to === NEEDS_PARSER) return NEEDS_PARSER;
       this.from[field] = from + 1;
       this.to[field] = to;
-      return skipSpaces(data, to + 1);
+      return to + 1;
     }
     if (first === OPEN || first === OPEN_LIST) return NEEDS_PARSER;
     const to = endOfLiteral(data, from, end);
@@ -115,7 +120,7 @@ export class FlatJson {
       this.from[field] = from;
       this.to[field] = to;
     }
-    return skipSpaces(data, to);
+    return to;
   }
 
   #watch(data: Buffer, from: number, to: number): void {
@@ -138,8 +143,8 @@ export class FlatJson {
   /** The index in `names` of the name between these offsets, or `UNWANTED`. */
   #fieldAt(data: Buffer, from: number, to: number): number {
     for (let field = 0; field < this.#names.length; field += 1) {
-      const name = this.#names[field];
-      if (name?.length !== to - from) continue;
+      if (this.#nameLengths[field] !== to - from) continue;
+      const name = this.#names[field] as Buffer;
       let at = 0;
       while (at < name.length && name[at] === data[from + at]) at += 1;
       if (at === name.length) return field;

@@ -1,3 +1,10 @@
+/**
+ * Asks the user which messages of a log mean that a lock was taken or given up, if too few lines
+ * were understood for a verdict. It lists the log's messages, guesses from their words which ones
+ * begin and end a hold (a worker's time in the critical section), and tries that guess on the logs.
+ * A guess that works is suggested as a command, such as
+ * `--enter 'BEGIN job {key}' --exit 'END job {key}'`.
+ */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import { ASKED_CHANGES, namesMessages } from '../reading/asked-roles.ts';
@@ -32,17 +39,24 @@ const MESSAGES_LISTED = 15;
 /** Larger logs are not read again to try a suggestion. */
 const LARGEST_REREAD_BYTES = 32 << 20;
 
+/** The kinds of doubt about an overlap that a line which was not understood could explain. */
+const MISSING_LINE_DOUBTS = ['no-exit', 'no-enter', 'twice', 'vague', 'unseen'];
+
 /** Whether reading other messages of the log could decide the verdict. */
-export const lacksLines = ({ finder, missed, logs, disorder, repeats }: JudgedLogs): boolean =>
-  !disorder &&
-  !(repeats && finder.holds > 0 && missed.length === 0 && finder.exits === 0) &&
-  (finder.holds === 0 ||
+export const lacksLines = ({ finder, missed, logs, disorder, repeats }: JudgedLogs): boolean => {
+  // If the lines cannot be put in order, more of them do not help.
+  if (disorder) return false;
+  // A search for jobs that ran twice needs only their starts.
+  const hasAllStarts = repeats && finder.holds > 0 && missed.length === 0 && finder.exits === 0;
+  if (hasAllStarts) return false;
+  return (
+    finder.holds === 0 ||
     finder.exits === 0 ||
     missed.length > 0 ||
     logs.some(({ matched }) => matched === 0) ||
-    finder.doubts.some(({ kind }) =>
-      ['no-exit', 'no-enter', 'twice', 'vague', 'unseen'].includes(kind),
-    ));
+    finder.doubts.some(({ kind }) => MISSING_LINE_DOUBTS.includes(kind))
+  );
+};
 
 const MEANINGS = { enter: 'begins a hold', exit: 'ends it', holds: 'shows that it lasts' };
 
@@ -93,9 +107,9 @@ const messageQuestion = async (
       `message ${proposed[change]?.map((shape) => messages.indexOf(shape) + 1).join(' or ')} ${MEANINGS[change]}`,
   );
   const suggestions: Suggestion[] = [];
-  for (const all of optionsFor(proposed)) {
+  for (const pickedOptions of optionsFor(proposed)) {
     const answer: SuggestedOptions = Object.fromEntries(
-      changes.map((change) => [change, all[change]]),
+      changes.map((change) => [change, pickedOptions[change]]),
     );
     suggestions.push(
       ...(await verifiedSuggestions(files, options, { conditions, answer }, isWork)),
@@ -157,7 +171,7 @@ const verifiedSuggestions = async (
   const hasSlot =
     String(answer.enter).includes('{key}') &&
     keys.count > 1 &&
-    !next.some((one) => one.answer.key !== undefined);
+    !next.some((suggestion) => suggestion.answer.key !== undefined);
   return combineWithEach(
     hasSlot
       ? { conditions: [...conditions, `{key} (${keys.first[0]}) names the lock or job`], answer }

@@ -72,7 +72,7 @@ export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | 
   );
   const isShort = (gap: Nanos | undefined): gap is Nanos =>
     gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
-  const longest = sorted.findLast(isShort);
+  const longestShortGap = sorted.findLast(isShort);
   // Duplicates make at most one start for each worker, so a longer series of short gaps is the
   // job's normal pace.
   const hasPace = gaps.some(
@@ -80,10 +80,13 @@ export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | 
       gap > SECOND &&
       gaps.slice(at, at + Math.max(2, workers)).filter(isShort).length >= Math.max(2, workers),
   );
-  if (longest === undefined || hasPace) return undefined;
-  if (pause !== undefined) return { periods: [periodWithin(pause + longest)], hasRhythm: true };
+  if (longestShortGap === undefined || hasPace) return undefined;
+  if (pause !== undefined) {
+    return { periods: [periodWithin(pause + longestShortGap)], hasRhythm: true };
+  }
   // Two starts may lie on either side of a full minute.
-  return longest < MINUTE && (longest <= SECOND || gaps.length < Math.max(2, workers))
+  return longestShortGap < MINUTE &&
+    (longestShortGap <= SECOND || gaps.length < Math.max(2, workers))
     ? { periods: ['1m', '1h'], hasRhythm: false }
     : undefined;
 };

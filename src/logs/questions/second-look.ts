@@ -1,3 +1,12 @@
+/**
+ * Takes a second look at logs that have passed. The log of a job queue or scheduler does not say
+ * what was promised: no job may have overlapped with itself, and yet one may have run twice in a
+ * row, or two of one class at once. So the logs are judged again with other options. If that shows
+ * something, the pass becomes an open question, with a command for each possible answer.
+ *
+ * A source is a program whose messages are known, such as Sidekiq. A repeat is a job that ran twice
+ * in one period. `ADDED.key` stands for the name in the message itself, such as a job's ID.
+ */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { ADDED } from '../formats/log-record.ts';

@@ -1,3 +1,11 @@
+/**
+ * Suggests options that could settle an open verdict on logs whose lock events were understood.
+ * Each suggestion has conditions for the user to confirm, and the options (its answer) to add if
+ * they are true. For example: if all times come from one machine, add `--clock-error 0ms`.
+ *
+ * A hold is a worker's time in the critical section. An overlap is two holds of one lock at once,
+ * and a repeat is a job that ran twice in one period.
+ */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { ADDED } from '../formats/log-record.ts';
@@ -115,23 +123,26 @@ export const settlingSuggestions = (
   if (key) return oneOrSeveralLocks(key.values, { key: key.field });
   if (hasOnlyCopies(judged) && options.who === undefined) return [EACH_LOG_IS_A_WORKER];
   if (lacksWorkerNames(judged) && options.who === undefined) return [EACH_ENTER_IS_A_RUN];
-  const [field] = logs.flatMap(({ reading }) =>
+  const [keyField] = logs.flatMap(({ reading }) =>
     reading.wording.plainLocks ? [] : reading.roles.flatMap((roles) => roles.key ?? []),
   );
-  const isUnshared =
+  // If no two workers had the same lock, the field that was taken for its name may be a token.
+  const noLockWasShared =
     !finder.wasShared &&
     !repeats?.tightest &&
     workers.count > 1 &&
     keys.count > 1 &&
     options.key === undefined;
-  if (isUnshared && field !== undefined) {
-    return oneOrSeveralLocks(keys.first, field === ADDED.asked.key ? {} : { key: field });
+  if (noLockWasShared && keyField !== undefined) {
+    return oneOrSeveralLocks(keys.first, keyField === ADDED.asked.key ? {} : { key: keyField });
   }
-  const isClose = finder.doubts.some(
+  const isTooCloseToCall = finder.doubts.some(
     ({ kind, holds }) => kind === 'close' && !mayBeHandover(holds),
   );
-  const isFine = logs.every(({ reading }) => reading.precision < judged.chronology.clockError);
-  return isClose && isFine
+  const hasPreciseTimes = logs.every(
+    ({ reading }) => reading.precision < judged.chronology.clockError,
+  );
+  return isTooCloseToCall && hasPreciseTimes
     ? [{ conditions: ['all times come from one machine'], answer: { clockError: '0ms' } }]
     : [];
 };
@@ -146,8 +157,8 @@ export const combineWithEach = (first: Suggestion, next: readonly Suggestion[]):
       }));
 
 /**
- * The same for a log of jobs. That may show work that was done twice, even if it has no ends or no
- * overlap, so `--once-per` is suggested too.
+ * Like `settlingSuggestions`, but for a log of jobs. That may show work that was done twice, even
+ * if it has no ends or no overlap, so `--once-per` is suggested too.
  */
 export const repeatOrSettlingSuggestions = async (
   files: readonly LogFile[],
@@ -155,21 +166,23 @@ export const repeatOrSettlingSuggestions = async (
   judged: JudgedLogs,
 ): Promise<Suggestion[]> => {
   const { holds, exits, overlapCount } = judged.finder;
-  const others = settlingSuggestions(judged, options);
+  const settling = settlingSuggestions(judged, options);
   const periods = holds > 0 && overlapCount === 0 ? await tryPeriods(files, options) : undefined;
   if (!periods || (exits > 0 && (!periods.matters || possibleKeyOf(judged) !== undefined))) {
-    return others;
+    return settling;
   }
-  const keys =
+  const keyChoices =
     possibleKeyOf(periods.judged) === undefined ? [] : settlingSuggestions(periods.judged, options);
-  const repeats = periods.suggestions.flatMap((suggestion) => combineWithEach(suggestion, keys));
+  const repeats = periods.suggestions.flatMap((suggestion) =>
+    combineWithEach(suggestion, keyChoices),
+  );
   if (exits === 0) return repeats;
   // A command that passes must not stand before one that finds the repeat.
   const overlaps =
-    others[0] && (await judgeWithAnswer(files, options, others[0].answer))?.finder.overlapCount;
+    settling[0] && (await judgeWithAnswer(files, options, settling[0].answer))?.finder.overlapCount;
   return overlaps
-    ? [...others, ...repeats]
-    : [...repeats, ...combineWithEach(ONLY_OVERLAPS, others)];
+    ? [...settling, ...repeats]
+    : [...repeats, ...combineWithEach(ONLY_OVERLAPS, settling)];
 };
 
 const ONLY_OVERLAPS: Suggestion = { conditions: ['only runs at the same time matter'], answer: {} };

@@ -263,6 +263,7 @@ export const possibleKeyField = (
     const places = WORD_FIELDS.includes(name) ? WORD_FIELDS : [name];
     const left = new Set(exits.flatMap(({ record }) => places.map((place) => record[place])));
     const values = new Set(enters.flatMap(({ record }) => record[name] ?? []));
+    // How many values of the `enter` lines recur in `exit` lines.
     const count = [...values].filter((value) => onlyStarts || left.has(value)).length;
     // An exit may be missing, or leave out the name. A number after the sentence is more often a
     // token or a duration.

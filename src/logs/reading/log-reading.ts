@@ -140,20 +140,21 @@ export const readingsOf = async (
     for (const file of files) sampled.push(await sample(file, wording, zone));
     return sampled;
   };
-  const anySource = { asked, sources: sourcesFor(options) };
-  const first = await sampleAll(anySource);
-  const wording = chooseSources(first, anySource, options.source !== undefined);
-  const isKnown = options.source !== undefined || first.some(({ sources }) => sources.size > 0);
+  const withAllSources = { asked, sources: sourcesFor(options) };
+  const firstSamples = await sampleAll(withAllSources);
+  const wording = chooseSources(firstSamples, withAllSources, options.source !== undefined);
+  const isKnown =
+    options.source !== undefined || firstSamples.some(({ sources }) => sources.size > 0);
   // The choice of sources changes what the lines mean, so the logs are sampled again.
-  const logs = withoutNoise(isKnown ? await sampleAll(wording) : first);
+  const logs = withoutNoise(isKnown ? await sampleAll(wording) : firstSamples);
   checkAsked(asked, logs);
   const context = {
     countsStarts,
     namesWorker: asked.who !== undefined,
     isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
   };
-  const distinct = withoutCopies(logs);
-  const commonRoles = allRolesOf(distinct ?? logs, context);
+  const logsWithoutCopies = withoutCopies(logs);
+  const commonRoles = allRolesOf(logsWithoutCopies ?? logs, context);
   const isOneFormat = logs.every(
     (log) => log.format !== 'records' || canShareRoles(log, commonRoles, context),
   );
@@ -172,11 +173,11 @@ export const readingsOf = async (
       formatName: formatNameOf(log),
       // If nothing in the lines names a worker, each file is taken for one worker's log.
       roles: roles.map((ownRoles) =>
-        ownRoles.who.length === 0 && files.length > 1 && !distinct
+        ownRoles.who.length === 0 && files.length > 1 && !logsWithoutCopies
           ? { ...ownRoles, who: [ADDED.file] }
           : ownRoles,
       ),
-      hasCopies: distinct !== undefined,
+      hasCopies: logsWithoutCopies !== undefined,
       wording,
       ...(zone !== undefined && { zone }),
       firstLine: log.firstLine,
@@ -195,6 +196,7 @@ export const readingsOf = async (
   });
 };
 
+/** What the options and the sources say, for inferring the roles. */
 interface Context {
   readonly countsStarts: boolean;
   /** A known source says that a whole process has the lock. */

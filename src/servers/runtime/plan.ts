@@ -32,8 +32,8 @@ export interface NamespacePlan {
   readonly ports: readonly number[];
   readonly links: readonly LinkPlan[];
   /**
-   * Proxies that no fault touches. They carry our own admin connections to servers in other
-   * namespaces.
+   * Proxies that no fault touches. They carry our own admin connections to servers from the user's
+   * compose file.
    */
   readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
   /**
