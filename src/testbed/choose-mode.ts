@@ -1,4 +1,9 @@
-/** Chooses between Docker and local processes, and opens the runtime. */
+/**
+ * Decides whether the servers of a test, such as Redis and Toxiproxy, run in Docker or as local
+ * processes. That is the option `--infra`. It also opens the *runtime*, which is the object that
+ * starts and stops servers in the chosen way.
+ */
+
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, messageOf, type RedlockChaosError } from '../model/errors.ts';
 import { readComposeFile } from '../servers/runtime/compose/file.ts';
@@ -17,7 +22,7 @@ import type { Runtime } from '../servers/runtime/runtime.ts';
 export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
 export type InfraChoice = (typeof INFRA_CHOICES)[number];
 
-/** The name of all containers, networks, processes and folders of a run. */
+/** A new name for a run. All its containers, networks, processes and folders carry that name. */
 export const newProject = (): string => `redlock-chaos-${randomBytes(3).toString('hex')}`;
 
 type Docker = Awaited<ReturnType<typeof connectEngine>>;
@@ -30,15 +35,19 @@ export interface ModeContext {
   readonly composeFile?: string | undefined;
 }
 
-/** Every run needs the images of these. */
+/**
+ * Every run needs the images of these two servers. The *ledger* is a Redis with the test's own
+ * data.
+ */
 const BASIC_ROLES = ['toxiproxy', 'ledger'];
 
 /**
- * Why the engine has not got the basic images. A command asks once, since a pull may take half a
- * minute to fail.
+ * Why the basic images could not be pulled, or undefined if they could. A command tries only once,
+ * since a pull may take half a minute to fail.
  */
 let pullFailure: Promise<string | undefined> | undefined;
 
+/** @returns why that failed, or undefined if Docker should be used */
 const pullBasicImages = async (
   docker: Docker,
   { say, signal }: ModeContext,
@@ -51,12 +60,11 @@ const pullBasicImages = async (
       ),
     ),
   ];
-  // An image that the user has named is part of the test.
-  if (
-    images.some((image) => interpolate(image, userValue) !== interpolate(image, () => undefined))
-  ) {
-    return undefined;
-  }
+  // An image that the user has named is part of the test, so local processes are no substitute.
+  const hasUsersImage = images.some(
+    (image) => interpolate(image, userValue) !== interpolate(image, () => undefined),
+  );
+  if (hasUsersImage) return undefined;
   try {
     for (const image of images) await chooseImage(docker, image, say, signal);
     return undefined;
@@ -67,8 +75,8 @@ const pullBasicImages = async (
 };
 
 /**
- * A machine without Docker is an ordinary case. An engine that the user has named, or that refuses
- * us, is worth its error.
+ * Whether the default socket of Docker is simply missing, which is an ordinary case. If the user
+ * has named an engine, or the engine refuses us, its error is shown instead.
  */
 const isWithoutDocker = (error: unknown): boolean =>
   ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'ENOENT' &&
@@ -85,18 +93,20 @@ export const chooseMode = async (
   context: ModeContext,
 ): Promise<Runtime['mode']> => {
   const { say, publishAddress, composeFile } = context;
-  const local = async (reason?: string): Promise<'local'> => {
+  const useLocalMode = async (reason?: string): Promise<'local'> => {
     await checkLocalMode();
-    if (reason !== undefined) say(`Servers run as local processes (--infra local): ${reason}.`);
+    if (reason !== undefined) {
+      say(`Servers run as local processes (--infra local): ${reason}.`);
+    }
     return 'local';
   };
-  if (choice === 'local') return local();
+  if (choice === 'local') return useLocalMode();
   let docker: Docker;
   try {
     docker = await connectEngine();
   } catch (cause) {
     if (choice === 'docker') throw cause;
-    return local(
+    return useLocalMode(
       isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause),
     );
   }
@@ -106,7 +116,7 @@ export const chooseMode = async (
     pullFailure ??= pullBasicImages(docker, context);
     const reason = await pullFailure;
     if (reason !== undefined) {
-      return local(reason).catch((cause: unknown) => {
+      return useLocalMode(reason).catch((cause: unknown) => {
         throw new InfrastructureError(
           `${reason}. And --infra local does not work here: ${(cause as RedlockChaosError).sentence}`,
           {

@@ -1,7 +1,12 @@
 /**
- * The wall clocks of a run's contenders. Each has a file with its offset, which its program reads
- * through the preload library.
+ * Lets a fault move the wall clock of a single contender, one of the processes that compete for the
+ * lock. That shows whether a lock trusts its client's clock.
+ *
+ * Each contender has a small file with the offset of its clock. A program of the user reads that
+ * file through our `LD_PRELOAD` library (native/preload.c), which adds the offset to every reading
+ * of the time. A lock inside Node.js reads it through contender/clock-steps.ts.
  */
+
 import {
   closeSync,
   existsSync,
@@ -26,9 +31,11 @@ import { makeTempFolder } from '../servers/runtime/temp-folder.ts';
 import type { Assignment } from './contender/protocol.ts';
 
 /** A process that has just started loads the library within this time. */
-const LOADING: Millis = 1_000;
+const LOADING_LIMIT: Millis = 1_000;
 
-/** Go's linker puts this note into the first pages of a program. */
+/**
+ * Whether the process is a Go program. Go's linker puts this note into the first pages of the file.
+ */
 const isGo = (pid: number): boolean => {
   const file = openSync(`/proc/${pid}/exe`, 'r');
   const head = Buffer.alloc(8_192);
@@ -38,8 +45,9 @@ const isGo = (pid: number): boolean => {
 };
 
 /**
- * Go asks the kernel's library for the time, and the preload library leaves that writable when it
- * has redirected it.
+ * Whether the process has mapped the file with the offset, or has ended. Go bypasses libc and asks
+ * the kernel's library (the vDSO) for the time. The preload library leaves the vDSO writable when
+ * it has redirected it, which shows that Go follows too.
  */
 const followsClock = (pid: number, file: string): boolean => {
   try {
@@ -84,7 +92,7 @@ export class ContenderClocks implements Disposable {
   }
 
   /**
-   * `group`: of the contender's processes.
+   * Checks that all processes of the contender's process group `group` follow its clock.
    * @throws UsageError if its program would keep the machine's clock
    */
   async checkProgram(name: string, group: number): Promise<void> {
@@ -96,7 +104,7 @@ export class ContenderClocks implements Disposable {
       [...membersOf([group]).keys()].every(
         (pid) => pid === group || followsClock(pid, this.fileOf(name)),
       ) || undefined;
-    await until(LOADING, `the clock of ${name}`, allFollow).catch((cause: unknown) => {
+    await until(LOADING_LIMIT, `the clock of ${name}`, allFollow).catch((cause: unknown) => {
       throw new UsageError('this program cannot get another clock', {
         hint: 'It must be linked dynamically, and keep LD_PRELOAD. Go needs CGO_ENABLED=1 and x86-64.',
         cause,
@@ -104,6 +112,7 @@ export class ContenderClocks implements Disposable {
     });
   }
 
+  /** Sets how far the contender's clock is ahead of the machine's. */
   set(name: string, by: Millis): void {
     setProcessControl(this.fileOf(name), 'clock', by);
   }

@@ -1,4 +1,11 @@
-/** One incarnation of a contender, as the conductor sees it: its messages, and its end. */
+/**
+ * The main process's handle on one contender, a competitor for the lock such as `c1`. It sends
+ * messages to the contender, matches the replies, and works out how the contender ended: as asked,
+ * by our kill, with an error, or because the user's program ended.
+ *
+ * An object stands for one *incarnation*. After a kill, `c1` starts again as incarnation 2, with a
+ * new object. contenders.ts manages them all.
+ */
 
 import { CrashError, InfrastructureError } from '../model/errors.ts';
 import type { Assignment, FromContender, RunMessage } from './contender/protocol.ts';
@@ -11,8 +18,8 @@ export interface ContenderOptions {
   /** Called after each line that it has written into the history. */
   readonly onWrite: () => void;
   /**
-   * Called when the program of its custom lock has ended. Returns whether that is allowed; unless
-   * the run is ending, a new incarnation then starts.
+   * Called when the user's program has ended by itself. Returns whether that is allowed. If so, a
+   * new incarnation starts, unless the run is ending.
    */
   readonly onProgramEnd: (wasAcquiring: boolean) => boolean;
   /** Called when it has ended without a `done` message. */
@@ -36,29 +43,31 @@ export class Contender {
   readonly host: ContenderHost;
   readonly #options: ContenderOptions;
   readonly #replies = new Map<number, (reply: ContenderReply) => void>();
-  #becomeReady = (): void => {};
-  #notReady = (_: Error): void => {};
-  #end = (): void => {};
+  #resolveReady = (): void => {};
+  #rejectReady = (_: Error): void => {};
+  #resolveEnded = (): void => {};
   #alive = true;
   /** We killed it: that is not a failure. */
   #killed = false;
-  /** The number of its lines, from its `done` or `failed` message. */
+  /**
+   * The number of lines that it has written into the history, from its `done` or `failed` message.
+   */
   #count: number | undefined;
   #failure: string | undefined;
   #programEnd: Extract<FromContender, { readonly type: 'ended' }> | undefined;
 
-  /** It connects when it gets its assignment. */
+  /** Starts the contender. It connects to the servers when it gets its assignment. */
   constructor(options: ContenderOptions) {
     this.#options = options;
     this.name = options.name;
     this.incarnation = options.incarnation;
     this.ready = new Promise((resolve, reject) => {
-      this.#becomeReady = resolve;
-      this.#notReady = reject;
+      this.#resolveReady = resolve;
+      this.#rejectReady = reject;
     });
-    this.ready.catch(() => {});
+    this.ready.catch(() => {}); // it may reject before anybody awaits it
     this.ended = new Promise((resolve) => {
-      this.#end = resolve;
+      this.#resolveEnded = resolve;
     });
     this.host = options.openHost({
       onMessage: (message) => this.#receive(message),
@@ -66,17 +75,18 @@ export class Contender {
         this.#alive = false;
       },
       onClose: (code, signal) => {
-        this.#end(); // first: a death that cannot be recorded, on a full disk, throws
+        // This comes first, since recording a death throws on a full disk.
+        this.#resolveEnded();
         this.#incarnationEnded(code, signal);
       },
       onError: (cause) => {
         this.#alive = false;
-        this.#notReady(
+        this.#rejectReady(
           new InfrastructureError(`contender ${this.name} could not be started: ${cause.message}`, {
             cause,
           }),
         );
-        this.#end();
+        this.#resolveEnded();
       },
     });
   }
@@ -103,7 +113,7 @@ export class Contender {
   #receive(message: FromContender): void {
     switch (message.type) {
       case 'ready':
-        this.#becomeReady();
+        this.#resolveReady();
         break;
       case 'wrote':
         this.#options.onWrite();
@@ -122,7 +132,7 @@ export class Contender {
         break;
       case 'ended':
         this.#programEnd = message;
-        this.#notReady(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
+        this.#rejectReady(new CrashError(`${this.name}: ${message.message}`, message.lastLines));
         break;
       case 'idle':
       case 'described':
@@ -131,14 +141,14 @@ export class Contender {
       case 'failed':
         this.#count = message.count;
         this.#failure = message.message;
-        this.#notReady(new InfrastructureError(`contender ${this.name}: ${message.message}`));
+        this.#rejectReady(new InfrastructureError(`contender ${this.name}: ${message.message}`));
         break;
     }
   }
 
   /** Its last message says how the incarnation ended. Its process may live on in the pool. */
   #incarnationEnded(code: number | null, signal: NodeJS.Signals | null): void {
-    this.#notReady(
+    this.#rejectReady(
       new InfrastructureError(
         `contender ${this.name} ended before it was ready (${signal ?? `code ${code}`})`,
         {
@@ -159,8 +169,8 @@ export class Contender {
   }
 
   /**
-   * A message to a dead process is dropped: its death is recorded. The process may also have
-   * another run by now.
+   * Sends a message. It is dropped if the contender has ended, since its death is already recorded,
+   * and its process may be serving another run.
    */
   tell(message: Assignment | RunMessage): void {
     if (this.#alive) this.host.send(message);

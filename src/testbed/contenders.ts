@@ -1,4 +1,12 @@
-/** The contenders of a run: starts, gates and stops them, and records their deaths. */
+/**
+ * Manages the *contenders* of a run: the processes `c1`, `c2`, … that compete for the lock. It
+ * starts them, pauses, kills and restarts them for faults, and records their deaths in the history.
+ * Each restart is a new *incarnation* under the same name.
+ *
+ * An *asker* is one thread or job of a contender, such as `c1/2`. A *gate* is a point at which the
+ * test can make an asker wait, before it acquires the lock or before it leaves the critical
+ * section.
+ */
 
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,16 +32,23 @@ import { Supervisor } from './supervisor.ts';
 import { TestbedPool } from './testbed-pool.ts';
 import { checkDeath } from './unreached-copy.ts';
 
-/** Generous, for busy machines. */
+/** How long a contender may take to connect. It is generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;
-/** A program that takes longer to start may be waiting rather than working. */
-const LONGEST_TURN: Millis = 750;
-/** A stopped or blocked contender does not answer. */
-const LOOK_LIMIT: Millis = 100;
-const GATE_LIMIT: Millis = 30_000;
+/**
+ * Only a few programs start at once. One that takes longer than this may be waiting rather than
+ * working, so it gives up its slot.
+ */
+const START_SLOT_LIMIT: Millis = 750;
+/** The wait for a last report before a kill. A stopped or blocked contender does not answer. */
+const HOLD_CHECK_LIMIT: Millis = 100;
+/** How long a running contender may take to answer a message. */
+const REPLY_LIMIT: Millis = 30_000;
 /** A program that keeps ending will never hold the lock. */
-const MOST_STARTS = 60;
-/** A contender that restarts during another fault connects when its servers are back. */
+const MAX_INCARNATIONS = 60;
+/**
+ * How long `restart` waits. During another fault, a contender connects only when its servers are
+ * back.
+ */
 const RESTART_LIMIT: Millis = 5_000;
 
 type AssignmentOf = (name: string, incarnation: number) => Assignment;
@@ -41,7 +56,7 @@ type AssignmentOf = (name: string, incarnation: number) => Assignment;
 export interface ContendersOptions {
   /** The run's name. */
   readonly project: string;
-  /** The conductor's writer, for deaths. */
+  /** Writes the kills and deaths into the history. */
   readonly writer: HistoryWriter;
   readonly clock: Clock;
   /** Folder of their logs. */
@@ -57,14 +72,15 @@ export interface ContendersOptions {
    * `wasAcquiring`: it was waiting for the lock.
    */
   readonly mayEnd?: (wasAcquiring: boolean) => boolean;
-  /** Absent for a built-in lock. */
+  /** Whether the user's lock is a program or a module. Undefined for a built-in lock. */
   readonly customLock?: Source['kind'] | undefined;
-  /** Has processes of earlier runs. */
+  /** Keeps Node.js processes from earlier runs for reuse. */
   readonly pool?: TestbedPool | undefined;
 }
 
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
+  /** Every incarnation so far, including dead ones. */
   readonly #members: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
@@ -90,31 +106,34 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     if (options.clockSteps) this.#clocks = new ContenderClocks(options.project);
   }
 
-  /** It connects when it gets its assignment. */
+  /** Starts a contender. It connects to the servers when it gets its assignment. */
   launch(name: string): void {
     this.#start(name, 1);
   }
 
   #start(name: string, incarnation: number): Contender {
-    const { writer, clock, onWrite: wrote } = this.#options;
+    const { writer, clock, onWrite } = this.#options;
     const member = new Contender({
       name,
       incarnation,
       openHost: (listener) => this.#openHost(name, listener),
-      onWrite: wrote,
+      onWrite,
       onProgramEnd: (wasAcquiring) => this.#acceptProgramEnd(name, incarnation, wasAcquiring),
       onDeath: (code, signal) => {
         for (const contender of this.#askersOf(name)) {
           writer.append({ type: 'death', contender, of: incarnation, code, signal }, clock.now());
         }
-        wrote();
+        onWrite();
       },
     });
     this.#members.push(member);
     return member;
   }
 
-  /** Signals must reach a lock that runs inside its contender, so each of those has a process. */
+  /**
+   * A built-in lock or a module runs inside its contender. Signals must reach the lock, so each
+   * such contender has a process. Contenders that only start a program share one, the supervisor.
+   */
   #openHost(name: string, listener: HostListener): ContenderHost {
     const { project, logs, environment, customLock } = this.#options;
     const start = {
@@ -137,7 +156,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
    */
   #acceptProgramEnd(name: string, incarnation: number, wasAcquiring: boolean): boolean {
     if (this.#finishing) return true;
-    if (incarnation >= MOST_STARTS || !this.#options.mayEnd?.(wasAcquiring)) return false;
+    if (incarnation >= MAX_INCARNATIONS || !this.#options.mayEnd?.(wasAcquiring)) return false;
     this.restart(name).catch(() => {}); // its error is recorded in the history
     // Its program had ended just before the stop, and the fault still lasts.
     if (this.#stopped.has(name)) this.stop(name);
@@ -164,15 +183,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
       member.tell(this.#clocks?.assign(assignment) ?? assignment);
-      await within(LONGEST_TURN, what, member.ready, signal).catch(() => {});
+      await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
-    await within(
-      READY_LIMIT + (source?.kind === 'program' && source.service ? SERVICE_START_LIMIT : 0),
-      what,
-      member.ready,
-      signal,
-    );
+    const isService = source?.kind === 'program' && source.service;
+    await within(READY_LIMIT + (isService ? SERVICE_START_LIMIT : 0), what, member.ready, signal);
   }
 
   /** Lets the contenders begin their first attempts. */
@@ -216,7 +231,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     else this.#closedExitGates.delete(name);
     const member = this.#living(name);
     if (!member) return;
-    const set = member.ask((id) => ({
+    const confirmed = member.ask((id) => ({
       type: 'gate',
       id,
       asker: name,
@@ -227,14 +242,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     // A stopped contender reads the message when it continues, before anything else; a blocked one
     // when its event loop is free.
     if (member.host.isStopped) return;
-    const blocked = Math.max(
+    const blockedFor = Math.max(
       0,
       millis((this.#blockedUntil.get(member.name) ?? 0) - this.#options.clock.now()),
     );
     await within(
-      blocked + GATE_LIMIT,
+      blockedFor + REPLY_LIMIT,
       `contender ${name} closing or opening its ${gate} gate`,
-      set,
+      confirmed,
     ).catch((error: unknown) => {
       if (!member.host.isStopped) throw error;
     });
@@ -247,11 +262,11 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       asker,
       ...(operation && { operation }),
     }));
-    const reply = answer && (await within(GATE_LIMIT, `${asker} cancelling`, answer));
+    const reply = answer && (await within(REPLY_LIMIT, `${asker} cancelling`, answer));
     return reply?.type === 'cancelled' && reply.found;
   }
 
-  /** By its name, or that of one of its askers. */
+  /** The living incarnation of a contender, by its name or that of one of its askers. */
   #living(name: string): Contender | undefined {
     return this.#members.find((member) => member.name === processOf(name) && member.alive);
   }
@@ -264,7 +279,10 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     return this.#living(name)?.host.supervision;
   }
 
-  /** On a busy machine, a program that works gets little CPU time, and waits for more. */
+  /**
+   * Whether it is running or waiting for a CPU. On a busy machine, its CPU time alone does not show
+   * that it works.
+   */
   isRunnable(name: string): boolean {
     const { group, pid } = this.#living(name)?.host ?? {};
     return [...new Set([group, pid])].some(
@@ -311,7 +329,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     // After the kill, nobody could say any more whether its program was in the critical section.
     const holdRecorded = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
     if (this.#options.customLock) {
-      await within(LOOK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(() => {});
+      await within(HOLD_CHECK_LIMIT, `${name} checking on its program`, holdRecorded()).catch(
+        () => {},
+      );
     }
     // Its program may have ended meanwhile, and been started again.
     await this.#kill(this.#living(name) ?? member, reason);
@@ -326,9 +346,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   async restart(name: string): Promise<void> {
-    const before = this.#members.filter((member) => member.name === name).length;
-    const member = this.#start(name, before + 1);
-    const assignment = this.#assignmentOf?.(name, before + 1);
+    const incarnations = this.#members.filter((member) => member.name === name).length;
+    const member = this.#start(name, incarnations + 1);
+    const assignment = this.#assignmentOf?.(name, incarnations + 1);
     const askers = this.#askersOf(name);
     if (assignment) {
       // A fault that is healed after the last attempts restarts its victim, which must not begin
@@ -365,7 +385,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async wall(name: string): Promise<Millis> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'wall', id }));
-    const reply = answer && (await within(GATE_LIMIT, `the wall clock of ${name}`, answer));
+    const reply = answer && (await within(REPLY_LIMIT, `the wall clock of ${name}`, answer));
     if (reply?.type !== 'wall') {
       throw new InfrastructureError(`${name} has died, and its wall clock cannot be asked for`);
     }
@@ -374,14 +394,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async programOf(name: string): Promise<number | undefined> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'program', id }));
-    const reply = answer && (await within(GATE_LIMIT, `the program of ${name}`, answer));
+    const reply = answer && (await within(REPLY_LIMIT, `the program of ${name}`, answer));
     return reply?.type === 'program' ? reply.pid : undefined;
   }
 
   /** What the driver reports about the custom lock. */
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
-    const reply = answer && (await within(GATE_LIMIT, `the traits of ${name}`, answer));
+    const reply = answer && (await within(REPLY_LIMIT, `the traits of ${name}`, answer));
     const failure = this.#members.find((member) => member.name === name)?.failure;
     if (reply?.type !== 'traits') {
       throw new CrashError(
@@ -414,12 +434,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     await this.#end(limit, (member) => this.#kill(member, `did not end within ${limit} ms`));
   }
 
-  async #end(limit: Millis, late: (member: Contender) => Promise<void>): Promise<void> {
+  async #end(limit: Millis, onLate: (member: Contender) => Promise<void>): Promise<void> {
     this.#finishing = true;
     for (const member of this.#members) member.tell({ type: 'stop' });
     await Promise.all(
       this.#members.map((member) =>
-        within(limit, member.name, member.ended).catch(() => late(member)),
+        within(limit, member.name, member.ended).catch(() => onLate(member)),
       ),
     );
   }

@@ -1,6 +1,7 @@
 /**
- * The folders and free ports of a custom lock's copies. They last for one run, so a copy that
- * restarts finds them again.
+ * Gives each instance (*copy*) of the user's program a folder and free ports of its own. They are
+ * the values of the placeholders `{folder}` and `{listen}`, as in `--env 'PORT={listen}'`. They
+ * last for one run, so an instance that restarts finds them again.
  */
 
 import { randomInt, randomUUID } from 'node:crypto';
@@ -24,11 +25,11 @@ import {
 import { checkFreePorts } from './placeholder-checks.ts';
 
 /**
- * Below the ports that the system hands out, so that no connection takes the port before the copy
- * has started.
+ * The ports lie below those that the system hands out, so that no outgoing connection takes one
+ * before its instance has started.
  */
 const FIRST_PORT = 20_000;
-const PORTS = 6_000;
+const PORT_COUNT = 6_000;
 
 /** Undefined if the port is taken. */
 const listenOn = (port: number, host?: string): Promise<Server | undefined> => {
@@ -47,7 +48,7 @@ const isFree = async (port: number): Promise<boolean> => {
   return server !== undefined;
 };
 
-/** A custom lock, with the variables of `--env`. */
+/** The user's program or module, with the variables of `--env`. */
 export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
   readonly environment: Readonly<Record<string, string>>;
   /** The name of the lock, as the run calls it. */
@@ -56,45 +57,53 @@ export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
 
 export class CopyResources implements Disposable {
   /**
-   * A program that gets a port and no host expects its server on 127.0.0.1, where local links are
-   * not.
+   * The program gets a server's port without its host, and so expects that server on 127.0.0.1. Our
+   * local proxies usually listen on other loopback addresses.
    */
   readonly needsLocalhost: boolean;
   readonly #templates: Templates;
   /** The placeholders in use. */
-  readonly #names: readonly string[];
-  /** Files may have secrets, so they are in no run folder. */
+  readonly #placeholders: readonly string[];
+  /**
+   * The parent of the instances' folders. Their files may have secrets, so it is outside the run's
+   * folder.
+   */
   readonly #folder: string;
   /** The path of that folder that the copies get. */
   readonly #shortPath: string;
   readonly #reservations: Server[] = [];
   /**
-   * Root's program may change to another user. That user may enter these folders, and cannot list
-   * or guess their names.
+   * A program that root starts may change to another user. That user may enter these folders, but
+   * cannot list or guess their names.
    */
   readonly #isShared = process.getuid?.() === 0;
 
   /** @throws UsageError */
   constructor({ source, on, environment }: Omit<UsersProgram, 'lockName'>, project: string) {
     const database = DATABASES.find((name) => name === source.data);
-    const ofData =
+    const databaseDefaults =
       database && databaseVariables(database, `{${DATA_NODE}.host}`, `{${DATA_NODE}.port}`);
-    this.#templates = templatesOf({ ...ofData, ...environment }, on === 'other');
+    this.#templates = templatesOf({ ...databaseDefaults, ...environment }, on === 'other');
     // A replay does not have the variables of its run.
     checkFreePorts(source, this.#templates);
-    const ofProgram = placeholderNamesIn(templateTextsOf(source, this.#templates));
-    this.needsLocalhost = ofProgram.some(
-      (name) => /(^|\.)port$/.test(name) && !ofProgram.includes(name.replace(/port$/, 'host')),
+    const programPlaceholders = placeholderNamesIn(templateTextsOf(source, this.#templates));
+    this.needsLocalhost = programPlaceholders.some(
+      (name) =>
+        /(^|\.)port$/.test(name) && !programPlaceholders.includes(name.replace(/port$/, 'host')),
     );
-    this.#names = [...new Set([...ofProgram, ...placeholderNamesIn(scriptsOf(source))])];
+    this.#placeholders = [
+      ...new Set([...programPlaceholders, ...placeholderNamesIn(scriptsOf(source))]),
+    ];
     this.#folder = makeTempFolder(project);
-    this.#shortPath = this.#names.includes('folder') ? makeShortPath(this.#folder) : this.#folder;
+    this.#shortPath = this.#placeholders.includes('folder')
+      ? makeShortPath(this.#folder)
+      : this.#folder;
     if (this.#isShared) chmodSync(this.#folder, 0o711);
   }
 
   async create(copy: string): Promise<CopyAssignment> {
     const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
-    for (const name of this.#names.filter(isFreePort)) {
+    for (const name of this.#placeholders.filter(isFreePort)) {
       values[name] = String(await this.#reservePort());
     }
     return { ...this.#templates, values, fileFolder: this.#makeFolder(copy, 0o711) };
@@ -109,13 +118,13 @@ export class CopyResources implements Disposable {
   }
 
   /**
-   * A copy that is down does not hold its port. So the run listens on a twin of that port, which
-   * keeps all other commands off it.
+   * An instance that is down does not hold its port. So the run listens on a twin, `port +
+   * PORT_COUNT`. Other redlock-chaos commands try that twin first, and so stay off the port.
    */
   async #reservePort(): Promise<number> {
-    for (let tried = 0; tried < PORTS; tried += 1) {
-      const port = FIRST_PORT + randomInt(PORTS);
-      const reservation = await listenOn(port + PORTS, '127.0.0.1');
+    for (let tried = 0; tried < PORT_COUNT; tried += 1) {
+      const port = FIRST_PORT + randomInt(PORT_COUNT);
+      const reservation = await listenOn(port + PORT_COUNT, '127.0.0.1');
       if (!reservation) continue;
       this.#reservations.push(reservation);
       if (await isFree(port)) return port;

@@ -1,4 +1,9 @@
-/** Where the servers of a run are: started by us, or external. */
+/**
+ * A *deployment* says where the servers of a run come from. By default the test starts its own, in
+ * Docker or as local processes. The user may instead name start commands, a Compose file, or
+ * *external* servers, which are already running. This file has the settings of a run that follow
+ * from that choice.
+ */
 
 import { UsageError } from '../model/errors.ts';
 import { useMysql } from '../servers/data-server.ts';
@@ -13,7 +18,10 @@ import { chooseMode, type InfraChoice, type ModeContext } from './choose-mode.ts
 import { externalServersOf, type UsersServers } from './users-servers.ts';
 
 export interface Deployment {
-  /** Where our servers run. Beside external servers, these are Toxiproxy and the ledger. */
+  /**
+   * Where our servers run. Beside external servers, ours are only Toxiproxy and the ledger, a Redis
+   * with the test's own data.
+   */
   readonly mode: Runtime['mode'];
   /** The user's own servers, which keep the lock's keys. Default: ours do. */
   readonly usersServers?: UsersServers | undefined;
@@ -21,7 +29,7 @@ export interface Deployment {
   readonly publishAddress?: string | undefined;
 }
 
-/** Puts the user's servers into a plan. */
+/** Replaces our lock servers in a plan with the user's, if there are any. */
 export const withUsersServers = (
   plan: ClusterPlan,
   { usersServers, mode }: Deployment,
@@ -40,11 +48,13 @@ export const withUsersServers = (
   }
 };
 
-/** As `--infra` names it. */
+/** The value of `--infra` that describes this deployment. */
 export const infraOf = ({ mode, usersServers }: Deployment): 'external' | Runtime['mode'] =>
   usersServers?.kind === 'external' ? 'external' : mode;
 
-/** The external servers whose protocol we know: keys of a run are removed there. */
+/**
+ * The external servers that speak Redis's protocol. Only there can the test remove a run's keys.
+ */
 export const redisServersOf = ({ usersServers }: Deployment): readonly ExternalServer[] =>
   externalServersOf(usersServers).filter(({ other }) => !other);
 
@@ -68,7 +78,10 @@ export const contenderEnvironment = ({ usersServers }: Deployment): NodeJS.Proce
     : {};
 };
 
-/** Beside external servers it prefers local processes: a container may not reach those servers. */
+/**
+ * Chooses where our servers run. Beside external servers it prefers local processes, since a
+ * container may not reach those servers.
+ */
 export const modeFor = async (
   infra: InfraChoice | 'external',
   context: ModeContext,

@@ -1,7 +1,10 @@
 /**
- * The environment of a custom lock: what a program needs to run, and what the user passes with
- * `--env`.
+ * Builds what the user's lock (a *custom lock*) needs to run: its environment variables, the name
+ * of its lock, and the servers on which the test can look that lock up. A program inherits only a
+ * fixed list of variables, plus those of `--env`, so that no secret or production address reaches
+ * it by accident.
  */
+
 import { grantsNeeded } from '../history/quorum.ts';
 import type {
   CustomLock,
@@ -32,6 +35,7 @@ export const environmentOfPrograms = (
   ...userVariables,
 });
 
+/** The lock's servers with their direct addresses, which no fault affects. */
 const openServers = (cluster: Cluster): OpenServer[] =>
   cluster.lockNodes.flatMap(({ name, role }) => {
     const endpoint = cluster.addresses.get(name);
@@ -39,8 +43,9 @@ const openServers = (cluster: Cluster): OpenServer[] =>
   });
 
 /**
- * A confined lock uses exactly the key that it is given, so its traits name that key. So does a
- * lock that no server shows, if it was seen to heed LOCK_KEY.
+ * *Traits* are what the preflight, a first run, has found out about the lock. A `confined` lock
+ * uses exactly the key that it is given, so its traits get this run's key. So do those of a lock on
+ * an unknown kind of server. Its `word`, the name in its messages, follows if it was the key.
  */
 const traitsFor = (traits: LockTraits, on: CustomLock['on'], lockName: string): LockTraits =>
   traits.confined || on === 'other'
@@ -54,6 +59,7 @@ export interface ProgramContext {
   readonly lockName: string;
 }
 
+/** The part of a contender's assignment that tells it how to run the user's lock. */
 export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },
   cluster: Cluster,

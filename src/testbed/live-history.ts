@@ -1,6 +1,12 @@
 /**
- * A history file during a run: the conductor writes into it, and watches the lines of all writers.
+ * The *history*, the file with every event of a run, while that run goes on. Several processes
+ * append to it. The main process (the conductor) uses this class to write its own lines, and to
+ * follow those of all writers.
+ *
+ * A program of the user may report its critical sections (*holds*) in a second file, the *work
+ * log*. Those reports are copied into the history.
  */
+
 import { Tail } from '../history/tail.ts';
 import { WorkLog } from '../history/work-log.ts';
 import { HistoryWriter } from '../history/writer.ts';
@@ -12,7 +18,7 @@ import { Watch } from './watch.ts';
 export interface LiveHistoryOptions {
   readonly file: string;
   readonly clock: Clock;
-  /** The work log of custom programs that do their own work. */
+  /** The path of the work log. Only programs that do their own work have one. */
   readonly workLog?: string;
   readonly isReentrant?: boolean | undefined;
 }
@@ -50,7 +56,10 @@ export class LiveHistory implements Disposable {
     });
   }
 
-  /** Lines of the work log are copied first, so that the history keeps their order. */
+  /**
+   * A writer for this process. It copies new lines of the work log first, so that the history keeps
+   * their order.
+   */
   writerOf(writer: string): HistoryWriter {
     return new HistoryWriter({
       file: this.file,
@@ -61,7 +70,7 @@ export class LiveHistory implements Disposable {
     });
   }
 
-  /** Takes the holds that other witnesses find. */
+  /** Records holds that the test has seen in another way, such as in the program's requests. */
   get workLog(): Pick<WorkLog, 'record' | 'note' | 'inside'> {
     if (!this.#work) throw new Error('this history has no work log');
     return this.#work;
@@ -73,8 +82,8 @@ export class LiveHistory implements Disposable {
   }
 
   /**
-   * Resolves when all current work has ended, or after `limit`. Only its end proves that it lasted
-   * until now.
+   * Resolves when all holds that are open now have ended, or after `limit`. Only the end of a hold
+   * proves that it has lasted until now.
    */
   async workDone(limit: Millis, signal: AbortSignal): Promise<void> {
     const startedWork = this.#work?.inside ?? new Set();

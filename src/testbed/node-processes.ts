@@ -1,8 +1,9 @@
 /**
- * Starts the Node.js processes of contenders, and keeps them between the runs of a command: a start
- * takes longer than most of what they do. A process stays only if it reports that nothing is left
- * of its run.
+ * A pool of the Node.js processes in which contenders, the competitors for the lock, run. Starting
+ * such a process takes longer than most of what it does, so the runs of one command reuse them. A
+ * process is kept only if it reports that nothing is left of its last run.
  */
+
 import { type ChildProcess, fork } from 'node:child_process';
 import { appendFileSync, closeSync, openSync } from 'node:fs';
 import { devNull } from 'node:os';
@@ -19,20 +20,28 @@ export interface NodeStart extends HostOptions {
   readonly environment: NodeJS.ProcessEnv;
 }
 
-/** A process keeps the mark of its family while it waits for a run. */
+/**
+ * The *mark* of each process: a number that all its descendants inherit, by which they can be found
+ * and ended. A process keeps its mark between runs.
+ */
 const marks = new WeakMap<ChildProcess, string>();
 
 export const markOf = (child: ChildProcess): string | undefined => marks.get(child);
 
 export class NodeProcesses implements AsyncDisposable {
+  /** The file in contender/ that the processes run. */
   readonly #entry: 'main' | 'supervisor';
+  /** Each waiting process, with the function that takes it out of the pool. */
   readonly #idle = new Map<ChildProcess, () => void>();
 
   constructor(entry: 'main' | 'supervisor') {
     this.#entry = entry;
   }
 
-  /** One that waits for a run, or else a new one. The latest has most of its code compiled. */
+  /**
+   * Returns a waiting process, or else a new one. The most recently used one has most of its code
+   * compiled. A run that moves the contender's clock always needs a new process.
+   */
   take(start: NodeStart): ChildProcess {
     const latest = start.controls === undefined ? [...this.#idle].at(-1) : undefined;
     if (!latest) return this.#start(start);
@@ -50,7 +59,7 @@ export class NodeProcesses implements AsyncDisposable {
     this.keep(child);
   }
 
-  /** Nobody else may listen to it any more. A process that has ended is not kept. */
+  /** Puts a process into the pool, unless it has ended. Nobody else may listen to it any more. */
   keep(child: ChildProcess): void {
     if (child.exitCode !== null || child.signalCode !== null) return;
     const forget = (): void => {
@@ -63,14 +72,14 @@ export class NodeProcesses implements AsyncDisposable {
   }
 
   /**
-   * Starts up to `count` processes for later runs, one at a time, until it is disposed of. A
-   * preflight leaves a processor free for that.
+   * Starts up to `count` processes for later runs, one at a time, until the result is disposed of.
+   * The preflight, the first run of a command, leaves a CPU free for that.
    */
   startSpares(project: string, count: number): Disposable {
-    let left = count;
+    let remaining = count;
     const startNext = (): void => {
-      if (left === 0) return;
-      left -= 1;
+      if (remaining === 0) return;
+      remaining -= 1;
       const child = this.#start({ project, log: devNull, environment: {}, controls: undefined });
       child.once('error', () => {}); // the run that needs it starts its own, and reports the error
       if (child.pid === undefined) return;
@@ -81,7 +90,7 @@ export class NodeProcesses implements AsyncDisposable {
     startNext();
     return {
       [Symbol.dispose]: () => {
-        left = 0;
+        remaining = 0;
       },
     };
   }

@@ -1,4 +1,12 @@
-/** The process of a contender whose lock runs inside it. */
+/**
+ * Hosts a contender, one competitor for the lock, in a Node.js process of its own. That is needed
+ * when the lock runs inside the contender, as a built-in lock or a JavaScript module does, because
+ * a pause or a kill must hit that lock and no other.
+ *
+ * A module may start further processes. Together they are the contender's *family*, and those that
+ * have left its process group are *strays*. Signals go to all of them.
+ */
+
 import type { ChildProcess } from 'node:child_process';
 import { endFamily, signalAll, statesOf, stopFamily } from '../servers/runtime/process-family.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
@@ -60,8 +68,8 @@ export class OwnProcess implements ContenderHost {
     const { group } = this;
     if (group === undefined) return;
     if (signal === 'SIGKILL') this.#isKilled = true;
-    const isSearched = this.#hasFamily && signal !== 'SIGCONT';
-    const strays = isSearched
+    const searchesForStrays = this.#hasFamily && signal !== 'SIGCONT';
+    const strays = searchesForStrays
       ? stopFamily({ mark: markOf(this.#child), group }).filter((pid) => pid > 0)
       : this.#stoppedStrays;
     signalAll([-group, ...strays], signal);

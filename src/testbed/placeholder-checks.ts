@@ -1,4 +1,9 @@
-/** Finds mistakes in the placeholders of a custom lock before it starts. */
+/**
+ * Finds mistakes in the placeholders of the user's command and options before anything starts. A
+ * placeholder such as `{host}` or `{listen}` stands for a value that only the test knows. For
+ * example, this warns that `{lisen}` is probably `{listen}`, and refuses a program that is never
+ * told the address of its server.
+ */
 
 import { distance } from 'fastest-levenshtein';
 import type { CustomLock, Source, Templates } from '../model/custom-lock.ts';
@@ -24,7 +29,8 @@ export const serversNamedIn = (
   );
 
 /**
- * For `--server` and `--stack`, which set no variable.
+ * The servers of `--server` and `--stack` have no standard variables, so only a placeholder can
+ * pass on their address.
  * @throws UsageError if the program would never hear of a server
  */
 export const checkNamesServer = (
@@ -53,7 +59,7 @@ export const checkFreePorts = (source: Source, templates: Templates): void => {
   }
 };
 
-/** Another case, one wrong letter, or two letters swapped. */
+/** Whether the two differ only in case, in one letter, or by two swapped letters. */
 const isNear = (typed: string, known: string): boolean => {
   const one = typed.toLowerCase();
   const other = known.toLowerCase();
@@ -82,6 +88,7 @@ export const nearMisses = (
     ...serverPlaceholders(source.data ? [DATA_NODE] : [], false),
     ...serverPlaceholders(servers, on !== 'other' || servers.length === 1),
   ];
+  // A run may have only one server of a cluster. `{etcd-2}` then stands for `{etcd-1}`.
   const isAbsentServer = (name: string): boolean =>
     on !== 'other' && servers.length === 1 && known.includes(name.replace(/-\d+\b/, '-1'));
   const unknown = placeholderNamesIn([
@@ -95,12 +102,12 @@ export const nearMisses = (
       ? []
       : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];
   });
-  const unread = Object.entries(templates.variables).filter(([, value]) =>
+  const unreadFiles = Object.entries(templates.variables).filter(([, value]) =>
     SETTINGS_FILE.test(value),
   );
   return [
     ...misspelt,
-    ...unread.map(
+    ...unreadFiles.map(
       ([name]) =>
         `--env ${name} names no file with a placeholder, so its value is passed on with the @.`,
     ),

@@ -1,6 +1,7 @@
 /**
- * Runs `--setup` with the variables of the program. It reaches the servers without the tap, so the
- * history has none of its requests.
+ * Runs the user's `--setup` command, which prepares fresh servers, for example by creating tables.
+ * It gets the same variables as the user's program. It reaches the servers directly, and not
+ * through the proxy that records requests, so the run's history has none of its requests.
  */
 
 import { appendFileSync } from 'node:fs';
@@ -16,18 +17,22 @@ import type { SetupDump } from './setup-dump.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
 import { Stores } from './stores.ts';
 
-/** As long as a service may take to start. */
-const LIMIT: Millis = 120_000;
+/** A setup may take as long as a service may take to start. */
+const SETUP_LIMIT: Millis = 120_000;
 
 interface SetupContext {
   readonly cluster: Cluster;
-  /** The servers as a contender has them. */
+  /** The addresses of the servers, as an instance of the program gets them. */
   readonly servers: LockServers;
+  /** The values of the command's placeholders, such as `{folder}`. */
   readonly copy: CopyAssignment;
   /** The file that gets its output. */
   readonly log: string;
   readonly signal: AbortSignal;
-  /** Without it, the command always runs. */
+  /**
+   * Loads the result of an earlier setup instead of running it. Without this, the command always
+   * runs.
+   */
   readonly dump: SetupDump | undefined;
 }
 
@@ -38,7 +43,7 @@ const runCommand = async (
 ): Promise<void> => {
   const stop = new AbortController();
   const { end, output } = await within(
-    LIMIT,
+    SETUP_LIMIT,
     setupTimeout,
     shell.run(script, stop.signal),
     signal,
@@ -47,9 +52,9 @@ const runCommand = async (
   if (end !== 0) throw setupFailure(end, output);
 };
 
-/** `run` throws an InfrastructureError with the last line of a command that fails. */
+/** The setup's `run` throws an InfrastructureError with the last line of a command that fails. */
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
-  limit: LIMIT,
+  limit: SETUP_LIMIT,
   async run() {
     const { cluster, servers, copy, dump } = context;
     await using shell = await openShell(program, copy, (open) =>

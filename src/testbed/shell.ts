@@ -1,4 +1,8 @@
-/** Runs the user's shell commands beside the copies, with a copy's variables and placeholders. */
+/**
+ * Runs the user's shell commands, such as `--setup`, `--load` and `--verify`, from the main
+ * process. A command gets the same variables and placeholders (`{host}`, `{listen}`) as one
+ * instance (*copy*) of the user's program. Whatever it has started is ended with it.
+ */
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,6 +24,7 @@ import type { UsersProgram } from './copy-resources.ts';
 import { fillPlaceholders } from './drivers/placeholders.ts';
 import { environmentOfPrograms } from './environment.ts';
 
+/** The number of characters that are kept from the end of a command's output. */
 const KEPT_OUTPUT = 65_536;
 
 export interface ShellResult {
@@ -32,6 +37,7 @@ export interface ShellResult {
 export interface Shell extends AsyncDisposable {
   readonly variables: Readonly<Record<string, string>>;
   readonly servers: LockServers;
+  /** Replaces the placeholders in a text. */
   fill(text: string): string;
   /**
    * Everything that the script has started ends with it.
@@ -46,6 +52,7 @@ const runScript = async (
   signal: AbortSignal,
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
+  // All descendants inherit this mark, so that even a daemon can be found and ended.
   const mark = newMark();
   const child = spawn(
     '/bin/sh',
@@ -64,13 +71,17 @@ const runScript = async (
   const ended = once(child, 'exit', { signal }).finally(() =>
     endFamily({ mark, group: child.pid }, startedAt),
   );
-  const [[code, killer]] = await Promise.all([ended, once(child, 'close', { signal })]).finally(
-    () => signal.throwIfAborted(),
-  );
-  return { end: code ?? killer, output };
+  const [[code, endingSignal]] = await Promise.all([
+    ended,
+    once(child, 'close', { signal }),
+  ]).finally(() => signal.throwIfAborted());
+  return { end: code ?? endingSignal, output };
 };
 
-/** Relays on 127.0.0.1 in the place of the links, which may have faults. */
+/**
+ * Addresses that reach the servers without any fault. Plain relays on 127.0.0.1 take the place of
+ * the *links*, the proxies in which network faults act.
+ */
 export const withoutLinks = async (
   cluster: Cluster,
   servers: LockServers,
@@ -89,6 +100,7 @@ export const withoutLinks = async (
   };
 };
 
+/** `serversOf` chooses the addresses of the servers. What it opens is closed with the shell. */
 export const openShell = (
   { on, environment, lockName }: UsersProgram,
   copy: CopyAssignment,

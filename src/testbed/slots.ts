@@ -1,4 +1,8 @@
-/** Lets a limited number of tasks go on at once, in the order in which they asked. */
+/**
+ * A counting semaphore. It lets a limited number of tasks go on at once, in the order in which they
+ * asked. For example, it keeps parallel runs from starting more programs than the CPUs can serve.
+ */
+
 export class Slots {
   #free: number;
   readonly #urgent: (() => void)[] = [];
@@ -13,17 +17,21 @@ export class Slots {
   }
 
   /**
-   * Disposing of the result lets the next task go on. An urgent task does not queue behind others.
+   * Waits for a slot. Disposing of the result frees it. An urgent task goes before all that are
+   * not.
    */
   async take(isUrgent = false): Promise<Disposable> {
-    if (this.#free > 0) this.#free -= 1;
-    else
-      await new Promise<void>((resolve) => (isUrgent ? this.#urgent : this.#waiting).push(resolve));
-    let isOver = false;
+    if (this.#free > 0) {
+      this.#free -= 1;
+    } else {
+      const queue = isUrgent ? this.#urgent : this.#waiting;
+      await new Promise<void>((resolve) => queue.push(resolve));
+    }
+    let isFreed = false;
     return {
       [Symbol.dispose]: () => {
-        if (isOver) return;
-        isOver = true;
+        if (isFreed) return;
+        isFreed = true;
         const next = this.#urgent.shift() ?? this.#waiting.shift();
         if (next) next();
         else this.#free += 1;

@@ -1,6 +1,7 @@
 /**
- * What the test beds of one command share: Node.js processes, and slots to start. Programs and
- * modules of the user never outlive their run.
+ * What all runs of one command share, to save time: idle Node.js processes, limits on how much
+ * starts at once, and the dump of a slow `--setup`. Each run has a *test bed* of its own, with
+ * fresh servers. Programs and modules of the user never outlive their run.
  */
 
 import { NodeProcesses } from './node-processes.ts';
@@ -8,16 +9,18 @@ import { SetupDump } from './setup-dump.ts';
 import { Slots } from './slots.ts';
 
 export class TestbedPool implements AsyncDisposable {
+  /** Processes that each run one competitor for a built-in lock or a module. */
   readonly contenders = new NodeProcesses('main');
+  /** Processes that each start and watch all instances of the user's program in one run. */
   readonly supervisors = new NodeProcesses('supervisor');
   /**
-   * Starting needs the processors, though a start waits now and then. A run that has started mostly
-   * waits.
+   * Limits how many test beds start at once. A start needs a CPU most of the time, while a run that
+   * has started mostly waits.
    */
   readonly testbedStarts: Slots;
   /**
-   * More programs at once would be ready no sooner, and would delay every answer in the runs under
-   * way.
+   * Limits how many programs start at once. More would be ready no sooner, and would slow down the
+   * runs under way.
    */
   readonly programStarts: Slots;
   readonly setupDump = new SetupDump();

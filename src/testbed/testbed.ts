@@ -1,6 +1,11 @@
 /**
- * Servers behind Toxiproxy links, contenders, and their history: a run and a preflight both work on
- * a test bed.
+ * A *test bed* is everything that one run needs to be running: the servers, and the *contenders*,
+ * the processes that compete for the lock. Each contender reaches a server through the *tap*, a
+ * proxy that records requests, and then through a *link*, a Toxiproxy proxy in which network faults
+ * act.
+ *
+ * `open` starts all of it, `assign` tells the contenders what to do, and disposing ends it. A
+ * *copy* is an instance of the user's program. See README.md in this folder.
  */
 
 import { join } from 'node:path';
@@ -66,6 +71,7 @@ export class Testbed implements AsyncDisposable {
   readonly cluster: Cluster;
   readonly contenders: Contenders;
   readonly tap: Tap;
+  /** The HTTP servers behind `WORK_URL`, which a program calls in place of its real work. */
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
   readonly #copies = new Map<string, CopyAssignment | undefined>();
@@ -127,7 +133,7 @@ export class Testbed implements AsyncDisposable {
         doing?.('waiting for the end of --setup');
         const copy = await resources.create('setup');
         const log = join(options.logs, 'setup.log');
-        // Only a test of the data promises the data of `--setup`, and not a run of it.
+        // A test of the data needs only the data that `--setup` leaves, so a dump may replace it.
         const dump = hasInvariant(serviceOptionsOf(program.source))
           ? options.pool?.setupDump
           : undefined;
@@ -141,7 +147,7 @@ export class Testbed implements AsyncDisposable {
         };
         const setup = setupOf(program.source.setup, program, context);
         await setup.run();
-        // The server of `--data` keeps what the setup has made.
+        // The setup is repeated if all servers lose their data. That of `--data` never does.
         if (program.source.data === undefined) cluster.setup = setup;
       }
       const tap = await openTap(cluster, servers, {
@@ -208,8 +214,8 @@ export class Testbed implements AsyncDisposable {
   }
 
   /**
-   * A shell with the variables of a copy that has its assignment. `direct`: it reaches the servers
-   * past the tap and all faults.
+   * A shell with the variables of an instance that has its assignment. With `tapped` it reaches the
+   * servers as that instance does. With `direct` it bypasses the tap and all faults.
    */
   shellOf(name: string, way: 'tapped' | 'direct'): Promise<Shell> {
     const { program } = this.#options;

@@ -1,11 +1,13 @@
 /**
- * Turns a timeout into a value: an event that does not come in time makes the run inconclusive, but
- * does not end it.
+ * Turns a timeout into a value. A run often waits for an event, such as a process getting the lock.
+ * If that does not come in time, the run is inconclusive, but it must go on and clean up.
  */
+
 import { TooLateError } from '../model/errors.ts';
 
 /**
- * @returns `late` if `work` fails by a TooLateError; an abort and all other errors are thrown on
+ * @returns the result of `work`, or `late` if it fails with a TooLateError
+ * @throws the reason of an aborted signal, and every other error
  */
 export const unlessLate = async <T, const L>(
   work: Promise<T>,

@@ -1,4 +1,7 @@
-/** The servers that the user brings, which take the places of our independent ones. */
+/**
+ * Describes the servers that the user brings to a test, in place of the ones that the test starts
+ * by default. For example, `--server 'memcached -p {port}'` has each run start a Memcached.
+ */
 
 import { announcesLink, type ServerCommand } from '../servers/kinds/other/server-command.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
@@ -23,13 +26,19 @@ export const externalServersOf = (
   usersServers: UsersServers | undefined,
 ): readonly ExternalServer[] => (usersServers?.kind === 'external' ? usersServers.servers : []);
 
-/** The names of the servers with the role `other`, as `--env` and scenarios use them. */
+/**
+ * The names of the servers of an unknown kind, as placeholders in `--env` and scenarios use them.
+ */
 export const serverNamesOf = (usersServers: UsersServers | undefined): readonly string[] =>
   usersServers?.kind === 'external'
     ? usersServers.servers.flatMap(({ other }) => other?.name ?? [])
     : (usersServers?.servers.map(({ name }) => name) ?? []);
 
-/** Whether the servers send all contenders to the same links. */
+/**
+ * A *link* is a proxy in front of a server, in which network faults act. Usually each client has
+ * its own. But a server that announces the address of a link to its clients sends them all to the
+ * same one.
+ */
 export const sharesLinks = (usersServers: UsersServers | undefined): boolean =>
   usersServers?.kind === 'commands' &&
   [...usersServers.servers.map(({ command }) => command), usersServers.setup ?? ''].some(

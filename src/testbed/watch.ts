@@ -1,7 +1,10 @@
 /**
- * Follows the history while it is being written: it keeps the record of the run up to date, and
- * waits for events in the order of the file.
+ * Follows a run's *history*, the file with all its events, while several processes append to it. It
+ * keeps a `RunState` up to date, tells listeners of each event, and lets a step of a scenario wait
+ * for one, such as "c1 enters the critical section". Events are always handled in the order of the
+ * file.
  */
+
 import { RunState } from '../history/run-state.ts';
 import { TAP } from '../model/conversation.ts';
 import { TooLateError } from '../model/errors.ts';
@@ -11,8 +14,8 @@ import type { Millis } from '../model/time.ts';
 type Listener = (event: HistoryEvent) => void;
 
 /**
- * A long run may never set a mark. Of more events than twice this number, `next` no longer finds
- * the tap's and the oldest.
+ * Bounds the memory of a long run that never calls `mark`. At twice this number of events, the
+ * proxy's (the tap's) and the oldest are dropped, so `next` no longer finds them.
  */
 const KEPT_EVENTS = 50_000;
 
@@ -22,12 +25,12 @@ export class Watch {
    * does.
    */
   readonly run: RunState;
-  #lines = 0;
+  #lineCount = 0;
   readonly #read: () => HistoryEvent[];
   readonly #listeners = new Set<Listener>();
   /**
-   * The next event is the last. A listener may call `look`, and that call must go on in the order
-   * of the file.
+   * Events that were read and not yet handled, in reverse order. A listener may call `look`, and
+   * that inner call must go on in the order of the file.
    */
   #unread: HistoryEvent[] = [];
   #sinceMark: HistoryEvent[] = [];
@@ -48,7 +51,7 @@ export class Watch {
           .slice(-KEPT_EVENTS);
       }
       this.#sinceMark.push(event);
-      this.run.observe(event, ++this.#lines);
+      this.run.observe(event, ++this.#lineCount);
       for (const listener of this.#listeners) listener(event);
     }
   }
@@ -77,24 +80,24 @@ export class Watch {
   ): Promise<HistoryEvent> {
     signal.throwIfAborted();
     this.look();
-    const already = this.#sinceMark.find(wanted);
-    if (already) return already;
+    const earlier = this.#sinceMark.find(wanted);
+    if (earlier) return earlier;
     return new Promise((resolve, reject) => {
       const finish = (end: () => void): void => {
-        off();
+        stopListening();
         clearTimeout(timer);
         signal.removeEventListener('abort', abort);
         end();
       };
       const abort = (): void => finish(() => reject(signal.reason));
-      const off = this.onEvent((event) => {
+      const stopListening = this.onEvent((event) => {
         if (wanted(event)) finish(() => resolve(event));
       });
-      const late = (): void => {
+      const onTimeout = (): void => {
         this.look(); // an event may have been written, and not been reported yet
         finish(() => reject(new TooLateError(`not seen within ${limit} ms`)));
       };
-      const timer = setTimeout(late, limit);
+      const timer = setTimeout(onTimeout, limit);
       signal.addEventListener('abort', abort, { once: true });
     });
   }

@@ -1,5 +1,11 @@
 /**
- * Makes the finding of a broken invariant: its name, its remedy, and a proof that fits one screen.
+ * Turns a false answer of a user's invariant into a finding: the name of the bug, such as
+ * `data:race`, the advice, and a *proof*, which is a list of requests and faults that fits one
+ * screen. data-check.ts decides which answers get one.
+ *
+ * There is one function for each situation: calls that ran one after the other, a scenario of the
+ * lock, and a trial. In a trial, one request of a call was *held* back while another instance (the
+ * *rival*) made the same call. A *breach* is a named bug with its proof.
  */
 
 import { withoutBackground } from '../../history/background.ts';
@@ -25,6 +31,7 @@ import { changeLine, replyInWords } from '../duties/proof.ts';
 import {
   type CallMistake,
   doneAt,
+  type Interleaving,
   ignoredRefusal,
   isSurelyData,
   lateWrite,
@@ -36,18 +43,21 @@ const LONGEST_INVARIANT = 100;
 
 type Answer = EventOf<'verify'> & { readonly line: number };
 type DataBreach = Extract<BreachName, `data:${string}`>;
+/** Replaces the general title or advice of a bug. */
+type Wording = Partial<Pick<Breach, 'title' | 'advice'>>;
 
 const TOKEN_FROM_DATA =
   " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";
 const HEED_REFUSAL =
   'The store refused a stale write. Check how many rows that write has changed, and roll the whole call back if it is none.';
 
+/** `happened` is the first sentence of the finding. The invariant's answer ends the proof. */
 const findingFor = (
   name: DataBreach,
   answer: Answer,
   happened: string,
   lines: readonly ProofLine[],
-  more: Partial<Pick<Breach, 'title' | 'advice'>> = {},
+  wording: Wording = {},
 ): Finding => {
   const { at, line, output } = answer;
   const whole = answer.invariant.replaceAll(/\s+/g, ' ');
@@ -67,38 +77,35 @@ const findingFor = (
     to: at,
     lines: [...new Set(proof.map((one) => one.line))].toSorted((one, other) => one - other),
     counts: true,
-    breach: { name, advice: BREACHES[name].advice, ...more, proof, zero: from },
+    breach: { name, advice: BREACHES[name].advice, ...wording, proof, zero: from },
   };
 };
 
 /**
- * Repeated attempts show once. Of a long call, the remarked requests stay, then the writes, and the
- * reads of what is written.
+ * The lines of a proof for these requests. Repeated failed attempts are shown once. If there are
+ * too many requests, those with a remark are kept first, then the writes and the reads of what is
+ * written, then repeats, and last the other reads.
  */
 const requestLines = (
   requests: readonly Exchange[],
   remarks: ReadonlyMap<Exchange, string> = new Map(),
 ): ProofLine[] => {
-  const kinds = [
+  const groups = [
     ...grouped(requests, (one) =>
       hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
     ).values(),
   ];
-  const written = requests.filter((one) => useOf(one) === 'write').map(subjectOf);
+  const writtenSubjects = requests.filter((one) => useOf(one) === 'write').map(subjectOf);
   const rankOf = ([one]: readonly [Exchange, ...Exchange[]]): number => {
+    if (remarks.has(one)) return 0;
+    if (useOf(one) === 'read' && !writtenSubjects.includes(subjectOf(one))) return 3;
     const isRepeat = requests.some(
       (other) =>
         other.line < one.line && other.by === one.by && signatureOf(other) === signatureOf(one),
     );
-    return remarks.has(one)
-      ? 0
-      : useOf(one) === 'read' && !written.includes(subjectOf(one))
-        ? 3
-        : isRepeat
-          ? 2
-          : 1;
+    return isRepeat ? 2 : 1;
   };
-  const shown = kinds
+  const shown = groups
     .toSorted((one, other) => rankOf(one) - rankOf(other) || one[0].line - other[0].line)
     .slice(0, REQUESTS_SHOWN)
     .map(([request, ...repeats]) => {
@@ -118,7 +125,7 @@ const requestLines = (
       };
     });
   const last = shown.toSorted((one, other) => one.at - other.at).at(-1);
-  const omitted = kinds.length - shown.length;
+  const omitted = groups.length - shown.length;
   return last && omitted > 0
     ? [
         ...shown,
@@ -132,10 +139,14 @@ const requestLines = (
     : shown;
 };
 
+/** Removes quotes, table prefixes such as `"stock".`, and long lists of columns. */
 const withoutOrmNoise = (sql: string): string =>
   sql.replaceAll(/"\w+"\.|"/g, '').replace(/^SELECT .{40,}? FROM /, 'SELECT … FROM ');
 
-/** Without values, the text of a Redis command lacks its options. */
+/**
+ * Values are not recorded, so the text of a Redis command lacks its options. Its shape, such as
+ * `SET NX`, has them.
+ */
 const requestInWords = ({ text, shape, keys = [] }: Exchange): string =>
   keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape)
     ? `${shape} ${keys.join(' ')}`
@@ -151,6 +162,7 @@ const faultLines = ({ faults }: RunState, from: Nanos, to: Nanos): ProofLine[] =
       text: withoutOrmNoise(words),
     }));
 
+/** The invariant failed although the calls, which began at `from`, ran one after the other. */
 export const inTurnFinding = (
   answer: Answer,
   from: Nanos,
@@ -173,19 +185,16 @@ export const inTurnFinding = (
   };
 };
 
-/** Undefined if the history lacks the held request. */
-export const raceFinding = (
-  answer: Answer,
-  race: EventOf<'race'>,
-  run: RunState,
-): Finding | undefined => {
-  const { fault, from, at, releasedAt, rival: name, barrier, enteredAfter, isComplete } = race;
-  const held = run.traffic.exchange(race.request);
-  if (!held) return undefined;
-  // The first request of a loop's round was sent when the round before it ended.
-  const requestsOf = (copy: string, since: Nanos): Exchange[] =>
-    run.traffic
-      .sentBy(copy, 0, at)
+/** The requests that both calls of a trial sent to the data. */
+const interleavingOf = (
+  { fault, from, at, rival }: EventOf<'race'>,
+  held: Exchange,
+  { traffic }: RunState,
+): Interleaving => {
+  // Replies decide, since the first request of a loop's round was sent when the last round ended.
+  const requestsOf = (instance: string, since: Nanos): Exchange[] =>
+    traffic
+      .sentBy(instance, 0, at)
       .filter(
         (one) =>
           one === held || (isWork(one) && one.reply && one.reply.at >= since && one.reply.at <= at),
@@ -193,86 +202,109 @@ export const raceFinding = (
   const first = requestsOf(held.by, from).filter(
     ({ line }) => fault !== 'kill' || line <= held.line,
   );
-  const calls = { first, rival: withoutBackground(requestsOf(name, held.at)), held };
-  const ofHolder = first.flatMap(({ changes }) => changes);
+  return { first, rival: withoutBackground(requestsOf(rival, held.at)), held };
+};
+
+/** What went wrong in a trial. */
+interface Diagnosis {
+  readonly name: DataBreach;
+  readonly happened: string;
+  readonly remarks?: CallMistake['remarks'];
+  readonly wording?: Wording;
+}
+
+/** The first call went on after its lock had ended. `late` is its first write after that. */
+const staleHolder = (
+  { fault, rival }: EventOf<'race'>,
+  calls: Interleaving,
+  late: Exchange | undefined,
+): Diagnosis => {
+  const { held } = calls;
+  const writesData = late !== undefined && isSurelyData(late, calls);
+  const refused = writesData ? ignoredRefusal(calls, late) : undefined;
+  return {
+    name: 'data:stale-holder',
+    happened: `${held.by} lost its lock at ${requestInWords(held)}, ${rival} made the same call, and ${held.by} went on.`,
+    remarks: [
+      ...(late ? [[late, 'its lock has ended'] as const] : []),
+      ...(refused ? [[refused, 'refused, but the call goes on'] as const] : []),
+    ],
+    wording: {
+      ...(writesData && { title: 'It writes after its lock has ended' }),
+      ...(refused && { advice: HEED_REFUSAL }),
+      ...((fault === 'restart' || fault === 'failover') && {
+        advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
+      }),
+    },
+  };
+};
+
+/** `hasExpired`: a key of the first call expired while its request was held. */
+const diagnosisOf = (
+  race: EventOf<'race'>,
+  calls: Interleaving,
+  hasExpired: boolean,
+): Diagnosis => {
+  const { fault, rival, barrier, enteredAfter, isComplete } = race;
+  const victim = calls.held.by;
+  const request = requestInWords(calls.held);
+  if (fault === 'kill') {
+    return {
+      name: 'data:half-done',
+      happened: `${victim} was killed before ${request}, and ${rival} made the same call.`,
+    };
+  }
+  const lostLock =
+    enteredAfter !== undefined || (hasExpired && (fault === 'race' || barrier !== undefined));
+  const late = lateWrite(calls);
+  if (lostLock && (late || isComplete)) return staleHolder(race, calls, late);
+  if (fault !== 'race' && !isComplete) {
+    return {
+      name: 'data:half-done',
+      happened: `${victim} was held up at ${request}, and did not finish its call.`,
+    };
+  }
+  const { remarks = [], ...wording } = mistakeOfRace(calls) ?? {};
+  return {
+    name: 'data:race',
+    happened: `${rival} made the same call while ${victim}'s ${request} was under way.`,
+    remarks,
+    wording,
+  };
+};
+
+/** The finding of a trial. Undefined if the history lacks the held request. */
+export const raceFinding = (
+  answer: Answer,
+  race: EventOf<'race'>,
+  run: RunState,
+): Finding | undefined => {
+  const { fault, from, at, releasedAt } = race;
+  const held = run.traffic.exchange(race.request);
+  if (!held) return undefined;
+  const calls = interleavingOf(race, held, run);
+  const changesOfFirstCall = calls.first.flatMap(({ changes }) => changes);
   const expiry = run.entries.all.find(
     ({ created, ended }) =>
-      ofHolder.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
+      changesOfFirstCall.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
   )?.ended;
-  const lostLock =
-    enteredAfter !== undefined ||
-    (expiry !== undefined && (fault === 'race' || barrier !== undefined));
-  const late = lateWrite(calls);
-  const refused = late && isSurelyData(late, calls) ? ignoredRefusal(calls, late) : undefined;
-  const mistake = mistakeOfRace(calls);
-  const request = requestInWords(held);
+  const diagnosis = diagnosisOf(race, calls, expiry !== undefined);
 
-  const conclude = (
-    breach: DataBreach,
-    happened: string,
-    remarks: CallMistake['remarks'],
-    more?: Parameters<typeof findingFor>[4],
-  ): Finding => {
-    const ofHeld =
-      fault === 'kill' ? 'never arrives' : `held back for ${span(held.at, releasedAt)}`;
-    const all = new Map([
-      ...remarks,
-      [held, [ofHeld, new Map(remarks).get(held)].filter(Boolean).join(', ')],
-    ]);
-    const events = [...faultLines(run, from, at), ...(expiry ? [changeLine(expiry)] : [])];
-    return findingFor(
-      breach,
-      answer,
-      happened,
-      [...requestLines([...first, ...calls.rival], all), ...events],
-      more,
-    );
-  };
-  if (fault === 'kill') {
-    return conclude(
-      'data:half-done',
-      `${held.by} was killed before ${request}, and ${name} made the same call.`,
-      [],
-    );
-  }
-  if (lostLock && (late || isComplete)) {
-    return conclude(
-      'data:stale-holder',
-      `${held.by} lost its lock at ${request}, ${name} made the same call, and ${held.by} went on.`,
-      late
-        ? [
-            [late, 'its lock has ended'],
-            ...(refused ? [[refused, 'refused, but the call goes on'] as const] : []),
-          ]
-        : [],
-      {
-        ...(late && isSurelyData(late, calls) && { title: 'It writes after its lock has ended' }),
-        ...(refused && { advice: HEED_REFUSAL }),
-        ...((fault === 'restart' || fault === 'failover') && {
-          advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
-        }),
-      },
-    );
-  }
-  if (fault !== 'race' && !isComplete) {
-    return conclude(
-      'data:half-done',
-      `${held.by} was held up at ${request}, and did not finish its call.`,
-      [],
-    );
-  }
-  const { remarks = [], ...remedy } = mistake ?? {};
-  return conclude(
-    'data:race',
-    `${name} made the same call while ${held.by}'s ${request} was under way.`,
-    remarks,
-    remedy,
-  );
+  const remarks = new Map(diagnosis.remarks);
+  const delay = fault === 'kill' ? 'never arrives' : `held back for ${span(held.at, releasedAt)}`;
+  remarks.set(held, [delay, remarks.get(held)].filter(Boolean).join(', '));
+  const lines = [
+    ...requestLines([...calls.first, ...calls.rival], remarks),
+    ...faultLines(run, from, at),
+    ...(expiry ? [changeLine(expiry)] : []),
+  ];
+  return findingFor(diagnosis.name, answer, diagnosis.happened, lines, diagnosis.wording);
 };
 
 /**
- * After a scenario, its faults and its overlaps name the failure. Undefined if a server's loss of
- * writes may explain it.
+ * The finding after a scenario of the lock. Its faults, and whether two holders overlapped, decide
+ * the name of the bug. Undefined if the test made a server lose writes, which may explain the
+ * failure.
  */
 export const scenarioFinding = (
   answer: Answer,
@@ -285,6 +317,7 @@ export const scenarioFinding = (
     ({ losesKeys, cutsReplication, movesNodeClock }) =>
       losesKeys || cutsReplication || movesNodeClock,
   );
+  // With `isApart`, the data has a server of its own, which no fault hits.
   if (losesWrites && !(overlap && run.begin.data?.isApart)) return undefined;
   const lines = faultLines(run, 0, answer.at);
   if (overlap && (effects.length > 0 || run.begin.longWork)) {
@@ -296,10 +329,11 @@ export const scenarioFinding = (
     };
     return findingFor('data:stale-holder', answer, overlap.text, [...lines, entry]);
   }
-  return effects.some(
+  const interruptsWork = effects.some(
     ({ killsContender, losesRequests, closesConnections }) =>
       killsContender || losesRequests || closesConnections,
-  )
+  );
+  return interruptsWork
     ? findingFor('data:half-done', answer, 'A fault interrupted a copy at work.', lines)
     : findingFor('data:race', answer, 'Several copies worked, and none was interrupted.', lines);
 };

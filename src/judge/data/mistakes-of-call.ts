@@ -1,12 +1,22 @@
-/** Names the mistake behind a race or a stale holder, where the requests of both calls prove it. */
+/**
+ * Names the programming mistake behind a broken invariant, where the recorded requests prove it.
+ *
+ * In a trial, the test holds back one request of a call of the application, while a second instance
+ * (the *rival*) makes the same call. From the order of their requests, this file recognises three
+ * mistakes: the instances lock different keys, release the lock before they commit, or read before
+ * they lock. It also finds the write of a holder that went on after its lock had ended.
+ */
+
 import { hasSucceeded, locksIn, subjectOf, useOf } from '../../history/call-requests.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Nanos } from '../../model/time.ts';
 
+/** The requests of the two calls of a trial. */
 export interface Interleaving {
   /** The requests of the call that was held. */
   readonly first: readonly Exchange[];
   readonly rival: readonly Exchange[];
+  /** The request of `first` that was held back. */
   readonly held: Exchange;
 }
 
@@ -17,14 +27,18 @@ export interface CallMistake {
   readonly remarks: readonly (readonly [Exchange, string])[];
 }
 
-/** When it had certainly taken effect. A held or blocked request does so long after it was sent. */
+/**
+ * When a request had certainly taken effect. A held or blocked request does so long after it was
+ * sent.
+ */
 export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 
+/** Whether both requests are about the same table or key, on the same server. */
 const isSameSubject = (one: Exchange, other: Exchange): boolean =>
   one.node === other.node && subjectOf(one) !== undefined && subjectOf(one) === subjectOf(other);
 
 /** The successful writes of a call, without those of its locks. */
-export const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
+const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
   const locks = locksIn(requests);
   return requests.filter(
     (one) =>
@@ -46,15 +60,15 @@ const commitOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
     )) ||
   write;
 
-/** Each is tried with both calls in the place of the first. */
+/** Looks for one mistake in the requests of the call `own`. Each rule is tried both ways round. */
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
 
 const differentKeys: Rule = (own, other) => {
   const locks = locksIn(own);
-  const others = locksIn(other);
+  const otherLocks = locksIn(other);
   const [lock] = locks;
-  const [another] = others;
-  if (!lock || !another || locks.some(({ key }) => others.some((one) => one.key === key))) {
+  const [otherLock] = otherLocks;
+  if (!lock || !otherLock || locks.some(({ key }) => otherLocks.some((one) => one.key === key))) {
     return [];
   }
   return [
@@ -64,7 +78,7 @@ const differentKeys: Rule = (own, other) => {
         'Build the key only from the identity of the data that it guards. Leave out whatever names a process, a host or a request.',
       remarks: [
         [lock.acquire, 'one key'],
-        [another.acquire, 'another key'],
+        [otherLock.acquire, 'another key'],
       ],
     },
   ];
@@ -102,11 +116,11 @@ const readBeforeLock: Rule = (own, other) =>
       const read = readsOf(write, own).find(
         (one) => one.line < acquire.line && doneAt(one) < doneAt(commitOf(write, other)),
       );
-      const next = dataWrites(own).find(({ line }) => line > acquire.line);
+      const nextWrite = dataWrites(own).find(({ line }) => line > acquire.line);
       const readsAgain = readsOf(write, own).some(
-        ({ line }) => line > acquire.line && line < (next?.line ?? 0),
+        ({ line }) => line > acquire.line && line < (nextWrite?.line ?? 0),
       );
-      if (!read || !next || readsAgain || write.at > doneAt(acquire)) return [];
+      if (!read || !nextWrite || readsAgain || write.at > doneAt(acquire)) return [];
       return [
         {
           title: 'It reads before it locks',
@@ -122,6 +136,7 @@ const readBeforeLock: Rule = (own, other) =>
     }),
   );
 
+/** Undefined if the requests prove none of the known mistakes. */
 export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | undefined =>
   [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [
     ...rule(first, rival),
@@ -129,24 +144,27 @@ export const mistakeOfRace = ({ first, rival }: Interleaving): CallMistake | und
   ])[0];
 
 /**
- * A table in which the rival's write was refused may hold the lock, so a write to it may be the
- * release.
+ * Whether this write certainly changes data, and not the lock. A table in which the rival's write
+ * was refused may hold the lock, so a write to it may be the release.
  */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
   useOf(write) !== 'unknown' &&
   !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
 
-/** The first write of the held call that took effect after the hold. */
+/** The first write of the first call that took effect after its request was let go. */
 export const lateWrite = ({ first, held }: Interleaving): Exchange | undefined => {
-  const write = dataWrites(first).map((one) => (one.line < held.line ? commitOf(one, first) : one));
-  const ofLocks = locksIn(first).map(({ release }) => release);
-  const unread = first.filter((one) => useOf(one) === 'unknown' && !ofLocks.includes(one));
-  return [...write, ...unread].find((one) => one.line >= held.line && hasSucceeded(one));
+  // A write before the held request takes effect only with its commit, which may come after it.
+  const writes = dataWrites(first).map((one) =>
+    one.line < held.line ? commitOf(one, first) : one,
+  );
+  const releases = locksIn(first).map(({ release }) => release);
+  const ofUnknownUse = first.filter((one) => useOf(one) === 'unknown' && !releases.includes(one));
+  return [...writes, ...ofUnknownUse].find((one) => one.line >= held.line && hasSucceeded(one));
 };
 
 /**
- * A conditional write that worked for the rival and changed nothing for the held call, which went
- * on to `late`.
+ * A conditional write, such as one with a fencing token, that worked for the rival and changed
+ * nothing for the first call. That call ignored the refusal, and went on to the write `late`.
  */
 export const ignoredRefusal = (
   { first, rival, held }: Interleaving,

@@ -1,7 +1,12 @@
 /**
- * One asker of a contender, with its own lines and gates. The first has the contender's name, and
- * the second is called `c1/2`.
+ * An *asker* is one thread or job of a contender, a process that competes for the lock. Most
+ * contenders have one, which has the contender's name, such as `c1`. A second is called `c1/2`, and
+ * shows whether the lock also keeps two threads of one process apart.
+ *
+ * Each asker writes its own lines into the run's history, and has its own *gates*: the points at
+ * which the test can make it wait.
  */
+
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Cancellable } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
@@ -12,7 +17,7 @@ import { Recorder } from './recorder.ts';
 import type { Suspension } from './suspension.ts';
 
 interface AskersRun {
-  /** Called after each line. */
+  /** Tells the main process that the history has a new line. */
   readonly reportLines: () => void;
   readonly suspension: Suspension;
 }
@@ -21,7 +26,7 @@ export class Asker implements Disposable {
   readonly name: string;
   readonly recorder: Recorder;
   readonly gates: Gates;
-  /** Set once it has connected. */
+  /** Undefined until the contender has connected. */
   lock: Lock | undefined;
   readonly #writer: HistoryWriter;
   readonly #key: string;
@@ -40,7 +45,10 @@ export class Asker implements Disposable {
     if (waiting.includes(name)) this.gates.close('acquire');
   }
 
-  /** @returns whether there was something to cancel */
+  /**
+   * Cancels its pending acquire or release.
+   * @returns whether there was something to cancel
+   */
   cancel(operation: Cancellable | undefined): boolean {
     return (
       this.lock?.cancel?.(operation, (f) =>

@@ -1,24 +1,40 @@
-/** The behaviour of one contender: the workload, changed by its role. */
+/**
+ * How one contender, a process that competes for the lock, behaves in its loop. A scenario has
+ * settings for all contenders, and may give single ones a *role* that overrides them. For example,
+ * `c1` may hold the lock for longer than its lease. Each `Range` is a span of milliseconds, from
+ * which a time is drawn at random.
+ */
 
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { ContenderSettings, Extension, Range } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
 export interface Behaviour {
+  /** How long it stays in the critical section. */
   readonly hold: Range;
-  /** The hold time once the recovery has begun: then the lock only has to work again. */
+  /**
+   * The same during the *recovery*, the last phase of a run, in which the lock only has to work
+   * again.
+   */
   readonly recoveryHold: Range;
+  /** The pause after a release. */
   readonly think: Range;
+  /** The pause after a refusal. */
   readonly retry: Range;
-  /** `Infinity`: no limit. */
+  /** How often it tries to acquire before the recovery. `Infinity` means no limit. */
   readonly attempts: number;
+  /** How it extends its lease. Undefined if it does not. */
   readonly extend: Extension | undefined;
-  /** Whether its lock connects only when its gate opens. */
+  /** It connects to the servers only when the test first lets it acquire. */
   readonly late: boolean;
+  /** What the lock promises, such as one holder or several. */
   readonly contract: Contract;
   /** It is a reader of a read-write lock. */
   readonly shared: boolean;
-  /** It attempts once in each period, this long after its start. */
+  /**
+   * For work that is due once in each period: it makes its attempt this long after the period's
+   * start.
+   */
   readonly timer: Millis | undefined;
 }
 

@@ -1,6 +1,11 @@
 /**
- * Sends a message to the conductor. Resolves when it is written: if this process ended earlier, a
- * message in a full channel would be lost.
+ * The IPC channel from a child process, such as a competitor for the lock, to the main process of
+ * redlock-chaos (the *conductor*).
+ */
+
+/**
+ * Resolves when the message is written. Await that before this process ends, or a message in a full
+ * channel is lost. Without a conductor, the message is dropped.
  */
 export const tellConductor = <Message extends object>(message: Message): Promise<void> =>
   new Promise((written) => {

@@ -1,7 +1,12 @@
 /**
- * Steps the wall clock of a contender when a fault says so. Node loads it before everything else,
- * so that all libraries find this `Date`.
+ * Replaces `Date` in a contender, a Node.js process that competes for the lock, so that a fault can
+ * make its wall clock jump. Each reading adds the offset from the file that REDLOCK_CHAOS_KNOBS
+ * names, and the fault writes into that file.
+ *
+ * Node loads this with `--import`, before everything else, so that all lock libraries find this
+ * `Date`.
  */
+
 import { openSync, readSync } from 'node:fs';
 import { leadIn } from './clock-lead.ts';
 

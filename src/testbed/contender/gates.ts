@@ -1,12 +1,24 @@
-/** Gates: points in a contender's loop at which the nemesis can make it wait. */
+/**
+ * *Gates* are the points at which a scenario can make a contender, a process that competes for the
+ * lock, wait. The gate `acquire` comes before each attempt, and the gate `exit` before it leaves
+ * the critical section.
+ *
+ * For example, a scenario closes the exit gate of `c1`, so that its fault certainly hits a holder,
+ * and then opens the acquire gate of `c2`. Each wait is recorded in the run's history.
+ */
+
 import type { GateLine, GateName } from '../../model/event.ts';
 import type { Millis } from '../../model/time.ts';
 
+interface ClosedGate {
+  /** The longest wait at it. Undefined if there is no limit. */
+  readonly atMost: Millis | undefined;
+  readonly open: () => void;
+  readonly opened: Promise<void>;
+}
+
 export class Gates {
-  readonly #closed = new Map<
-    GateName,
-    { readonly atMost: Millis | undefined; open: () => void; readonly opened: Promise<void> }
-  >();
+  readonly #closed = new Map<GateName, ClosedGate>();
   readonly #record: (line: GateLine) => void;
   readonly #running: () => Promise<void>;
 
@@ -46,14 +58,14 @@ export class Gates {
     const timedOut = new Promise<void>((resolve) => {
       if (closed.atMost !== undefined) timer = setTimeout(resolve, closed.atMost);
     });
-    let leave = (): void => {};
+    let abandon = (): void => {};
     const abandoned = new Promise<void>((resolve) => {
-      leave = resolve;
-      signal?.addEventListener('abort', leave, { once: true });
+      abandon = resolve;
+      signal?.addEventListener('abort', abandon, { once: true });
       if (signal?.aborted) resolve();
     });
     await Promise.race([closed.opened, timedOut, abandoned]).then(this.#running);
-    signal?.removeEventListener('abort', leave);
+    signal?.removeEventListener('abort', abandon);
     clearTimeout(timer);
     this.#record({ type: 'gate', gate, state: 'passed', ...(signal?.aborted && { early: true }) });
   }

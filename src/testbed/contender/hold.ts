@@ -1,11 +1,22 @@
 /**
- * Records one hold, from `enter` to `exit`, and knows how it ends. The holder of a built-in lock is
- * the contender, which leaves when its time is up. A lock may also report that it is lost, and a
- * program may leave by itself.
+ * Records one *hold*, a stay in the critical section, as the lines `enter` and `exit` of the run's
+ * history. Two holds that overlap are the failure that the test looks for, so `exit` must say how
+ * the hold really ended.
+ *
+ * With a built-in lock, the test's own loop is the holder, and leaves when its time is up. A user's
+ * lock may also report that it is lost, and a user's program may leave by itself.
  */
+
 import type { HolderStatus } from '../../model/lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Recorder } from './recorder.ts';
+
+/** The field of the `exit` line that says what was unusual about it, if anything was. */
+const causeOfExit = (left: boolean, lost: boolean, leaseEnd: Nanos) => {
+  if (left) return { left };
+  if (lost) return { lost };
+  return Number.isFinite(leaseEnd) ? { leaseEnd } : {};
+};
 
 export class ActiveHold {
   readonly #recorder: Recorder;
@@ -13,7 +24,10 @@ export class ActiveHold {
   readonly #holder: HolderStatus | undefined;
   #isOpen = true;
 
-  /** Writes `enter`. `op`: that of the acquire. */
+  /**
+   * Writes `enter`. `op` is the number of the acquire. `holder` is undefined if the lock reports
+   * nothing about its holder.
+   */
   constructor(
     recorder: Recorder,
     op: number,
@@ -66,7 +80,7 @@ export class ActiveHold {
   }
 
   /**
-   * Writes `exit`. `leaseEnd`: of a holder that has outlasted its lease.
+   * Writes `exit`. `leaseEnd` is given for a holder that has outlasted its lease.
    * @returns whether a program has left by itself
    */
   async exit(leaseEnd: Nanos = Number.POSITIVE_INFINITY): Promise<boolean> {
@@ -74,8 +88,7 @@ export class ActiveHold {
     const left = await this.#hasLeft();
     this.#isOpen = false;
     this.#recorder.recordIfInside = undefined;
-    const how = left ? { left } : lost ? { lost } : Number.isFinite(leaseEnd) && { leaseEnd };
-    this.#recorder.record({ type: 'exit', ...this.#line, ...how });
+    this.#recorder.record({ type: 'exit', ...this.#line, ...causeOfExit(left, lost, leaseEnd) });
     return left;
   }
 

@@ -1,6 +1,7 @@
 /**
- * Keeps one instance of a service running, as a process supervisor would, and does nothing else.
- * It serves runs in which the test makes every call to the service itself.
+ * Keeps one instance of the user's service running, as systemd would, and does nothing else. It
+ * serves the test of the data, in which the main process makes every call to the service itself.
+ * Each end of the service is recorded in the run's history.
  */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
@@ -10,7 +11,10 @@ import { EndedError } from '../drivers/driver.ts';
 import type { Assignment } from './protocol.ts';
 import { RERUN_PAUSE, type ServiceContext, slowDownRestarts } from './run-service.ts';
 
-/** The instance starts when its acquire gate opens. Resolves when the contender must stop. */
+/**
+ * The instance starts when the test opens its `acquire` gate, a point at which it can be made to
+ * wait. Resolves when the run tells it to stop.
+ */
 export const keepRunning = async (
   assignment: Assignment,
   program: CustomLockAssignment,

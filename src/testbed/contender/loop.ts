@@ -1,4 +1,13 @@
-/** A contender's loop: acquire, enter, read, hold, write, exit, release, pause, and again. */
+/**
+ * The loop of a contender, a process that competes for the lock: acquire, enter, read, wait, write,
+ * exit, release, pause, and again. Every step goes into the run's history, from which the judge
+ * decides later. An operation gets an `invoke` line, and then `ok`, `fail`, or `info` if its
+ * outcome is unknown.
+ *
+ * The read and the write go to a *resource* that the lock protects, so that an overlap of two
+ * holders shows as a lost update. That is usually the *ledger*, a Redis of the test. A *gate* is a
+ * point at which a scenario can make the loop wait.
+ */
 
 import { pause } from '../../model/deadline.ts';
 import { messageOf, UsageError } from '../../model/errors.ts';
@@ -23,7 +32,8 @@ import { untilTick } from './period-timer.ts';
 import type { Recorder } from './recorder.ts';
 
 /**
- * A read that takes longer was held up, by a pause for example. It says nothing about the write.
+ * The time of the write is estimated from that of the read, up to this limit. A slower read was
+ * held up, for example by a pause, and says nothing about the write.
  */
 const LONGEST_WRITE: Millis = 50;
 
@@ -47,7 +57,10 @@ export interface LoopOptions {
    */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
-  /** Resolves when no fault stops the contender. Every wait ends with it. */
+  /**
+   * Resolves when no fault stops the contender. Every wait is followed by it, so that the loop
+   * stands still during a pause.
+   */
   readonly running: () => Promise<void>;
   /** Aborts when the contender must finish. */
   readonly stop: AbortSignal;
@@ -63,6 +76,7 @@ interface GrantedLock {
   readonly shared: true | undefined;
   /** The latest possible end of the lease at the time of the grant. */
   readonly latestEnd: Nanos | undefined;
+  /** When the holder entered. */
   readonly since: Nanos;
 }
 
@@ -74,8 +88,9 @@ type ResourceAnswer = Stored | Refused | Unanswered;
 
 export class Loop {
   readonly #options: LoopOptions;
+  /** The number of the latest operation. */
   #op = 0;
-  #rested = false;
+  #hasAwaitedRecovery = false;
   #isRecovering = false;
   /** A write in the transaction that holds the lock. The release shows whether it was stored. */
   #uncommitted: { readonly op: number; readonly replaced: string } | undefined;
@@ -90,7 +105,7 @@ export class Loop {
   async run(): Promise<void> {
     const { gates, behaviour, lock, random, running, stop } = this.#options;
     for (let attempt = 1; !stop.aborted; attempt += 1) {
-      if (attempt > behaviour.attempts) await this.#rest();
+      if (attempt > behaviour.attempts) await this.#awaitRecovery();
       await lock.lockRequested?.(stop).finally(running);
       await gates.pass('acquire');
       await this.#awaitTimer(attempt);
@@ -105,6 +120,7 @@ export class Loop {
     return pause(duration, signal).then(this.#options.running, this.#options.running);
   }
 
+  /** If the work is due once in each period, waits for the next one, as cron would. */
   async #awaitTimer(attempt: number): Promise<void> {
     const { behaviour, clock, stop } = this.#options;
     const { contract, timer } = behaviour;
@@ -132,9 +148,9 @@ export class Loop {
   async #attemptChange(): Promise<boolean> {
     const { behaviour, key, lock, random, stop } = this.#options;
     const op = this.#invoke('acquire');
-    const version = await lock.acquire(key, stop).catch(threw);
+    const version = await lock.acquire(key, stop).catch(unknownOutcome);
     if (version.outcome !== 'granted') {
-      this.#record(op, 'acquire', version);
+      this.#recordFailure(op, 'acquire', version);
       return false;
     }
     let answer = await this.#read(version);
@@ -142,26 +158,27 @@ export class Loop {
       await pause(draw(random, behaviour.hold));
       answer = await this.#write(answer.value, version);
     }
-    if (answer.outcome === 'done') this.#granted(op, version);
-    else this.#record(op, 'acquire', answer);
+    if (answer.outcome === 'done') this.#recordGrant(op, version);
+    else this.#recordFailure(op, 'acquire', answer);
     return answer.outcome === 'done';
   }
 
   /** All attempts are used up: waits until the recovery begins. */
-  async #rest(): Promise<void> {
+  async #awaitRecovery(): Promise<void> {
     const { recorder, recovery } = this.#options;
-    if (this.#rested) return;
-    this.#rested = true;
+    if (this.#hasAwaitedRecovery) return;
+    this.#hasAwaitedRecovery = true;
     recorder.record({ type: 'gate', gate: 'acquire', state: 'waiting' });
     await recovery;
     recorder.record({ type: 'gate', gate: 'acquire', state: 'passed' });
   }
 
+  /** @returns undefined if the lock was refused, or did not answer */
   async #acquire(): Promise<GrantedLock | undefined> {
     const { behaviour, clock, lock, running, stop, key } = this.#options;
     for (;;) {
       const op = this.#invoke('acquire', behaviour.shared ? { shared: true } : {});
-      const outcome = await lock.acquire(key, stop).catch(threw).finally(running);
+      const outcome = await lock.acquire(key, stop).catch(unknownOutcome).finally(running);
       if (outcome.outcome === 'granted') {
         const {
           token,
@@ -173,7 +190,7 @@ export class Loop {
           enteredAt = clock.now(),
         } = outcome;
         if (unknownLease === undefined) {
-          this.#granted(op, outcome);
+          this.#recordGrant(op, outcome);
         } else {
           this.#options.recorder.record({
             type: 'info',
@@ -194,7 +211,7 @@ export class Loop {
           since: enteredAt,
         };
       }
-      this.#record(op, 'acquire', outcome);
+      this.#recordFailure(op, 'acquire', outcome);
       // A lock that keeps waiting may be granted at any moment, even when the run ends.
       if (outcome.outcome !== 'refused' || !outcome.waits) return undefined;
     }
@@ -208,7 +225,7 @@ export class Loop {
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
     const { clock, recorder, running, key, ttl } = this.#options;
     const hold = new ActiveHold(recorder, grant.op, key, grant.holder, grant.shared);
-    hold.onRenewal(() => this.#renewalReported(grant.token));
+    hold.onRenewal(() => this.#recordRenewal(grant.token));
     const readStarted = clock.now();
     const read = await this.#read(grant);
     const readEnded = clock.now();
@@ -249,8 +266,9 @@ export class Loop {
   }
 
   /**
-   * A writer stores its update. All others read again, which also proves that they are still
-   * inside. A reader must find the same value, and the jobs of two periods share no data.
+   * A writer stores its update. Other holders (readers, holders of a semaphore, and periodic jobs)
+   * only read again, which also proves that they are still inside. `basis` is the value that was
+   * read first.
    */
   async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
     const { behaviour, ledger, resource, who } = this.#options;
@@ -263,7 +281,7 @@ export class Loop {
     const { behaviour, recorder, key, ledger, lock, resource, who } = this.#options;
     const op = this.#invoke('read');
     const answer = lock.resource
-      ? await lock.resource.read(key, token).catch(threw)
+      ? await lock.resource.read(key, token).catch(unknownOutcome)
       : answerOf(
           fencing,
           await (behaviour.contract.permits
@@ -274,7 +292,7 @@ export class Loop {
     if (answer.outcome === 'done') {
       recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
     } else {
-      this.#notStored(op, 'read', answer);
+      this.#recordFailedAccess(op, 'read', answer);
     }
     return answer;
   }
@@ -284,25 +302,29 @@ export class Loop {
     const value = `${who}/${this.#op + 1}`;
     const op = this.#invoke('write', { value, basis });
     const answer = lock.resource
-      ? await lock.resource.write(key, token, value).catch(threw)
+      ? await lock.resource.write(key, token, value).catch(unknownOutcome)
       : answerOf(fencing, await ledger.write(resource, value, fencing));
     await this.#options.running();
     if (answer.outcome !== 'done') {
-      this.#notStored(op, 'write', answer);
+      this.#recordFailedAccess(op, 'write', answer);
     } else if (lock.resource && !lock.resource.compares) {
       this.#uncommitted = { op, replaced: answer.value };
     } else {
-      this.#stored(op, answer.value);
+      this.#recordWrite(op, answer.value);
     }
     return answer;
   }
 
-  #stored(op: number, replaced: string): void {
+  #recordWrite(op: number, replaced: string): void {
     const { recorder, key } = this.#options;
     recorder.record({ type: 'ok', op, f: 'write', key, replaced });
   }
 
-  #notStored(op: number, f: 'read' | 'write', { outcome, reason }: Refused | Unanswered): void {
+  #recordFailedAccess(
+    op: number,
+    f: 'read' | 'write',
+    { outcome, reason }: Refused | Unanswered,
+  ): void {
     const { recorder, key } = this.#options;
     recorder.record({ type: outcome === 'unknown' ? 'info' : 'fail', op, f, key, reason });
   }
@@ -311,8 +333,8 @@ export class Loop {
     if (!this.#uncommitted) return;
     const { op, replaced } = this.#uncommitted;
     this.#uncommitted = undefined;
-    if (released.outcome === 'done') this.#stored(op, replaced);
-    else this.#notStored(op, 'write', released);
+    if (released.outcome === 'done') this.#recordWrite(op, replaced);
+    else this.#recordFailedAccess(op, 'write', released);
   }
 
   /**
@@ -337,7 +359,7 @@ export class Loop {
   async #extend(extend: NonNullable<Lock['extend']>, token: string): Promise<boolean> {
     const { recorder, key } = this.#options;
     const op = this.#invoke('extend', { token });
-    const outcome = await extend(key, token).catch(threw);
+    const outcome = await extend(key, token).catch(unknownOutcome);
     if (outcome.outcome === 'done') {
       const { until, answers } = outcome;
       recorder.record({
@@ -349,20 +371,20 @@ export class Loop {
         answers,
       });
     } else {
-      this.#record(op, 'extend', outcome);
+      this.#recordFailure(op, 'extend', outcome);
     }
     return outcome.outcome === 'done';
   }
 
-  #renewalReported(token: string): void {
+  #recordRenewal(token: string): void {
     const { recorder, key } = this.#options;
     const op = this.#invoke('extend', { token, reported: true });
     recorder.record({ type: 'ok', op, f: 'extend', key, answers: [] });
   }
 
   /**
-   * Undefined for a lock that reports its renewals, and for one whose lease was not seen on the
-   * servers.
+   * Follows the lease on the servers. Undefined for a lock that reports its renewals, and for one
+   * whose lease was not seen there.
    */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
     const { lock, recorder, running, key, clock } = this.#options;
@@ -383,18 +405,22 @@ export class Loop {
   async #release(token: string): Promise<void> {
     const { lock, recorder, key } = this.#options;
     const op = this.#invoke('release', { token });
-    const outcome = await lock.release(key, token).catch(threw).finally(this.#options.running);
+    const outcome = await lock
+      .release(key, token)
+      .catch(unknownOutcome)
+      .finally(this.#options.running);
     this.#recordCommit(outcome);
     if (outcome.outcome === 'done') {
       recorder.record({ type: 'ok', op, f: 'release', key, answers: outcome.answers });
     } else {
-      this.#record(op, 'release', outcome);
+      this.#recordFailure(op, 'release', outcome);
     }
   }
 
+  /** Records the start of the operation `f`, and returns its number. */
   #invoke(
     f: OperationKind,
-    more: Pick<
+    details: Pick<
       EventOf<'invoke'>,
       'token' | 'shared' | 'seen' | 'reported' | 'value' | 'basis'
     > = {},
@@ -405,12 +431,12 @@ export class Loop {
       op: this.#op,
       f,
       key: this.#options.key,
-      ...more,
+      ...details,
     });
     return this.#op;
   }
 
-  #granted(op: number, { token, start, until, fencing, answers }: Granted): void {
+  #recordGrant(op: number, { token, start, until, fencing, answers }: Granted): void {
     this.#options.recorder.record({
       type: 'ok',
       op,
@@ -424,7 +450,7 @@ export class Loop {
     });
   }
 
-  #record(op: number, f: OperationKind, result: Refused | Unanswered): void {
+  #recordFailure(op: number, f: OperationKind, result: Refused | Unanswered): void {
     const { reason, answers } = result;
     const fields = { op, f, key: this.#options.key, reason, answers };
     if (result.outcome === 'unknown') {
@@ -452,7 +478,7 @@ const answerOf = (token: string | undefined, answer: LedgerAnswer): ResourceAnsw
         answers: [],
       };
 
-const threw = (error: unknown): Unanswered => ({
+const unknownOutcome = (error: unknown): Unanswered => ({
   outcome: 'unknown',
   reason: `the lock threw: ${messageOf(error)}`,
   answers: [],

@@ -1,7 +1,11 @@
 /**
- * The process of a contender whose lock runs inside it: a built-in lock, or a module. The conductor
- * starts it. It ends on request, or when the conductor is gone. If nothing is left of a run in it,
- * it stays for another one.
+ * The entry point of a *contender*, a Node.js process that competes for the lock. It is used when
+ * the lock runs inside it: a built-in lock, or a user's module. For a user's program, see
+ * supervisor.ts.
+ *
+ * The main process (the *conductor*) forks it, and sends it an assignment and further messages. It
+ * ends on request, or when the conductor is gone. If nothing is left of a run in it, it stays for
+ * another one.
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
@@ -19,6 +23,7 @@ const newRun = (): Run => new Run({ tell, wall: clockFrom('0').wall });
 
 let run = newRun();
 
+/** Tells the conductor which kinds of servers a module asks for, and ends this process. */
 const describe = async (file: string): Promise<void> => {
   try {
     const { on } = await (await import('../drivers/module-driver.ts')).loadModule(file);
@@ -45,10 +50,10 @@ const fail = (error: unknown): void => {
 };
 
 /**
- * An uncaught error of a module's library would end the user's process too. Only a module has
- * `traits`.
+ * An uncaught error in a module's library would end the user's real process too, so it counts as
+ * the end of the lock's program. Any other is a failure of the test. Only a module has `traits`.
  */
-const thrown = (error: unknown): void => {
+const onUncaughtError = (error: unknown): void => {
   if (run.traits) {
     void reportEnd(new EndedError(`it threw: ${messageOf(error)}`, false), run).then(killGroup);
   } else {
@@ -66,8 +71,8 @@ const serve = async (assignment: Assignment): Promise<void> => {
   process.disconnect();
 };
 
-process.on('uncaughtException', thrown);
-process.on('unhandledRejection', thrown);
+process.on('uncaughtException', onUncaughtError);
+process.on('unhandledRejection', onUncaughtError);
 process.on('disconnect', () => {
   // The conductor is gone: end this process and all its child processes.
   if (process.exitCode === undefined) killGroup();

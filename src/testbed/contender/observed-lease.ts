@@ -1,4 +1,9 @@
-/** Follows a lease on the servers: a lock may renew it by itself, and does not report that. */
+/**
+ * Follows the lease of a held lock by reading it from the servers. A user's lock may renew its
+ * lease in the background without reporting that. The judge must know of each renewal, to tell a
+ * holder that has outlasted its lease from one that has kept it.
+ */
+
 import { pause } from '../../model/deadline.ts';
 import type { LeaseBounds } from '../../model/lock.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';

@@ -1,9 +1,15 @@
-/** Gives a contender with the role `otherName` a lock and a resource of its own. */
+/**
+ * A scenario can check that locks with different names are independent. It gives one contender, a
+ * process that competes for the lock, the role `otherName`. This file changes that contender's
+ * assignment, so that it locks `order` while the others lock `orders`, and works on data of its
+ * own.
+ */
 
 import type { Assignment } from './protocol.ts';
 
 /**
- * It is a prefix of the usual name, so a lock that matches names loosely takes one for the other.
+ * The result is a prefix of the usual name, so a lock that matches names loosely takes one for the
+ * other.
  */
 const otherNameOf = (name: string): string => (name.length > 1 ? name.slice(0, -1) : `${name}2`);
 

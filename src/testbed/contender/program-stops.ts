@@ -1,6 +1,9 @@
 /**
- * Records when a custom lock's program could not run: it was stopped, or other processes used the
- * CPU. Time in which it sleeps or works does not count.
+ * Records the *stops* of a user's program: times in which it could not run, because it was paused
+ * or other processes had the CPU. Time in which it sleeps or works does not count. The judge needs
+ * these, so that it does not blame a lock for a lease that ran out on a busy machine.
+ *
+ * The kernel's counters for each thread are sampled ten times a second.
  */
 
 import type { Gap } from '../../model/event.ts';
@@ -13,16 +16,17 @@ import {
   type ThreadTime,
 } from '../../servers/runtime/processor-time.ts';
 
+/** The time between two measurements. */
 export const LOOK_EVERY: Millis = 100;
 /** Shorter stops are not recorded, like those of a contender's event loop. */
-const SHORTEST: Nanos = nanos(50);
+const SHORTEST_STOP: Nanos = nanos(50);
 /** The list of its processes is updated once in so many measurements. */
 const SEARCH_EVERY = 10;
 /**
  * The number of measurements kept. The system reports a wait only after its end, so older ones are
  * needed.
  */
-const REMEMBERED = 600;
+const MEASUREMENTS_KEPT = 600;
 
 export type Stop = Pick<Gap, 'from' | 'to' | 'cpu'>;
 
@@ -36,7 +40,7 @@ export interface ProgramStopsOptions {
   readonly look?: () => ProgramTime;
 }
 
-/** What the processes got since the last measurement. */
+/** How long the processes have run and waited for a CPU since the last measurement. */
 interface Share {
   readonly ran: Nanos;
   /** The longest wait of a single thread, which may be the one that renews the lease. */
@@ -53,7 +57,7 @@ export class ProgramStops implements Disposable {
   #lastAt: Nanos = 0;
   #wasStopped = false;
   /** The total CPU time at each measurement. */
-  readonly #ran: { readonly at: Nanos; readonly sum: Nanos }[] = [];
+  readonly #cpuTotals: { readonly at: Nanos; readonly sum: Nanos }[] = [];
   /** The stop that has not ended yet. */
   #stop: { readonly from: Nanos; to: Nanos } | undefined;
 
@@ -67,47 +71,52 @@ export class ProgramStops implements Disposable {
     if (this.#timer || this.#isDisposed) return;
     this.#threads = this.#look().threads;
     this.#lastAt = this.#options.clock.now();
-    this.#ran.push({ at: this.#lastAt, sum: 0 });
+    this.#cpuTotals.push({ at: this.#lastAt, sum: 0 });
     this.#timer = this.#options.every(LOOK_EVERY, () => this.look());
   }
 
+  /**
+   * Takes one measurement. If the program could not run for at least half of the time since the
+   * last one, a stop begins or goes on.
+   */
   look(): void {
     const { threads, stopped } = this.#look();
     const now = this.#options.clock.now();
     const since = this.#lastAt;
     const { ran, waited } = shareSince(this.#threads, threads);
-    this.#ran.push({ at: now, sum: (this.#ran.at(-1)?.sum ?? 0) + ran });
-    if (this.#ran.length > REMEMBERED) this.#ran.shift();
+    this.#cpuTotals.push({ at: now, sum: (this.#cpuTotals.at(-1)?.sum ?? 0) + ran });
+    if (this.#cpuTotals.length > MEASUREMENTS_KEPT) this.#cpuTotals.shift();
     const from =
-      stopped && this.#wasStopped ? since : Math.max(now - waited, this.#ran[0]?.at ?? since);
+      stopped && this.#wasStopped ? since : Math.max(now - waited, this.#cpuTotals[0]?.at ?? since);
     if (now - from >= (now - since) / 2) {
       this.#stop = { from: Math.min(from, this.#stop?.from ?? from), to: now };
     } else {
-      this.#write();
+      this.#recordStop();
     }
     this.#threads = threads;
     this.#wasStopped = stopped;
     this.#lastAt = now;
   }
 
-  #write(): void {
+  #recordStop(): void {
     const stop = this.#stop;
     this.#stop = undefined;
-    if (stop && stop.to - stop.from > SHORTEST) {
+    if (stop && stop.to - stop.from > SHORTEST_STOP) {
       this.#options.record({ ...stop, cpu: this.#ranBetween(stop.from, stop.to) });
     }
   }
 
   #ranBetween(from: Nanos, to: Nanos): Nanos {
-    const by = (moment: Nanos): Nanos => this.#ran.findLast(({ at }) => at <= moment)?.sum ?? 0;
-    return by(to) - by(from);
+    const cpuUntil = (moment: Nanos): Nanos =>
+      this.#cpuTotals.findLast(({ at }) => at <= moment)?.sum ?? 0;
+    return cpuUntil(to) - cpuUntil(from);
   }
 
   [Symbol.dispose](): void {
     this.#isDisposed = true;
     this.#timer?.[Symbol.dispose]();
     this.#meter[Symbol.dispose]();
-    this.#write();
+    this.#recordStop();
   }
 }
 
@@ -129,7 +138,8 @@ const lookAtProgram = (
   meter: ProgramMeter,
   leader: ProgramStopsOptions['leader'],
 ): (() => ProgramTime) => {
-  let [pids, looks]: [number[], number] = [[], 0];
+  let pids: number[] = [];
+  let looks = 0;
   return () => {
     const pid = leader();
     if (looks % SEARCH_EVERY === 0 || pids.length === 0) {

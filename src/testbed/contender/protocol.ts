@@ -1,7 +1,13 @@
 /**
- * The messages between the conductor and a contender or a supervisor, over the IPC channel. Events
- * go directly into the history file.
+ * The IPC messages between the main process (the *conductor*) and its child processes. A child is
+ * either one *contender*, a competitor for the lock, or a *supervisor*, which runs all contenders
+ * of a run whose lock is a user's program. Events are not sent: each process appends them to the
+ * history file itself.
+ *
+ * An *asker* is one thread or job of a contender, and a *gate* is a point at which the test can
+ * make it wait. An *incarnation* counts a contender's starts, from 1.
  */
+
 import type { CustomLockAssignment, ReportedTraits } from '../../model/custom-lock.ts';
 import type { Cancellable, GateName } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
@@ -13,35 +19,39 @@ export interface Assignment {
   readonly type: 'assignment';
   readonly name: string;
   readonly incarnation: number;
+  /** The path of the history file. */
   readonly history: string;
   /** The folder of the contenders' logs. */
   readonly logs?: string;
+  /** The zero of the clock that all processes of the run share. */
   readonly origin: Origin;
   readonly seed: string;
   readonly lock: string;
   readonly lockOptions: Readonly<Record<string, string>>;
+  /** The name of what the lock protects, such as `orders`. */
   readonly resource: string;
-  /** The lock's key for it. */
+  /** The key that locks this resource. */
   readonly key: string;
   readonly workload: ContenderSettings;
   /** The askers whose acquire gates are closed at the start. */
   readonly waiting: readonly string[];
   readonly servers: LockServers;
+  /** The Redis with the test's own data, which holders update. */
   readonly ledger: Address;
-  /** For a custom lock. */
+  /** How to run the user's lock. Undefined for a built-in lock. */
   readonly customLock?: CustomLockAssignment;
   /** Whether the process may stay for another run. */
   readonly mayStay?: boolean;
 }
 
-/** For a process, whatever it runs. */
+/** Messages to a child process, whether it is a contender or a supervisor. */
 export type ProcessMessage =
   /** Writes its output into this file from now on. */
   | { readonly type: 'log'; readonly file: string }
   /** Loads what a custom lock needs, ahead of any run; answered by `loaded`. */
   | { readonly type: 'load' };
 
-/** For a contender, wherever it runs. */
+/** Messages to a contender, whether it has its own process or runs in a supervisor. */
 export type RunMessage =
   /** The workload starts. */
   | { readonly type: 'go' }
@@ -130,11 +140,11 @@ export type Signal = 'SIGSTOP' | 'SIGCONT' | 'SIGKILL';
 export interface Opening {
   /** The file for the output of its program. */
   readonly log: string;
-  /** The mark of its processes. */
+  /** A number that all its processes inherit, by which they can be found. */
   readonly mark: string;
   /** Names the run in the table of processes. */
   readonly label: string;
-  /** The file by which its wall clock is stepped, if a fault does that. */
+  /** The file that holds the offset of its wall clock. Undefined if no fault changes that clock. */
   readonly controls: string | undefined;
 }
 
@@ -154,7 +164,7 @@ export type FromSupervised =
   /** Its last message. Its program has ended. */
   | { readonly type: 'gone'; readonly code: number | null; readonly signal: NodeJS.Signals | null };
 
-/** Each incarnation has a number of its own. */
+/** `contender` is a number here, and each incarnation has one of its own. */
 export type ToSupervisor =
   | ProcessMessage
   | ({ readonly type: 'open'; readonly contender: number } & Opening)

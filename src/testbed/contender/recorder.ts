@@ -1,5 +1,9 @@
 /**
- * Writes a contender's events to the history, and records gaps in which its event loop did not run.
+ * Writes the events of a contender, a process that competes for the lock, into the run's history.
+ * It also records *gaps*: times in which the contender's event loop did not run, because of a fault
+ * or a busy machine. A gap shows the judge why a holder has outlasted its lease.
+ *
+ * A timer ticks regularly, and a tick that comes late reveals a gap.
  */
 
 import type { HistoryWriter } from '../../history/writer.ts';
@@ -10,11 +14,12 @@ import { SHORTEST_GAP } from '../../model/tolerances.ts';
 import { ownCpuTime } from '../../servers/runtime/processor-time.ts';
 
 /**
- * A gap begins up to this long before the pause. The judge allows for half of the shortest gap.
- * Each tick wakes the process.
+ * The usual time between two ticks. A recorded gap may begin this long before the real pause, and
+ * the judge allows for half of the shortest gap. More ticks would cost CPU time.
  */
 const TICK = 0.4 * millis(SHORTEST_GAP);
 
+/** How gaps are measured. */
 export interface Ticks {
   readonly interval: Millis;
   readonly every: typeof every;
@@ -32,7 +37,7 @@ const USUAL_TICKS: Ticks = { interval: TICK, every, waited: () => 0, used: ownCp
 export class Recorder implements Disposable {
   readonly #writer: HistoryWriter;
   readonly #clock: Clock;
-  readonly #wrote: () => void;
+  readonly #onWrite: () => void;
   #timer: Disposable | undefined;
   #lastTick: Nanos = Number.POSITIVE_INFINITY;
   #ticks = USUAL_TICKS;
@@ -45,16 +50,16 @@ export class Recorder implements Disposable {
    */
   recordIfInside: (() => Promise<void>) | undefined;
 
-  constructor(writer: HistoryWriter, clock: Clock, wrote: () => void) {
+  constructor(writer: HistoryWriter, clock: Clock, onWrite: () => void) {
     this.#writer = writer;
     this.#clock = clock;
-    this.#wrote = wrote;
+    this.#onWrite = onWrite;
   }
 
   /** Gaps are recorded from now on. */
-  watchGaps(unusual: Partial<Ticks> = {}): void {
+  watchGaps(overrides: Partial<Ticks> = {}): void {
     if (this.#timer || this.#ended) return;
-    const ticks = { ...USUAL_TICKS, ...unusual };
+    const ticks = { ...USUAL_TICKS, ...overrides };
     this.#ticks = ticks;
     this.#lastWaited = ticks.waited();
     this.#timer = ticks.every(ticks.interval, () => this.#tick());
@@ -66,7 +71,7 @@ export class Recorder implements Disposable {
     if (this.#ended) return;
     if (this.#timer) this.#tick();
     this.#writer.append(body, this.#clock.now());
-    this.#wrote();
+    this.#onWrite();
   }
 
   /**
@@ -85,6 +90,7 @@ export class Recorder implements Disposable {
     return isGap(this.#delayAt(this.#clock.now(), this.#ticks.waited()));
   }
 
+  /** How late the next tick is, or how long the thread has waited for a CPU since the last one. */
   #delayAt(now: Nanos, waited: Nanos): Nanos {
     const elapsed = now - this.#lastTick;
     return Math.max(
@@ -103,7 +109,7 @@ export class Recorder implements Disposable {
       // interval.
       const from = Math.max(this.#lastTick, now - 2 * delay);
       this.#writer.append({ type: 'gap', from, to: now, cpu: used - this.#lastCpu }, now);
-      this.#wrote();
+      this.#onWrite();
       void this.recordIfInside?.();
     }
     this.#lastTick = now;

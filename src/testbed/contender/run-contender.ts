@@ -1,6 +1,13 @@
 /**
- * Runs one incarnation of a contender: connects to its lock or starts its program, works, and
- * reports the end.
+ * Runs a *contender*, one competitor for the lock, from its assignment until its end. It works in
+ * one of three ways:
+ *
+ * - The user's program is a service: the contender keeps it running, and may send it load.
+ * - The user's program does its own work under the lock: the contender only starts it.
+ * - Otherwise the contender takes the lock itself, in the loop of loop.ts.
+ *
+ * An *asker* is one thread or job of the contender, and a *gate* is a point at which the test can
+ * make it wait. Each restart is a new *incarnation*.
  */
 
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
@@ -25,10 +32,10 @@ import type { Ticks } from './recorder.ts';
 import type { Run } from './run.ts';
 import { runService } from './run-service.ts';
 
-const CONNECT_AGAIN: Millis = 50;
+const RECONNECT_INTERVAL: Millis = 50;
 /**
- * A program that keeps ending while its server is down is started more slowly after that. The
- * longer its lease, the longer such a fault lasts.
+ * A program that keeps ending while its server is down is started more slowly after this many
+ * starts. The pause grows with the lease, since such a fault lasts longer then.
  */
 const QUICK_STARTS = 10;
 const STARTS_EACH_LEASE = 20;
@@ -37,8 +44,8 @@ const STARTS_EACH_LEASE = 20;
  * Resolves when it has written its last line, and closed its connections.
  * @throws EndedError if its program ends by itself
  */
-export const runContender = async (given: Assignment, run: Run): Promise<void> => {
-  const assignment = withOwnName(given);
+export const runContender = async (original: Assignment, run: Run): Promise<void> => {
+  const assignment = withOwnName(original);
   const { name, workload, customLock } = assignment;
   const clock = { ...clockFrom(assignment.origin), wall: run.wall };
   const askerNamed = (asker: string): Asker => new Asker(asker, assignment, clock, run);
@@ -76,6 +83,26 @@ export const runContender = async (given: Assignment, run: Run): Promise<void> =
     await runOwnWork(assignment, customLock, run);
     return done();
   }
+  await runLoops(assignment, run, { clock, first, ready, done });
+};
+
+interface Lifecycle {
+  readonly clock: Clock;
+  /** The asker that has the contender's name. */
+  readonly first: Asker;
+  /** Reports that the run may begin. */
+  readonly ready: () => void;
+  /** Writes the last line, and reports the end. */
+  readonly done: () => Promise<void>;
+}
+
+/** Connects to the lock, and runs the loop of each asker until the contender must stop. */
+const runLoops = async (
+  assignment: Assignment,
+  run: Run,
+  { clock, first, ready, done }: Lifecycle,
+): Promise<void> => {
+  const { name, workload, customLock } = assignment;
   await using ledger = new Ledger(assignment.ledger);
   run.death.signal.addEventListener('abort', () => void ledger[Symbol.asyncDispose]());
   await ledger.connected();
@@ -107,8 +134,8 @@ export const runContender = async (given: Assignment, run: Run): Promise<void> =
 };
 
 /**
- * Watching takes CPU time, and pauses before the workload do not matter. So it begins with
- * `run.watchPauses`.
+ * Prepares the recording of times in which the contender or its program could not run. That takes
+ * CPU time, and pauses before the work do not matter, so it begins only with `run.watchPauses`.
  */
 const watchPauses = (
   { customLock }: Assignment,
@@ -122,14 +149,14 @@ const watchPauses = (
   const stops =
     host && hasProcessorTime() ? new ProgramStops({ clock, every, record, leader }) : undefined;
   // Only a scenario that directs a program needs to know exactly when a stop began.
-  const isRare =
+  const ticksRarely =
     stops &&
     (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
   // A supervisor's CPU time is that of all its contenders, and none of it is the lock's.
   const ticks: Partial<Ticks> = {
     every,
     ...(host && { used: () => 0 }),
-    ...(isRare && { interval: LOOK_EVERY, waited: ownWaitForCpu }),
+    ...(ticksRarely && { interval: LOOK_EVERY, waited: ownWaitForCpu }),
   };
   run.watchPauses = () => {
     for (const { recorder } of run.askers) recorder.watchGaps(ticks);
@@ -149,7 +176,7 @@ const connectLock = async (assignment: Assignment, { host }: Run, clock: Clock):
     );
   }
   const { LOCKS } = await import('../../locks/built-in/catalogue.ts');
-  const definition = LOCKS.find((one) => one.name === lock);
+  const definition = LOCKS.find((candidate) => candidate.name === lock);
   if (!definition) throw new Error(`no such lock: ${lock}`);
   const { ttl, contract, roles } = workload;
   return definition.connect({
@@ -176,7 +203,7 @@ const connectWithRetries = async (
       const message = messageOf(error);
       if (message !== reported) recorder.record({ type: 'error', message });
       reported = message;
-      await pause(CONNECT_AGAIN, stop.signal).catch(() => {});
+      await pause(RECONNECT_INTERVAL, stop.signal).catch(() => {});
     }
   }
   return undefined;
@@ -238,6 +265,8 @@ export const reportFailure = (error: unknown, run: Run): Promise<void> => {
   let count = 0;
   try {
     count = run.end({ type: 'error', message });
-  } catch {}
+  } catch {
+    // The disk may be full. The message below still carries the error.
+  }
   return run.tell({ type: 'failed', message, count });
 };

@@ -1,6 +1,11 @@
 /**
- * The part of a contender whose program is a service: it keeps the service running, and loads it
- * while the acquire gate is open.
+ * Runs one instance (*copy*) of the user's service: an application that decides for itself when to
+ * take its lock. It starts the service, starts it again if it is a command that ends after each
+ * job, and runs the user's `--load` command in a loop.
+ *
+ * The load pauses while the instance's `acquire` *gate* is closed, which is how a scenario decides
+ * who may work. `traits` are what the preflight, a first run, has learned about the service, so
+ * they are undefined during that run.
  */
 
 import { startsWithStory, USUAL_WORK } from '../../model/application.ts';
@@ -16,28 +21,31 @@ import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
 
 /**
- * Between two requests, so that other copies get the lock too. A workload's `retry` may ask for
- * more.
+ * The pause between two runs of `--load`, so that other instances get the lock too. A scenario's
+ * `retry` may ask for more.
  */
 const LEAST_LOAD_PAUSE: Millis = 30;
 /**
- * Each request starts a process. A call to the work address lasts for two of these pauses, so a
- * rival still meets every hold.
+ * The pause for a service that calls `WORK_URL`. Each run of `--load` costs a process, so it is
+ * longer. Such a call lasts for two of these pauses, so another instance still asks for the lock
+ * during each.
  */
 const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
 
-/** Between two jobs, so that one worker keeps up with the jobs of all copies. */
+/**
+ * The pause between two submitted jobs, so that one worker keeps up with the jobs of all instances.
+ */
 const JOB_PAUSE: Millis = 4 * USUAL_WORK;
 /**
  * A story begins with a backlog, so that its fault meets a worker that has fetched more jobs than
  * it has begun.
  */
 const FIRST_JOBS = 3;
-/** Before a command that has ended is started again. */
+/** The pause before a command that has ended is started again. */
 export const RERUN_PAUSE: Millis = 200;
 /**
- * A migration behind a stuck lock fails for a minute, and each start takes CPU time from the other
- * runs.
+ * After this many ends, a command that works only once is started more slowly. A migration behind a
+ * stuck lock fails for a minute, and each start takes CPU time from the other runs.
  */
 const QUICK_RERUNS = 8;
 const SLOW_RERUN_PAUSE = 2_000;
@@ -57,15 +65,17 @@ export interface ServiceContext {
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
   readonly rerun: (code: number | undefined) => void;
+  /** Reports that the service has asked a Redis Sentinel where the primary is. */
   readonly onDiscovery: () => void;
   /** Reports that `--load` has submitted a job. */
   readonly submitted: (job: string) => void;
-  /** Resolves when it begins. */
+  /** Resolves when the scenario begins. */
   readonly started: Promise<void>;
   readonly stop: AbortSignal;
 }
 
 interface LoadPace {
+  /** The pause between two rounds. */
   readonly rest: Millis;
   /** The first round makes this many calls at once. */
   readonly burst: number;
@@ -92,6 +102,17 @@ const sendLoad = async (
   }
 };
 
+const loadPaceOf = (
+  { workload }: Assignment,
+  { traits, source }: CustomLockAssignment,
+): LoadPace => {
+  const [retry] = workload.retry;
+  const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
+  if (submitsJobs) return { rest: Math.max(JOB_PAUSE, retry), burst: traits ? FIRST_JOBS : 1 };
+  const shortestPause = traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
+  return { rest: Math.max(shortestPause, retry), burst: 1 };
+};
+
 /**
  * Runs the command once. Resolves when the contender must stop.
  * @throws EndedError if the command ends
@@ -101,8 +122,7 @@ const runCommand = async (
   customLock: CustomLockAssignment,
   context: ServiceContext,
 ): Promise<void> => {
-  const { traits, source } = customLock;
-  const submitsJobs = source.kind === 'program' && source.service?.load?.includes(JOB);
+  const { traits } = customLock;
   await using running = await (await import('../drivers/connect.ts')).startService(
     { ...assignment, host: context.host },
     customLock,
@@ -120,19 +140,7 @@ const runCommand = async (
       }
       context.ready();
     }
-    const least = submitsJobs
-      ? JOB_PAUSE
-      : traits?.service?.callsWork
-        ? WORK_LOAD_PAUSE
-        : LEAST_LOAD_PAUSE;
-    return sendLoad(
-      service,
-      {
-        rest: Math.max(least, assignment.workload.retry[0]),
-        burst: submitsJobs && traits ? FIRST_JOBS : 1,
-      },
-      { ...context, stop },
-    );
+    return sendLoad(service, loadPaceOf(assignment, customLock), { ...context, stop });
   };
   const stopped = new Promise((resolve) =>
     stop.aborted ? resolve(undefined) : stop.addEventListener('abort', resolve, { once: true }),
@@ -154,6 +162,7 @@ export const slowDownRestarts = async (
   if (incarnation > QUICK_STARTS) await pause(SLOW_START_PAUSE, stop).catch(() => {});
 };
 
+/** Whether the service works without any load, for example on a timer. */
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
@@ -171,6 +180,28 @@ const isRunAgain = (
   return traits ? traits.service?.application?.runsOnce === true : code === 0 || !isAlone;
 };
 
+/** Runs the command, and again after each end that is part of its normal life. */
+const runRepeatedly = async (
+  assignment: Assignment,
+  customLock: CustomLockAssignment,
+  context: ServiceContext,
+): Promise<void> => {
+  const { rerun, stop } = context;
+  const worksOnce = customLock.traits?.service?.application?.worksOnce;
+  for (let ends = 0; !stop.aborted; ends += 1) {
+    try {
+      await runCommand(assignment, customLock, context);
+    } catch (error) {
+      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) {
+        throw error;
+      }
+      rerun(error.code);
+      const rerunPause = worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE;
+      await pause(rerunPause, stop).catch(() => {});
+    }
+  }
+};
+
 /**
  * Resolves when the contender must stop.
  * @throws EndedError if the service ends
@@ -180,15 +211,15 @@ export const runService = async (
   customLock: CustomLockAssignment,
   context: ServiceContext,
 ): Promise<void> => {
-  const { gates, rerun, started, stop } = context;
+  const { gates, started, stop } = context;
   const service = customLock.traits?.service;
   let isReady = false;
   const ready = (): void => {
     if (!isReady) context.ready();
     isReady = true;
   };
-  // The gate does not stop a service's own work. Either the tap holds its first request back, or
-  // the service starts later.
+  // The gate does not stop a service's own work. Either the test's proxy holds its first request
+  // back, or the service starts later.
   const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
   if (hasOwnWork(customLock) || startsLate) ready();
   if (startsLate || (hasOwnWork(customLock) && steeringOf(customLock.traits) !== 'gates')) {
@@ -198,18 +229,5 @@ export const runService = async (
     await started;
   }
   if (service?.application) await slowDownRestarts(assignment, stop);
-  for (let ends = 0; !stop.aborted; ends += 1) {
-    try {
-      await runCommand(assignment, customLock, { ...context, ready });
-    } catch (error) {
-      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) {
-        throw error;
-      }
-      rerun(error.code);
-      await pause(
-        service?.application?.worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE,
-        stop,
-      ).catch(() => {});
-    }
-  }
+  await runRepeatedly(assignment, customLock, { ...context, ready });
 };

@@ -1,4 +1,12 @@
-/** One incarnation of a contender, as the conductor's messages reach it. */
+/**
+ * The state of one contender, a competitor for the lock, during one run, inside the process that
+ * runs it. It receives the messages of the main process (the *conductor*), such as `go`, `gate` and
+ * `stop`, and turns them into the promises and signals that the contender's loops wait for.
+ *
+ * An *asker* is one thread or job of the contender. A *gate* is a point at which the test can make
+ * it wait. The *recovery* is the last phase of a run, in which the lock must work again.
+ */
+
 import type { Body } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { clockFrom, type Millis, nanos } from '../../model/time.ts';
@@ -8,12 +16,13 @@ import type { FromContender, RunMessage } from './protocol.ts';
 import { Suspension } from './suspension.ts';
 
 export interface RunOptions {
-  /** Resolves when the message is written. */
+  /** Sends a message to the conductor, and resolves when it is written. */
   readonly tell: (message: FromContender) => Promise<void>;
   /** Its wall clock, as lock libraries see it. */
   readonly wall: () => Millis;
-  /** Only under a supervisor. */
+  /** Starts the user's program. Undefined if the lock runs inside this process. */
   readonly host?: ProgramHost;
+  /** Makes the contender stand still while a fault pauses its program. */
   readonly suspension?: Suspension;
 }
 
@@ -28,8 +37,12 @@ export class Run {
   readonly wall: RunOptions['wall'];
   readonly host: RunOptions['host'];
   readonly suspension: Suspension;
+  /** Aborts when the contender must finish its current hold and end. */
   readonly stop = new AbortController();
-  /** Aborts when a supervised contender is killed. It must leave no trace from then on. */
+  /**
+   * Aborts when a contender that shares its process with others is killed. It must leave no trace
+   * from then on.
+   */
   readonly death = new AbortController();
   #start = (): void => {};
   readonly started = new Promise<void>((resolve) => {
@@ -39,6 +52,7 @@ export class Run {
   readonly recovery = new Promise<void>((resolve) => {
     this.#recover = resolve;
   });
+  /** Starts recording the times in which it could not run. run-contender.ts sets this. */
   watchPauses = (): void => {};
   /** The first has the contender's name. */
   askers: readonly Asker[] = [];
@@ -51,6 +65,10 @@ export class Run {
     this.suspension = suspension;
   }
 
+  /**
+   * What the user's lock reports about itself. Undefined for a built-in lock, and until it has
+   * connected.
+   */
   get traits(): Lock['traits'] {
     return this.askers[0]?.lock?.traits;
   }
@@ -104,7 +122,10 @@ export class Run {
     }
   }
 
-  /** Lines that are written together wake the conductor once. */
+  /**
+   * Tells the conductor that the history has new lines. Lines that are written together wake it
+   * once.
+   */
   readonly reportLines = (): void => {
     if (this.#hasUnreportedLines) return;
     this.#hasUnreportedLines = true;

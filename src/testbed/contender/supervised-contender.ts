@@ -1,7 +1,13 @@
 /**
- * A contender in a supervisor. A signal goes to its program, and the contender behaves as if it had
- * got that signal too.
+ * One contender, a competitor for the lock such as `c1`, inside the *supervisor*: the process that
+ * runs all contenders of a run whose lock is a user's program. Each contender starts its own
+ * instance of that program.
+ *
+ * A fault cannot signal the supervisor, since that would hit all contenders. So a signal arrives as
+ * a message and goes to the program, and this class imitates it: after SIGSTOP it handles nothing
+ * until SIGCONT, and after SIGKILL it writes nothing more.
  */
+
 import { appendFileSync, readFileSync } from 'node:fs';
 import { clockFrom } from '../../model/time.ts';
 import { EndedError } from '../drivers/driver.ts';
@@ -49,21 +55,21 @@ export class SupervisedContender {
     if (message.type === 'signal') {
       this.#signal(message.signal);
     } else {
-      this.#suspension.defer(
-        () =>
-          this.#isDead ||
-          (message.type === 'assignment' ? this.#serve(message) : this.#run.receive(message)),
-      );
+      this.#suspension.defer(() => {
+        if (this.#isDead) return;
+        if (message.type === 'assignment') void this.#serve(message);
+        else this.#run.receive(message);
+      });
     }
   }
 
-  /** For an error that the supervisor cannot trace to one contender. */
+  /** Reports an error of the test itself, and ends the contender. */
   async fail(error: unknown): Promise<void> {
     await reportFailure(error, this.#run);
     await this.end(1, null);
   }
 
-  /** Ends its programs, and lets its work run out unrecorded. */
+  /** Kills its programs. Its pending operations run to their end, but are no longer recorded. */
   async end(code: number | null, signal: NodeJS.Signals | null): Promise<void> {
     if (this.#isDead) return;
     this.#run.closeHistory();

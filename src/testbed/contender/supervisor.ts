@@ -1,6 +1,11 @@
 /**
- * The process that runs all contenders of one run whose lock is a program. It ends with its
- * programs when the conductor is gone. If nothing is left of a run in it, it stays for another one.
+ * The entry point of the *supervisor*: the Node.js process that runs all contenders of one run
+ * whose lock is a user's program. A contender, such as `c1`, is an object here, and starts one
+ * instance of that program. This file routes the messages of the main process (the *conductor*) to
+ * them.
+ *
+ * It ends with its programs when the conductor is gone. If nothing is left of a run in it, it stays
+ * for another one.
  */
 
 import { tellConductor } from './channel.ts';
@@ -11,12 +16,14 @@ import { SupervisedContender } from './supervised-contender.ts';
 const tell = tellConductor<FromSupervisor>;
 const contenders = new Map<number, SupervisedContender>();
 
-const fail = (error: unknown): void =>
-  void Promise.allSettled([...contenders.values()].map((contender) => contender.fail(error))).then(
-    () => process.exit(1),
-  );
+/** An uncaught error cannot be traced to one contender, so all of them report it. */
+const fail = (error: unknown): void => {
+  const reports = [...contenders.values()].map((contender) => contender.fail(error));
+  void Promise.allSettled(reports).then(() => process.exit(1));
+};
 
-const rest = async (): Promise<void> => {
+/** The run is over. Offers this process for the next one, or ends it. */
+const finishRun = async (): Promise<void> => {
   contenders.clear();
   if (await isClean()) await tell({ type: 'idle' });
   else process.exit();
@@ -44,6 +51,6 @@ process.on('message', (message: ToSupervisor) => {
     case 'to':
       return contenders.get(message.contender)?.receive(message.said);
     case 'rest':
-      return void rest();
+      return void finishRun();
   }
 });

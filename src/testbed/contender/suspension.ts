@@ -1,44 +1,48 @@
 /**
- * Lets a contender stand still while its program is stopped. A signal would stop all contenders of
- * their supervisor. So the contender waits here after everything that takes time, and its timers
- * rest.
+ * Imitates SIGSTOP for the test's own code that drives one instance of a user's program (a
+ * *contender*). When a fault pauses that program, this code must stand still too. A real signal
+ * will not do, because all contenders of a run share one process.
+ *
+ * So a contender awaits `over` after everything that takes time, passes its messages through
+ * `defer`, and takes its timers from `every`.
  */
+
 import { every } from '../../model/ticks.ts';
 import type { Millis } from '../../model/time.ts';
 
 export class Suspension {
-  /** What is due at its end. Undefined while the contender runs. */
-  #due: Set<() => void> | undefined;
+  /** The actions that wait for the end of the suspension. Undefined while the contender runs. */
+  #deferred: Set<() => void> | undefined;
 
   begin(): void {
-    this.#due ??= new Set();
+    this.#deferred ??= new Set();
   }
 
   end(): void {
-    const due = this.#due ?? [];
-    this.#due = undefined;
-    for (const action of due) action();
+    const deferred = this.#deferred ?? [];
+    this.#deferred = undefined;
+    for (const action of deferred) action();
   }
 
-  /** Acts now, or else at the end, in the order of these calls. */
+  /** Runs the action now, or else when the suspension ends, in the order of these calls. */
   defer(action: () => void): void {
-    if (this.#due) this.#due.add(action);
+    if (this.#deferred) this.#deferred.add(action);
     else action();
   }
 
   /** Resolves when the contender runs. */
   readonly over = async (): Promise<void> => {
     // The next suspension may begin before this continues.
-    while (this.#due) await new Promise<void>((resolve) => this.defer(() => resolve()));
+    while (this.#deferred) await new Promise<void>((resolve) => this.defer(() => resolve()));
   };
 
-  /** All ticks that a suspension covers are one, at its end. */
+  /** A repeating timer. All ticks during a suspension become a single one, at its end. */
   readonly every: typeof every = (interval: Millis, tick) => {
     const timer = every(interval, () => this.defer(tick));
     return {
       [Symbol.dispose]: () => {
         timer[Symbol.dispose]();
-        this.#due?.delete(tick);
+        this.#deferred?.delete(tick);
       },
     };
   };

@@ -1,7 +1,10 @@
 /**
- * A server that shows no keys. While a contender waits for a lock there, its answers show that
- * nothing but the lock keeps the contender out.
+ * Checks that a server of an unknown kind still answers one contender, a process that competes for
+ * the lock. The test cannot read the lock on such a server. But if a contender waits while the
+ * server answers over its connection, only the lock can be keeping it out, and the attempt counts
+ * as refused. Otherwise it counts as a timeout.
  */
+
 import type { NodeAnswer } from '../../model/event.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../model/time.ts';
 import type { Address } from '../../model/topology.ts';
@@ -9,8 +12,8 @@ import { KnockedServer } from '../../servers/kinds/other/server.ts';
 
 const ANSWER_LIMIT: Millis = 400;
 /**
- * Some servers block a client that has sent them many requests that they do not understand. MySQL
- * does so after a hundred.
+ * The server is asked this seldom, since some servers block a client after many requests that they
+ * do not understand. MySQL does so after a hundred.
  */
 const INTERVAL: Millis = 500;
 
@@ -21,7 +24,9 @@ export class AnsweringServer {
   #askedAt: Nanos = Number.NEGATIVE_INFINITY;
   #latest: Promise<readonly NodeAnswer[]> = Promise.resolve([]);
 
-  /** `address`: that of the contender's own link. */
+  /**
+   * `address` is that of the contender's own proxy to the server, so that its network faults apply.
+   */
   constructor(name: string, address: Address, clock: Clock) {
     this.#name = name;
     this.#server = new KnockedServer(name, address);

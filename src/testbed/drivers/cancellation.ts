@@ -1,4 +1,9 @@
-/** Gives each acquire and release of one asker a signal, and aborts that signal on request. */
+/**
+ * Lets a scenario cancel an acquire or a release of the user's lock while it is under way, as a
+ * request timeout would. That shows whether the lock leaves its key behind. Each operation of one
+ * thread gets an AbortSignal from `run`, and `cancel` aborts it.
+ */
+
 import type { Cancellable } from '../../model/event.ts';
 
 type OnCancel = (operation: Cancellable) => void;
@@ -21,24 +26,20 @@ export class Cancellation {
   }
 
   /**
-   * Cancels the pending operation, if it is of this kind. `onCancel` is called just before.
+   * Cancels the pending operation, if it is of this kind or no kind is given. `onCancel` is called
+   * just before.
    * @returns whether there was one
    */
   cancel(operation: Cancellable | undefined, onCancel: OnCancel): boolean {
     const pending = this.#pending;
-    if (
-      !pending ||
-      pending.controller.signal.aborted ||
-      (operation ?? pending.operation) !== pending.operation
-    ) {
-      return false;
-    }
+    if (!pending || pending.controller.signal.aborted) return false;
+    if (operation !== undefined && operation !== pending.operation) return false;
     onCancel(pending.operation);
     pending.controller.abort();
     return true;
   }
 
-  /** Must be called during a hold. */
+  /** Has the coming release begin with an aborted signal. Call this while the lock is held. */
   cancelNextRelease(onCancel: OnCancel): void {
     this.#onNextRelease = onCancel;
   }

@@ -1,4 +1,15 @@
-/** Connects a contender to a custom lock: starts its program, or loads its module. */
+/**
+ * Connects a *contender*, one competitor for the lock, to the user's lock (a *custom lock*). It
+ * starts the user's program or loads their module, with the addresses of the test's servers. There
+ * is one entry for each kind:
+ *
+ * - `connectCustomLock`: the test tells the lock when to acquire and release, through a *driver*.
+ * - `startWork`: a program that takes its locks by itself, and reports that in a file.
+ * - `startService`: an unchanged application.
+ *
+ * An *asker* is one thread or job of a contender. `traits` are what the preflight, a first run, has
+ * learned about the lock. A *link* is the contender's own proxy to a server, in which faults act.
+ */
 
 import { dirname, join } from 'node:path';
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
@@ -16,7 +27,12 @@ import { askersOf, type ContenderSettings } from '../../model/scenario.ts';
 import { serviceOutputOf } from '../../model/service.ts';
 import type { Clock, Millis } from '../../model/time.ts';
 import { nanos } from '../../model/time.ts';
-import { ARRANGEMENTS, type LockServers, type TopologyKind } from '../../model/topology.ts';
+import {
+  type Address,
+  ARRANGEMENTS,
+  type LockServers,
+  type TopologyKind,
+} from '../../model/topology.ts';
 import type { ClientAddresses, ClientSupport } from '../../servers/kind.ts';
 import { READINESS_LIMIT } from '../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../servers/kinds.ts';
@@ -33,7 +49,7 @@ import { ProgramDriver } from './program-driver.ts';
 import type { ProgramFamily } from './program-family.ts';
 import { ServiceProcess } from './service-process.ts';
 
-/** Every server runs when a run starts. */
+/** The wait for the servers at the start of a run, when all of them are up. */
 const CONNECT_LIMIT: Millis = 5_000;
 /** A restarted contender may find servers cut off by a fault, and must not wait long for them. */
 const RECONNECT_LIMIT: Millis = 100;
@@ -46,7 +62,10 @@ const LOOKUP_LIMIT: Millis = 100;
 const ATTEMPT_PER_CONTENDER: Millis = 10;
 const SHORTEST_ATTEMPT: Millis = 100;
 const LONGEST_ATTEMPT: Millis = 1_000;
-/** Servers that show no lock are asked at the end of an attempt, and seldom. */
+/**
+ * The length of an attempt if the test cannot read the lock on the servers. They are asked only at
+ * the end of each attempt, and must not be asked often.
+ */
 const UNSEEN_ATTEMPT: Millis = 500;
 /** All contenders warm up by acquiring the same lock, one after the other. */
 const WARM_UP_LIMIT: Millis = 50_000;
@@ -55,7 +74,7 @@ const WARM_UP_RETRY: Millis = 100;
 const COOLDOWN_LIMIT: Millis = 5_000;
 const COOLDOWN_INTERVAL: Millis = 20;
 
-/** What a supervisor gives a contender for its program. */
+/** What a contender needs to run a program. The process that hosts the contender provides it. */
 export interface ProgramHost {
   readonly family: ProgramFamily;
   /** Writes into the contender's log. */
@@ -112,85 +131,116 @@ type Connection = Pick<
   readonly driver: LockDriver;
 };
 
-const connect = async (
+/** The address of each server's link, without the proxy that records requests. */
+const linksOf = ({ servers }: ContenderContext): ReadonlyMap<string, Address> =>
+  new Map(servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]));
+
+/**
+ * Opens two readers of the lock's key. `lookup` asks the servers directly. `linkedLookup` asks
+ * through the contender's links, and so sees what the contender would see during a fault.
+ */
+const openLookups = async (
   contender: ContenderContext,
-  lock: CustomLockAssignment,
+  { on, traits, quorum, servers }: CustomLockAssignment,
   clock: Clock,
   open: Open,
-): Promise<Connection> => {
-  const { source, on, traits, quorum, servers } = lock;
+): Promise<{ readonly lookup: KeyLookup; readonly linkedLookup: KeyLookup }> => {
   const clients = clientsFor(on);
-  const addresses = await clients.addresses(contender.servers, open);
-  // On an unknown protocol, only the programs report who holds the lock.
-  const isSeen = isOnRecord(on, traits);
-  const shown = isSeen ? servers : [];
-  const links = new Map(
-    contender.servers.nodes.map(({ name, address, untapped }) => [name, untapped ?? address]),
-  );
-  const linkedServers = shown.flatMap((server) => {
+  const readableServers = isOnRecord(on, traits) ? servers : [];
+  const links = linksOf(contender);
+  const linkedServers = readableServers.flatMap((server) => {
     const endpoint = links.get(server.name);
     return endpoint ? [{ ...server, endpoint }] : [];
   });
-  const lookupOptions = {
+  const options = {
     quorum,
     leaseStep: clients.leaseStep,
     sessions: clients.sessions ?? false,
     ignoresTtl: traits?.leaseInValue === true,
     clock,
   };
-  const lookup = open(new KeyLookup(shown, { ...lookupOptions, limit: LOOKUP_LIMIT }));
+  const lookup = open(new KeyLookup(readableServers, { ...options, limit: LOOKUP_LIMIT }));
   const linkedLookup = open(
-    new KeyLookup(linkedServers, { ...lookupOptions, limit: clients.answerLimit }),
+    new KeyLookup(linkedServers, { ...options, limit: clients.answerLimit }),
   );
-  const isFirst = contender.incarnation === 1;
-  await Promise.all(
-    [lookup, linkedLookup].map((one) => one.connected(isFirst ? CONNECT_LIMIT : RECONNECT_LIMIT)),
+  const limit = contender.incarnation === 1 ? CONNECT_LIMIT : RECONNECT_LIMIT;
+  await Promise.all([lookup.connected(limit), linkedLookup.connected(limit)]);
+  return { lookup, linkedLookup };
+};
+
+/**
+ * A warm-up takes the lock once before the run. It is skipped where it would use up a period, leave
+ * a record that keeps the others out, or use another lock name before its time.
+ */
+const skipsWarmUp = (
+  { name, workload }: ContenderContext,
+  { on, traits }: CustomLockAssignment,
+): boolean => {
+  const { oncePer, leader } = workload.contract ?? MUTEX;
+  return Boolean(
+    oncePer ||
+      leader ||
+      traits?.keepsLock ||
+      workload.roles?.[name]?.otherName ||
+      (workload.cold && isOnRecord(on, traits)),
   );
-  const { ttl, contenders, contract = MUTEX } = contender.workload;
-  const { hosts } = await openHostNames(contender.servers.announced ?? [], source, open);
-  const driverContext = {
-    hosts,
-    addresses,
-    word: traits?.word,
-    ttl: traits ? leaseToRequest(traits, ttl) : ttl,
-  };
-  const start = (): Promise<LockDriver> => startDriver(lock, contender, driverContext);
+};
+
+/** Starts the driver. At the start of a run that follows the preflight, it is also warmed up. */
+const openDriver = async (
+  contender: ContenderContext,
+  lock: CustomLockAssignment,
+  addresses: ClientAddresses,
+  clock: Clock,
+  open: Open,
+): Promise<LockDriver> => {
+  const { source, on, traits } = lock;
+  const { name, workload, history, incarnation, servers } = contender;
+  const { hosts } = await openHostNames(servers.announced ?? [], source, open);
+  const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
+  const start = (): Promise<LockDriver> =>
+    startDriver(lock, contender, { hosts, addresses, word: traits?.word, ttl });
+  if (!traits || incarnation !== 1) return open(await start());
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + nanos(READINESS_LIMIT);
-  const mayBeStarting = (): boolean => !isSeen && clock.now() < readyBy;
-  const { otherName } = contender.workload.roles?.[contender.name] ?? {};
-  // A warm-up would use up a period, leave a record that keeps the others out, or use another name
-  // before its time.
-  const staysCold =
-    contract.oncePer ||
-    contract.leader ||
-    traits?.keepsLock ||
-    otherName ||
-    (contender.workload.cold && isSeen);
-  const warmUp: typeof acquireOnce = async (asker, name) => {
+  const mayBeStarting = (): boolean => !isOnRecord(on, traits) && clock.now() < readyBy;
+  const warmUp: typeof acquireOnce = async (asker, askerName) => {
     await asker.wantsLock(AbortSignal.timeout(WARM_UP_LIMIT));
-    return staysCold
-      ? true
-      : oneAtATime(`${contender.history}.warm-up`, () => acquireOnce(asker, name));
+    if (skipsWarmUp(contender, lock)) return true;
+    return oneAtATime(`${history}.warm-up`, () => acquireOnce(asker, askerName));
   };
-  const askers = askersOf(contender.workload, contender.name);
-  const driver = open(
-    await (traits && isFirst ? startWarm(start, askers, warmUp, mayBeStarting) : start()),
-  );
-  const key = isSeen && !otherName ? traits?.key : undefined;
-  if (key !== undefined && isFirst && !staysCold && !traits?.staysWhenFree) {
+  return open(await startWarm(start, askersOf(workload, name), warmUp, mayBeStarting));
+};
+
+const connect = async (
+  contender: ContenderContext,
+  lock: CustomLockAssignment,
+  clock: Clock,
+  open: Open,
+): Promise<Connection> => {
+  const { on, traits } = lock;
+  const { ttl, contenders, contract = MUTEX, roles } = contender.workload;
+  const clients = clientsFor(on);
+  const addresses = await clients.addresses(contender.servers, open);
+  const { lookup, linkedLookup } = await openLookups(contender, lock, clock, open);
+  const driver = await openDriver(contender, lock, addresses, clock, open);
+  // On an unknown protocol, only the programs report who holds the lock.
+  const isSeen = isOnRecord(on, traits);
+  const key = isSeen && !roles?.[contender.name]?.otherName ? traits?.key : undefined;
+  const hasWarmedUp = contender.incarnation === 1 && !skipsWarmUp(contender, lock);
+  if (key !== undefined && hasWarmedUp && !traits?.staysWhenFree) {
     await awaitFreedKey(lookup, key, clock);
   }
-  const answering =
+  const unknownServers =
     isSeen || !traits
       ? []
-      : [...links].map(([name, address]) => new AnsweringServer(name, address, clock));
+      : [...linksOf(contender)].map(([name, address]) => new AnsweringServer(name, address, clock));
   return {
     driver,
     lookup,
     refusals: async () =>
       key === undefined
-        ? (await Promise.all(answering.map((one) => one.refusal()))).flat()
+        ? (await Promise.all(unknownServers.map((server) => server.refusal()))).flat()
         : linkedLookup.refusals(key),
     // The value of a key with several holders does not show this contender's lease.
     key: hasOneHolder(contract) ? key : undefined,
@@ -255,6 +305,19 @@ export const startService = (
     return { service, [Symbol.asyncDispose]: close };
   });
 
+const warmUpAskers = async (
+  driver: LockDriver,
+  askers: readonly string[],
+  warmUp: typeof acquireOnce,
+  mayBeStarting: () => boolean,
+): Promise<void> => {
+  for (const [index, name] of askers.entries()) {
+    while (!(await warmUp(driver.asker(index + 1), name)) && mayBeStarting()) {
+      await pause(WARM_UP_RETRY);
+    }
+  }
+};
+
 /**
  * Starts a driver and has each asker acquire the lock once, so that its connections are open and
  * its libraries are loaded when the run begins. A program may end when it is refused: then it is
@@ -272,11 +335,7 @@ const startWarm = async (
     let driver: LockDriver | undefined;
     try {
       driver = await start();
-      for (const [index, name] of askers.entries()) {
-        while (!(await warmUp(driver.asker(index + 1), name)) && mayBeStarting()) {
-          await pause(WARM_UP_RETRY);
-        }
-      }
+      await warmUpAskers(driver, askers, warmUp, mayBeStarting);
       return driver;
     } catch (error) {
       await driver?.[Symbol.asyncDispose]();
@@ -293,10 +352,13 @@ const startWarm = async (
 const awaitFreedKey = async (lookup: KeyLookup, key: string, clock: Clock): Promise<void> => {
   const heldTokens = async (): Promise<string[]> =>
     (await lookup.find(key)).held.map(({ token }) => token);
-  let left = await heldTokens();
-  for (const end = clock.now() + nanos(COOLDOWN_LIMIT); left.length > 0 && clock.now() < end; ) {
+  let remainingTokens = await heldTokens();
+  for (
+    const end = clock.now() + nanos(COOLDOWN_LIMIT);
+    remainingTokens.length > 0 && clock.now() < end;
+  ) {
     await pause(COOLDOWN_INTERVAL);
-    left = (await heldTokens()).filter((token) => left.includes(token));
+    remainingTokens = (await heldTokens()).filter((token) => remainingTokens.includes(token));
   }
 };
 
@@ -315,12 +377,16 @@ const acquireOnce = async (driver: AskerDriver, name: string): Promise<boolean> 
 interface DriverContext {
   readonly addresses: ClientAddresses;
   readonly hosts?: Hosts;
-  /** The program's word for its lock. */
+  /**
+   * The name of the lock in the program's messages, as in `enter orders`. Undefined in the
+   * preflight.
+   */
   readonly word: string | undefined;
   /** The lease to ask for. */
   readonly ttl: Millis;
 }
 
+/** The environment variables that the test gives every program. */
 const variablesOf = (
   { name, workload }: Pick<ContenderContext, 'name' | 'workload'>,
   { lockName, workLog }: CustomLockAssignment,

@@ -1,7 +1,12 @@
 /**
- * Lets a contender use a custom lock like any other lock. What the driver does not report is read
- * from the servers.
+ * Adapts the user's lock (a *custom lock*) to the `Lock` interface of the built-in locks, so that
+ * one loop can test both. A *driver* talks to the user's program or module, but often learns only
+ * "granted" or "refused". So this class reads the rest from the lock's key on the servers: the
+ * value (its *token*), the end of the lease, and which servers have it.
+ *
+ * A *contender* is one of the processes that compete for the lock.
  */
+
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
 import { messageOf } from '../../model/errors.ts';
@@ -26,6 +31,7 @@ import {
 import type { HeldKey, KeyLookup, LookupResult } from './key-lookup.ts';
 import type { OtherHolders } from './other-holders.ts';
 
+/** After this time, the outcome of a release is unknown. */
 const RELEASE_LIMIT: Millis = 10_000;
 const LOOKUP_INTERVAL: Millis = 50;
 /** Longer than a released key may stay on a server. */
@@ -35,26 +41,31 @@ const REMOVAL_LIMIT: Nanos = nanos(800);
  * release.
  */
 const LATE_RELEASE: Millis = 2_000;
-const MORE_LOOKUPS = 4;
+const LOOKUP_RETRIES = 4;
 /**
- * Ends a wait in each attempt. Without a reason, `abort` would create an error each time, with its
- * stack trace.
+ * The reason with which timers are aborted. Without a reason, `abort` would create an error in each
+ * attempt, and a stack trace is slow.
  */
-const OVER = new Error('the wait is over');
+const WAIT_IS_OVER = new Error('the wait is over');
 
 export interface CustomLockOptions {
   readonly driver: AskerDriver;
   /** What the driver has reported so far. */
   readonly traits: () => LockDriver['traits'];
+  /** The locks of the contender's other threads, which share its driver. */
   readonly siblings?: readonly Lock[];
   /** Reads the key directly from the servers. */
   readonly lookup: KeyLookup;
   /**
-   * What the servers answer to this contender while another has the lock. They are asked through
-   * its links, since the driver does not report that.
+   * What the servers answer to this contender while another has the lock. The driver does not
+   * report that, so they are asked through the contender's own proxies, in which its network faults
+   * act.
    */
   readonly refusals: () => Promise<readonly NodeAnswer[]>;
-  /** The lock's key on the servers; undefined in a preflight, and where no server shows it. */
+  /**
+   * The lock's key on the servers. Undefined in the first run, which has yet to find it, and where
+   * no server shows it.
+   */
   readonly key: string | undefined;
   readonly ttl: Millis;
   /** False where the lock ends with a session or a connection. */
@@ -106,9 +117,13 @@ export class ObservedCustomLock implements Lock {
 
   async lockRequested(signal: AbortSignal): Promise<void> {
     await this.#options.driver.wantsLock(signal);
-    if (!this.#options.hasLease && this.#options.traits().asks) await this.#keyRemoved(signal);
+    if (!this.#options.hasLease && this.#options.traits().asks) await this.#awaitKeyRemoval(signal);
   }
 
+  /**
+   * One attempt. If the driver still waits at its end, the attempt counts as refused, and the next
+   * call goes on waiting for the same acquire.
+   */
   async acquire(): Promise<Granted | Refused | Unanswered> {
     if (!this.#pendingAcquire) {
       this.#acquireStarted = this.#options.clock.now();
@@ -121,7 +136,7 @@ export class ObservedCustomLock implements Lock {
     const outcome = await Promise.race([
       pendingAcquire,
       this.#refusalsOfAttempt(timer.signal),
-    ]).finally(() => timer.abort(OVER));
+    ]).finally(() => timer.abort(WAIT_IS_OVER));
     if ('answers' in outcome) {
       return {
         outcome: 'refused',
@@ -131,7 +146,7 @@ export class ObservedCustomLock implements Lock {
       };
     }
     this.#pendingAcquire = undefined;
-    if (!('refused' in outcome)) return this.#granted(outcome);
+    if (!('refused' in outcome)) return this.#describeGrant(outcome);
     return { outcome: 'refused', reason: outcome.refused, answers: await this.#options.refusals() };
   }
 
@@ -169,7 +184,7 @@ export class ObservedCustomLock implements Lock {
    * Waits until the released key is gone. While a session or connection still holds it, its owner
    * would be granted the lock again at once.
    */
-  async #keyRemoved(signal: AbortSignal): Promise<void> {
+  async #awaitKeyRemoval(signal: AbortSignal): Promise<void> {
     const { key, lookup, clock } = this.#options;
     const token = this.#releasedToken;
     this.#releasedToken = undefined;
@@ -184,7 +199,13 @@ export class ObservedCustomLock implements Lock {
    * The driver reports only that it has the lock. Its token, its lease and the servers that granted
    * it are read from its key afterwards.
    */
-  async #granted({ token, fencing, validity, holder, shared }: DriverGrant): Promise<Granted> {
+  async #describeGrant({
+    token,
+    fencing,
+    validity,
+    holder,
+    shared,
+  }: DriverGrant): Promise<Granted> {
     const { key, clock } = this.#options;
     const enteredAt = clock.now();
     this.#isHolding = true;
@@ -202,7 +223,7 @@ export class ObservedCustomLock implements Lock {
     if (key === undefined) return grant;
     let lease = await this.#lookUpLease(key, token);
     // A server that has just come back may not answer yet.
-    for (let more = 0; more < MORE_LOOKUPS && lease.state === 'unknown'; more += 1) {
+    for (let retry = 0; retry < LOOKUP_RETRIES && lease.state === 'unknown'; retry += 1) {
       await pause(LOOKUP_INTERVAL);
       lease = await this.#lookUpLease(key, token);
     }
@@ -233,8 +254,9 @@ export class ObservedCustomLock implements Lock {
     const { lookup, otherHolders, clock } = this.#options;
     const { held, complete, from } = await lookup.find(key);
     const ownKey = held.find(
-      (one) =>
-        (token === undefined || one.token === token) && !otherHolders.has(one.token, one.until),
+      (heldKey) =>
+        (token === undefined || heldKey.token === token) &&
+        !otherHolders.has(heldKey.token, heldKey.until),
     );
     if (!ownKey) {
       return complete
@@ -262,12 +284,13 @@ export class ObservedCustomLock implements Lock {
     return { start, until: Math.min(until, reportedEnd, start + nanos(ttl)), latestEnd };
   }
 
+  /** The lease of this grant as the servers show it now. Undefined if they do not tell. */
   async currentLease(token: string): Promise<LeaseBounds | undefined> {
     const { key, lookup, otherHolders, clock } = this.#options;
     const found = key === undefined ? undefined : await lookup.find(key);
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
-    const own = found.held.find((one) => one.token === token);
+    const own = found.held.find((heldKey) => heldKey.token === token);
     // A late request or a failed renewal leaves younger keys on a minority. They outlive the lease,
     // and do not renew it.
     const hasLostQuorum = this.#hadQuorum && own?.isMinority === true;
@@ -325,7 +348,7 @@ export class ObservedCustomLock implements Lock {
       if (error instanceof EndedError) throw error;
       return { outcome: 'unknown', reason: messageOf(error), answers: [] };
     } finally {
-      done.abort(OVER);
+      done.abort(WAIT_IS_OVER);
     }
   }
 
@@ -335,7 +358,7 @@ export class ObservedCustomLock implements Lock {
 }
 
 const isHeldBy = ({ held }: LookupResult, token: string): boolean =>
-  held.some((one) => one.token === token);
+  held.some((heldKey) => heldKey.token === token);
 
 /**
  * Each server's answer to a late release: `1` where the key is gone. A changed value proves

@@ -1,7 +1,11 @@
 /**
- * Drives a custom lock: a program that reports what it does, or a module whose functions are
- * called.
+ * The interface through which the test operates the user's lock. A *driver* hides whether that lock
+ * is a program, which prints what it does (program-driver.ts), or a JavaScript module, whose
+ * functions are called (module-driver.ts).
+ *
+ * One driver has one or more *askers*: the threads or tasks that each take the lock in a loop.
  */
+
 import type { StatedClaim } from '../../model/contract.ts';
 import type { ReportedTraits } from '../../model/custom-lock.ts';
 import type { HolderStatus } from '../../model/lock.ts';
@@ -9,11 +13,13 @@ import type { Millis } from '../../model/time.ts';
 
 /** The driver has the lock. Every detail is optional. */
 export interface DriverGrant extends StatedClaim {
+  /** The value that the lock has written on the servers. */
   readonly token?: string;
-  /** A non-negative integer in decimal. */
+  /** Its fencing token, as a non-negative integer in decimal. */
   readonly fencing?: string;
   /** For how long the lease is safe to use, as the lock itself computes it. */
   readonly validity?: Millis;
+  /** Tells whether the holder has left, or has been told that the lock is lost. */
   readonly holder?: HolderStatus;
 }
 
@@ -40,6 +46,7 @@ export interface AskerDriver {
 export interface LockDriver extends AsyncDisposable {
   /** Askers are numbered from 1. */
   asker(number: number): AskerDriver;
+  /** What the lock has shown of its abilities so far. */
   readonly traits: Omit<ReportedTraits, 'extends'>;
 }
 
@@ -53,6 +60,7 @@ export class EndedError extends Error {
   /** The exit code of a service. */
   readonly code: number | undefined;
 
+  /** The end of the program's output. */
   readonly lastLines: readonly string[];
 
   constructor(

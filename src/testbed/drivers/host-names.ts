@@ -1,8 +1,13 @@
 /**
- * Some clients dial the addresses that servers announce, such as `mongo-1:27017`. Each contender
- * resolves such a name to a loopback address of its own, where a relay on that port leads to its
- * link.
+ * Keeps network faults effective for clients that dial the addresses which servers announce, such
+ * as `mongo-1:27017`. Such a client would bypass its *link*, the proxy in which the test injects
+ * those faults.
+ *
+ * So each contender, a process that competes for the lock, resolves such a name to a loopback
+ * address of its own. A relay listens there on the announced port, and leads to the contender's
+ * link. A program gets a private /etc/hosts for this, and a module gets a patched `dns.lookup`.
  */
+
 import dns from 'node:dns';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -18,8 +23,8 @@ import {
 import { LoopbackNetwork } from '../../servers/runtime/local/loopback.ts';
 
 /**
- * The kernel refuses TCP to this address. In the machine's own hosts file, the name may lead to the
- * user's real server.
+ * The address of a name whose relay could not be opened. The kernel refuses TCP to it. Left alone,
+ * the name might lead to the user's real server, through the machine's own hosts file.
  */
 const NOWHERE = '255.255.255.255';
 
@@ -28,7 +33,7 @@ export type Hosts = ReadonlyMap<string, string>;
 
 interface HostNames {
   readonly hosts: Hosts;
-  /** Why the names do not lead to the links. */
+  /** Why the names do not lead to the links, as a clause for the user. Undefined if they do. */
   readonly obstacle?: string;
 }
 

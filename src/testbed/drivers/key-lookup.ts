@@ -1,4 +1,10 @@
-/** Looks up a custom lock's key on the servers: who holds it, and for how long. */
+/**
+ * Reads the key of the user's lock from the servers, to learn who holds it and for how long. The
+ * user's code often reports only that it has the lock. For example, if three of five Redis servers
+ * have the value `abc` with 900, 800 and 100 ms left, then a lock that needs three servers is held
+ * by `abc` for 100 ms more.
+ */
+
 import type { OpenServer } from '../../model/custom-lock.ts';
 import { within } from '../../model/deadline.ts';
 import { FOR_EVER, type NodeAnswer, type ObservedKey } from '../../model/event.ts';
@@ -11,7 +17,10 @@ interface ConnectedServer extends OpenServer {
   readonly server: Server;
 }
 
-/** `follows`: the server is a replica, which grants no lock. */
+/**
+ * The key on one server: its value, `null` if it is absent, or an error. `follows` means that the
+ * server is a replica, which grants no lock.
+ */
 type KeyOnNode = ObservedKey | 'follows';
 
 interface NodeState {
@@ -23,7 +32,10 @@ interface NodeState {
 /** One value of the key, and the lease that belongs to it. */
 export interface HeldKey {
   readonly token: string;
-  /** No server was asked for the lock: one that has this value counts as having granted it. */
+  /**
+   * What each server presumably answered to the acquire. One that has this value counts as having
+   * granted it.
+   */
   readonly inferredAnswers: readonly NodeAnswer[];
   /** Fewer servers have it than a lock needs. */
   readonly isMinority: boolean;
@@ -50,7 +62,7 @@ export interface LookupResult {
 export interface KeyLookupOptions {
   /** How many servers must have the key. */
   readonly quorum: number;
-  /** For each server. */
+  /** How long each server may take to answer. */
   readonly limit: Millis;
   /** Servers round the rest of a lease down to a multiple of this. */
   readonly leaseStep: Millis;
@@ -73,6 +85,7 @@ export class KeyLookup implements AsyncDisposable {
     this.#options = options;
   }
 
+  /** Waits until all servers answer, or the limit is over. A silent one shows in later lookups. */
   async connected(limit: Millis): Promise<void> {
     await Promise.all(this.#servers.map(({ server }) => server.answered(limit).catch(() => {})));
   }
@@ -83,27 +96,27 @@ export class KeyLookup implements AsyncDisposable {
     const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'follows');
     const values = new Set(nodes.flatMap(({ state }) => (hasValue(state) ? [state.value] : [])));
     const held = [...values].map((token): HeldKey & { readonly count: number } => {
-      const copies = nodes.flatMap(({ state }) =>
+      const keysWithValue = nodes.flatMap(({ state }) =>
         hasValue(state) && state.value === token ? [state] : [],
       );
-      const leases = copies.flatMap(({ pttl }) => {
+      const leases = keysWithValue.flatMap(({ pttl }) => {
         if (pttl === undefined) return sessions ? [Number.POSITIVE_INFINITY] : [];
         return [pttl === FOR_EVER || ignoresTtl ? Number.POSITIVE_INFINITY : pttl];
       });
       // The lock is held for as long as a quorum of servers has the key.
-      const left = nanos(
+      const leaseLeft = nanos(
         leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0,
       );
       const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
       const atMost =
-        leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + left + nanos(leaseStep);
+        leases.length === 0 ? Number.POSITIVE_INFINITY : clock.now() + leaseLeft + nanos(leaseStep);
       return {
         token,
         inferredAnswers,
-        isMinority: copies.length < quorum,
-        until: from + left,
+        isMinority: keysWithValue.length < quorum,
+        until: from + leaseLeft,
         latestEnd: atMost,
-        count: copies.length,
+        count: keysWithValue.length,
       };
     });
     return {
@@ -140,7 +153,8 @@ export class KeyLookup implements AsyncDisposable {
       const follows = roleDefinition(role).canLead ? server.follows?.() : false;
       // Both requests are sent at once. A replica's answer about the key does not matter, and
       // neither does its error.
-      return (await Promise.all([follows, observed.catch(() => null)]))[0] ? 'follows' : observed;
+      const [isReplica] = await Promise.all([follows, observed.catch(() => null)]);
+      return isReplica ? 'follows' : observed;
     };
     return within(this.#options.limit, name, read()).catch((error: unknown) => ({
       error: String(error),

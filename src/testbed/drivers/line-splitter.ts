@@ -3,8 +3,11 @@
  * chunks.
  */
 
-/** A longer line is no message: it is passed on in pieces. */
-const LONGEST = 64 * 1024;
+/**
+ * A longer line is passed on in pieces, so that a program without line breaks cannot fill the
+ * memory.
+ */
+const LONGEST_LINE = 64 * 1024;
 
 export class OutputSplitter {
   readonly #decoder = new TextDecoder();
@@ -13,9 +16,10 @@ export class OutputSplitter {
   /** @returns the lines that are complete now, without their line endings */
   push(chunk: Uint8Array): string[] {
     this.#rest += this.#decoder.decode(chunk, { stream: true });
+    // A carriage return at the very end may be the first half of CRLF, so it waits for more.
     const lines = this.#rest.split(/\r?\n|\r(?!$)/);
     this.#rest = lines.pop() ?? '';
-    if (this.#rest.length <= LONGEST) return lines;
+    if (this.#rest.length <= LONGEST_LINE) return lines;
     lines.push(this.#rest);
     this.#rest = '';
     return lines;

@@ -1,7 +1,9 @@
 /**
- * Calls the functions of a module's lock for one asker. All askers of a process share that lock
- * object.
+ * Calls `acquire`, `extend` and `release` of a lock that the user has written as a JavaScript
+ * module, and translates their results for the test. One object serves one *asker*, a task that
+ * takes the lock in a loop. All askers of a process share the module's lock object.
  */
+
 import { messageOf } from '../../model/errors.ts';
 import type { OwnLock } from '../../model/lock-module.ts';
 import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
@@ -9,9 +11,13 @@ import { parseFencingToken } from './fencing-token.ts';
 
 type Operation<Subject> = (subject: Subject, signal: never) => unknown;
 
+/** Whether the function declares a second parameter, for an AbortSignal. */
 export const takesSignal = (operation: Operation<never>): boolean => operation.length >= 2;
 
-/** `(key, { shared } = {})` has a length of 1. */
+/**
+ * Whether its second parameter destructures `shared`. That needs a look at the source, since `(key,
+ * { shared } = {})` has a length of 1.
+ */
 const takesShared = (operation: Operation<never>): boolean =>
   /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
 
@@ -34,9 +40,10 @@ const call = <Subject>(
 export class ModuleAsker implements AskerDriver {
   readonly #lock: OwnLock;
   readonly #key: string;
+  /** What `acquire` has returned. The module's other functions get it back. */
   #grant: unknown;
   readonly extend?: () => Promise<void>;
-  /** The first detail of a grant that cannot be honoured. */
+  /** The first detail of a grant that could not be read, such as `fencing=none`. */
   unreadable: string | undefined;
   /** Its `acquire` has looked at `shared`, so it is a read-write lock. */
   hasReadShared = false;
@@ -55,7 +62,7 @@ export class ModuleAsker implements AskerDriver {
     }
   }
 
-  /** A module is called: the contender decides when. */
+  /** A module never asks for the lock by itself, so there is nothing to wait for. */
   async wantsLock(): Promise<void> {}
 
   /** `acquire` returns nothing, or throws, where the lock is refused. */
@@ -82,6 +89,10 @@ export class ModuleAsker implements AskerDriver {
     };
   }
 
+  /**
+   * The second argument of `acquire` is both the signal and the options. Its getter `shared` notes
+   * whether the module reads it.
+   */
   #withShared(cancel = new AbortController().signal): AbortSignal {
     const get = (): boolean => {
       this.hasReadShared = true;
@@ -90,6 +101,7 @@ export class ModuleAsker implements AskerDriver {
     return Object.defineProperty(cancel, 'shared', { get, configurable: true });
   }
 
+  /** A release that throws because it was cancelled is repeated without the cancellation. */
   async release(cancel?: AbortSignal): Promise<'released'> {
     const lock = this.#lock;
     const grant = this.#grant;

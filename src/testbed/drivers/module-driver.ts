@@ -1,4 +1,11 @@
-/** Drives a custom lock that is a JavaScript or TypeScript module. */
+/**
+ * Loads a lock that the user has written as a JavaScript or TypeScript module, checks its exports,
+ * and lets the test operate it. The module's default export gets the servers' addresses, and
+ * returns an object with `acquire` and `release`.
+ *
+ * An *asker* is one task that takes the lock in a loop. A *contract* is what the lock promises,
+ * such as one holder or three permits. `traits` are the abilities that the test has seen in it.
+ */
 
 import { extname } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -74,11 +81,11 @@ const unloadable = (file: string, error: unknown): UsageError => {
   return new UsageError(`${file}${line === undefined ? '' : `, line ${line}`}: ${first}`);
 };
 
-/** How this contender uses the lock. */
+/** How this process uses the lock. */
 interface ModuleUse {
   /** It is a reader. */
   readonly shared?: boolean;
-  /** Set if it takes the lock twice. */
+  /** Set if each acquire takes the lock twice, to test that it is reentrant. */
   readonly innerRelease?: InnerRelease | undefined;
 }
 

@@ -1,18 +1,26 @@
 /**
- * Lets the contenders of a run warm up one at a time. No history records a warm-up, so a bug that
- * needs contention must not show there.
+ * A simple mutex between the processes of a run, made of a directory. Before a run, each competitor
+ * for the user's lock takes that lock once, to open its connections. This *warm-up* is not
+ * recorded. So they do it one at a time, or a bug that needs contention might strike where nobody
+ * sees it.
  */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { pause } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 
-const RETRY: Millis = 10;
-/** A lock that is slow to change hands must not delay the start by that time for each contender. */
+const RETRY_INTERVAL: Millis = 10;
+/**
+ * After this time the work goes ahead anyway. A lock that is slow to change hands must not delay
+ * the start by that time for each competitor.
+ */
 const LONGEST_WAIT: Millis = 5_000;
 
-/** A recursive mkdir would fail if the marker went away between its two system calls. */
-const claims = (marker: string): boolean => {
+/**
+ * Creates the directory, unless it exists. A recursive mkdir would fail if the directory went away
+ * between its two system calls.
+ */
+const tryToClaim = (marker: string): boolean => {
   try {
     mkdirSync(marker);
     return true;
@@ -22,13 +30,13 @@ const claims = (marker: string): boolean => {
   }
 };
 
-/** `marker`: a path that exists while a contender has its turn. */
+/** `marker` is the path of the directory, which exists while a process has its turn. */
 export const oneAtATime = async <T>(marker: string, work: () => Promise<T>): Promise<T> => {
-  for (let waited = 0; waited < LONGEST_WAIT; waited += RETRY) {
-    if (claims(marker)) {
+  for (let waited = 0; waited < LONGEST_WAIT; waited += RETRY_INTERVAL) {
+    if (tryToClaim(marker)) {
       return work().finally(() => rmSync(marker, { recursive: true, force: true }));
     }
-    await pause(RETRY);
+    await pause(RETRY_INTERVAL);
   }
   return work();
 };

@@ -1,7 +1,10 @@
 /**
- * Knows the values that other contenders' locks have, from the history, so that a contender does
- * not take another's key for its own.
+ * Keeps a contender, a process that competes for the user's lock, from taking another's key for its
+ * own. After a grant, it reads the lock's key from the servers to learn its value (the *token*) and
+ * its lease. If it was paused in between, the key may already be the next holder's. So this class
+ * follows the run's history file, and remembers the tokens that were granted to others.
  */
+
 import { Tail } from '../../history/tail.ts';
 import type { EventOf } from '../../model/event.ts';
 import { processOf } from '../../model/life.ts';
@@ -16,8 +19,8 @@ interface OtherGrant {
   readonly grantedAt: Nanos;
   readonly leaseEnd: Nanos;
   /**
-   * Its value does not identify the holder. Askers of one process may write the same value, such as
-   * that of their session.
+   * Its value does not identify the holder. Threads of one process may write the same value, such
+   * as that of their session.
    */
   readonly sharesValue: boolean;
   /**
@@ -32,6 +35,7 @@ export class OtherHolders implements AsyncDisposable {
   readonly #self: string;
   /** All holders write the same value. Then only the end of the lease shows whose key it is. */
   readonly #sameValue: boolean;
+  /** The latest grant to another contender, for each token. */
   readonly #grants = new Map<string, OtherGrant>();
 
   constructor(
@@ -62,32 +66,36 @@ export class OtherHolders implements AsyncDisposable {
 
   #read(): void {
     for (const event of this.#tail.readWithoutTap()) {
-      if (event.type === 'invoke' && event.f === 'release' && event.writer !== this.#self) {
-        const grant = this.#grants.get(event.token ?? '');
-        if (grant) grant.hasEnded = true;
-      }
-      if (event.type === 'observed') this.#observed(event);
-      if (event.type !== 'ok' || event.f !== 'acquire' || event.token === undefined) continue;
-      this.#grants.delete(event.token);
-      const leaseEnd = event.until ?? Number.POSITIVE_INFINITY;
-      const sharesValue = this.#sameValue || processOf(event.writer) === processOf(this.#self);
-      if (event.writer !== this.#self) {
-        this.#grants.set(event.token, {
-          key: event.key,
-          grantedAt: event.at,
-          leaseEnd,
-          sharesValue,
-          hasEnded: false,
-        });
-      }
-      const [oldest] = this.#grants.keys();
-      if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) {
-        this.#grants.delete(oldest);
-      }
+      if (event.type === 'invoke' && event.f === 'release') this.#noteRelease(event);
+      else if (event.type === 'observed') this.#noteObservation(event);
+      else if (event.type === 'ok' && event.f === 'acquire') this.#noteGrant(event);
     }
   }
 
-  #observed({ key, from, nodes }: EventOf<'observed'>): void {
+  #noteRelease({ writer, token = '' }: EventOf<'invoke'>): void {
+    const grant = this.#grants.get(token);
+    if (grant && writer !== this.#self) grant.hasEnded = true;
+  }
+
+  #noteGrant({ writer, token, key, at, until }: EventOf<'ok'>): void {
+    if (token === undefined) return;
+    // Deleting first keeps the map in the order of the latest grants.
+    this.#grants.delete(token);
+    if (writer !== this.#self) {
+      this.#grants.set(token, {
+        key,
+        grantedAt: at,
+        leaseEnd: until ?? Number.POSITIVE_INFINITY,
+        sharesValue: this.#sameValue || processOf(writer) === processOf(this.#self),
+        hasEnded: false,
+      });
+    }
+    const [oldest] = this.#grants.keys();
+    if (this.#grants.size > REMEMBERED_GRANTS && oldest !== undefined) this.#grants.delete(oldest);
+  }
+
+  /** A key that no server has any more ends all earlier grants of it. */
+  #noteObservation({ key, from, nodes }: EventOf<'observed'>): void {
     if (Object.values(nodes).some((state) => state !== null)) return;
     for (const grant of this.#grants.values()) {
       if (grant.key === key && grant.grantedAt < from) grant.hasEnded = true;

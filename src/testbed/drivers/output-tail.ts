@@ -1,9 +1,15 @@
-/** The end of a program's output, which tells why it has crashed. */
+/**
+ * Keeps the last lines that a user's program has printed, so that an error message can show why it
+ * has crashed.
+ */
 
 const LINES_SHOWN = 20;
 const LONGEST_LINE = 300;
 /** The frames that end a stack trace of Java or JavaScript say less than the error above them. */
 const STACK_FRAME = /^\s+(at \S|\.\.\. \d+ )/;
+/**
+ * A line that is not indented, and speaks of an error, an exception, a panic or something fatal.
+ */
 const ERROR = /^(?=\S).*?(?:(?:error|exception)\b|\bpanic|\bfatal\b)/i;
 
 const append = (lines: string[], line: string): void => {
@@ -11,7 +17,7 @@ const append = (lines: string[], line: string): void => {
 };
 
 export class OutputTail {
-  /** Without blank lines. */
+  /** The last lines, without blank ones. */
   readonly lines: string[] = [];
   readonly #withoutFrames: string[] = [];
 
@@ -23,8 +29,8 @@ export class OutputTail {
   }
 
   /**
-   * For a message of one line. The error is often not the last line: Node.js ends a crash with its
-   * version.
+   * A clause for a message of one line, or undefined if nothing was printed. The error is often not
+   * the last line: Node.js ends a crash with its version.
    */
   get summary(): string | undefined {
     const error = this.#withoutFrames.findLast((line) => ERROR.test(line));

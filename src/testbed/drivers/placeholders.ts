@@ -1,7 +1,11 @@
 /**
- * Fills in the placeholders of a custom lock, such as `{host}` and `{listen}`: in its command, in
- * `--load`, in the values of `--env`, and in the files that `--env NAME=@file` names. All other
- * braces stay as they are.
+ * Fills in the placeholders that the user may write in their program's command, in `--load`, in the
+ * values of `--env`, and in the files that `--env NAME=@file` names. For example, `--env
+ * 'URL=redis://{host}:{port}'` gets the address of the test's server, and `{listen}` becomes a free
+ * port. All other braces stay as they are.
+ *
+ * Each instance (*copy*) of the program gets its own values. A *template* is a variable or a file
+ * before it is filled in.
  */
 
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -44,6 +48,7 @@ export const serverPlaceholders = (servers: readonly string[], hasDefault: boole
   ...(hasDefault ? ['server', 'host', 'port'] : []),
 ];
 
+/** Undefined if there is no readable file at this path. */
 const fileOf = (path: string): Templates['files'][string] | undefined => {
   try {
     const stat = statSync(path);
@@ -106,9 +111,17 @@ export const scriptsOf = (source: Source): string[] =>
 const partsOf = (address: string): string[] =>
   /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
 
-const serverValues = (on: TopologyKind, links: Links): ((name: string) => string | undefined) => {
-  const { servers, addresses } = links;
+/**
+ * Returns a function that gives the value of a server's placeholder, or undefined for any other
+ * name.
+ */
+const serverValues = (
+  on: TopologyKind,
+  serverAddresses: ServerAddresses,
+): ((name: string) => string | undefined) => {
+  const { servers, addresses } = serverAddresses;
   const names = servers.nodes.map(({ name }) => name);
+  // Three values for each server and three for the default, in the order of `serverPlaceholders`.
   const parts = [
     ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
     addresses.url,
@@ -116,12 +129,12 @@ const serverValues = (on: TopologyKind, links: Links): ((name: string) => string
   const values: Values = new Map(
     serverPlaceholders(names, on !== 'other' || names.length === 1)
       .map((name, index) => [name, parts[index] ?? ''] as const)
-      .reverse(), // a server may be called `host`
+      .reverse(), // so that a server that is called `host` wins over the default
   );
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const isShrunk = on !== 'other' && names.length === 1;
   const { data } = servers;
-  const ofData = new Map(
+  const dataValues = new Map(
     data &&
       serverPlaceholders([DATA_NODE], false).map((name, index) => [
         name,
@@ -129,12 +142,12 @@ const serverValues = (on: TopologyKind, links: Links): ((name: string) => string
       ]),
   );
   return (name) =>
-    ofData.get(name) ??
+    dataValues.get(name) ??
     values.get(name) ??
     (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
 };
 
-interface Links {
+interface ServerAddresses {
   readonly servers: Pick<LockServers, 'nodes' | 'data'>;
   readonly addresses: ClientAddresses;
 }
@@ -151,15 +164,15 @@ export interface FilledIn {
  */
 export const fillPlaceholders = (
   lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>,
-  links: Links,
+  serverAddresses: ServerAddresses,
 ): FilledIn => {
   const { environment, copy } = lock;
-  const ofServers = serverValues(lock.on, links);
+  const serverValueOf = serverValues(lock.on, serverAddresses);
   const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     text.replace(
       PLACEHOLDER,
-      (whole, name?: string) => (name && (ofServers(name) ?? values.get(name))) ?? whole,
+      (whole, name?: string) => (name && (serverValueOf(name) ?? values.get(name))) ?? whole,
     );
   const write = (variable: string, { name, text, mode }: Templates['files'][string]): string => {
     const path = join(copy.fileFolder, variable, name);
@@ -172,6 +185,6 @@ export const fillPlaceholders = (
     ...Object.entries(copy.variables).map(([name, value]) => [name, fill(value)]),
     ...Object.entries(copy.files).map(([name, file]) => [name, write(name, file)]),
   ];
-  const clientFiles = writeClientFiles(links.addresses, copy.fileFolder, 'client');
+  const clientFiles = writeClientFiles(serverAddresses.addresses, copy.fileFolder, 'client');
   return { environment: { ...environment, ...Object.fromEntries(filled), ...clientFiles }, fill };
 };

@@ -1,7 +1,14 @@
 /**
- * Drives one asker of a program: a thread or task that takes the lock in a loop. Most programs have
- * only one.
+ * Talks to one *asker* of the user's lock program: a thread or task that takes the lock in a loop.
+ * Most programs have only one. program-driver.ts reads the program's output, and passes this
+ * asker's messages to `receive`.
+ *
+ * A usual round: the program prints `try`, and waits. The test answers `go`. The program prints
+ * `enter` and waits again, or prints `refused`. The test answers `leave`, and the program releases
+ * the lock. Its next message shows that the release is over. During a *hold*, while it has the
+ * lock, it may also print `renewed` or `lost`.
  */
+
 import { EventEmitter, once } from 'node:events';
 import type { HolderStatus } from '../../model/lock.ts';
 import { type AskerDriver, type DriverGrant, type DriverRefusal, EndedError } from './driver.ts';
@@ -31,6 +38,7 @@ export class ProgramAsker implements AskerDriver {
   /** Aborted when the current hold may have ended. */
   #hold: AbortController | undefined;
   #onRenewal: (() => void) | undefined;
+  /** Gets a `lost` or `renewed` that comes after the release. */
   #onLateReport: ((said: 'lost' | 'renewed') => void) | undefined;
   /** It has reported that its current release was cancelled, and has released again. */
   #hasRepeatedRelease = false;
@@ -96,8 +104,11 @@ export class ProgramAsker implements AskerDriver {
     cancel?.addEventListener('abort', () => this.#send('cancel'), { once: true });
   }
 
-  /** Waits for the next message, and leaves it in `#messages`. */
-  async #next(signal?: AbortSignal): Promise<QueuedMessage> {
+  /**
+   * Waits for the next message, and leaves it in `#messages`.
+   * @throws EndedError if the program ends first
+   */
+  async #peek(signal?: AbortSignal): Promise<QueuedMessage> {
     while (this.#messages.length === 0) {
       const ended = this.#program.endError();
       if (ended) throw ended;
@@ -114,7 +125,7 @@ export class ProgramAsker implements AskerDriver {
   async wantsLock(signal: AbortSignal): Promise<void> {
     this.#dropLost();
     if (this.#waitsForGo) return;
-    const message = await this.#next(signal).catch((error: unknown) => {
+    const message = await this.#peek(signal).catch((error: unknown) => {
       if (error instanceof EndedError) throw error;
     });
     if (message?.type !== 'try') return;
@@ -128,7 +139,7 @@ export class ProgramAsker implements AskerDriver {
     this.#isAcquiring = true;
     this.#hold = undefined;
     for (;;) {
-      const message = await this.#next();
+      const message = await this.#peek();
       if (message.type === 'try') {
         this.#isAcquiring = false;
         return { refused: 'it did not get the lock' };
@@ -137,6 +148,7 @@ export class ProgramAsker implements AskerDriver {
       if (message.type === 'lost') continue;
       if (message.type !== 'enter') return { refused: message.reason };
       this.#isAcquiring = false;
+      // The other fields of the message are the details of the grant.
       const { key: _, type: __, unreadable: ___, asker: ____, ...grant } = message;
       return { ...grant, holder: this.#startHold() };
     }
@@ -161,7 +173,7 @@ export class ProgramAsker implements AskerDriver {
         for (let turn = 0; turn < 2; turn += 1) {
           await new Promise((resolve) => setImmediate(resolve));
         }
-        // after `lost` it waits for a line
+        // After `lost` the program still waits for a line, so that message is no sign of leaving.
         const hasMovedOn = this.#messages.some(({ type }) => type !== 'lost');
         return hasMovedOn || this.#program.hasExited();
       },
@@ -173,7 +185,7 @@ export class ProgramAsker implements AskerDriver {
     this.#hold = undefined;
     this.#hasRepeatedRelease = false;
     this.#begin('leave', cancel);
-    await this.#next();
+    await this.#peek();
     return cancel?.aborted && !this.#hasRepeatedRelease ? 'cancelled' : 'released';
   }
 }

@@ -1,8 +1,12 @@
 /**
- * Drives a custom lock that is a program. The program prints `try orders` before each attempt, and
- * then `enter orders` or `refused orders REASON`. After `try` and `enter` it waits for a line on
- * standard input, which lets it acquire or release the lock. docs/lock-interface.md has the whole
- * protocol. This file reads its output, and passes each message to its asker.
+ * Operates a lock that the user has written as a program. The program prints `try orders` before
+ * each attempt, and then `enter orders` or `refused orders REASON`. After `try` and `enter` it
+ * waits for a line on standard input, which lets it acquire or release the lock.
+ * docs/lock-interface.md has the whole protocol.
+ *
+ * This file tells those messages from other output, and passes each to its *asker*: the thread of
+ * the program that it is about. The program's *word* is its name for the lock, here `orders`. The
+ * *preflight*, a first run, finds that word out.
  */
 
 import { type Contract, contractOfClaim, isMutex, MUTEX } from '../../model/contract.ts';
@@ -17,7 +21,7 @@ import { ProgramAsker } from './program-asker.ts';
 import { type ProgramMessage, parseMessage } from './program-message.ts';
 import type { ProgramProcess } from './program-process.ts';
 
-/** A program may print without end. */
+/** The most output that is kept in the log, since a program may print without end. */
 const LOG_LIMIT = 4 * 1024 * 1024;
 /**
  * After a message a program is silent, because it waits for a line. If it prints more within this
@@ -47,7 +51,7 @@ export class ProgramDriver implements LockDriver {
   readonly #closed: Promise<void>;
   readonly #askers = new Map<number, ProgramAsker>();
   #word: string | undefined;
-  #silence: NodeJS.Timeout | undefined;
+  #silenceTimer: NodeJS.Timeout | undefined;
   #tail = new OutputTail();
   #loggedLength = 0;
   /**
@@ -65,11 +69,11 @@ export class ProgramDriver implements LockDriver {
     this.#word = options.word;
     this.#program = program;
     const { stdin, stdout, stderr } = program.leader;
-    // a program that no longer reads is noticed by its next message, or by its end
+    // A program that no longer reads is noticed by its next message, or by its end.
     stdin?.on('error', () => {});
     const lines = new OutputSplitter();
     stdout?.on('data', (chunk: Buffer) => {
-      for (const line of lines.push(chunk)) this.#line(line);
+      for (const line of lines.push(chunk)) this.#handleLine(line);
       this.#flush();
     });
     const errorLines = new OutputSplitter();
@@ -118,7 +122,10 @@ export class ProgramDriver implements LockDriver {
     for (const asker of this.#askers.values()) asker.wake();
   }
 
-  /** The line breaks the protocol, so earlier output does not matter. */
+  /**
+   * Ends the program's part because this line breaks the protocol. Earlier output does not matter
+   * then.
+   */
   #endAt(line: string, reason: string): void {
     this.#tail = new OutputTail();
     this.#tail.add(line);
@@ -135,9 +142,9 @@ export class ProgramDriver implements LockDriver {
     return new EndedError(`${this.#endReason}; ${output}`, wasAcquiring, [...this.#tail.lines]);
   }
 
-  #line(line: string): void {
+  #handleLine(line: string): void {
     const message = parseMessage(line);
-    clearTimeout(this.#silence);
+    clearTimeout(this.#silenceTimer);
     if (this.#word === undefined && (message?.type === 'try' || message?.type === 'enter')) {
       const accept = (): void => {
         this.#word = message.key;
@@ -150,7 +157,7 @@ export class ProgramDriver implements LockDriver {
       ) {
         accept();
       } else {
-        this.#silence = setTimeout(accept, SILENCE);
+        this.#silenceTimer = setTimeout(accept, SILENCE);
       }
     } else if (message !== undefined && message.key === this.#word) {
       this.#receive(message, line);
@@ -167,7 +174,7 @@ export class ProgramDriver implements LockDriver {
       message.type === 'enter' && message.shared && this.#options.hasNoReaders;
     const mistake = isUnexpectedReader
       ? 'it entered as a reader, which it did not in the preflight: add --read-write'
-      : this.#misnamed(message);
+      : this.#namingMistakeIn(message);
     if (mistake !== undefined) {
       this.#endAt(line, mistake);
       return;
@@ -191,7 +198,8 @@ export class ProgramDriver implements LockDriver {
     );
   }
 
-  #misnamed(message: ProgramMessage): string | undefined {
+  /** What is wrong with the `as=` of a message, in words. Undefined if nothing is. */
+  #namingMistakeIn(message: ProgramMessage): string | undefined {
     const { type, asker } = message;
     if (type === 'try' && message.unreadable !== undefined) {
       return 'its askers must have numbers: as=1, as=2, …';
@@ -213,7 +221,10 @@ export class ProgramDriver implements LockDriver {
     }
   }
 
-  /** A preflight reports that itself. */
+  /**
+   * An `enter` has a detail such as `fencing=none`. A preflight reports that itself, and any other
+   * run ends.
+   */
   #enteredUnreadably(word: string, detail: string): void {
     this.#unreadable ??= detail;
     if (this.#options.word === undefined) return;
@@ -238,11 +249,11 @@ export class ProgramDriver implements LockDriver {
   }
 
   /**
-   * Standard input stays open: a program might take its end for a line, and go on. Its family kills
-   * what outlasts this SIGTERM.
+   * Sends SIGTERM. Standard input stays open, since a program might take its end for a line and go
+   * on. `ProgramFamily` later kills whatever is left.
    */
   async [Symbol.asyncDispose](): Promise<void> {
-    clearTimeout(this.#silence);
+    clearTimeout(this.#silenceTimer);
     const { pid } = this.#program;
     if (this.#endReason !== undefined || pid === undefined) return;
     signalAll([pid], 'SIGTERM');

@@ -1,7 +1,12 @@
 /**
- * Starts the processes of one contender, and stops or ends them together, with all that they have
- * started.
+ * Starts one instance of the user's program, and pauses, resumes or kills it together with its
+ * *family*: every process that it has started, and the `--load` commands that run beside it. A
+ * fault must hit them all, as it would hit a whole container.
+ *
+ * A daemon may leave its process group, so members are also found by a *mark*, a number that they
+ * inherit. One object belongs to one contender, a competitor for the lock such as `c1`.
  */
+
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { procStat } from '../../servers/runtime/proc-stat.ts';
@@ -23,8 +28,8 @@ export class ProgramFamily {
   /** The process groups of the commands that run beside the program. */
   readonly #commands = new Set<number>();
   #program: ProgramProcess | undefined;
-  /** No member has started earlier, in ticks since boot. */
-  #since: number | undefined;
+  /** When its first program started, in ticks since boot. Older processes need not be searched. */
+  #firstStart: number | undefined;
   /** What a fault has stopped, with negative ids for groups. */
   #stopped: readonly number[] = [];
   #isClosed = false;
@@ -38,20 +43,20 @@ export class ProgramFamily {
   }
 
   /**
-   * Ends what an earlier program has left.
+   * Starts the program, after ending whatever an earlier one has left. During a pause, it waits.
    * @throws after `close`
    */
   async start({ environment, ...start }: ProgramStart): Promise<ProgramProcess> {
-    await this.#mayStart();
+    await this.#waitUntilAllowedToStart();
     this.end();
     const program = new ProgramProcess(
-      { ...start, environment: this.#marked(environment) },
+      { ...start, environment: this.#withMark(environment) },
       this.#options.label,
     );
     this.#program = program;
     const { pid } = program.leader;
     if (pid === undefined) return program;
-    this.#since ??= Number(procStat(pid)?.startedAt ?? 0);
+    this.#firstStart ??= Number(procStat(pid)?.startedAt ?? 0);
     this.#options.onStart(pid);
     return program;
   }
@@ -64,9 +69,9 @@ export class ProgramFamily {
     script: string,
     environment: ProgramStart['environment'],
   ): Promise<ChildProcessByStdio<null, Readable, Readable>> {
-    await this.#mayStart();
+    await this.#waitUntilAllowedToStart();
     const child = spawn('/bin/sh', ['-c', script], {
-      env: this.#marked(environment),
+      env: this.#withMark(environment),
       detached: true,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
@@ -78,12 +83,15 @@ export class ProgramFamily {
     return child;
   }
 
-  /** @returns the stopped processes outside the program's group */
+  /**
+   * Sends SIGSTOP to all members.
+   * @returns the stopped processes outside the program's group
+   */
   stop(): readonly number[] {
     const groups = [...this.#commands].map((pid) => -pid);
     signalAll(groups, 'SIGSTOP');
     const members = this.#program
-      ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#since)
+      ? stopFamily({ mark: this.#options.mark, group: this.#program.leader.pid }, this.#firstStart)
       : [];
     this.#stopped = [...groups, ...members];
     return members.filter((pid) => pid > 0);
@@ -94,7 +102,10 @@ export class ProgramFamily {
     this.#stopped = [];
   }
 
-  /** All are stopped first, so that none loses its parent or reacts to the death of another. */
+  /**
+   * Kills all members. They are stopped first, so that none loses its parent or reacts to the death
+   * of another.
+   */
   end(): void {
     this.stop();
     signalAll(this.#stopped, 'SIGKILL');
@@ -110,12 +121,12 @@ export class ProgramFamily {
     await program?.ended;
   }
 
-  async #mayStart(): Promise<void> {
+  async #waitUntilAllowedToStart(): Promise<void> {
     await this.#options.running();
     if (this.#isClosed) throw new Error('its contender has ended');
   }
 
-  #marked(environment: ProgramStart['environment']): ProgramStart['environment'] {
+  #withMark(environment: ProgramStart['environment']): ProgramStart['environment'] {
     return { ...environment, [FAMILY_VARIABLE]: this.#options.mark };
   }
 }

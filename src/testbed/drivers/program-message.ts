@@ -1,7 +1,12 @@
 /**
- * Finds messages about the lock in a program's output, such as `try orders` or
- * `enter orders fencing=12`.
+ * Parses the messages that the user's lock program prints to tell the test what it does, such as
+ * `try orders` or `enter orders fencing=12`. Any other line is ordinary output.
+ * docs/lock-interface.md describes the protocol.
+ *
+ * A program with several threads (*askers*) numbers them, as in `try orders as=2`. A *claim* is
+ * what an `enter` says about the kind of lock, such as `permits=3`.
  */
+
 import { type StatedClaim, statedClaim } from '../../model/contract.ts';
 import type { Millis } from '../../model/time.ts';
 import { parseFencingToken } from './fencing-token.ts';
@@ -12,7 +17,7 @@ interface EnterMessage extends StatedClaim {
   readonly token?: string;
   readonly fencing?: string;
   readonly validity?: Millis;
-  /** The first detail that cannot be honoured, such as `fencing=none`. */
+  /** The first detail that could not be read, such as `fencing=none`. */
   readonly unreadable?: string;
 }
 
@@ -50,6 +55,7 @@ const detailsIn = (text: string): ReadonlyMap<string, string> =>
 
 /** @returns undefined for a line that is no message */
 export const parseMessage = (line: string): ProgramMessage | undefined => {
+  // Some runtimes begin their output with a byte order mark.
   const [, word = '', key = '', rest = ''] = MESSAGE.exec(line.replace(/^\uFEFF/, '').trim()) ?? [];
   const asker = ASKER.exec(rest)?.[1];
   const message = messageFrom(word.toLowerCase(), key, rest.replace(ASKER, '').trim());
@@ -82,22 +88,24 @@ const enterMessage = (key: string, rest: string): EnterMessage => {
   const token = details.get('token');
   const fencing = parseFencingToken(details.get('fencing') ?? '');
   const validity = Number(details.get('validity') || Number.NaN);
-  const read = {
+  const numbers = {
     ...(fencing !== undefined && { fencing }),
     ...(Number.isFinite(validity) && { validity }),
   };
-  const noNumber = ['fencing', 'validity'].find((name) => details.has(name) && !(name in read));
+  const invalidName = ['fencing', 'validity'].find(
+    (name) => details.has(name) && !(name in numbers),
+  );
   const claim = statedClaim({
     ...Object.fromEntries(details),
     ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }),
   });
   const unreadable =
-    typeof claim === 'string' ? claim : noNumber && `${noNumber}=${details.get(noNumber)}`;
+    typeof claim === 'string' ? claim : invalidName && `${invalidName}=${details.get(invalidName)}`;
   return {
     type: 'enter',
     key,
     ...(token && { token }),
-    ...read,
+    ...numbers,
     ...(typeof claim !== 'string' && claim),
     ...(unreadable !== undefined && { unreadable }),
   };

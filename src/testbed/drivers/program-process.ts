@@ -1,7 +1,11 @@
 /**
- * One start of the user's command, in a process group of its own. A shell leads that group and
- * waits for the program, since a leader could not call setsid(2).
+ * Starts the user's command once, in a process group of its own, and reports how it ends.
+ *
+ * The program is not the leader of that group, because a leader may not call setsid(2), which some
+ * programs do. A shell leads the group instead. It starts a second shell, which reports its process
+ * id and then replaces itself with the program.
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
@@ -25,16 +29,20 @@ export interface ProgramEnd {
   readonly code?: number;
 }
 
-/** It keeps the command out of the leader's command line, where `pkill -f` would find it twice. */
+/**
+ * Passes the script of the second shell. That keeps the command out of the leader's command line,
+ * where `pkill -f` would find it twice.
+ */
 const START_VARIABLE = 'REDLOCK_CHAOS_START';
 /**
  * The shells report on descriptor 4: first the program's process id, and at its end the signal that
  * has killed it, if one did. Bash names that signal only outside its POSIX mode.
  */
-const LEADER = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
+const LEADER_SCRIPT = `[ -z "$BASH_VERSION" ] || set +o posix; exec 3>&2 2>&4; (exec /bin/sh -c "$${START_VARIABLE}" 2>&3 3>&-); exit $?`;
+/** Reported in place of the process id if there is no such program. */
 const MISSING = 'missing';
-/** A shell adds it to the number of a signal. */
-const SIGNALLED = 128;
+/** If a signal has killed the program, the shell exits with this plus the signal's number. */
+const SIGNAL_EXIT_BASE = 128;
 
 /**
  * A shell may drop a variable such as `spring.redis.host`, and macOS hides those of its linker from
@@ -45,13 +53,18 @@ const survivesShell = (name: string): boolean =>
 
 const startScript = ({ command, environment }: ProgramStart): string => {
   const [program = ''] = command;
-  const others = Object.entries(environment).flatMap(([name, value]) =>
+  const fragileVariables = Object.entries(environment).flatMap(([name, value]) =>
     survivesShell(name) ? [] : `${name}=${value}`,
   );
   // `env` would take such a program for a variable.
   const words =
-    others.length > 0
-      ? ['/usr/bin/env', ...others, ...(program.includes('=') ? ['nice', '-n0'] : []), ...command]
+    fragileVariables.length > 0
+      ? [
+          '/usr/bin/env',
+          ...fragileVariables,
+          ...(program.includes('=') ? ['nice', '-n0'] : []),
+          ...command,
+        ]
       : command;
   return [
     `unset ${START_VARIABLE}`,
@@ -63,17 +76,18 @@ const startScript = ({ command, environment }: ProgramStart): string => {
 };
 
 export class ProgramProcess {
-  /** It has the program's standard streams. */
+  /** The shell that leads the group. Its standard streams are those of the program. */
   readonly leader: ChildProcess;
-  /** A child of the program may keep its output open for longer. */
+  /** Resolves when the program has ended. A child of it may keep its output open for longer. */
   readonly ended: Promise<ProgramEnd>;
+  /** What the shells have written to descriptor 4. */
   #report = '';
   #hasEnded = false;
 
-  /** `label`: the last word of the leader's command line. */
+  /** `label` names the run in the leader's command line, so that leftovers can be found. */
   constructor(start: ProgramStart, label: string) {
     const { command, environment, output } = start;
-    const leader = spawn('/bin/sh', ['-c', LEADER, label], {
+    const leader = spawn('/bin/sh', ['-c', LEADER_SCRIPT, label], {
       env: { ...environment, [START_VARIABLE]: startScript(start) },
       detached: true,
       stdio: ['pipe', output, output, 'ignore', 'pipe'],
@@ -111,7 +125,9 @@ export class ProgramProcess {
     if (first === MISSING) return { how: `there is no program ${program}` };
     const reportedSignal =
       wordsOfSignal &&
-      Object.entries(constants.signals).find(([, number]) => number === code - SIGNALLED)?.[0];
+      Object.entries(constants.signals).find(
+        ([, number]) => number === code - SIGNAL_EXIT_BASE,
+      )?.[0];
     const signal = leadersSignal ?? reportedSignal;
     return signal
       ? { how: `it was ended by ${signal}` }

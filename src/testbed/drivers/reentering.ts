@@ -1,13 +1,16 @@
 /**
- * Makes each acquire of a module's lock take it twice, as a function does that calls another which
- * locks the same thing.
+ * Tests that a lock which the user has written as a module is reentrant. It wraps the lock's
+ * driver, so that each acquire takes the lock twice, as a function does that calls another which
+ * locks the same thing. After the inner release, the outer hold must still keep everybody else out.
  */
+
 import { messageOf } from '../../model/errors.ts';
 import type { AskerDriver, DriverGrant, DriverRefusal } from './driver.ts';
 
 /**
- * When the inner hold ends. A preflight keeps it, so that it sees the key of a lock whose inner
- * release frees it.
+ * When the inner hold is released: before the holder enters the critical section, or after it has
+ * left. The preflight, a first run that looks for the lock's key, releases late. Otherwise it would
+ * miss the key of a lock whose inner release wrongly frees it.
  */
 export type InnerRelease = 'before-enter' | 'after-exit';
 

@@ -1,4 +1,8 @@
-/** Runs one copy of a service, and sends it the requests of `--load`. */
+/**
+ * Runs one instance of the user's service, an application that takes its lock by itself. It waits
+ * until the service listens on its port, runs the user's `--load` command against it, and explains
+ * its end with the last lines of its output.
+ */
 
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
@@ -14,7 +18,9 @@ import type { ProgramFamily } from './program-family.ts';
 import type { ProgramProcess } from './program-process.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
+/** How much is kept from the end of the output of `--load`. */
 const QUOTED_BYTES = 2_000;
+/** How much of the service's output is read to explain its end. */
 const TAIL_BYTES = 65_536;
 
 export interface ServiceProcessOptions {
@@ -39,7 +45,10 @@ const accepts = async (port: string, host: string): Promise<boolean> => {
 const lastLineIn = (text: string): string | undefined =>
   text.trimEnd().split('\n').at(-1)?.trim().slice(0, 300) || undefined;
 
-/** Nine digits fit any integer column, and no number is a part of another. */
+/**
+ * A value for the placeholder `{job}` in `--load`. Nine digits fit any integer column, and no such
+ * number is a part of another.
+ */
 export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
 
 export class ServiceProcess implements AsyncDisposable {
@@ -112,8 +121,8 @@ export class ServiceProcess implements AsyncDisposable {
   }
 
   /**
-   * Runs `--load` once.
-   * @returns its exit code and its last line, in words
+   * Runs `--load` once. `onSubmit` gets the value of `{job}` if the command has one, and succeeds.
+   * @returns its exit code and its last line, in words; undefined without `--load`
    */
   async load(onSubmit: (job: string) => void = () => {}): Promise<string | undefined> {
     const { load, environment } = this.#options;

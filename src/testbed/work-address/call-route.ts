@@ -1,6 +1,12 @@
 /**
- * Decides which calls to the work address are holds, and of which key: `--call` and `--call-key`.
+ * Decides which HTTP calls of an application stand for work under a lock, and under which lock. The
+ * calls go to the *work address*, the test's HTTP server behind `WORK_URL`. An open call counts as
+ * a *hold*, a stay in the critical section, so two open calls with the same *key* are an overlap.
+ *
+ * For example, with `--call 'POST /orders/{key}/charge'`, a POST to /orders/7/charge is a hold of
+ * the key `7`. `--call-key body.order.id` takes the key from a field instead.
  */
+
 import { createHash } from 'node:crypto';
 import { parseObject } from '../../history/parse-object.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -41,25 +47,29 @@ const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>
   };
 };
 
-const fieldOf = (call: ApiRequest, place: string): string | undefined => {
+/** `place` is a value of `--call-key`, such as `body.order.id`, `query.id` or `header.X-Order`. */
+const valueAt = (call: ApiRequest, place: string): unknown => {
   const [part, ...names] = place.split('.');
-  const value =
-    part === 'body'
-      ? names.reduce<unknown>(
-          (outer, name) => (outer as Readonly<Record<string, unknown>> | undefined)?.[name],
-          bodyOf(call),
-        )
-      : part === 'query'
-        ? call.query.get(names.join('.'))
-        : call.headers[names.join('.').toLowerCase()];
+  if (part === 'query') return call.query.get(names.join('.'));
+  if (part !== 'body') return call.headers[names.join('.').toLowerCase()];
+  return names.reduce<unknown>(
+    (outer, name) => (outer as Readonly<Record<string, unknown>> | undefined)?.[name],
+    bodyOf(call),
+  );
+};
+
+const fieldOf = (call: ApiRequest, place: string): string | undefined => {
+  const value = valueAt(call, place);
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 };
 
+/** `{key}` and `*` match within one segment of the path, and `{key}` is captured. */
 const patternOf = (path: string): RegExp => {
   const parts = withoutOuterSlashes(path).split(/(\{key\}|\*)/);
-  const pattern = parts.map((part) =>
-    part === KEY ? '([^/]+)' : part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&'),
-  );
+  const pattern = parts.map((part) => {
+    if (part === KEY) return '([^/]+)';
+    return part === '*' ? '[^/]+' : part.replaceAll(/[^\w/]/g, '\\$&');
+  });
   return new RegExp(`^${pattern.join('')}$`);
 };
 
@@ -100,7 +110,9 @@ export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => 
   };
 };
 
-/** A call without its values, which may be secrets. */
+/**
+ * A call without its values, which may be secrets. Hints show it to help the user write `--call`.
+ */
 export interface SeenCall {
   /** Such as `POST /charge`. */
   readonly route: string;

@@ -1,6 +1,10 @@
 /**
- * The work address of each copy: an HTTP server on loopback. It passes each call on, and nothing of
- * a call is stored.
+ * The *work address* is an HTTP server of the test, which the user's application finds in
+ * `WORK_URL` and calls in place of its real work, such as charging a card. While a call is open,
+ * the test knows that the caller is at work, and it can keep it there by delaying the answer.
+ *
+ * Each instance (*copy*) gets a server of its own on loopback, which tells the callers apart. This
+ * class hands each call to `onCall`, and stores none of its values.
  */
 
 import { once } from 'node:events';
@@ -65,7 +69,7 @@ export class WorkAddresses implements Disposable {
   readonly #traffic = new Map<string, ClientTraffic>();
   /** Gets every call, and must answer it. */
   onCall = (call: Call): void => call.answer('{}');
-  /** The first routes that were called. */
+  /** The first routes that were called, for hints to the user. */
   readonly seen = new Map<string, SeenCall>();
   /** A client has spoken something other than HTTP/1, such as TLS. */
   hasForeignClient = false;
@@ -81,7 +85,7 @@ export class WorkAddresses implements Disposable {
   }
 
   #serve(copy: string): Server {
-    // Without a time limit, a client never sends its next call into a connection that is being
+    // Idle connections stay open, so that a client never sends a call into one that is being
     // closed.
     const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
       let body = '';
@@ -91,6 +95,7 @@ export class WorkAddresses implements Disposable {
       });
       request.once('end', () => this.#called(callOf(copy, request, body, response)));
     });
+    // Codes that begin with HPE_ come from Node's HTTP parser.
     server.on('clientError', (error: NodeJS.ErrnoException & { rawPacket?: Buffer }, socket) => {
       if (UNENCODED_TARGET.test(error.rawPacket?.toString('latin1') ?? '')) {
         this.hasUnencodedKey = true;

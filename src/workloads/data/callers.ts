@@ -1,6 +1,9 @@
 /**
- * The two ways to have a copy make one call: run `--load` once, or let a self-driven copy go
- * through one round of its loop.
+ * The two ways in which a test of the data makes an instance of the application do one unit of
+ * work, which is a *call*. `loadCaller` runs the user's `--load` command once, such as a `curl`.
+ * `loopCaller` is for an application that works by itself in a loop, and lets it do one round.
+ *
+ * In the names here, a *copy* is an instance, such as `c1`.
  */
 
 import type { CallRequest } from '../../model/data.ts';
@@ -18,25 +21,29 @@ import type { Shell } from '../../testbed/shell.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 import { readExit } from './invariants.ts';
 
-/** A copy without a port counts as started when it has used no processor for this long. */
-const IDLE: Millis = 300;
+/** An instance without a port counts as started when it has used almost no CPU for this long. */
+const IDLE_TIME: Millis = 300;
 
 export interface Caller extends AsyncDisposable {
   /**
-   * Resolves when the copy can make a call.
-   * @throws InfrastructureError
+   * Resolves when the instance can make a call.
+   * @throws InfrastructureError if it does not get that far
    */
   ready(copy: string): Promise<void>;
   /** Resolves when the call has returned, with its outcome in words. The signal abandons it. */
   call(copy: string, signal: AbortSignal): Promise<string>;
-  /** The request at which the copy rests. It belongs to the next call. */
+  /**
+   * The id of the request at which the instance is held between two rounds of its loop. That
+   * request belongs to the next call. Undefined during a round, and always with `--load`.
+   */
   restsAt(copy: string): number | undefined;
-  /** Call it between the death of a copy and its next start. */
+  /** Drops what was held for an instance. Call it between its death and its next start. */
   forget(copy: string): Promise<void>;
 }
 
 /**
- * The command runs outside the copy, as a client does, and reaches the servers as the copy does.
+ * The command runs outside the instance, as a client does. If it talks to the servers itself, it
+ * uses the instance's addresses, so its requests are recorded as that instance's.
  */
 export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
   openTogether(async (open, close) => {
@@ -54,19 +61,17 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
       ).includes(true);
     const isIdle = async (copy: string): Promise<boolean> => {
       const before = testbed.contenders.cpu(copy);
-      await pause(IDLE, bed.signal);
+      await pause(IDLE_TIME, bed.signal);
       return (
-        testbed.contenders.cpu(copy) - before < IDLE / 10 && !testbed.contenders.isRunnable(copy)
+        testbed.contenders.cpu(copy) - before < IDLE_TIME / 10 &&
+        !testbed.contenders.isRunnable(copy)
       );
     };
     return {
       async ready(copy) {
         const port = Number(shellOf(copy).fill(LISTEN));
-        if (
-          await bed.started(copy, () => (port ? listens(port) : isIdle(copy)), SERVICE_START_LIMIT)
-        ) {
-          return;
-        }
+        const isReady = () => (port ? listens(port) : isIdle(copy));
+        if (await bed.started(copy, isReady, SERVICE_START_LIMIT)) return;
         throw new InfrastructureError(
           `${copy} did not ${port ? `listen on ${LISTEN}` : 'finish starting'} within ${duration(SERVICE_START_LIMIT)}`,
         );
@@ -79,21 +84,28 @@ export const loadCaller = (bed: DataBed, load: string): Promise<Caller> =>
     };
   });
 
+/** The place at which an instance waits for its next round. */
+interface LoopStop {
+  readonly trap: Trap;
+  /** The id of the request that the trap holds. Undefined until that has come. */
+  request?: number | undefined;
+}
+
 /**
- * Each copy rests at the first request of its loop, which a trap holds. Open it before the copies
- * start.
+ * Each instance waits at `first`, the first request of its loop. A *trap*, which is a rule in the
+ * test's proxy, holds that request back. A call sets the next trap, and then lifts the current one.
+ * Open this before the instances start.
  */
 export const loopCaller = async (
   bed: DataBed,
   first: CallRequest,
   limit = SERVICE_START_LIMIT,
 ): Promise<Caller> => {
-  const stops = new Map<string, { readonly trap: Trap; request?: number | undefined }>();
+  const stops = new Map<string, LoopStop>();
+  /** Sets the trap for the next round, and returns the previous trap. */
   const setStop = async (copy: string): Promise<Trap | undefined> => {
     const earlier = stops.get(copy)?.trap;
-    const stop: { trap: Trap; request?: number | undefined } = {
-      trap: await bed.setTrap(copy, first),
-    };
+    const stop: LoopStop = { trap: await bed.setTrap(copy, first) };
     stops.set(copy, stop);
     void stop.trap.sprung.then((request) => Object.assign(stop, { request: request?.id }));
     return earlier;
@@ -122,7 +134,8 @@ export const loopCaller = async (
       await earlier?.close();
       await earlier?.lift();
     },
-    [Symbol.asyncDispose]: async () =>
-      void (await Promise.all([...stops.values()].map(({ trap }) => trap.lift()))),
+    async [Symbol.asyncDispose]() {
+      await Promise.all([...stops.values()].map(({ trap }) => trap.lift()));
+    },
   };
 };

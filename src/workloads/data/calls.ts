@@ -1,6 +1,11 @@
 /**
- * Makes calls, and follows each by its requests. A call is over when it has returned and its work
- * has come to rest.
+ * Makes *calls* of the user's application, such as one run of `--load`, and follows each by the
+ * requests that it sends to the servers. A test of the data needs to know which requests belong to
+ * a call, and when the call is over.
+ *
+ * A call is over when it has returned and its work has come to rest. For example, a web process may
+ * reply at once, while a worker does the job a second later. A *copy* is an instance of the
+ * application.
  */
 
 import { withoutBackground } from '../../history/background.ts';
@@ -14,22 +19,28 @@ import type { Millis, Nanos } from '../../model/time.ts';
 import type { Caller } from './callers.ts';
 import { COPIES, type DataBed } from './data-bed.ts';
 
-/** A call may have to wait for the lease of a dead holder. */
+/** How long a call may take. It may have to wait for the lease of a dead lock holder. */
 export const CALL_LIMIT: Millis = WORK_LIMIT;
-/** Work after the reply is over when no request has come for this long, beside the usual gap. */
+/**
+ * Work after the reply is over when no request has come for this long, on top of the usual gap
+ * between requests.
+ */
 const QUIET: Millis = 250;
-/** Copies that never come to rest are verified as they are. */
+/** If the instances never come to rest, the call counts as over after this time. */
 const QUIET_LIMIT: Millis = 5_000;
 
+/** What tells the requests of a call from background traffic, and its pauses from its end. */
 type Rhythm = Pick<CallProfile, 'background' | 'idleKeys' | 'gap' | 'isAsync'>;
 
+/** A call that has begun. Its functions report the current state. */
 export interface AppCall {
   readonly copy: string;
   readonly from: Nanos;
-  /** When it returned, and how. */
+  /** When it returned, and how. Undefined until then. */
   readonly returned: () => { readonly at: Nanos; readonly outcome: string } | undefined;
-  /** Without those that idle copies send too. */
+  /** Its requests so far, without those that idle instances send too. */
   readonly requests: () => Exchange[];
+  /** For each request, a text that stands for its form and its kind of reply. */
   readonly signatures: () => string[];
   readonly isOver: () => boolean;
   readonly abandon: () => void;
@@ -39,7 +50,7 @@ export class Calls implements Disposable {
   rhythm: Rhythm;
   readonly caller: Caller;
   readonly #bed: DataBed;
-  readonly #open = new Set<AbortController>();
+  readonly #underWay = new Set<AbortController>();
 
   constructor(bed: DataBed, caller: Caller, rhythm: Rhythm) {
     this.#bed = bed;
@@ -47,28 +58,34 @@ export class Calls implements Disposable {
     this.rhythm = rhythm;
   }
 
-  /** `ignored`: a copy whose requests belong to another call. */
+  /**
+   * Begins a call in `copy`. If work goes on after the reply, any instance may do it, so the
+   * requests of all count, except those of `ignored`.
+   */
   async begin(step: string, copy: string, ignored?: string): Promise<AppCall> {
     const bed = this.#bed;
     const { caller } = this;
     await caller.ready(copy);
     const from = bed.now;
-    const first = bed.run.traffic.exchange(caller.restsAt(copy));
+    // The first request of a loop's round was sent earlier, and has been held back since.
+    const heldRequest = bed.run.traffic.exchange(caller.restsAt(copy));
     const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
-    this.#open.add(abandoned);
+    this.#underWay.add(abandoned);
     bed.write({ type: 'call', step, copy, state: 'begins' });
     void caller
       .call(copy, AbortSignal.any([abandoned.signal, bed.signal]))
       .catch(messageOf)
       .then((outcome) => {
         returned = { at: bed.now, outcome };
-        if (this.#open.delete(abandoned)) bed.write({ type: 'call', step, copy, state: 'ends' });
+        if (this.#underWay.delete(abandoned)) {
+          bed.write({ type: 'call', step, copy, state: 'ends' });
+        }
       });
     const requests = (): Exchange[] => {
       const sent = bed.requestsOf(
-        this.rhythm.isAsync ? COPIES.filter((one) => one !== ignored) : [copy],
-        first?.at ?? from,
+        this.rhythm.isAsync ? COPIES.filter((instance) => instance !== ignored) : [copy],
+        heldRequest?.at ?? from,
       );
       return withoutBackground(
         sent.filter(({ id }) => id !== caller.restsAt(copy)),
@@ -77,7 +94,7 @@ export class Calls implements Disposable {
     };
     return {
       copy,
-      from: first?.at ?? from,
+      from: heldRequest?.at ?? from,
       returned: () => returned,
       requests,
       signatures: () => requests().map(signatureOf),
@@ -94,7 +111,10 @@ export class Calls implements Disposable {
     return this.#bed.since(lastAt) > quiet || this.#bed.since(returnedAt) > QUIET_LIMIT + quiet;
   }
 
-  /** @throws TooLateError */
+  /**
+   * Waits until these calls are over.
+   * @throws TooLateError
+   */
   async finish(...calls: readonly AppCall[]): Promise<void> {
     for (const { copy, isOver } of calls) {
       if (!(await this.#bed.until(isOver, CALL_LIMIT))) {
@@ -104,7 +124,7 @@ export class Calls implements Disposable {
   }
 
   /**
-   * One whole call.
+   * Begins a call, and waits until it is over.
    * @throws TooLateError
    */
   async make(step: string, copy: string): Promise<AppCall> {
@@ -115,7 +135,7 @@ export class Calls implements Disposable {
 
   /** Abandons the calls that are under way. */
   [Symbol.dispose](): void {
-    for (const call of this.#open) call.abort();
-    this.#open.clear();
+    for (const call of this.#underWay) call.abort();
+    this.#underWay.clear();
   }
 }

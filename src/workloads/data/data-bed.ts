@@ -1,6 +1,10 @@
 /**
- * A test bed as the test of the data uses it: its stores, the invariants, and the requests of its
- * copies.
+ * Gives a test of the data what it needs from a run's *test bed*, that is, from its servers and the
+ * running instances of the application: the stores to save and restore, the user's invariants, the
+ * requests that each instance has sent, and a way to hold one of them back.
+ *
+ * A *copy* is an instance. The *tap* is the proxy that records the requests, and a *trap* is a rule
+ * that makes it hold one back.
  */
 
 import { readFileSync } from 'node:fs';
@@ -27,19 +31,23 @@ import { Stores } from '../../testbed/stores.ts';
 import type { Testbed } from '../../testbed/testbed.ts';
 import { Invariants } from './invariants.ts';
 
+/** The two instances of a trial: the one whose request is held back, and the one that races it. */
 export const COPIES = [VICTIM, RIVAL] as const;
 
-/** The tap reports its lines in this rhythm, and silence has no event. */
-const LOOK_INTERVAL: Millis = 20;
-/** Two copies that migrate at their start may collide once. */
-const FAILED_STARTS = 3;
+/**
+ * How often a condition is polled. No event says that requests have stopped, and the tap reports
+ * its lines at about this interval.
+ */
+const POLL_INTERVAL: Millis = 20;
+/** One failed start is no error: two instances that migrate at their start may collide. */
+const MAX_FAILED_STARTS = 3;
 
 interface DataBedOptions {
   readonly source: Source;
   readonly on: TopologyKind;
   readonly bed: Testbed;
   readonly history: LiveHistory;
-  /** The folder of the copies' output. */
+  /** The folder that has the output of the instances. */
   readonly logs: string;
   readonly signal: AbortSignal;
 }
@@ -75,6 +83,7 @@ export class DataBed implements AsyncDisposable {
       signal,
     });
     history.watch.onEvent((event) => {
+      // Without `--load`, the program may be a command that ends with 0 after each job.
       const hasFailed =
         event.type === 'rerun' && (event.code !== 0 || this.options.load !== undefined);
       if (hasFailed) {
@@ -83,7 +92,7 @@ export class DataBed implements AsyncDisposable {
     });
   }
 
-  /** Call it when the copies have their assignments. */
+  /** Call this when the instances have their assignments, which give them their addresses. */
   static open(options: DataBedOptions): Promise<DataBed> {
     return openTogether(
       async (open, close) =>
@@ -95,6 +104,7 @@ export class DataBed implements AsyncDisposable {
     return this.#history.clock.now();
   }
 
+  /** What the run's history says so far. */
   get run(): RunState {
     return this.#history.watch.run;
   }
@@ -115,16 +125,20 @@ export class DataBed implements AsyncDisposable {
     return sent.filter(isWork).toSorted((one, other) => one.line - other.line);
   }
 
-  /** @returns false if the limit came first */
+  /**
+   * Polls a condition until it is met.
+   * @returns false if the limit came first
+   */
   async until(isMet: () => boolean | Promise<boolean>, limit: Millis): Promise<boolean> {
-    for (const began = this.now; !(await isMet()); await pause(LOOK_INTERVAL, this.signal)) {
+    for (const began = this.now; !(await isMet()); await pause(POLL_INTERVAL, this.signal)) {
       if (this.since(began) > limit) return false;
     }
     return true;
   }
 
   /**
-   * Waits for a copy that is starting.
+   * Waits until an instance that is starting is ready.
+   * @returns false if the limit came first
    * @throws CrashError if it keeps ending
    */
   async started(
@@ -133,7 +147,7 @@ export class DataBed implements AsyncDisposable {
     limit: Millis,
   ): Promise<boolean> {
     this.#failedStarts.delete(copy);
-    const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= FAILED_STARTS;
+    const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= MAX_FAILED_STARTS;
     const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
     if (!keepsEnding()) return isInTime;
     const tail = new OutputTail();
@@ -141,11 +155,15 @@ export class DataBed implements AsyncDisposable {
       tail.add(line);
     }
     throw new CrashError(
-      `${copy} ended ${FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
+      `${copy} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
       tail.lines,
     );
   }
 
+  /**
+   * Holds back this request when the instance sends it next. `scope` says what else waits with it,
+   * such as the rest of its connection.
+   */
   setTrap(
     copy: string,
     { node, shape, count, followedBy, notOn }: CallRequest,

@@ -1,4 +1,8 @@
-/** The user's service, as the test of the data knows it. Nothing is known of any lock in it. */
+/**
+ * Describes the user's service for a test of its data. That test calls the service, injects faults,
+ * and checks invariants such as "the stock is not negative". It assumes nothing about a lock in the
+ * service.
+ */
 
 import type { Source } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';

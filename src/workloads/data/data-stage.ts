@@ -1,4 +1,11 @@
-/** Sets the stage for a run of the data: the servers' data, the invariants, and a way to call. */
+/**
+ * Prepares one run of a test of the data, and returns its *stage*: the part of a run that starts
+ * the work and plays the trials. A *trial* holds back one request of a call while another instance
+ * makes the same call.
+ *
+ * The first run has no profile of the service's calls yet, so it gets a single trial that learns
+ * one. Later runs get the real trials.
+ */
 
 import { openTogether } from '../../model/open-together.ts';
 import type { TrialRunner } from '../../run/nemesis/trial-runner.ts';
@@ -28,7 +35,7 @@ const openCaller = async (bed: DataBed, { calls }: DataService): Promise<Caller 
   return calls?.loop && loopCaller(bed, calls.loop);
 };
 
-/** Call it when the contenders have their assignment. */
+/** Call this when the contenders, which keep the instances running, have their assignment. */
 export const openDataStage = (
   service: DataService,
   context: WorkloadContext,
@@ -40,6 +47,7 @@ export const openDataStage = (
     const caller = await openCaller(bed, service);
     if (caller) open(caller);
     const calls = caller && profile && new Calls(bed, caller, profile);
+    // The service's own calls to the test's HTTP server, `WORK_URL`, are answered at once.
     work.onCall = (call) => call.answer(bed.options.callAnswer ?? '{}');
     return {
       trialsOf: (nemesis) =>

@@ -1,6 +1,10 @@
 /**
- * The workload of the data: the test calls a service, and checks the user's invariants on the data
- * that those calls leave. See README.md in this folder.
+ * The test of the data as a *workload*, the interface by which a run knows what it tests (see
+ * run/workload.ts). The test calls a service, and checks the user's invariants on the data that
+ * those calls leave. README.md in this folder describes the whole flow.
+ *
+ * The *tap* is the proxy that records the service's requests. A *story* is the list of steps that a
+ * scenario has for one kind of servers.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -39,13 +43,13 @@ export const dataWorkload = (service: DataService): Workload => {
     keysIn: () => KEYS,
     traitsIn({ topology, story }) {
       const asked = askedBy(story, topology);
-      const isKnown = can(topology, 'protocol');
+      const hasKnownProtocol = can(topology, 'protocol');
       return {
         ...(asked && { asked }),
         data: { trials: true, ...(source.data && { isApart: true }) },
         work: true,
-        ...(isKnown && !clientsOf(topology)?.sessions ? { ttl } : { session: ttl }),
-        ...(!isKnown && { unseen: true }),
+        ...(hasKnownProtocol && !clientsOf(topology)?.sessions ? { ttl } : { session: ttl }),
+        ...(!hasKnownProtocol && { unseen: true }),
       };
     },
     open: async (context) => runOf(service, context),

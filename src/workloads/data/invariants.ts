@@ -95,7 +95,7 @@ export class Invariants {
     this.settle = options.options.settle ?? DEFAULT_SETTLE;
     if (options.options.verifySql && !options.database) {
       throw new UsageError('--verify-sql: no variable has the URL of a database of this test', {
-        hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For columnValue stores, use --verify.",
+        hint: "Add --data postgresql, or name your server, as in --env 'DATABASE_URL=postgresql://user@{db}/shop'. For other stores, use --verify.",
       });
     }
   }

@@ -48,7 +48,7 @@ const instancesAtWork = ({ run }: DataBed, at: Nanos): string[] => {
   const unfinished = run.turns.all.filter(
     ({ exited, died }) => ((exited ?? died)?.at ?? at) >= at - BUSY_DELAY / 4,
   );
-  return [...new Set(unfinished.map((turn) => turn.process))];
+  return [...new Set(unfinished.map((turn) => turn.process))].sort();
 };
 
 /**
