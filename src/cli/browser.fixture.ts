@@ -1,6 +1,7 @@
 /**
- * A browser that opens pages from the disk, and notes every message, error and request to the
- * network.
+ * A headless Chromium for the tests of the HTML report. It opens pages from the disk, and records
+ * everything that a self-contained page must not cause: console messages, errors and network
+ * requests.
  */
 import { pathToFileURL } from 'node:url';
 import { type BrowserContextOptions, chromium, type Page } from 'playwright-core';
@@ -12,7 +13,7 @@ export interface TestBrowser {
   close(): Promise<void>;
 }
 
-/** Chromium itself contacts no server. */
+/** These flags keep Chromium itself from contacting any server. */
 const OFFLINE = [
   '--disable-quic',
   '--disable-background-networking',

@@ -1,4 +1,7 @@
-/** Runs the built command as a user would, and finds leftovers. */
+/**
+ * For end-to-end tests: runs the built `redlock-chaos` in a temporary folder as a user would, and
+ * finds the processes, folders and containers that a command failed to remove.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import {
   cpSync,
@@ -25,9 +28,10 @@ export interface Finished {
 }
 
 /**
- * A command that runs longer hangs, and is killed. Its output explains more than a test timeout.
+ * A command that runs longer is taken to hang, and is killed, because its output explains more than
+ * a test timeout would.
  */
-const LIMIT: Millis = 420_000;
+const HANG_LIMIT: Millis = 420_000;
 
 /** A command in a temporary folder, which is removed on disposal. */
 export class RunningCommand implements Disposable {
@@ -52,7 +56,7 @@ export class RunningCommand implements Disposable {
     const [program = '', ...rest] = [...under, process.execPath, BIN, ...words];
     // The runs of tests must not appear in the CI job's summary.
     const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
-    // `says` waits for steps of the progress.
+    // Print each step of the progress, so that `says` can wait for it.
     const variables = { ...inherited, REDLOCK_CHAOS_PROGRESS: 'steps', ...env };
     this.child = spawn(program, rest, {
       cwd: this.folder,
@@ -66,29 +70,29 @@ export class RunningCommand implements Disposable {
     });
     this.child.stderr?.on('data', (chunk) => {
       this.#stderr += String(chunk);
-      this.#heard();
+      this.#onStderr();
     });
-    const hangs = setTimeout(() => {
-      this.#stderr += `killed by its test: still running after ${LIMIT} ms\n`;
+    const hangTimer = setTimeout(() => {
+      this.#stderr += `killed by its test: still running after ${HANG_LIMIT} ms\n`;
       if (this.child.pid !== undefined) kill(-this.child.pid); // with its wrapper
-    }, LIMIT);
+    }, HANG_LIMIT);
     this.finished = new Promise((resolve) =>
       this.child.once('close', (code) => {
-        clearTimeout(hangs);
+        clearTimeout(hangTimer);
         resolve({ code, stdout, stderr: this.#stderr });
       }),
     );
   }
 
-  #heard = (): void => {};
+  #onStderr = (): void => {};
 
   /** Resolves once standard error holds the words; rejects if the command ends before. */
   async says(words: string): Promise<void> {
     const heard = new Promise<void>((resolve) => {
-      this.#heard = () => {
+      this.#onStderr = () => {
         if (this.#stderr.includes(words)) resolve();
       };
-      this.#heard();
+      this.#onStderr();
     });
     const ended = this.finished.then(({ stderr }) => {
       if (!stderr.includes(words)) throw new Error(`it ended without saying "${words}": ${stderr}`);
@@ -110,11 +114,12 @@ export class RunningCommand implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    // The check looks for repeated runs in them, and keeps them if a test fails.
-    const kept = process.env['REDLOCK_CHAOS_TEST_RUNS'];
+    // The project's CI script collects the run folders here. It looks for retried runs in them, and
+    // keeps them if a test fails.
+    const archiveFolder = process.env['REDLOCK_CHAOS_TEST_RUNS'];
     const runs = join(this.folder, '.redlock-chaos');
-    if (kept !== undefined && statSync(runs, { throwIfNoEntry: false })?.isDirectory()) {
-      cpSync(runs, kept, { recursive: true });
+    if (archiveFolder !== undefined && statSync(runs, { throwIfNoEntry: false })?.isDirectory()) {
+      cpSync(runs, archiveFolder, { recursive: true });
     }
     rmSync(this.folder, { recursive: true, force: true });
   }
@@ -125,14 +130,14 @@ export const redlockChaos = async (...words: readonly string[]): Promise<Finishe
   return await command.finished;
 };
 
-const OURS = /redlock-chaos-([0-9a-f]{6}|watchdog)|contender\/main/;
+const OUR_NAMES = /redlock-chaos-([0-9a-f]{6}|watchdog)|contender\/main/;
 
 /** Processes, temporary folders, containers, networks and volumes of any run. */
 export const leftBehind = async (): Promise<string[]> => {
   const processes = readdirSync('/proc').flatMap((pid) => {
     try {
       const line = readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ');
-      return OURS.test(line) ? [`process ${pid}: ${line}`] : [];
+      return OUR_NAMES.test(line) ? [`process ${pid}: ${line}`] : [];
     } catch {
       return [];
     }
@@ -148,10 +153,10 @@ export const leftBehind = async (): Promise<string[]> => {
     docker.listNetworks({ filters }),
   ]);
   const { Volumes } = await docker.listVolumes({ filters });
-  // Projects of the command only: a benchmark may be running beside.
-  const things = [
+  // Filter by name, because a benchmark may be running on the same Docker engine.
+  const dockerNames = [
     ...containers.map(({ Names }) => Names.join(' ')),
     ...[...networks, ...(Volumes ?? [])].map(({ Name }) => Name),
-  ].filter((name) => OURS.test(name));
-  return [...processes, ...folders, ...things];
+  ].filter((name) => OUR_NAMES.test(name));
+  return [...processes, ...folders, ...dockerNames];
 };

@@ -1,6 +1,7 @@
 /**
- * The options that say what a lock promises. `run` and `hunt` have them, and so do the
- * configuration and `testLock`.
+ * The options that state a lock's contract: what it promises, if that is not simply one holder at a
+ * time. For example, `--permits 3` declares a semaphore. `run` and `hunt` have these options, and
+ * so do the configuration file and `testLock`.
  */
 import type { Command } from 'commander';
 import { type Contract, type ContractFlags, isMutex } from '../model/contract.ts';
@@ -8,6 +9,7 @@ import { UsageError } from '../model/errors.ts';
 import { parsePeriod } from '../model/period.ts';
 import { wholeNumber } from './options.ts';
 
+/** Validates a period, but keeps it as text. */
 const period = (text: string): string => {
   parsePeriod(text);
   return text;
@@ -30,7 +32,7 @@ export const addContractOptions = (command: Command): Command =>
     );
 
 /**
- * Undefined for a mutex.
+ * The contract that the options state, or undefined for a plain mutex.
  * @throws UsageError for promises that exclude each other
  */
 export const contractIn = ({
@@ -53,11 +55,11 @@ export const contractIn = ({
     ...(reentrant && { reentrant }),
   };
   // A read-write lock may be reentrant too.
-  const [one, other] = Object.keys(contract).filter(
+  const [first, second] = Object.keys(contract).filter(
     (promise) => !(promise === 'reentrant' && readWrite),
   );
-  if (one !== undefined && other !== undefined) {
-    throw new UsageError(`${flagOf(one)} and ${flagOf(other)} are different promises`, {
+  if (first !== undefined && second !== undefined) {
+    throw new UsageError(`${flagOf(first)} and ${flagOf(second)} are different promises`, {
       hint: 'Test one at a time.',
     });
   }

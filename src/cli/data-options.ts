@@ -1,4 +1,8 @@
-/** The options for an application's data, and the servers that they imply. */
+/**
+ * The options for testing an application's data: `--data` adds a database server, and
+ * `--verify-sql` and `--verify` state invariants, which are conditions that the data must always
+ * meet. This file also works out which servers `--on` and `--data` imply together.
+ */
 
 import type { Command } from 'commander';
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
@@ -16,7 +20,10 @@ const DATABASE_NAMES: Readonly<Record<string, Database>> = {
   mariadb: MYSQL,
 };
 
-/** @throws UsageError */
+/**
+ * Parses `--data`: the name of a known database, or a command that starts a server.
+ * @throws UsageError
+ */
 export const dataServerIn = (text: string, earlier?: string): string => {
   if (earlier !== undefined) {
     throw new UsageError('--data is given twice', {
@@ -56,6 +63,7 @@ export const addDataOptions = (command: Command): Command =>
       settleTime,
     );
 
+/** The options that choose servers. `servers` is `--stack`, and `nodes` is `--own-redis`. */
 interface ServerChoice {
   readonly on?: string;
   readonly data?: string;
@@ -66,47 +74,59 @@ interface ServerChoice {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/**
- * A database without other servers holds the lock too. MariaDB stands in the place of a user's
- * server.
- * @throws UsageError
- */
-export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
+const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
+  Boolean(server ?? servers ?? nodes);
+
+/** MariaDB is not one of our built-in topologies, so `--on mysql` becomes a special `--server`. */
+const withMysqlAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
-  const hasOwnServers = Boolean(flags.server ?? flags.servers ?? flags.nodes);
-  const isDatabase = DATABASES.some((name) => name === data);
-  const database = DATABASES.find((name) => on?.startsWith(name));
-  if (isDatabase && database && database !== data) {
-    throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, {
-      hint: 'Leave out one of them.',
-    });
-  }
-  if (data !== undefined && !isDatabase) {
-    if (flags.infra === 'docker' || flags.servers) {
-      throw new UsageError(
-        '--data: a command starts its server on this machine, and the others are in Docker',
-        {
-          hint: 'Leave out --infra, or make it a service of --stack.',
-        },
-      );
-    }
-    if (on === undefined && !hasOwnServers) {
-      return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
-    }
-    if ((flags.infra ?? 'auto') === 'auto') return withImpliedServers({ ...flags, infra: 'local' });
-  }
-  if (hasOwnServers) return flags;
-  if (isDatabase && (on === undefined || database)) {
-    return withImpliedServers({
-      ...rest,
-      on: on ?? (data === MYSQL ? MYSQL : 'postgresql-single'),
-    } as Flags);
-  }
-  if (on !== MYSQL) return flags;
+  if (on !== MYSQL || hasOwnServers(flags)) return flags;
   return {
     ...rest,
     ...(data && { data }),
     server: [MYSQL],
     env: { ...databaseVariables(MYSQL, '{host}', '{port}'), ...flags.env },
   } as unknown as Flags;
+};
+
+/** Handles a `--data` that is a start command. Its server runs as a process of this machine. */
+const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
+  const { on, data, ...rest } = flags;
+  if (flags.infra === 'docker' || flags.servers) {
+    throw new UsageError(
+      '--data: a command starts its server on this machine, and the others are in Docker',
+      { hint: 'Leave out --infra, or make it a service of --stack.' },
+    );
+  }
+  if (on === undefined && !hasOwnServers(flags)) {
+    return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
+  }
+  const isInfraOpen = (flags.infra ?? 'auto') === 'auto';
+  return withMysqlAsServer(isInfraOpen ? { ...flags, infra: 'local' } : flags);
+};
+
+/** Handles a `--data` that names a known database. */
+const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
+  const { on, data, ...rest } = flags;
+  const lockDatabase = DATABASES.find((name) => on?.startsWith(name));
+  if (lockDatabase && lockDatabase !== data) {
+    throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, {
+      hint: 'Leave out one of them.',
+    });
+  }
+  const holdsLockToo = !hasOwnServers(flags) && (on === undefined || lockDatabase !== undefined);
+  if (!holdsLockToo) return flags;
+  const defaultServers = data === MYSQL ? MYSQL : 'postgresql-single';
+  return withMysqlAsServer({ ...rest, on: on ?? defaultServers } as Flags);
+};
+
+/**
+ * Rewrites the options so that they name exactly the servers to start. If the data's server is the
+ * only one, it holds the lock too: `--data postgresql` alone becomes `--on postgresql-single`.
+ * @throws UsageError if the options contradict each other
+ */
+export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
+  if (flags.data === undefined) return withMysqlAsServer(flags);
+  const isKnownDatabase = DATABASES.some((name) => name === flags.data);
+  return isKnownDatabase ? withDatabase(flags) : withDataCommand(flags);
 };

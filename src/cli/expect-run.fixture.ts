@@ -1,21 +1,22 @@
 /**
- * Compares runs with their right results. The check tells the two errors here from other failures
- * by name: see `tests/check/outcome.ts`.
+ * Assertions on the results of runs, for end-to-end tests. They distinguish a wrong verdict, which
+ * is a bug of ours, from an inconclusive run, which a busy machine can cause. The project's CI
+ * script recognises the two errors by name (see `tests/check/outcome.ts`).
  */
 import { expect } from 'vitest';
 import type { RunResult, Verdict } from '../model/verdict.ts';
 
 /**
- * The product gave a wrong verdict. A busy machine is no excuse: there the run must be
- * inconclusive.
+ * redlock-chaos gave a wrong verdict. A busy machine is no excuse, because it must make the run
+ * inconclusive instead.
  */
 export class WrongVerdict extends Error {
   override readonly name = 'WrongVerdict';
 }
 
 /**
- * The test needs a verdict, and the run proved nothing. The check repeats such a test, and reports
- * that it did.
+ * The test needs a verdict, but the run proved nothing. The CI script retries such a test, and
+ * reports that it did.
  */
 export class InconclusiveRun extends Error {
   override readonly name = 'InconclusiveRun';
@@ -57,8 +58,8 @@ export const expectRun = (run: RunResult | undefined, wanted: ExpectedRun): void
 };
 
 /**
- * Exactly these runs, in this order. Wrong verdicts come first, so that an inconclusive run cannot
- * hide a later one.
+ * Expects exactly these runs, in this order. All runs are checked for wrong verdicts first, so that
+ * an inconclusive run cannot hide a later wrong verdict.
  */
 export const expectRuns = (runs: readonly RunResult[], wanted: readonly ExpectedRun[]): void => {
   for (const [index, run] of runs.entries()) refuseWrongVerdict(run, wanted[index] ?? {});

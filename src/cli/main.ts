@@ -1,4 +1,7 @@
-/** The command line: adds all commands, and turns errors into one line and an exit code. */
+/**
+ * The entry point of the command line. It registers all commands with commander, runs the one that
+ * was typed, and turns any error into a message and an exit code.
+ */
 import { Command, CommanderError } from 'commander';
 import { EXIT, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
@@ -22,12 +25,15 @@ import { addTestCommand } from './commands/test-command.ts';
 import { addUpCommand } from './commands/up-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
 
-/** Runs one command, and sets `process.exitCode`. */
+/**
+ * Runs one command, and sets `process.exitCode`. `processArguments` is `process.argv`, and
+ * `scenarios` are the built-in ones.
+ */
 export const main = async (
-  typed: readonly string[],
+  processArguments: readonly string[],
   scenarios: readonly Scenario[],
 ): Promise<void> => {
-  const { argv, command } = splitProgram(typed, scenarios);
+  const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
   const program = new Command('redlock-chaos')
     .description('Is your distributed lock safe? Chaos tests for locks on real servers.')
@@ -49,12 +55,13 @@ export const main = async (
   addCleanCommand(program);
   addImagesCommand(program);
   addCompletionCommand(program);
-  for (const command of program.commands) command.exitOverride();
+  // Make commander throw instead of exiting, so that the exit code is chosen below.
+  for (const subcommand of program.commands) subcommand.exitOverride();
   try {
     await program.parseAsync([...argv]);
   } catch (error) {
     if (error instanceof CommanderError) {
-      // commander has said why
+      // commander has already printed the help or its error message.
       process.exitCode = error.exitCode === 0 ? EXIT.asExpected : EXIT.usage;
     } else if (error instanceof RedlockChaosError) {
       sayError(error);

@@ -1,4 +1,8 @@
-/** Parses the values of options. An invalid value is a usage error that names the option. */
+/**
+ * Parsers for the values of command-line options, shared by all commands. An invalid value throws a
+ * `UsageError` that names the option. For an option that may be repeated, commander passes the
+ * result so far as the second argument, `before`.
+ */
 
 import { isIP } from 'node:net';
 import { extname } from 'node:path';
@@ -17,12 +21,12 @@ export const wholeNumber =
     return value;
   };
 
-/** Stands for the folders of runs, in the values that a shell offers. */
+/** In a list of completions, a placeholder for the folders of earlier runs. */
 export const RUN_FOLDERS = '.redlock-chaos/*/';
 
 /**
- * Adds the values that a shell offers for an option or argument to its parser. They need not be all
- * that it takes.
+ * Attaches values to a parser, which Tab completion then suggests. The parser may accept other
+ * values too.
  */
 export const offering = <Parser extends (text: string, before: never) => unknown>(
   values: readonly string[],
@@ -42,10 +46,11 @@ export const oneOf = <T extends string>(option: string, choices: readonly T[]) =
     return choice;
   });
 
+/** The help text of `--publish-address`. */
 export const PUBLISH_ADDRESS =
   'with a Docker engine on another machine: its address to publish ports on, instead of its loopback';
 
-/** @throws UsageError unless it is one. */
+/** @throws UsageError unless the text is an IP address */
 export const ipAddress =
   (option: string) =>
   (text: string): string => {
@@ -60,13 +65,14 @@ export const ipAddress =
 export const nameAndValue =
   (option: string) =>
   (text: string, before: Readonly<Record<string, string>> = {}): Record<string, string> => {
-    const at = text.indexOf('=');
-    if (at < 1) throw new UsageError(`${option} ${text}: not name=value`);
-    return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
+    const equalsIndex = text.indexOf('=');
+    if (equalsIndex < 1) throw new UsageError(`${option} ${text}: not name=value`);
+    return { ...before, [text.slice(0, equalsIndex)]: text.slice(equalsIndex + 1) };
   };
 
 /**
- * `NAME` passes on our own variable, `NAME=value` sets another value.
+ * Parses `--env`. `NAME=value` sets a variable, and `NAME` alone copies it from our own
+ * environment.
  * @throws UsageError
  */
 export const variable = (
@@ -84,7 +90,8 @@ export const variable = (
 };
 
 /**
- * `pause-holder: jobs are idempotent`: a scenario, and the reason why its failure is accepted.
+ * Parses `--accept 'pause-holder: jobs are idempotent'`: a scenario, and the reason why its failure
+ * is accepted.
  * @throws UsageError
  */
 export const acceptance = (
@@ -101,7 +108,7 @@ export const acceptance = (
 };
 
 /**
- * `2/4`: the second of four parts.
+ * Parses `--shard 2/4`, which means the second of four parts.
  * @throws UsageError
  */
 export const shard = (text: string): { readonly index: number; readonly total: number } => {
@@ -117,15 +124,15 @@ export const shard = (text: string): { readonly index: number; readonly total: n
 
 const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 
-/** Undefined where it is not a number with one of these units. */
+/** Parses a time such as `90s`. Undefined unless it is a number with one of these units. */
 const timeIn = (text: string, ...units: readonly (keyof typeof UNITS)[]): Millis | undefined => {
   const [, count, unit] = /^(\d{1,6}) ?(ms|s|m|h)$/.exec(text) ?? [];
-  const known = units.find((one) => one === unit);
+  const known = units.find((allowed) => allowed === unit);
   return known && Number(count) * UNITS[known];
 };
 
 /**
- * `20m`, `90s`, `1h`.
+ * Parses a positive duration such as `90s`, `20m` or `1h`.
  * @throws UsageError
  */
 export const lengthOfTime =
@@ -140,7 +147,10 @@ export const lengthOfTime =
     return time;
   };
 
-/** @throws UsageError */
+/**
+ * Parses `--settle`: how long an application's data may take to become correct.
+ * @throws UsageError
+ */
 export const settleTime = (text: string): Millis => {
   const time = timeIn(text, 'ms', 's', 'm');
   if (time === undefined || time > LONGEST_SETTLE) {
@@ -152,7 +162,7 @@ export const settleTime = (text: string): Millis => {
 };
 
 /**
- * `10ms`, `2s`, and `0ms` for one clock.
+ * Parses `--clock-error`, such as `10ms` or `2s`. `0ms` means that all logs share one clock.
  * @throws UsageError
  */
 export const clockError = (text: string): Nanos => {
@@ -165,7 +175,10 @@ export const clockError = (text: string): Nanos => {
   return nanos(time);
 };
 
-/** A lock that renews its lease for ten minutes renews it for ever. */
+/**
+ * A lock that can renew its lease for ten minutes can do so for ever, so longer work tests nothing
+ * new.
+ */
 const LONGEST_WORK: Millis = 10 * UNITS.m;
 
 /** @throws UsageError if it is not a time, or longer than a test needs. */
@@ -179,10 +192,10 @@ export const workTime = (text: string): Millis => {
   return work;
 };
 
-const MODULES = ['.mjs', '.js', '.cjs', '.ts', '.mts', '.cts'];
-/** A path to a module, and not the name of a built-in lock or report. */
+const MODULE_EXTENSIONS = ['.mjs', '.js', '.cjs', '.ts', '.mts', '.cts'];
+/** Whether the name is the path of a user's module, rather than a built-in lock or report. */
 export const isModule = (name: string): boolean =>
-  /[/\\]/.test(name) || MODULES.includes(extname(name));
+  /[/\\]/.test(name) || MODULE_EXTENSIONS.includes(extname(name));
 
 /** Collects names given with spaces, with commas, or by repeating the option. */
 export const names = (text: string, before: readonly string[] = []): string[] => [

@@ -1,4 +1,7 @@
-/** The starters that `init` writes, as the check has built them. */
+/**
+ * Tells end-to-end tests how to run the starters, the example locks in many languages that
+ * `redlock-chaos init` writes. The project's CI script builds them into a cache folder beforehand.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { cacheFolder } from '../servers/runtime/programs.ts';
@@ -13,10 +16,10 @@ export interface StarterLock {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** Without these, the JIT compiler takes most of a short run. */
+/** JVM options. Without them, the JIT compiler uses most of the time of a short run. */
 const SHORT_LIVED = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
 
-const placeOf = (language: string, ...path: readonly string[]): string =>
+const pathIn = (language: string, ...path: readonly string[]): string =>
   join(ownLocks(), language, ...path);
 
 export type StarterName =
@@ -49,43 +52,43 @@ export const ownLock = (language: StarterName): StarterLock => {
     'java',
     ...SHORT_LIVED,
     '-cp',
-    `${placeOf(language, 'target', 'classes')}:${placeOf(language, 'target', 'dependency', '*')}`,
+    `${pathIn(language, 'target', 'classes')}:${pathIn(language, 'target', 'dependency', '*')}`,
     main,
   ];
   const command = {
-    python: ['--', 'python3', placeOf(language, 'worker.py')],
-    node: ['--', 'node', placeOf(language, 'worker.mjs')],
-    queue: ['--', 'node', placeOf(language, 'worker.mjs')],
-    module: ['--lock', placeOf(language, 'lock.mjs')],
-    php: ['--', 'php', placeOf(language, 'worker.php')],
-    predis: ['--', 'php', placeOf(language, 'worker.php')],
-    shell: ['--', placeOf(language, 'worker.sh')],
-    consul: ['--', placeOf(language, 'worker.sh')],
-    cluster: ['--', 'python3', placeOf(language, 'worker.py')],
-    postgres: ['--', 'python3', placeOf(language, 'worker.py')],
-    zookeeper: ['--', 'python3', placeOf(language, 'worker.py')],
-    go: ['--', placeOf(language, 'worker')],
-    etcd: ['--', placeOf(language, 'worker')],
-    'leader-election': ['--', placeOf(language, 'worker')],
-    'leader-election-python': ['--', 'python3', placeOf(language, 'worker.py')],
+    python: ['--', 'python3', pathIn(language, 'worker.py')],
+    node: ['--', 'node', pathIn(language, 'worker.mjs')],
+    queue: ['--', 'node', pathIn(language, 'worker.mjs')],
+    module: ['--lock', pathIn(language, 'lock.mjs')],
+    php: ['--', 'php', pathIn(language, 'worker.php')],
+    predis: ['--', 'php', pathIn(language, 'worker.php')],
+    shell: ['--', pathIn(language, 'worker.sh')],
+    consul: ['--', pathIn(language, 'worker.sh')],
+    cluster: ['--', 'python3', pathIn(language, 'worker.py')],
+    postgres: ['--', 'python3', pathIn(language, 'worker.py')],
+    zookeeper: ['--', 'python3', pathIn(language, 'worker.py')],
+    go: ['--', pathIn(language, 'worker')],
+    etcd: ['--', pathIn(language, 'worker')],
+    'leader-election': ['--', pathIn(language, 'worker')],
+    'leader-election-python': ['--', 'python3', pathIn(language, 'worker.py')],
     java: java('Worker'),
-    semaphore: ['--lock', placeOf(language, 'lock.mjs')],
+    semaphore: ['--lock', pathIn(language, 'lock.mjs')],
     curator: java('Worker'),
     'read-write': java('ReadWrite'),
     reentrant: ['--reentrant', ...java('Reentrant')],
-    election: ['--', placeOf(language, 'worker')],
+    election: ['--', pathIn(language, 'worker')],
     'once-per': ['--once-per', '3s', ...java('Worker')],
   }[language];
   return {
-    there: existsSync(placeOf(language)),
+    there: existsSync(pathIn(language)),
     words: command,
-    env: { PYTHONPATH: placeOf(language, 'lib') },
+    env: { PYTHONPATH: pathIn(language, 'lib') },
   };
 };
 
 /**
- * They take long to build, and another starter covers their servers. Their tests need the tag
- * `nightly`.
+ * These starters take long to build, and another starter covers their servers. Their tests need the
+ * tag `nightly`.
  */
 export const NIGHTLY_STARTERS: readonly string[] = [
   'leader-election',

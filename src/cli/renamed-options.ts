@@ -1,10 +1,13 @@
 /**
- * Options that had another name in an earlier release. The old name works wherever the new one
- * does, and the help does not show it.
+ * Declares the options that were renamed after a release, such as `--nodes`, which is
+ * `--own-redis`. The old name works wherever the new one does, but the help does not show it.
  */
 import { type Command, Option } from 'commander';
 
-/** By the key of the value in `RunFlags` and `last.json`, which follows the old name. */
+/**
+ * Indexed by the option's key in `RunFlags` and in the stored `last.json`. The keys follow the old
+ * names.
+ */
 const RENAMED = {
   servers: { flag: '--stack', oldFlag: '--servers' },
   nodes: { flag: '--own-redis', oldFlag: '--nodes' },
@@ -17,6 +20,10 @@ export const flagOf = (key: string): string =>
     ? RENAMED[key as keyof typeof RENAMED].flag
     : `--${key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 
+/**
+ * An option that stores its value under `key`, and not under the name that commander derives from
+ * the flag.
+ */
 class RenamedOption extends Option {
   readonly key: string;
 

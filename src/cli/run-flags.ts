@@ -1,4 +1,8 @@
-/** The options of `redlock-chaos run`. */
+/**
+ * The parsed options of `redlock-chaos run` (`RunFlags`), and the values that are derived from
+ * them: the defaults, where the servers run, and how many runs go on at once.
+ * `commands/run-options.ts` has the help text of each option.
+ */
 
 import { availableParallelism } from 'node:os';
 import type { ContractFlags } from '../model/contract.ts';
@@ -13,6 +17,7 @@ import { INFRA_CHOICES } from '../testbed/choose-mode.ts';
 import type { Deployment } from '../testbed/deployment.ts';
 import { MYSQL, withImpliedServers } from './data-options.ts';
 
+/** Where the servers run. `external` means servers that the user already runs. */
 export const INFRA = [...INFRA_CHOICES, 'external'] as const;
 export type Infra = (typeof INFRA)[number];
 
@@ -63,7 +68,7 @@ export interface RunFlags extends ServiceOptions, ContractFlags {
   readonly earlier?: readonly string[];
 }
 
-/** Where neither the command line nor anything else says otherwise. */
+/** Used if neither the command line nor the configuration sets these options. */
 export const DEFAULTS = { infra: 'auto', lockOption: {} } as const satisfies RunFlags;
 
 /** The options that name servers of the user. A command has one of them at most. */
@@ -74,7 +79,10 @@ export const SERVER_OPTIONS = [
 ] as const satisfies readonly (keyof RunFlags)[];
 export type ServerOption = (typeof SERVER_OPTIONS)[number];
 
-/** The option that names servers of any kind, if one is given. */
+/**
+ * Which of `--server` and `--stack` is given, if any. Unlike `--own-redis`, they accept any kind of
+ * server.
+ */
 export const anyServerOption = (flags: Partial<RunFlags>): ServerOption | undefined =>
   SERVER_OPTIONS.find((option) => option !== 'nodes' && flags[option]);
 
@@ -86,8 +94,9 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
 };
 
 /**
- * `--server` names external servers, or commands that start some here.
- * @throws UsageError if others are to be started
+ * `--server` is either the address of a running (external) server, or a command that starts one on
+ * this machine.
+ * @throws UsageError if `--infra` contradicts that
  */
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
   if (server.join() === MYSQL) return infra;
@@ -111,8 +120,9 @@ export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
   withInfra(withImpliedServers(flags));
 
 /**
- * The servers of `--server` run `--setup` themselves, unless it needs the variables of the program
- * to reach the data.
+ * Whether `--setup` runs with the environment of the user's program. Otherwise it runs as part of
+ * starting the servers of `--server`. It needs the program's variables whenever it must reach the
+ * application's data.
  */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
   !anyServerOption(flags) ||
@@ -120,8 +130,10 @@ export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
   flags.server?.join() === MYSQL ||
   hasInvariant(flags);
 
+/** The scenario name that stands for all built-in scenarios. */
 export const ALL = 'all';
 
+/** How often each scenario is run on each lock. */
 export const trialsOf = ({ trials, untilViolation }: RunFlags): number => {
   if (trials === undefined && untilViolation) {
     throw new UsageError('--until-violation needs --trials', {
@@ -134,6 +146,7 @@ export const trialsOf = ({ trials, untilViolation }: RunFlags): number => {
   return trials ?? 1;
 };
 
+/** How often an inconclusive run is tried again. */
 export const retriesOf = ({ retries = 2 }: RunFlags): number => {
   if (retries < 0) {
     throw new UsageError(`--retries ${retries}: not a number of retries`, {
@@ -145,32 +158,36 @@ export const retriesOf = ({ retries = 2 }: RunFlags): number => {
 
 /** How many runs go on at once. */
 export interface Jobs {
-  /** Also on a busy machine. */
+  /** Allowed even on a busy machine. */
   readonly least: number;
-  /** While this process need not wait for a processor. */
+  /** Allowed as long as this process does not have to wait for a processor. */
   readonly most: number;
-  /** While the processors are partly idle, as when runs wait for long leases. */
+  /** Allowed while the processors are partly idle, as when runs wait for long leases. */
   readonly whileIdle: number;
-  /** On average, for estimates of time. */
+  /** The average, for estimating how long a command takes. */
   readonly usual: number;
 }
 
 /**
- * Default jobs for each processor, and their limits. A Docker engine starts containers one by one,
- * and has about 30 networks.
+ * `least`, `usual` and `most` are per processor, and `limit` caps their totals. `whileIdle` is a
+ * total. Docker gets fewer, because its engine starts containers one by one and has about 30
+ * networks.
  */
 const USUAL_JOBS = {
   local: { least: 2, usual: 3, most: 6, limit: 12, whileIdle: 48 },
   docker: { least: 1, usual: 1, most: 1, limit: 4, whileIdle: 12 },
 } as const satisfies Record<Deployment['mode'], Jobs & { readonly limit: number }>;
 
-/** Runs that wait for a long lease need no processor, but memory for their programs. */
+/**
+ * Caps the runs that wait for a long lease. They need no processor, but their programs use memory.
+ */
 const MOST_WAITING_JOBS = 12;
 
 /**
- * The default depends on the mode, which is chosen later. `waiting`: how many runs wait for a long
- * lease. They wait side by side, and leave a job to the others. External servers are shared, so
- * runs there are made one by one.
+ * Returns a function that computes the limits, because they depend on the mode (Docker or local),
+ * which is chosen later. `waiting` is the number of runs that wait for a long lease: they wait side
+ * by side, and one more job is left for the other runs. External servers are shared, so by default
+ * their runs are made one by one.
  * @throws UsageError
  */
 export const concurrencyOf = ({
@@ -181,16 +198,16 @@ export const concurrencyOf = ({
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waiting = 0) => {
     const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
-    const inAll = (each: number): number =>
+    const total = (perProcessor: number): number =>
       fixed ??
       Math.max(
-        Math.min(each * availableParallelism(), limit),
+        Math.min(perProcessor * availableParallelism(), limit),
         Math.min(waiting + 1, MOST_WAITING_JOBS),
       );
     return {
-      least: inAll(least),
-      usual: inAll(usual),
-      most: inAll(most),
+      least: total(least),
+      usual: total(usual),
+      most: total(most),
       whileIdle: fixed ?? whileIdle,
     };
   };

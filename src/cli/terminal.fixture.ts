@@ -14,7 +14,7 @@ export class Terminal implements Disposable {
   #output = '';
   #heard = (): void => {};
 
-  /** `command`: as for a shell. */
+  /** `command` is a shell command line, which runs in `folder`. */
   constructor(command: string, folder: string) {
     const { CI: _, ...inherited } = process.env;
     const env = { ...inherited, HOME: folder, TERM: 'dumb', LANG: 'C.UTF-8' };
@@ -39,19 +39,19 @@ export class Terminal implements Disposable {
   }
 
   /**
-   * Resolves to the first group of the pattern. Each output is read once. Rejects with the output
-   * if it hangs.
+   * Waits until the output matches, and resolves to the pattern's first group, or else the whole
+   * match. Output up to the match is consumed. After a time limit it rejects with the output.
    */
   async shows(pattern: RegExp): Promise<string> {
     return await new Promise((resolve, reject) => {
-      const hangs = setTimeout(
+      const timeout = setTimeout(
         () => reject(new Error(`${pattern} was not shown after ${LIMIT} ms: ${this.#output}`)),
         LIMIT,
       );
       this.#heard = () => {
         const found = pattern.exec(this.#output);
         if (!found) return;
-        clearTimeout(hangs);
+        clearTimeout(timeout);
         this.#output = this.#output.slice(found.index + found[0].length);
         this.#heard = () => {};
         resolve(found[1] ?? found[0]);

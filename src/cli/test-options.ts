@@ -1,6 +1,6 @@
 /**
- * The options that `test` has beside those of `run`. The configuration and `testLock` have them
- * too.
+ * The options that `redlock-chaos test` has in addition to those of `run`: `--require`, `--ignore`
+ * and `--for`. The configuration file and `testLock` accept them too.
  */
 import { Option } from 'commander';
 import { UsageError } from '../model/errors.ts';
@@ -11,8 +11,14 @@ import { lengthOfTime, names, offering, oneOf } from './options.ts';
 import type { RunFlags } from './run-flags.ts';
 
 export interface TestFlags extends RunFlags {
+  /**
+   * The situations that the lock must survive, such as `long-work`. The report calls them
+   * questions.
+   */
   readonly require?: readonly string[];
+  /** Known bugs that do not fail the test, such as `release:foreign-delete`. */
   readonly ignore?: readonly string[];
+  /** The time limit of the whole test. */
   readonly for?: Millis;
 }
 
@@ -31,6 +37,9 @@ export const bugNamed = (typed: string): string => {
   });
 };
 
+/**
+ * Makes a parser for a comma-separated, repeatable option, which validates each name with `parse`.
+ */
 const eachName = (choices: readonly string[], parse: (name: string) => string) =>
   offering(choices, (text: string, before: readonly string[] = []) =>
     names(text, before).map(parse),

@@ -1,16 +1,19 @@
 /**
- * Checks the arguments of the test API. No compiler checks tests in JavaScript, and an ignored
- * argument would let a test pass that ran too little.
+ * Validates the arguments of `testLock` and `startServers`, the functions that users call from
+ * their own test suites. No compiler checks a test that is written in JavaScript, and a misspelt
+ * option that we ignored would let a test pass although it ran too little.
  */
 import { UsageError } from '../../model/errors.ts';
 
+/** What an option accepts: a description for the error message, and the check itself. */
 type OptionRule = readonly [expected: string, isValid: (value: unknown) => boolean];
 export type OptionRules<Options> = Readonly<Record<keyof Options, OptionRule>>;
 
-/** Does not use `instanceof`: jest runs tests in another realm. */
+/** Does not use `instanceof`, because jest runs tests in a VM context with its own `Object`. */
 const isPlainObject = (value: unknown): value is Record<string, unknown> =>
   Object.prototype.toString.call(value) === '[object Object]';
 
+/** Whether the value is a non-empty list of strings. */
 export const isNames = (value: unknown): boolean =>
   Array.isArray(value) && value.length > 0 && value.every((name) => typeof name === 'string');
 
@@ -24,17 +27,17 @@ export const INFRA_RULE: OptionRule = [
   (value) => value === 'auto' || value === 'docker' || value === 'local',
 ];
 
-export const wholeNumberFrom = (least: number): OptionRule => [
-  `a whole number, at least ${least}`,
-  (value) => Number.isInteger(value) && Number(value) >= least,
+export const wholeNumberFrom = (minimum: number): OptionRule => [
+  `a whole number, at least ${minimum}`,
+  (value) => Number.isInteger(value) && Number(value) >= minimum,
 ];
 
-/** `types`: of its values, as `typeof` names them. */
+/** An object whose values have one of these `types`, as `typeof` names them. */
 export const recordOf = (expected: string, types: readonly string[]): OptionRule => [
   expected,
   (value) =>
     isPlainObject(value) &&
-    Object.values(value).every((one) => one === undefined || types.includes(typeof one)),
+    Object.values(value).every((entry) => entry === undefined || types.includes(typeof entry)),
 ];
 
 /** @throws UsageError for an unknown option, and for a value of the wrong type */
@@ -68,9 +71,9 @@ export const checkNoMore = (callee: string, extra: readonly unknown[], hint: str
 type Method = (...parameters: never[]) => Promise<unknown>;
 
 /**
- * Makes methods reject the name of a server where they take none: `kill('redis-1', 'redis-2')`,
- * `heal('redis-1')`. Other extra arguments pass, since `map` and the hooks of test runners add
- * their own.
+ * Wraps methods so that they throw if they get a server name that they would silently ignore, as in
+ * `kill('redis-1', 'redis-2')` or `heal('redis-1')`. Other extra arguments are allowed, because
+ * `map` and the hooks of test runners add their own.
  */
 export const refusingExtraNames = <Methods extends Record<string, Method>>(
   methods: Methods,
@@ -79,7 +82,8 @@ export const refusingExtraNames = <Methods extends Record<string, Method>>(
     const hint =
       method.length === 0 ? 'It takes none.' : 'It takes one. Pass several servers as a list.';
     const call: Method = async (...parameters) => {
-      if (isNames([parameters[method.length]].flat())) {
+      const firstExtraArgument = parameters[method.length];
+      if (isNames([firstExtraArgument].flat())) {
         throw new UsageError(`${name}: too many arguments`, { hint });
       }
       return await method(...parameters);

@@ -1,4 +1,7 @@
-/** How a test of a lock fails, as a test suite tells the cases apart. */
+/**
+ * The errors that `testLock` throws. They let a test suite tell a lock that failed from a test that
+ * proved nothing and may be retried.
+ */
 import type { RunResult } from '../../model/verdict.ts';
 
 abstract class LockTestError extends Error {
@@ -13,15 +16,15 @@ abstract class LockTestError extends Error {
 }
 
 /**
- * The lock failed: two were inside at once, it was lost, or nobody got it any more. Do not repeat
- * the test: a later run that passes proves nothing.
+ * The lock failed: two processes held it at once, it was lost, or nobody could acquire it any more.
+ * Do not retry the test, because a later run that passes proves nothing.
  */
 export class LockFailedError extends LockTestError {}
 
 /**
- * The runs proved nothing, for example because the machine was too busy. The test may be repeated.
- * The message begins with `Inconclusive:`, since some test runners choose by the message what they
- * repeat.
+ * The runs proved nothing, for example because the machine was too busy. The test may be retried.
+ * The message begins with `Inconclusive:`, because some test runners decide by the message which
+ * tests to retry.
  */
 export class InconclusiveError extends LockTestError {
   constructor(message: string, runs: readonly RunResult[]) {

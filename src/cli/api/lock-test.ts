@@ -1,4 +1,7 @@
-/** The request of a test to the process that makes its runs, and the answer. */
+/**
+ * The messages between `testLock`, which runs in the user's test process, and the child process
+ * that makes the runs. The options are documented in `test-lock.ts`.
+ */
 
 import type { ContractFlags } from '../../model/contract.ts';
 import type { ServiceOptions } from '../../model/service.ts';
@@ -9,7 +12,7 @@ import type { RunResult } from '../../model/verdict.ts';
 export interface LockTestRequest extends ServiceOptions, ContractFlags {
   /** A module's path, or a program with its arguments. */
   readonly lock: string | readonly string[];
-  /** Absent: the whole of `test`. */
+  /** The scenarios to run. If absent, everything that `redlock-chaos test` does is run. */
   readonly scenarios?: readonly string[];
   readonly require?: readonly string[];
   readonly ignore?: readonly string[];
@@ -26,6 +29,8 @@ export interface LockTestRequest extends ServiceOptions, ContractFlags {
 
 export interface LockTestAnswer {
   readonly runs: readonly RunResult[];
-  /** Why the test fails. `proved nothing`: another run may have an answer. */
+  /**
+   * Why the test fails; absent if it passes. After `proved nothing`, a retry may give an answer.
+   */
   readonly failure?: { readonly kind: 'lock failed' | 'proved nothing'; readonly message: string };
 }

@@ -1,6 +1,6 @@
 /**
- * The scenarios that come with redlock-chaos, so that editors complete their names. A test compares
- * them with the catalogue.
+ * The names of the built-in scenarios (the catalogue), so that editors can complete them in
+ * `testLock(...).survives('failover')`. A unit test keeps this list equal to the catalogue.
  */
 export const SCENARIO_NAMES = [
   'aftermath',
@@ -79,7 +79,7 @@ export const SCENARIO_NAMES = [
 
 export type CatalogueName = (typeof SCENARIO_NAMES)[number];
 
-/** A scenario of the catalogue, or a file of your own, from the working folder. */
+/** A built-in scenario, or the path of your own scenario file, relative to the working folder. */
 export type ScenarioName =
   | CatalogueName
   | `${string}.yaml`

@@ -1,4 +1,9 @@
-/** `startServers`: real servers for a test, with faults that it can ask for. */
+/**
+ * `startServers`, the public function that gives a user's test suite real servers (Redis, etcd,
+ * PostgreSQL and others) and methods to break them, such as `kill('primary')`. Clients connect
+ * through Toxiproxy, a proxy that injects network faults. The servers are owned by a child process
+ * (`server-host/main.ts`), and each method here sends that process one request.
+ */
 /// <reference lib="esnext.disposable" preserve="true" />
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Address, TopologyKind } from '../../model/topology.ts';
@@ -46,8 +51,8 @@ interface ClientOptions {
 }
 
 /**
- * On all servers. Each method resolves when what it does has taken effect, and rejects if it had
- * none.
+ * What every kind of server offers. Each method resolves once its fault has taken effect, and
+ * rejects if it had no effect.
  */
 interface AnyServers extends AsyncDisposable {
   /**
@@ -56,14 +61,14 @@ interface AnyServers extends AsyncDisposable {
    * Redlock use `urls`: this is only the first of them.
    */
   readonly url: string;
-  /** Each server that keeps data. */
+  /** The URL of each server that stores data. */
   readonly urls: readonly string[];
   /**
    * Variables for programs, such as `REDIS_URL`, `REDIS_SENTINELS`, `ETCD_ENDPOINTS` or
    * `DATABASE_URL`.
    */
   readonly env: Readonly<Record<string, string>>;
-  /** Each server, with its address past Toxiproxy. */
+  /** Each server, with its direct address, which bypasses Toxiproxy. */
   readonly nodes: ServersDescription['nodes'];
   /** Ends servers at once, as SIGKILL does. `heal` starts them again. */
   kill(servers: ServerSelector): Promise<void>;
@@ -96,16 +101,16 @@ interface ServersWithPrimary {
 
 interface ServersWithHandover {
   /**
-   * Has another server made the primary, also if the old one is gone. Only etcd needs its old
-   * leader for that, and else elects another by itself.
+   * Makes another server the primary, even if the old one is gone. The exception is etcd, which
+   * needs its old leader for a handover, and otherwise elects a new one by itself.
    */
   failOver(): Promise<void>;
 }
 
 interface ServersWithReplication {
   /**
-   * Keeps from the replicas what is written to the primary from now on, until `heal`. Clients and
-   * sentinels notice nothing.
+   * Stops the primary's writes from reaching the replicas, until `heal`. Clients and sentinels
+   * notice nothing.
    */
   cutReplication(): Promise<void>;
 }
@@ -122,7 +127,10 @@ export type StartedServers<On extends TopologyKind = TopologyKind> = AnyServers 
 export interface StartServersOptions {
   /** Where they run. Default: in Docker if an engine answers, else as processes of this machine. */
   readonly infra?: 'auto' | 'docker' | 'local';
-  /** Removes them. Pass the test's own, so that nothing is left when its time is over. */
+  /**
+   * Removes the servers when it is aborted. Pass the test's own signal, so that nothing is left
+   * after a timeout.
+   */
   readonly signal?: AbortSignal;
 }
 

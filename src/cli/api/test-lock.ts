@@ -1,4 +1,8 @@
-/** `testLock`: scenarios on a lock of the user's own, as a test of vitest, jest or node:test. */
+/**
+ * `testLock`, the public function that tests a user's own lock from vitest, jest or node:test. This
+ * file declares its options, validates them, and hands the work to a child process. A scenario is a
+ * named plan of faults, such as `failover`, and a run is one scenario played on fresh servers.
+ */
 
 import type { ContractFlags } from '../../model/contract.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
@@ -83,7 +87,10 @@ export interface SurvivesOptions {
 }
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
-  /** The questions that the lock must survive, such as `['long-work', 'holder-dies']`. */
+  /**
+   * The situations that the lock must survive, such as `['long-work', 'holder-dies']`. The report
+   * calls them questions.
+   */
   readonly require?: readonly QuestionId[];
   /** Known bugs that do not fail the test, such as `['release:foreign-delete']`. */
   readonly ignore?: readonly string[];
@@ -209,31 +216,29 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
     async test(testOptions = {}, ...extra: readonly never[]) {
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
       checkOptions('test', testOptions, TEST_OPTIONS);
-      const { signal, ...more } = testOptions;
-      return runsOf(await makeRuns({ lock, ...options, ...more }, signal));
+      const { signal, ...settings } = testOptions;
+      return runsOrThrow(await makeRuns({ lock, ...options, ...settings }, signal));
     },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);
       checkNoMore('survives', extra, SEVERAL_SCENARIOS);
       checkOptions('survives', survivesOptions, SURVIVES_OPTIONS);
-      const { signal, ...more } = survivesOptions;
-      return runsOf(
-        await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...more }, signal),
+      const { signal, ...settings } = survivesOptions;
+      return runsOrThrow(
+        await makeRuns({ lock, scenarios: [scenarios].flat(), ...options, ...settings }, signal),
       );
     },
   };
 };
 
-const runsOf = ({ runs, failure }: LockTestAnswer): readonly RunResult[] => {
-  if (failure) {
-    throw new (failure.kind === 'lock failed' ? LockFailedError : InconclusiveError)(
-      failure.message,
-      runs,
-    );
-  }
+/** Returns the runs of a test that passed, and throws the matching error for one that did not. */
+const runsOrThrow = ({ runs, failure }: LockTestAnswer): readonly RunResult[] => {
+  if (failure?.kind === 'lock failed') throw new LockFailedError(failure.message, runs);
+  if (failure) throw new InconclusiveError(failure.message, runs);
   return runs;
 };
 
+/** Makes the runs in a child process, which is told to stop if the signal is aborted. */
 const makeRuns = async (
   request: LockTestRequest,
   signal: AbortSignal | undefined,

@@ -1,4 +1,9 @@
-/** Reads and writes the baseline file: a list in YAML or JSON, which users also edit by hand. */
+/**
+ * Reads and writes the file of `--baseline`: a list of known failures that should not fail CI. An
+ * entry looks like `{ scenario: failover, lock: redlock, accepts: unavailable, reason, date }`.
+ * Users also edit the file (YAML or JSON) by hand, so reading is lenient and writing keeps their
+ * YAML comments.
+ */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
@@ -14,20 +19,21 @@ import { writtenDate } from './written-date.ts';
 const EXAMPLE =
   "Such as: { scenario: failover, lock: redlock, accepts: unavailable, reason: 'jobs can wait', date: 2026-12-21 }.";
 
-const text = z
+/** Any scalar as a trimmed string, because YAML reads `reason: 42` as a number. */
+const scalarText = z
   .union([z.string(), z.number(), z.boolean(), z.null()])
   .transform((value) => (value === null ? '' : String(value)).trim());
 
 const entrySchema = z.strictObject({
-  scenario: text.refine((name) => name !== '', 'the name is empty'),
-  lock: text.refine((name) => name !== '', 'the name is empty'),
-  topology: text.optional(),
-  accepts: z.union([text.transform((words) => words.split(',')), z.array(text)]),
-  reason: text.default(''),
-  date: text.default(''),
+  scenario: scalarText.refine((name) => name !== '', 'the name is empty'),
+  lock: scalarText.refine((name) => name !== '', 'the name is empty'),
+  topology: scalarText.optional(),
+  accepts: z.union([scalarText.transform((words) => words.split(',')), z.array(scalarText)]),
+  reason: scalarText.default(''),
+  date: scalarText.default(''),
 });
 
-/** `Scenario:` is `scenario:`. */
+/** Makes keys case-insensitive, so that `Scenario:` is read as `scenario:`. */
 const withLowerCaseKeys = (entry: unknown): unknown =>
   isRecord(entry)
     ? Object.fromEntries(
@@ -35,7 +41,7 @@ const withLowerCaseKeys = (entry: unknown): unknown =>
       )
     : entry;
 
-const entryOf = (value: unknown, where: string): Accepted => {
+const parseEntry = (value: unknown, where: string): Accepted => {
   const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
   if (error) throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: EXAMPLE });
   const { scenario, lock, topology, reason, date } = data;
@@ -65,20 +71,20 @@ export interface BaselineFile {
 }
 
 /** The key of the one list item that is not an entry: the record of known scenarios. */
-const RECORD = 'knownScenarios';
-const recordSchema = z.strictObject({ [RECORD]: z.array(z.string()) });
+const SCENARIOS_KEY = 'knownScenarios';
+const recordSchema = z.strictObject({ [SCENARIOS_KEY]: z.array(z.string()) });
 
 const isScenarioRecord = (item: unknown): boolean =>
-  typeof item === 'object' && item !== null && RECORD in item;
+  typeof item === 'object' && item !== null && SCENARIOS_KEY in item;
 
 const scenariosIn = (record: unknown, file: string): string[] => {
   const { data, error } = recordSchema.safeParse(record);
   if (error) {
-    throw new UsageError(`${file}: ${firstIssue(error, RECORD)}`, {
-      hint: `Remove ${RECORD}, and run --update-baseline.`,
+    throw new UsageError(`${file}: ${firstIssue(error, SCENARIOS_KEY)}`, {
+      hint: `Remove ${SCENARIOS_KEY}, and run --update-baseline.`,
     });
   }
-  return data[RECORD];
+  return data[SCENARIOS_KEY];
 };
 
 /** @throws UsageError that names the file, the entry and its mistake */
@@ -91,8 +97,8 @@ export const readBaseline = (file: string): BaselineFile => {
     throw unreadable(file, cause);
   }
   const items = [content ?? []].flat();
-  const entries = items.flatMap((item, at) =>
-    isScenarioRecord(item) ? [] : entryOf(item, `${file}, entry ${at + 1}`),
+  const entries = items.flatMap((item, index) =>
+    isScenarioRecord(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
   );
   const records = items.filter(isScenarioRecord);
   return {
@@ -103,25 +109,28 @@ export const readBaseline = (file: string): BaselineFile => {
   };
 };
 
-const HEAD = ` Accepted failures of these locks.
+const FILE_COMMENT = ` Accepted failures of these locks.
  \`redlock-chaos run --baseline\` reads this file, and --update-baseline writes it. Add your own reasons.`;
 
 const fieldOf = (entry: YAMLMap, name: string): { value: unknown } | undefined =>
   entry.items.find(({ key }) => String(key).trim().toLowerCase() === name);
 
-/** Keeps the user's comments, and the order and form of the entries. */
+/**
+ * Applies the changes to the YAML nodes of the entries. It edits nodes in place, which keeps the
+ * user's comments, and the order and form of the entries.
+ */
 const changedEntries = (
   document: Document,
   entries: readonly unknown[],
   changes: readonly BaselineChange[],
 ): unknown[] =>
-  changes.flatMap(({ before, after }, at) => {
+  changes.flatMap(({ before, after }, index) => {
     if (!after) return [];
-    const item = before && entries[at];
+    const item = before && entries[index];
     if (!isMap(item)) return [document.createNode(after)];
     if (after !== before) {
       for (const name of (['accepts', 'reason', 'date'] as const).filter(
-        (one) => after[one] !== before?.[one],
+        (fieldName) => after[fieldName] !== before?.[fieldName],
       )) {
         const field = fieldOf(item, name);
         const value = document.createNode(after[name]);
@@ -132,7 +141,7 @@ const changedEntries = (
     return [item];
   });
 
-const isRecordNode = (item: unknown): item is YAMLMap => isMap(item) && item.has(RECORD);
+const isRecordNode = (item: unknown): item is YAMLMap => isMap(item) && item.has(SCENARIOS_KEY);
 
 const RECORD_COMMENT =
   ' Scenarios that are missing here came with an upgrade. They fail nothing until the next --update-baseline.';
@@ -140,19 +149,22 @@ const RECORD_COMMENT =
 const newRecord = (document: Document): YAMLMap =>
   Object.assign(document.createNode({}), { spaceBefore: true, commentBefore: RECORD_COMMENT });
 
-/** `changes`: one for each entry of the file in order, and then the new entries. */
+/**
+ * Writes the updated baseline. `changes` has one item for each entry of the file, in order,
+ * followed by the new entries.
+ */
 export const writeBaseline = (
   file: string,
   changes: readonly BaselineChange[],
   knownScenarios: readonly string[],
 ): void => {
   const document: Document = parseDocument(existsSync(file) ? readSaved(file) : '');
-  if (document.contents === null) document.commentBefore ??= HEAD;
+  if (document.contents === null) document.commentBefore ??= FILE_COMMENT;
   if (!isSeq(document.contents)) document.contents = document.createNode([]);
   const list = document.contents as YAMLSeq;
   const entries = list.items.filter((item) => !isRecordNode(item));
   const record = list.items.find(isRecordNode) ?? newRecord(document);
-  record.set(RECORD, document.createNode(knownScenarios, { flow: true }));
+  record.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));
   list.items = [...changedEntries(document, entries, changes), record];
   const isJson = /\.json$/i.test(file);
   mkdirSync(dirname(file), { recursive: true });

@@ -1,6 +1,13 @@
 /**
- * `--baseline` adds accepted failures to the expectations of runs, and `--update-baseline` accepts
- * the failures of runs.
+ * Applies a baseline, which is a file of known failures that should not fail CI. `--baseline` adds
+ * those failures to what each run is expected to show, and `--update-baseline` rewrites the file so
+ * that it accepts the failures of this command.
+ *
+ * Upgrading redlock-chaos must not break a user's CI, so each scenario has an age relative to the
+ * file:
+ * - `covered`: the file knows the scenario, and its failures count.
+ * - `newer`: it was added after the file was written, and its failures do not count yet.
+ * - `undated`: the file may be older, so failures that any lock of this kind has do not count.
  */
 
 import { existsSync } from 'node:fs';
@@ -36,18 +43,21 @@ export type BaselineFlags = Pick<RunFlags, 'baseline' | 'updateBaseline' | 'reas
 type Say = (line: string) => void;
 
 export interface Baseline {
-  /** The same cells. Their expectations include the failures that the baseline accepts. */
+  /**
+   * Returns the cells (pairs of a scenario and a lock), changed to expect the failures that the
+   * baseline accepts.
+   */
   applyTo(cells: readonly Cell[]): readonly Cell[];
   /**
    * Called after the last run: reports how the runs differ from the baseline, or writes a new one.
    * @returns their exit codes
    */
-  exitCodes(made: CommandRuns, say: Say): number[];
+  exitCodes(commandRuns: CommandRuns, say: Say): number[];
   /**
    * The last lines of `--update-baseline`. The report above them shows failures, because the runs
    * were judged before the update.
    */
-  closingLines(made: CommandRuns, exitCode: number): string[];
+  closingLines(commandRuns: CommandRuns, exitCode: number): string[];
 }
 
 const namesOf = (all: readonly { readonly name: string }[]): string[] =>
@@ -71,6 +81,10 @@ const checkFlags = ({ baseline: file, updateBaseline, reason }: BaselineFlags): 
   }
 };
 
+/**
+ * An update accepts neither a run that could not be completed nor a lock that fails without any
+ * fault.
+ */
 const isAcceptedByUpdate = (run: RunResult): boolean =>
   run.failure === undefined && !failsWithoutFault(run) && acceptable(run).length > 0;
 
@@ -81,7 +95,8 @@ const NO_BASELINE: Baseline = {
 };
 
 /**
- * `scenarios`: the catalogue.
+ * Opens the baseline that the flags name. Without `--baseline`, the result changes nothing.
+ * `scenarios` are the built-in ones.
  * @throws UsageError if the file cannot be read, or an option lacks the one that it depends on
  */
 export const openBaseline = (
@@ -93,18 +108,20 @@ export const openBaseline = (
   const { baseline: file, updateBaseline, reason = '' } = flags;
   if (file === undefined) return NO_BASELINE;
   const builtIns = { scenarios: namesOf(scenarios), locks: namesOf(LOCKS) };
-  const record = [...builtIns.scenarios, ...Object.keys(WIDENINGS)];
+  // Beside the scenarios, the file records each "widening": a change of redlock-chaos that made an
+  // existing scenario apply to more locks.
+  const currentNames = [...builtIns.scenarios, ...Object.keys(WIDENINGS)];
   const { entries, knownScenarios } = existsSync(file)
     ? readBaseline(file)
-    : { entries: [], knownScenarios: record };
+    : { entries: [], knownScenarios: currentNames };
+  // The runs that exist only because of a widening that the file does not know.
   const newlyFit: RunIdentity[] = [];
   const ageOf = (run: RunIdentity): ScenarioAge => {
     if (hasEntry(entries, run)) return 'covered';
     const age = scenarioAge(run, knownScenarios, builtIns);
-    return age === 'covered' &&
-      newlyFit.some(({ scenario, lock }) => scenario === run.scenario && lock === run.lock)
-      ? 'undated'
-      : age;
+    const isFromWidening = ({ scenario, lock }: RunIdentity): boolean =>
+      scenario === run.scenario && lock === run.lock;
+    return age === 'covered' && newlyFit.some(isFromWidening) ? 'undated' : age;
   };
 
   const expectationOf = (plan: RunPlan): Expectation => {
@@ -145,7 +162,11 @@ export const openBaseline = (
       reason,
       isUncovered: (run) => ageOf(run) !== 'covered',
     });
-    writeBaseline(file, changes, [...new Set([...(knownScenarios ?? []), ...record])].toSorted());
+    writeBaseline(
+      file,
+      changes,
+      [...new Set([...(knownScenarios ?? []), ...currentNames])].toSorted(),
+    );
     say(changesInWords(file, changes));
     const refused = runs.filter(failsWithoutFault);
     if (refused.length > 0) {
@@ -198,12 +219,12 @@ const scenariosOf = (runs: readonly RunResult[]): string =>
 
 const changesInWords = (file: string, changes: ReturnType<typeof updated>): string => {
   const added = changes.filter(({ before }) => !before).length;
-  const gone = changes.filter(({ after }) => !after).length;
+  const removed = changes.filter(({ after }) => !after).length;
   const unexplained = changes.filter(({ after }) => after?.reason === '').length;
   const parts = [
     `${added} new`,
-    `${gone} not needed any more`,
-    `${changes.length - added - gone} kept`,
+    `${removed} not needed any more`,
+    `${changes.length - added - removed} kept`,
   ];
   return `${file}: ${parts.join(', ')}.${unexplained > 0 ? ` ${plural(unexplained, 'entry has', 'entries have')} no reason yet: write one.` : ''}`;
 };

@@ -1,4 +1,7 @@
-/** Parses a date in the common written forms. */
+/**
+ * Parses the `date` of an entry in the baseline file, which users may write by hand in any common
+ * form.
+ */
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 
@@ -6,9 +9,10 @@ const padded = (part: number): string => String(part).padStart(2, '0');
 
 const DAY = 86_400_000;
 
-const dayOf = (year: number, month: number, day: number): string | undefined => {
-  const days = (Date.UTC(year, month, 1) - Date.UTC(year, month - 1, 1)) / DAY;
-  return month >= 1 && month <= 12 && day >= 1 && day <= days
+/** The date as `YYYY-MM-DD`, or undefined if the calendar has no such day. */
+const isoDate = (year: number, month: number, day: number): string | undefined => {
+  const daysInMonth = (Date.UTC(year, month, 1) - Date.UTC(year, month - 1, 1)) / DAY;
+  return month >= 1 && month <= 12 && day >= 1 && day <= daysInMonth
     ? `${year}-${padded(month)}-${padded(day)}`
     : undefined;
 };
@@ -19,20 +23,20 @@ const dayOf = (year: number, month: number, day: number): string | undefined => 
  */
 export const writtenDate = (text: string): string | undefined => {
   const yearFirst = /^(\d{4})[-/.](\d{1,2})[-/.](\d{1,2})(?:[T ].*)?$/.exec(text.trim());
-  if (yearFirst) return dayOf(Number(yearFirst[1]), Number(yearFirst[2]), Number(yearFirst[3]));
+  if (yearFirst) return isoDate(Number(yearFirst[1]), Number(yearFirst[2]), Number(yearFirst[3]));
   const yearLast = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})$/.exec(text.trim());
   if (yearLast) {
     const first = Number(yearLast[1]);
     const second = Number(yearLast[3]);
     const year = Number(yearLast[4]);
     // With dots the day always comes first. Otherwise both orders are common.
-    if (yearLast[2] === '.' || first > 12 || first === second) return dayOf(year, second, first);
-    return second > 12 ? dayOf(year, first, second) : undefined;
+    if (yearLast[2] === '.' || first > 12 || first === second) return isoDate(year, second, first);
+    return second > 12 ? isoDate(year, first, second) : undefined;
   }
   const words = text.toLowerCase().match(/[a-z]+|\d+/g) ?? [];
   const month = MONTHS.findIndex((name) => words.some((word) => word.startsWith(name))) + 1;
   const [day, year] = words.filter((word) => /^\d+$/.test(word)).map(Number);
   return month > 0 && day !== undefined && year !== undefined && year > 1_000
-    ? dayOf(year, month, day)
+    ? isoDate(year, month, day)
     : undefined;
 };

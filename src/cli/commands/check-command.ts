@@ -1,4 +1,10 @@
-/** `redlock-chaos check`: judges a stored history as the run did, or logs of other programs. */
+/**
+ * `redlock-chaos check`, which judges files instead of starting servers. It takes two kinds of
+ * input, and tells them apart by content:
+ * - A history, the event file that one of our runs wrote. It is judged again as the run judged it.
+ * - The logs of any other program. They are searched for two workers that held one lock at the same
+ *   time (see `logs/check-logs.ts`).
+ */
 import { fstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
@@ -68,19 +74,25 @@ const LOG_OPTIONS = [
   'ttl',
 ] as const satisfies readonly (keyof LogFlags)[];
 
-/** Enough of a file to tell whether it is a history of ours. Its first line may be broken. */
-const HEAD = 64 << 10;
+/**
+ * How many bytes are read to recognise a history. One line is not enough, because the first may be
+ * broken.
+ */
+const HEAD_BYTES = 64 << 10;
 
 const isHistory = async (source: LogFile): Promise<boolean> => {
   let head = '';
   for await (const chunk of source.open()) {
-    head += Buffer.from(chunk).toString('latin1', 0, HEAD);
-    if (head.length >= HEAD) break;
+    head += Buffer.from(chunk).toString('latin1', 0, HEAD_BYTES);
+    if (head.length >= HEAD_BYTES) break;
   }
   return /^\s*\{\s*"writer":\s*"[^"\n]*",.*"(?:incarnation|seq)":/m.test(head);
 };
 
-/** The history in a run folder stands for the folder. */
+/**
+ * If the path is a run's folder, returns the history file in it. Any other path is returned
+ * unchanged.
+ */
 const historyIn = (path: string): string => {
   try {
     return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile()
@@ -93,14 +105,17 @@ const historyIn = (path: string): string => {
 
 const TERMINAL = 'terminal';
 
-/** As `run` does, it prints the report for the terminal unless another one is printed. */
+/**
+ * The reports to write. As with `run`, the terminal report is added unless another one goes to
+ * standard output.
+ */
 const reportsFor = async ({
   json,
   report = [],
 }: CheckFlags): Promise<readonly RequestedReport[]> => {
   const requests = [...(json ? ['json'] : []), ...report];
-  const isPrinted = requests.some((request) => !request.includes('='));
-  const reports = await requestedReports(isPrinted ? requests : [TERMINAL, ...requests]);
+  const hasPrintedReport = requests.some((request) => !request.includes('='));
+  const reports = await requestedReports(hasPrintedReport ? requests : [TERMINAL, ...requests]);
   clearReportFiles(reports);
   return reports;
 };
@@ -118,15 +133,15 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
     source.open(),
     flags.expect === undefined ? undefined : parseExpect(flags.expect),
   );
-  const isPipe = path === STANDARD_INPUT;
-  const result = judgedRun(judged, isPipe ? undefined : path);
+  const isStandardInput = path === STANDARD_INPUT;
+  const result = judgedRun(judged, isStandardInput ? undefined : path);
+  const renderForTerminal = async (): Promise<string> => {
+    const history = isStandardInput ? 'standard input' : path;
+    return `${await reportOf(result, source.open(), { history, verbose: flags.verbose })}\n`;
+  };
   const reports = requested.map((report) =>
     report.name === TERMINAL && report.file === undefined
-      ? {
-          ...report,
-          render: async () =>
-            `${await reportOf(result, source.open(), { history: isPipe ? 'standard input' : path, verbose: flags.verbose })}\n`,
-        }
+      ? { ...report, render: renderForTerminal }
       : report,
   );
   const codes = await writeReports(
@@ -137,7 +152,7 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
   return combineExitCodes([judged.exitCode, ...codes]);
 };
 
-/** What `check` prints; resolves to its exit code. */
+/** Judges the files and writes the reports. Resolves to the exit code. */
 export const check = async (paths: readonly string[], flags: CheckFlags): Promise<number> => {
   const sources = logFiles(paths.map(historyIn), process.stdin);
   const [first] = sources;
@@ -159,6 +174,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
 };
 
 /**
+ * The folder of the last run, which is the default input.
  * @throws UsageError if standard input is piped: a user who forgot the `-` would get the verdict on
  *   another history
  */
@@ -171,7 +187,10 @@ const lastHistory = (): string => {
   return onlyLastRun();
 };
 
-/** Neither a terminal nor /dev/null, and not closed. */
+/**
+ * Whether the descriptor is a pipe, socket or file, as opposed to a terminal, /dev/null or a closed
+ * one.
+ */
 const isPiped = (descriptor: number): boolean => {
   try {
     const input = fstatSync(descriptor);

@@ -1,4 +1,8 @@
-/** `redlock-chaos clean`: removes what killed runs have left, and says what else is there. */
+/**
+ * `redlock-chaos clean`: removes the containers, processes and folders that killed runs left
+ * behind. It then lists the servers that it did not remove, such as those that were left running on
+ * purpose.
+ */
 import type { Command } from 'commander';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';
 import { cleanUp } from '../../servers/runtime/leftovers.ts';

@@ -1,6 +1,6 @@
 /**
- * `redlock-chaos completion bash`: prints a script that completes command lines. At a Tab, the
- * shell needs nothing else.
+ * `redlock-chaos completion bash|zsh|fish`: prints a script for Tab completion. The script contains
+ * all commands, options and values, so the shell does not have to start redlock-chaos at each Tab.
  */
 import { Argument, type Command } from 'commander';
 import { bashCompletion } from '../completion/bash.ts';
@@ -17,8 +17,7 @@ export const addCompletionCommand = (program: Command): void => {
     .command('completion')
     .description('Print a script that completes commands, options and their values in your shell')
     .addArgument(new Argument('<shell>', NAMES.join(', ')).argParser(oneOf('completion', NAMES)))
-    .action(
-      (shell: keyof typeof SHELLS) =>
-        void process.stdout.write(SHELLS[shell](completedCommands(program))),
-    );
+    .action((shell: keyof typeof SHELLS) => {
+      process.stdout.write(SHELLS[shell](completedCommands(program)));
+    });
 };

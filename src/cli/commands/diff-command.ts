@@ -1,4 +1,8 @@
-/** `redlock-chaos diff`: what changed from one report to another. */
+/**
+ * `redlock-chaos diff BEFORE AFTER`: compares two stored sets of runs, such as those of two nightly
+ * builds, and prints one line for each scenario and lock whose outcome changed. The exit code is 1
+ * if something got worse.
+ */
 import type { Command } from 'commander';
 import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
@@ -9,7 +13,7 @@ import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import { runsAt } from '../stored-runs/runs-at.ts';
 
-const inWords = ({ before, after, ...change }: RunChange): string => {
+const describeChange = ({ before, after, ...change }: RunChange): string => {
   const outcome =
     before !== undefined && after !== undefined
       ? `${after}; it was: ${before}`
@@ -30,9 +34,9 @@ export const addDiffCommand = (program: Command): void => {
       const laterRuns = await runsAt(after);
       const changes = compareRuns(earlierRuns, laterRuns);
       const style = styleOf(terminalOptions());
-      const same =
+      const noChangeLines =
         changes.length === 0 ? [`No change in ${plural(laterRuns.runs.length, 'run')}.`] : [];
-      for (const line of [...changes.map(inWords), ...same]) {
+      for (const line of [...changes.map(describeChange), ...noChangeLines]) {
         process.stdout.write(`${style.text(line)}\n`);
       }
       for (const [path, { failure }] of [
@@ -41,11 +45,9 @@ export const addDiffCommand = (program: Command): void => {
       ] as const) {
         if (failure !== undefined) say(`${path} is incomplete: ${failure}`);
       }
-      const worse = changes.some(({ counts }) => counts);
-      process.exitCode = worse
-        ? EXIT.violated
-        : laterRuns.failure === undefined
-          ? EXIT.asExpected
-          : EXIT.infrastructure;
+      const hasRegression = changes.some(({ counts }) => counts);
+      const isIncomplete = laterRuns.failure !== undefined;
+      if (hasRegression) process.exitCode = EXIT.violated;
+      else process.exitCode = isIncomplete ? EXIT.infrastructure : EXIT.asExpected;
     });
 };

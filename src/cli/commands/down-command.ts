@@ -1,4 +1,8 @@
-/** `redlock-chaos down`: removes what `up` or `--keep` left running. */
+/**
+ * `redlock-chaos down [project]`: removes the servers that `up` or `run --keep` left running. A
+ * project is the name that all resources of one set of servers share. A `Leftover` is one such
+ * resource, and its owner is the process that created it.
+ */
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';
@@ -12,8 +16,8 @@ import { ownerState } from '../../servers/runtime/owner.ts';
 import { listRemainingServers } from './what-stays.ts';
 
 /**
- * Without a name: servers that were left to the user on purpose. With a name: that project, unless
- * its run is alive.
+ * Without a name, selects the servers that were left running on purpose. With a name, selects that
+ * project, unless a live run still uses it.
  */
 const isSelected =
   (name: string | undefined) =>
@@ -23,16 +27,16 @@ const isSelected =
       : leftover.project === name &&
         (isLeftToUser(leftover) || ownerState(leftover.owner) !== 'alive');
 
-const projectsOf = (all: readonly Leftover[]): string[] => [
-  ...new Set(all.map(({ project }) => project)),
+const projectsOf = (leftovers: readonly Leftover[]): string[] => [
+  ...new Set(leftovers.map(({ project }) => project)),
 ];
 
 const down = async (name: string | undefined): Promise<void> => {
   const mode = (await engineAnswers()) ? 'docker' : 'local';
-  const all = await findLeftovers(mode);
-  const chosen = all.filter(isSelected(name));
+  const leftovers = await findLeftovers(mode);
+  const chosen = leftovers.filter(isSelected(name));
   if (name !== undefined && chosen.length === 0) {
-    const keptProjects = projectsOf(all.filter((one) => one.kept));
+    const keptProjects = projectsOf(leftovers.filter((leftover) => leftover.kept));
     throw new UsageError(
       `nothing of the name ${name} was left running${mode === 'local' ? ', and no Docker engine answers' : ''}`,
       {
@@ -46,9 +50,10 @@ const down = async (name: string | undefined): Promise<void> => {
   if (mode === 'local') {
     process.stdout.write('No Docker engine answers: looking on this machine only.\n');
   }
-  for (const one of chosen) {
-    await endHost(one);
-    await one.remove();
+  for (const leftover of chosen) {
+    // `up --on` leaves a helper process beside its servers. End it first.
+    await endHost(leftover);
+    await leftover.remove();
   }
   for (const project of projectsOf(chosen)) process.stdout.write(`Removed ${project}.\n`);
   if (chosen.length === 0) process.stdout.write('Nothing was left running from here.\n');

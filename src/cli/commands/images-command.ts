@@ -1,4 +1,8 @@
-/** `redlock-chaos images`: pulls or builds the images that docker mode needs. */
+/**
+ * `redlock-chaos images pull` and `images build`: get the Docker images of the servers ahead of a
+ * run. `pull` downloads those that our compose file names, and `build` makes images from the server
+ * programs that are installed on this machine.
+ */
 
 import type { Command } from 'commander';
 import { messageOf } from '../../model/errors.ts';
@@ -15,16 +19,16 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const pull = async (flags: { composeFile?: string }): Promise<void> => {
   const { services } = readComposeFile(flags.composeFile ?? composePath());
   const docker = await connectEngine();
-  const optional = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
-  const images = new Map(
+  const optionalRoles = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
+  const roleByImage = new Map(
     Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
   );
-  for (const [image, role] of images) {
+  for (const [image, role] of roleByImage) {
     try {
       const { name, id } = await chooseImage(docker, image, say);
       say(`${name}  ${id.slice(0, 19)}`);
     } catch (error) {
-      if (!optional.some((one) => one === role)) throw error;
+      if (!optionalRoles.some((optionalRole) => optionalRole === role)) throw error;
       say(`Skipped: ${messageOf(error)}. Only locks on these servers need this image.`);
     }
   }

@@ -1,4 +1,7 @@
-/** `redlock-chaos init python`: writes a program to start from, and says what to type next. */
+/**
+ * `redlock-chaos init python`: copies a starter, which is a small example program with a lock, into
+ * the working folder, and prints the commands that test it. `starters.ts` lists the starters.
+ */
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { Argument, type Command } from 'commander';
@@ -8,7 +11,7 @@ import { starterFile } from '../../servers/runtime/package-root.ts';
 import { oneOf } from '../options.ts';
 import { STARTERS } from './starters.ts';
 
-const write = (folder: string, file: string): void => {
+const copyStarterFile = (folder: string, file: string): void => {
   try {
     mkdirSync(dirname(file), { recursive: true });
     copyFileSync(starterFile(folder, file), file);
@@ -17,7 +20,7 @@ const write = (folder: string, file: string): void => {
   }
 };
 
-const ELSEWHERE =
+const OTHER_REDIS_HINT =
   'For a lock on Sentinel, or on several independent Redis, say --on sentinel or --on independent.\n';
 
 const init = (language: string): void => {
@@ -39,7 +42,7 @@ const init = (language: string): void => {
       },
     );
   }
-  for (const file of files) write(folder, file);
+  for (const file of files) copyStarterFile(folder, file);
   if (lesson) {
     process.stdout.write(
       `${list(files)}: a service with ${uses}. Then:\n\n  ${prepare}\n  npx redlock-chaos test\n\n${lesson}\n`,
@@ -51,7 +54,7 @@ const init = (language: string): void => {
   ${prepare}
   npx redlock-chaos test ${run}
 
-${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? ELSEWHERE : ''}It says whether there is something to fix. To run only one scenario: npx redlock-chaos run pause-holder ${run}
+${servers ? `${servers}\n` : ''}${run?.includes('--on single') ? OTHER_REDIS_HINT : ''}It says whether there is something to fix. To run only one scenario: npx redlock-chaos run pause-holder ${run}
 `;
   process.stdout.write(text);
 };

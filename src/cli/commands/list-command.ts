@@ -1,4 +1,7 @@
-/** `redlock-chaos list`: the scenarios and the locks, or one scenario's story. */
+/**
+ * `redlock-chaos list [name]`: prints the built-in scenarios (named plans of faults) and locks.
+ * With a name, it describes that lock, that scenario, or the scenarios of a user's file.
+ */
 import type { Command } from 'commander';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { LockDefinition } from '../../model/lock.ts';
@@ -14,22 +17,23 @@ import { knownNames } from '../selection/choose-scenarios.ts';
 
 type ListEntry = readonly [name: string, sentence: string];
 
-const rows = (title: string, all: readonly ListEntry[]): string[] => {
-  const width = Math.max(...all.map(([name]) => name.length));
-  return [title, ...all.map(([name, sentence]) => `  ${name.padEnd(width)}  ${sentence}`), ''];
+/** The lines of a titled table with two columns, followed by an empty line. */
+const section = (title: string, entries: readonly ListEntry[]): string[] => {
+  const width = Math.max(...entries.map(([name]) => name.length));
+  return [title, ...entries.map(([name, sentence]) => `  ${name.padEnd(width)}  ${sentence}`), ''];
 };
 
 const overview = (scenarios: readonly Scenario[]): string =>
   [
-    ...rows(
+    ...section(
       'Scenarios',
       scenarios.map(({ name, sentence }) => [name, sentence]),
     ),
-    ...rows(
+    ...section(
       'Locks',
       SOUND_LOCKS.map(({ name, sentence }) => [name, sentence]),
     ),
-    ...rows(
+    ...section(
       'Locks that are known to be broken, and must be caught',
       BROKEN_LOCKS.map(({ name, broken = '' }) => [name, broken]),
     ),
@@ -43,17 +47,18 @@ const lockInWords = ({ name, sentence, broken, options }: LockDefinition): strin
     `${name}: ${broken === undefined ? sentence : `known to be broken, since ${broken}.`}`,
     '',
     ...(meanings.length > 0
-      ? rows('Options, with their defaults (--lock-option name=value)', meanings)
+      ? section('Options, with their defaults (--lock-option name=value)', meanings)
       : []),
   ].join('\n');
 };
 
 const describe = async (name: string, scenarios: readonly Scenario[]): Promise<string> => {
-  const lock = LOCKS.find((one) => one.name === name);
+  const lock = LOCKS.find((candidate) => candidate.name === name);
   if (lock) return lockInWords(lock);
   if (!isScenarioFile(name)) return renderScenario(findByName('scenario', name, scenarios));
   const file = await loadScenarios(name, knownNames({}));
-  // The names may be right with another lock or compose file, so they are no reason to refuse.
+  // The file names locks or servers that we do not know. They may exist with another lock or
+  // compose file, so warn and still describe it.
   if (file.wrongNames) sayError(file.wrongNames);
   return file.scenarios.map(renderScenario).join('\n');
 };
@@ -72,12 +77,11 @@ export const addListCommand = (program: Command, scenarios: readonly Scenario[])
     )
     .option('--markdown', 'every scenario as one Markdown page')
     .action(async (name: string | undefined, { markdown }: { readonly markdown?: true }) => {
-      const text = markdown
-        ? renderScenariosPage(scenarios)
-        : name === undefined
-          ? overview(scenarios)
-          : await describe(name, scenarios);
-      // Elsewhere lines stay whole, for grep.
+      let text: string;
+      if (markdown) text = renderScenariosPage(scenarios);
+      else if (name === undefined) text = overview(scenarios);
+      else text = await describe(name, scenarios);
+      // Wrap only in a terminal. In a pipe, lines stay whole so that grep finds them.
       const { isTTY, columns } = process.stdout;
       process.stdout.write(
         isTTY && columns > 0 && !markdown ? wrapUnderColumns(text, columns) : text,

@@ -1,10 +1,15 @@
-/** `redlock-chaos merge`: one report of the parts that `--shard` has made on several machines. */
+/**
+ * `redlock-chaos merge`: combines the JSON reports of a command that `--shard i/n` split over
+ * several machines. Each machine's report is called a part. The result is one report and one exit
+ * code, as if a single machine had made all runs. It works for `run`, `test` and `hunt` (the search
+ * with random faults).
+ */
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { clockFrom, newOrigin } from '../../model/time.ts';
-import { mergeParts } from '../../report/outcome/merge-parts.ts';
+import { mergeParts, type ShardReport } from '../../report/outcome/merge-parts.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { type BaselineFlags, openBaseline } from '../baseline/known-outcomes.ts';
 import { isHuntPart, mergeHunts } from '../hunt/merge-hunts.ts';
@@ -26,7 +31,36 @@ interface MergeFlags extends BaselineFlags {
   readonly report?: readonly string[];
 }
 
-/** `scenarios`: the catalogue. Resolves to the exit code. */
+/** Prints the merged report of `hunt --shard`, and returns its exit code. */
+const mergeHuntParts = (hunts: Map<string, unknown>, flags: MergeFlags): number => {
+  if (flags.report || flags.baseline !== undefined) {
+    throw new UsageError('--report and --baseline are for parts of `run`, and these are of a hunt');
+  }
+  const { text, exitCode } = mergeHunts(hunts, terminalOptions());
+  process.stdout.write(text);
+  return exitCode;
+};
+
+/** @throws UsageError if `--baseline` (a file of accepted failures) cannot apply to these parts */
+const checkBaselineApplies = (flags: MergeFlags, parts: readonly ShardReport[]): void => {
+  if (flags.baseline === undefined) return;
+  if (parts.some(({ test }) => test)) {
+    throw new UsageError('--baseline is for parts of `run`, and these are of `test`', {
+      hint: 'Give --require or --ignore to each part.',
+    });
+  }
+  if (
+    !flags.updateBaseline &&
+    parts.every(({ shard }) => shard.options['baseline'] === undefined)
+  ) {
+    throw new UsageError(
+      `--baseline ${flags.baseline}: the parts were run without it, and are judged already`,
+      { hint: 'Give it to each `run`.' },
+    );
+  }
+};
+
+/** Writes the merged reports, and resolves to the exit code. `scenarios` are the built-in ones. */
 export const merge = async (
   paths: readonly string[],
   flags: MergeFlags,
@@ -36,38 +70,13 @@ export const merge = async (
   const baseline = openBaseline(flags, scenarios, clockFrom(newOrigin()));
   const { parts, ...found } = await findParts(paths);
   const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
-  if (hunts?.size) {
-    if (flags.report || flags.baseline !== undefined) {
-      throw new UsageError(
-        '--report and --baseline are for parts of `run`, and these are of a hunt',
-      );
-    }
-    const { text, exitCode } = mergeHunts(hunts, terminalOptions());
-    process.stdout.write(text);
-    return exitCode;
-  }
+  if (hunts?.size) return mergeHuntParts(hunts, flags);
   if (parts.length === 0) {
     throw new UsageError(found.troubles[0] ?? `${paths.join(', ')}: no part is there`, {
       hint: 'Each machine writes its own: test or run with --shard 1/4 --report json=part-1.json.',
     });
   }
-  if (flags.baseline !== undefined && parts.some(({ test }) => test)) {
-    throw new UsageError('--baseline is for parts of `run`, and these are of `test`', {
-      hint: 'Give --require or --ignore to each part.',
-    });
-  }
-  if (
-    flags.baseline !== undefined &&
-    !flags.updateBaseline &&
-    parts.every(({ shard }) => shard.options['baseline'] === undefined)
-  ) {
-    throw new UsageError(
-      `--baseline ${flags.baseline}: the parts were run without it, and are judged already`,
-      {
-        hint: 'Give it to each `run`.',
-      },
-    );
-  }
+  checkBaselineApplies(flags, parts);
   clearReportFiles(reports);
   const { runs, skipped, test, ...merged } = mergeParts(parts);
   const troubles = [...found.troubles, ...merged.troubles];
@@ -83,16 +92,18 @@ export const merge = async (
     ...unmeasuredLimits(limitsIn(merged.options), runs, say),
   ];
   await writeJobSummary(mergedRuns);
-  const unwritten = await writeReports(reports, mergedRuns);
+  const writeFailureCodes = await writeReports(reports, mergedRuns);
   const verdict = scorecardOf(mergedRuns).test;
-  if (verdict) return unwritten[0] ?? verdict.exitCode;
-  // Violations in a skipped part count too.
-  const leftOut = parts.flatMap((part) =>
+  if (verdict) return writeFailureCodes[0] ?? verdict.exitCode;
+  // A part may have been left out of the merge. Its violations still count for the exit code.
+  const leftOutCodes = parts.flatMap((part) =>
     part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode),
   );
   if (troubles.length > 0) codes.push(EXIT.infrastructure);
   const exitCode =
-    codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...leftOut, ...unwritten]);
+    codes.length === 0
+      ? EXIT.usage
+      : combineExitCodes([...codes, ...leftOutCodes, ...writeFailureCodes]);
   for (const line of baseline.closingLines(mergedRuns, exitCode)) say(line);
   return exitCode;
 };

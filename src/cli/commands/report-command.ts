@@ -1,4 +1,7 @@
-/** `redlock-chaos report`: reports of runs that are over, from their folders. */
+/**
+ * `redlock-chaos report [folders...]`: renders finished runs again, in any format, from the folders
+ * that they left in `.redlock-chaos/`. Without arguments it reports the runs of the last command.
+ */
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
@@ -36,22 +39,28 @@ export const addReportCommand = (program: Command): void => {
     .option('--report <name[=file]>', REPORT, offering(REPORT_NAMES, repeated))
     .option('--open', OPEN)
     .option('--verbose', VERBOSE)
-    .action(async (named: readonly string[], flags: ReportFlags) => {
+    .action(async (namedFolders: readonly string[], flags: ReportFlags) => {
       const { report = flags.open ? [] : ['terminal'], open } = flags;
       const requests = withPage(report, open);
       const reports = await requestedReports(requests);
-      const { folders, removed } = named.length > 0 ? { folders: named, removed: 0 } : lastRuns();
+      const { folders, removed } =
+        namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
       if (removed > 0) {
         say(
           `${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`,
         );
       }
       const runs: RunResult[] = [];
-      for (const folder of new Set(folders.map((one) => resolve(one)))) {
+      for (const folder of new Set(folders.map((path) => resolve(path)))) {
         runs.push(await storedRun(folder));
       }
-      const { skipped = [], isRepeat, test, failure } = named.length > 0 ? {} : readLastCommand();
-      const made = {
+      const {
+        skipped = [],
+        isRepeat,
+        test,
+        failure,
+      } = namedFolders.length > 0 ? {} : readLastCommand();
+      const commandRuns = {
         runs,
         skipped,
         ...(isRepeat && { isRepeat }),
@@ -59,7 +68,7 @@ export const addReportCommand = (program: Command): void => {
         ...(failure !== undefined && { failure }),
       };
       clearReportFiles(reports);
-      process.exitCode = combineExitCodes(await writeReports(reports, made, flags));
+      process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
       if (open) await openPage(requests, say);
     });
 };

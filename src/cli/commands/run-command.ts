@@ -1,4 +1,9 @@
-/** `redlock-chaos run`: scenarios × locks, each with its report. */
+/**
+ * Defines `redlock-chaos run`, which plays scenarios (named plans of faults) against locks. This
+ * file combines the typed options with the configuration file, handles `--watch` and
+ * `--last-failed`, and hands over to `runAll`. It also splits off the user's own program, which
+ * follows `--` on the command line.
+ */
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
@@ -26,21 +31,21 @@ Options may also be set in redlock-chaos.yaml, or under the key redlock-chaos in
 
 interface CommandLine {
   readonly argv: readonly string[];
-  /** Empty where there is none. */
+  /** The user's program with its arguments. Empty if there is none. */
   readonly command: readonly string[];
 }
 
 /**
- * `run failover -- python worker.py`: a custom lock's program stands behind the first `--`, and its
- * options are not ours. Where only scenarios follow, by their names or endings, `--` has its usual
- * meaning: no options come after it.
+ * Splits `run failover -- python worker.py` into our arguments and the user's program, whose
+ * options we must not parse. If only scenario names or files follow the `--`, it has its usual
+ * meaning (no more options), and nothing is split off.
  */
 export const splitProgram = (
   argv: readonly string[],
   scenarios: readonly Scenario[],
 ): CommandLine => {
-  const at = argv.indexOf('--');
-  const behind = argv.slice(at + 1);
+  const separatorIndex = argv.indexOf('--');
+  const trailingWords = argv.slice(separatorIndex + 1);
   const isScenario = (word: string): boolean =>
     word
       .split(',')
@@ -50,13 +55,17 @@ export const splitProgram = (
           scenarios.some((scenario) => scenario.name === name) ||
           isScenarioFile(basename(name)),
       );
-  if (at < 0 || !WITH_PROGRAM.includes(argv[2] ?? '') || behind.every(isScenario)) {
+  if (
+    separatorIndex < 0 ||
+    !WITH_PROGRAM.includes(argv[2] ?? '') ||
+    trailingWords.every(isScenario)
+  ) {
     return { argv, command: [] };
   }
-  return { argv: argv.slice(0, at), command: behind };
+  return { argv: argv.slice(0, separatorIndex), command: trailingWords };
 };
 
-/** `command`: a lock's program, as it stood behind `--`. */
+/** Adds `run` to the command line. `command` is the user's program, from `splitProgram`. */
 export const addRunCommand = (
   program: Command,
   scenarios: readonly Scenario[],
@@ -72,7 +81,7 @@ export const addRunCommand = (
   return addRunOptions(runCommand, scenarioNames).action(
     async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
       const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
-      const repeats = lastFailed === true || flags.replay !== undefined;
+      const isRepeat = lastFailed === true || flags.replay !== undefined;
       const serverOption = () =>
         flags.replay === undefined
           ? serverOptionOfLast(flags.infra)
@@ -80,7 +89,7 @@ export const addRunCommand = (
       const configured = withConfiguration(
         { flags, command },
         readConfiguration(run.options, scenarios),
-        repeats ? serverOption : undefined,
+        isRepeat ? serverOption : undefined,
       );
       if (watch) {
         if (lastFailed) {
@@ -95,26 +104,33 @@ export const addRunCommand = (
         });
         return;
       }
-      const repeated = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
-      await runAll(withDefaults(repeated.flags), scenarios, repeated.command);
+      const effective = lastFailed
+        ? repeatFailed(configured.flags, configured.command)
+        : configured;
+      await runAll(withDefaults(effective.flags), scenarios, effective.command);
     },
   );
 };
 
-/** What stands behind `run`. The words of a custom lock's program stay. */
+/**
+ * The arguments after `run`, without this flag. The arguments of the user's program are left alone.
+ */
 const wordsWithout = (flag: string): readonly string[] => {
   const words = process.argv.slice(3);
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   return words.filter((word, index) => index >= end || word !== flag);
 };
 
-/** As the command line gives them. */
+/** The options as commander parses them. */
 type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & {
   readonly lastFailed?: true;
   readonly watch?: true;
 };
 
-/** Without defaults, to distinguish them from what was typed. */
+/**
+ * The options that the user typed. Defaults are left out, so that they cannot override the
+ * configuration file.
+ */
 const typedFlags = (run: Command, positionalScenarios: readonly string[]): TypedFlags => {
   const flags: TypedFlags = Object.fromEntries(
     Object.entries(run.opts()).filter(([name]) => run.getOptionValueSource(name) === 'cli'),

@@ -1,4 +1,8 @@
-/** The options of `redlock-chaos run`, in the groups of its help. */
+/**
+ * Declares the options of `redlock-chaos run` for commander, with one function for each group of
+ * the help text. `test` and the configuration file reuse these declarations. `RunFlags` in
+ * `run-flags.ts` is the type of the parsed result.
+ */
 
 import { type Command, Option } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -33,9 +37,10 @@ import { VERBOSE } from '../output/terminal.ts';
 import { addRenamedOption, addTopologyFileOption } from '../renamed-options.ts';
 import { ALL, DEFAULTS, INFRA } from '../run-flags.ts';
 
+/** The parser of a list of scenario names. */
 type ScenarioNames = typeof names;
 
-/** These names do not say which server they mean. */
+/** Help texts for the values of `--on` whose names do not reveal that they mean Redis. */
 const REDIS_SERVERS: Readonly<Record<string, string>> = {
   single: 'single (one Redis)',
   independent: 'independent (several Redis, for Redlock)',
@@ -45,15 +50,17 @@ const REDIS_SERVERS: Readonly<Record<string, string>> = {
 const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL];
 
 /**
- * A later `--on` may replace one for the same kind of server, as in a script with a default.
+ * Parses `--on`. A second `--on` may replace the first if both mean the same kind of server, so
+ * that a user can override the default of a script.
  * @throws UsageError
  */
 export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
   const on = oneOf('--on', ON_CHOICES)(text);
-  const [one, other] = [earlier, on].map((name) =>
+  const [earlierKind, laterKind] = [earlier, on].map((name) =>
     CUSTOM_LOCK_SERVERS.find((kind) => kind === name),
   );
-  if (earlier === undefined || earlier === on || (one && other && isSameKindOfServer(one, other))) {
+  const isSameServer = earlierKind && laterKind && isSameKindOfServer(earlierKind, laterKind);
+  if (earlier === undefined || earlier === on || isSameServer) {
     return on;
   }
   const database =
@@ -66,6 +73,7 @@ export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string)
   );
 });
 
+/** The help text of `--on`. */
 export const ON = `the servers to start for your lock: ${ON_CHOICES.map((name) => REDIS_SERVERS[name] ?? name).join(', ')}`;
 
 const addCommonOptions = (run: Command, scenarioNames: ScenarioNames): Command =>
@@ -282,7 +290,7 @@ const addOutputOptions = (run: Command): Command =>
     )
     .helpOption('-h, --help', 'display help for command');
 
-/** `scenarioNames`: the parser of a list of scenarios. */
+/** Adds all options, in the order in which the help shows them. */
 export const addRunOptions = (run: Command, scenarioNames: ScenarioNames): Command => {
   addCommonOptions(run, scenarioNames);
   addServiceOptions(run);

@@ -1,6 +1,7 @@
 /**
- * `redlock-chaos setup`: what a machine needs to run servers without Docker. Fetches Toxiproxy, and
- * names the packages with the rest.
+ * `redlock-chaos setup`: prepares a Linux machine to run the servers without Docker. It downloads
+ * Toxiproxy (the proxy that injects network faults), and prints for each kind of server whether its
+ * programs are installed, or which packages provide them.
  */
 import type { Command } from 'commander';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -18,16 +19,16 @@ import {
 import { say } from '../output/output.ts';
 
 /** `ready`, or how to get what is missing. */
-const stateOf = async (kind: ServerKind): Promise<string> => {
+const installationStateOf = async (kind: ServerKind): Promise<string> => {
   const missing = new Set<string>();
-  const look = async (name: string): Promise<Program> => {
+  const findProgram = async (name: string): Promise<Program> => {
     if (lookForProgram(name) !== undefined) return ownProgram(name);
     missing.add(installHint(name));
     return { where: name, version: undefined, remedy: '' };
   };
   try {
-    await look(kind.image.program);
-    await kind.check?.(kind.roles, look);
+    await findProgram(kind.image.program);
+    await kind.check?.(kind.roles, findProgram);
   } catch (error) {
     if (error instanceof InfrastructureError) return error.sentence; // such as one that is too old
     throw error;
@@ -42,9 +43,9 @@ const setup = async (): Promise<void> => {
     });
   }
   const states = await Promise.all(
-    KINDS.map(async (kind) => `${kind.name.padEnd(16)}  ${await stateOf(kind)}\n`),
+    KINDS.map(async (kind) => `${kind.name.padEnd(16)}  ${await installationStateOf(kind)}\n`),
   );
-  // Two kinds are Redis.
+  // Two kinds of server are both named Redis, so drop duplicate lines.
   process.stdout.write([...new Set(states)].join(''));
   const toxiproxy = lookForProgram('toxiproxy-server') ?? (await fetchToxiproxy(say));
   process.stdout.write(`toxiproxy-server  ${toxiproxy}\n\n`);

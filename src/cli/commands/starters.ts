@@ -1,22 +1,26 @@
 /**
- * Programs and modules to start from, one for each language: what stands in `starters/`, and what
- * to type next.
+ * The table of starters: small example programs with a lock, which `redlock-chaos init NAME` copies
+ * from `starters/` into the user's folder. Each entry names the files, and the commands that `init`
+ * tells the user to type next.
  */
 
 export interface Starter {
-  /** Its folder in `starters/`, if that has another name. */
+  /** Its folder in `starters/`. Default: the starter's own name. */
   readonly folder?: string;
-  /** In that folder, and in the user's. */
+  /** The files to copy. They keep their relative paths. */
   readonly files: readonly string[];
-  /** Client and lock that it uses. */
+  /** The client library and lock that it uses, as a phrase for the message of `init`. */
   readonly uses: string;
-  /** What makes it ready. */
+  /** The shell command that installs its dependencies or builds it. */
   readonly prepare: string;
-  /** Where a server comes from that distributions do not package. */
+  /** A note on where to get a server that Linux distributions do not package. */
   readonly servers?: string;
   /** The arguments of `test` and `run`. */
   readonly run: string;
-  /** It is an application with a bug to find. Its options are in a configuration file. */
+  /**
+   * Only for an application with a deliberate bug: the text that introduces the bug. Such a starter
+   * has its options in a configuration file.
+   */
   readonly lesson?: string;
 }
 

@@ -1,6 +1,8 @@
 /**
- * `redlock-chaos test`: the scenarios and the sweep on your own lock, with one report and one exit
- * code.
+ * Defines `redlock-chaos test`, the main command for a user's own lock. It runs every scenario that
+ * fits the lock, and the sweep, which tries each fault at each of the lock's requests. The work is
+ * done by `testAll`. This file derives the command's options from those of `run`, and reads the
+ * configuration file.
  */
 import type { Command, Option } from 'commander';
 import { UsageError } from '../../model/errors.ts';
@@ -17,8 +19,11 @@ Exit code 0: no bugs found. 1 or 2: something to fix. 3: no full answer.
 
   redlock-chaos test --on sentinel -- python worker.py`;
 
-/** The options of `run` that the help shows, in fewer words. */
-const SHOWN: Readonly<Record<string, string>> = {
+/**
+ * The options that `test --help` shows, with shorter texts. The other shared options work, but are
+ * hidden.
+ */
+const SHORT_HELP: Readonly<Record<string, string>> = {
   '--on': 'single (one Redis), sentinel, etcd, postgresql…',
   '--server': 'a server of your own, in place of --on',
   '--lock': 'a module (./lock.mjs), in place of a program',
@@ -31,31 +36,35 @@ const SHOWN: Readonly<Record<string, string>> = {
   '--report': 'html, junit, markdown, json, github',
 };
 
-const MORE = `
+const HELP_FOOTER = `
 \`run --help\` explains the others, such as --permits, --read-write, --leader,
 --once-per, --ttl, --stack, --skip, --shard and --verbose.`;
 
 /**
- * They choose or repeat single runs, or decide what passes. `test` passes over them in the
- * configuration.
+ * Options that select or repeat single runs, or decide what passes. `test` does not have them, and
+ * ignores them in the configuration file.
  */
-const ONLY_OF_RUN = [
-  ...[
-    'scenario',
-    'lastFailed',
-    'replay',
-    'watch',
-    'trials',
-    'untilViolation',
-    'budget',
-    'earlier',
-    'keep',
-  ],
-  ...['accept', 'baseline', 'updateBaseline', 'reason', 'expect', 'threshold'],
+const RUN_ONLY_OPTIONS = [
+  'scenario',
+  'lastFailed',
+  'replay',
+  'watch',
+  'trials',
+  'untilViolation',
+  'budget',
+  'earlier',
+  'keep',
+  'accept',
+  'baseline',
+  'updateBaseline',
+  'reason',
+  'expect',
+  'threshold',
 ];
 
-const forTest = (option: Option): Option => {
-  const description = SHOWN[option.long ?? ''];
+/** Clones an option of `run`, with the help text of `test` and without its default value. */
+const copyForTest = (option: Option): Option => {
+  const description = SHORT_HELP[option.long ?? ''];
   const changes = {
     description,
     hidden: description === undefined,
@@ -66,7 +75,8 @@ const forTest = (option: Option): Option => {
 };
 
 /**
- * `command`: a lock's program, as it stood behind `--`. `run`: the command whose options it shares.
+ * Adds `test` to the command line. `run` is the command whose options it shares, and `command` is
+ * the user's program, which followed `--`.
  */
 export const addTestCommand = (
   program: Command,
@@ -80,10 +90,10 @@ export const addTestCommand = (
     .summary('Test your lock: every scenario that fits, and each fault at each request')
     .description(DESCRIPTION)
     .allowExcessArguments()
-    .addHelpText('after', MORE);
+    .addHelpText('after', HELP_FOOTER);
   const shared = run.options
-    .filter((option) => !ONLY_OF_RUN.includes(option.attributeName()))
-    .map(forTest);
+    .filter((option) => !RUN_ONLY_OPTIONS.includes(option.attributeName()))
+    .map(copyForTest);
   for (const option of [...shared, ...testOptions()]) test.addOption(option);
   test.action(async (typed: Partial<TestFlags>) => {
     const [stray] = test.args;
@@ -94,7 +104,7 @@ export const addTestCommand = (
     }
     const { flags, ofTest, ...configuration } = readConfiguration(run.options, scenarios);
     const usable = Object.fromEntries(
-      Object.entries(flags).filter(([name]) => !ONLY_OF_RUN.includes(name)),
+      Object.entries(flags).filter(([name]) => !RUN_ONLY_OPTIONS.includes(name)),
     );
     const configured = withConfiguration(
       { flags: typed, command },

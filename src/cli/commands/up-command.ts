@@ -1,6 +1,9 @@
 /**
- * `redlock-chaos up`: Redis and Sentinel, or the servers that `--on` names, left running, with how
- * to reach them.
+ * `redlock-chaos up`: starts servers, prints how to connect to them, and leaves them running until
+ * `down`. Clients connect through Toxiproxy, a proxy that injects network faults.
+ *
+ * Without `--on` it starts several independent Redis servers and a Sentinel group. With `--on` it
+ * starts that kind of server from a background process, which also injects faults on request.
  */
 
 import type { Command } from 'commander';
@@ -30,7 +33,7 @@ import type { ServersDescription, StartRequest } from '../server-host/protocol.t
 
 /** What a client needs to connect to the servers: each address through its Toxiproxy. */
 interface Connections {
-  /** Redis that know nothing of each other. */
+  /** Redis servers that do not replicate to each other, as Redlock needs them. */
   readonly independent: readonly Address[];
   readonly sentinel: Pick<LockServers, 'sentinels' | 'group' | 'natMap'>;
   /** The control addresses of the Toxiproxies that clients connect through. */
@@ -53,8 +56,10 @@ export const connectionsInWords = ({ independent, sentinel, toxiproxies }: Conne
   return rows.flatMap(([what, value]) => (value ? `${what.padEnd(15)}${value}` : [])).join('\n');
 };
 
-const describe = (cluster: Cluster): string => {
+/** A table of the servers, each with its direct address and its address through Toxiproxy. */
+const nodeTable = (cluster: Cluster): string => {
   const rows = [...cluster.addresses].map(([name, address]): string[] => {
+    // "Contenders" are the clients of the lock. Their link to a server is its Toxiproxy route.
     const link = cluster.links.find(
       (candidate) => candidate.from === 'contenders' && candidate.to === name,
     );
@@ -82,7 +87,7 @@ const describe = (cluster: Cluster): string => {
 const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
   const { nodes, natMap, ...servers } = cluster.serversFor('contenders');
   const independent = nodes.filter(({ name }) => cluster.node(name).role === 'independent');
-  const ofClients = plan.namespaces.filter(({ links }) =>
+  const clientNamespaces = plan.namespaces.filter(({ links }) =>
     links.some(({ from }) => from === 'contenders'),
   );
   return {
@@ -97,7 +102,7 @@ const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
         ),
       ),
     },
-    toxiproxies: ofClients.map(({ name }) => cluster.runtime.address(name, CONTROL_PORT)),
+    toxiproxies: clientNamespaces.map(({ name }) => cluster.runtime.address(name, CONTROL_PORT)),
   };
 };
 
@@ -133,7 +138,7 @@ const upRedis = async (flags: UpFlags): Promise<void> => {
     });
     run[Symbol.dispose]();
     process.stdout.write(
-      `${describe(cluster)}\n\n${connectionsInWords(connectionsOf(cluster, plan))}\n\n${runtime.hint}\nRemove it with: redlock-chaos down ${project}\n`,
+      `${nodeTable(cluster)}\n\n${connectionsInWords(connectionsOf(cluster, plan))}\n\n${runtime.hint}\nRemove it with: redlock-chaos down ${project}\n`,
     );
   } catch (error) {
     await runtime[Symbol.asyncDispose]();
@@ -141,15 +146,17 @@ const upRedis = async (flags: UpFlags): Promise<void> => {
   }
 };
 
-/** As in `.env` files, and as GitHub's actions take them for the steps that follow. */
+/**
+ * Formats the variables as `NAME=value` lines, which both `.env` files and GitHub Actions accept.
+ */
 const asVariables = ({ env }: ServersDescription): string =>
   Object.entries(env)
     .map(([name, value]) => `${name}=${value}`)
     .join('\n');
 
 /**
- * The servers stay with a process that has the relays for their clients, and injects faults on
- * request.
+ * Starts the servers of `--on` in a detached process. That process outlives this command, relays
+ * the connections of clients, and injects faults on request.
  */
 const upOn = async (
   on: TopologyKind,

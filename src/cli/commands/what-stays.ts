@@ -1,13 +1,15 @@
 /**
- * Lists the servers that `clean` and `down` do not remove, with the command that removes them. Live
- * runs are not listed.
+ * Lists the servers that are still there after `clean` or `down`, each with the reason and the
+ * command that removes it. A `Leftover` is a resource of an earlier command, and its owner is the
+ * process that created it. The servers of runs in progress are not listed.
  */
 
 import { findLeftovers, isLeftToUser, type Leftover } from '../../servers/runtime/leftovers.ts';
 import { ownerInWords, ownerState } from '../../servers/runtime/owner.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
 
-const reason = (leftover: Leftover): string | undefined => {
+/** The rest of a sentence about the leftover, or undefined if a live run is using it. */
+const whyItRemains = (leftover: Leftover): string | undefined => {
   const { kept, owner } = leftover;
   if (isLeftToUser(leftover)) return 'was left running on purpose';
   if (ownerState(owner) === 'alive') return undefined;
@@ -17,7 +19,7 @@ const reason = (leftover: Leftover): string | undefined => {
 
 export const listRemainingServers = async (mode: Runtime['mode']): Promise<void> => {
   const lines = (await findLeftovers(mode)).flatMap((leftover) => {
-    const why = reason(leftover);
+    const why = whyItRemains(leftover);
     return why === undefined
       ? []
       : [`${leftover.project} ${why}. To remove it: redlock-chaos down ${leftover.project}\n`];

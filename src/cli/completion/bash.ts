@@ -1,11 +1,15 @@
-/** Completion for bash, from version 3.2, which macOS has. */
+/** Generates the Tab completion script for bash. It must work with bash 3.2, which macOS ships. */
 import { type CompletedCommand, inShell } from './completed-command.ts';
 
-/** `compgen -W` evaluates it when it is needed. */
+/** Shell code that lists the run folders. `compgen -W` evaluates it when Tab is pressed. */
 const FOLDERS = '$(compgen -G ".redlock-chaos/*/")';
 
 const wordsOf = (values: readonly string[]): string => `'${inShell(values, FOLDERS)}'`;
 
+/**
+ * The `case` branches for one command. The script matches them against "COMMAND PREVIOUS-WORD",
+ * with `-` as the previous word while an option is being typed.
+ */
 const casesOf = ({ name, flags, values }: CompletedCommand): string[] => [
   ...flags.flatMap(({ names, values: offered }) =>
     offered
@@ -18,7 +22,10 @@ const casesOf = ({ name, flags, values }: CompletedCommand): string[] => [
   ...(values.length > 0 ? [`    '${name} '*) offered=${wordsOf(values)} ;;`] : []),
 ];
 
-/** bash splits words at `=`. An empty COMPREPLY makes it offer files. */
+/**
+ * The whole script. bash splits `--on=etcd` into three words, so the script looks past an `=`. It
+ * leaves COMPREPLY empty where bash should offer file names, such as after `--`.
+ */
 export const bashCompletion = (commands: readonly CompletedCommand[]): string => `_redlock_chaos() {
   local word=$2 before=$3 offered= typed at
   COMPREPLY=()

@@ -1,12 +1,18 @@
-/** What a shell can offer for each command, read from the definitions of the command line. */
+/**
+ * Extracts from commander's definitions what Tab completion can offer: the commands, their options,
+ * and the suggested values. The generators for bash, zsh and fish turn this into scripts.
+ */
 import type { Argument, Command, Option } from 'commander';
 import { RUN_FOLDERS } from '../options.ts';
 
 export interface CompletedFlag {
-  /** `--scenario` and `-s`. */
+  /** The long and the short name, such as `--scenario` and `-s`. */
   readonly names: readonly string[];
   readonly meaning: string;
-  /** Absent if it takes no value. Where no word fits what is typed, shells offer files. */
+  /**
+   * The values to suggest; absent if the option takes no value. If none matches what was typed,
+   * shells offer file names.
+   */
   readonly values?: readonly string[];
 }
 
@@ -18,27 +24,31 @@ export interface CompletedCommand {
   readonly values: readonly string[];
 }
 
+/** The suggestions that `offering` (in `options.ts`) attached to the parser. */
 const valuesOf = ({ parseArg }: Option | Argument): readonly string[] =>
   parseArg && 'values' in parseArg ? (parseArg.values as readonly string[]) : [];
 
-/** The first clause, for a line beside others. */
-const inShort = (description: string): string =>
+/** Shortens a help text to its first clause, so that it fits into a completion menu. */
+const firstClause = (description: string): string =>
   description.split(/[;:.(]\s|[;:.(]$/)[0]?.trim() ?? '';
 
 const flagOf = (option: Option): CompletedFlag => ({
   names: [option.long, option.short].filter((name) => name !== undefined && name !== null),
-  meaning: inShort(option.description),
+  meaning: firstClause(option.description),
   ...((option.required || option.optional) && { values: valuesOf(option) }),
 });
 
 export const completedCommands = ({ commands }: Command): CompletedCommand[] =>
   commands.map((command) => ({
     name: command.name(),
-    meaning: inShort(command.description()),
+    meaning: firstClause(command.description()),
     flags: command.createHelp().visibleOptions(command).map(flagOf),
     values: command.registeredArguments.flatMap(valuesOf),
   }));
 
-/** As words of a shell. `folders`: what lists the folders of runs there. */
+/**
+ * Joins the values for a shell script. The placeholder for run folders is replaced by `folders`,
+ * the code that lists them in that shell.
+ */
 export const inShell = (values: readonly string[], folders: string): string =>
   values.map((value) => (value === RUN_FOLDERS ? folders : value)).join(' ');

@@ -1,4 +1,4 @@
-/** Completion for fish. */
+/** Generates the Tab completion script for fish, which `redlock-chaos completion fish` prints. */
 import { type CompletedCommand, inShell } from './completed-command.ts';
 
 const FOLDERS = '(__redlock_chaos_runs)';
@@ -8,6 +8,7 @@ const quoted = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'
 const offer = (values: readonly string[]): string =>
   quoted(`(__redlock_chaos_offer ${inShell(values, FOLDERS)})`);
 
+/** The `complete` lines for one command: its name, each option, and its arguments. */
 const linesOf = ({ name, meaning, flags, values }: CompletedCommand): string[] => {
   const inside = `complete -c redlock-chaos -n '__redlock_chaos_in ${name}'`;
   return [
@@ -22,6 +23,10 @@ const linesOf = ({ name, meaning, flags, values }: CompletedCommand): string[] =
   ];
 };
 
+/**
+ * The whole script. `__redlock_chaos_offer` completes the text after the last `,` or `=`, and falls
+ * back to file names.
+ */
 export const fishCompletion = (
   commands: readonly CompletedCommand[],
 ): string => `function __redlock_chaos_in

@@ -1,6 +1,7 @@
-/** Completion for zsh. */
+/** Generates the Tab completion script for zsh, which `redlock-chaos completion zsh` prints. */
 import { type CompletedCommand, type CompletedFlag, inShell } from './completed-command.ts';
 
+/** A glob for the run folders: `/` matches only directories, and `N` allows no match. */
 const FOLDERS = '.redlock-chaos/*(/N)';
 
 const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
@@ -8,6 +9,7 @@ const quoted = (text: string): string => `'${text.replaceAll("'", `'\\''`)}'`;
 const offer = (values: readonly string[]): string =>
   `_redlock_chaos_offer ${inShell(values, FOLDERS)}`.trimEnd();
 
+/** Describes an option in the syntax of zsh's `_arguments`, once for each of its names. */
 const flagSpecs = ({ names, meaning, values }: CompletedFlag): string[] =>
   names.map((name) => {
     const explained = `[${meaning.replaceAll(/[\]\\[]/g, '\\$&')}]`;
@@ -20,7 +22,7 @@ const flagSpecs = ({ names, meaning, values }: CompletedFlag): string[] =>
 const caseOf = ({ name, flags, values }: CompletedCommand): string =>
   `    ${name}) _arguments -S ${[...flags.flatMap(flagSpecs), quoted(`*:value:${offer(values)}`)].join(' ')} ;;`;
 
-/** Works in a folder of \`fpath\`, and where it is sourced. */
+/** The whole script. It works both as a file in a folder of `fpath` and when it is sourced. */
 export const zshCompletion = (
   commands: readonly CompletedCommand[],
 ): string => `#compdef redlock-chaos

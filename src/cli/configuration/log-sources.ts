@@ -1,4 +1,9 @@
-/** `sources` in the configuration: the messages of the user's own programs, for `check`. */
+/**
+ * Parses the key `sources` of the configuration file. It tells `redlock-chaos check` which log
+ * messages of the user's own programs mean that a lock was acquired or released:
+ *
+ *   sources: { billing: { enter: 'BEGIN job {key}', exit: 'END job {key}' } }
+ */
 import { type LogSource, MESSAGE_KINDS, SOURCE_KINDS } from '../../logs/sources/log-source.ts';
 import { literalsOf } from '../../logs/wording/template.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -7,7 +12,7 @@ import { isRecord } from '../../model/is-record.ts';
 const EXAMPLE =
   "Such as `sources: { billing: { enter: 'BEGIN job {key}', exit: 'END job {key}' } }`.";
 
-/** `exitIfHeld` is written `exit-if-held`. */
+/** Maps each key as users write it (`exit-if-held`) to its name in the code (`exitIfHeld`). */
 const KEYS = new Map(
   MESSAGE_KINDS.map((kind) => [
     kind.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
@@ -15,6 +20,7 @@ const KEYS = new Map(
   ]),
 );
 
+/** Reads one message pattern or a list of them. `place` is the path of the key, for errors. */
 const messagesOf = (place: string, value: unknown): string[] =>
   [value].flat().map((message) => {
     if (typeof message !== 'string') {
@@ -31,10 +37,10 @@ const messagesOf = (place: string, value: unknown): string[] =>
 const sourceOf = (name: string, entry: unknown): LogSource => {
   const place = `sources.${name}`;
   if (!isRecord(entry)) throw new UsageError(`${place}: it has no messages`, { hint: EXAMPLE });
-  const { kind: typed = 'lock', ...messages } = entry;
-  const kind = SOURCE_KINDS.find((one) => one === typed);
+  const { kind: writtenKind = 'lock', ...messages } = entry;
+  const kind = SOURCE_KINDS.find((known) => known === writtenKind);
   if (!kind) {
-    throw new UsageError(`${place}.kind: there is no kind "${typed}"`, {
+    throw new UsageError(`${place}.kind: there is no kind "${writtenKind}"`, {
       hint: `One of: ${SOURCE_KINDS.join(', ')}.`,
     });
   }

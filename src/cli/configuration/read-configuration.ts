@@ -1,6 +1,8 @@
 /**
- * `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json: options of `run` and `test`
- * that need not be typed.
+ * Reads the configuration: `redlock-chaos.yaml`, or the key `redlock-chaos` in package.json. It
+ * holds options of `run` and `test`, so that users need not type them: `on: sentinel` means
+ * `--on sentinel`. Each value goes through the parser of the command-line option, and every error
+ * names the file and the place in it.
  */
 
 import { existsSync } from 'node:fs';
@@ -26,12 +28,14 @@ import { restoreTexts } from './written-values.ts';
 export const CONFIGURATION_FILES = ['redlock-chaos.yaml', 'redlock-chaos.yml'];
 const PACKAGE = 'package.json';
 const KEY = 'redlock-chaos';
-/** The program of a custom lock, which stands behind `--` on the command line. */
+/** The key for the user's program, which follows `--` on the command line. */
 const COMMAND = 'command';
-/** The messages of the user's programs, which only `check` reads. */
+/** The key for the log messages of the user's programs, which only `check` reads. */
 const SOURCES = 'sources';
-/** They are about a command that was run before, or need a terminal. */
-const ONLY_TYPED = ['replay', 'last-failed', 'watch'];
+/**
+ * Options that the file may not set, because they refer to an earlier command or need a terminal.
+ */
+const COMMAND_LINE_ONLY = ['replay', 'last-failed', 'watch'];
 
 export interface Configuration {
   readonly flags: Partial<RunFlags>;
@@ -41,33 +45,36 @@ export interface Configuration {
   readonly command: readonly string[];
 }
 
-/** An option as written. `place`: the file and where in it. */
+/**
+ * An option as it is written. `place` locates it for errors, such as `redlock-chaos.yaml, line 3`.
+ */
 interface Entry {
   readonly name: string;
   readonly value: unknown;
   readonly place: string;
 }
 
+/** Matches a line with a placeholder such as `{port}` that no quote precedes. */
+const UNQUOTED_PLACEHOLDER = /(?<!["'].*)\{[\w.-]+\}/;
+
 const entriesOfFile = (file: string): Entry[] => {
   const source = readSaved(file);
   const lines = new LineCounter();
-  // Every value is the text that a command line would have.
+  // The failsafe schema reads every scalar as a string, as a command line would give it.
   const document = parseDocument(source, {
     schema: 'failsafe',
     lineCounter: lines,
     logLevel: 'error',
   });
   const [problem] = [...document.errors, ...document.warnings];
-  if (
-    problem &&
-    /(?<!["'].*)\{[\w.-]+\}/.test(source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? '')
-  ) {
+  if (problem) {
+    const problemLine = source.split('\n')[lines.linePos(problem.pos[0]).line - 1] ?? '';
+    if (!UNQUOTED_PLACEHOLDER.test(problemLine)) throw unreadable(file, problem);
     throw new UsageError(unreadable(file, problem).message, {
       hint: 'Put a value with a placeholder in quotes.',
       cause: problem,
     });
   }
-  if (problem) throw unreadable(file, problem);
   const { contents } = document;
   if (contents === null) return [];
   if (!isMap(contents)) {
@@ -122,47 +129,57 @@ const textOf = (name: string, value: unknown): string => {
   return String(value ?? '');
 };
 
-/** As in a compose file, a variable whose value refers to itself is taken from the environment. */
+/**
+ * Turns `NAME=$NAME` into `NAME`, so that the value is taken from the environment, as in a compose
+ * file.
+ */
 const withoutSelfReference = (text: string): string =>
   text.replace(/^(\w+)=\$(?:\1|\{\1\})$/, '$1');
 
-/** A list is an option that is repeated, and a map one that takes `name=value`. */
+/**
+ * Converts a value to command-line arguments. A list becomes a repeated option, and a map becomes
+ * one `name=value` for each key.
+ */
 const textsOf = (name: string, value: unknown): string[] => {
-  if (Array.isArray(value)) return value.flatMap((one) => textsOf(name, one));
+  if (Array.isArray(value)) return value.flatMap((item) => textsOf(name, item));
   if (!isRecord(value) || name === 'call-answer') return [textOf(`--${name}`, value)];
-  return Object.entries(value).map(([key, one]) =>
-    one === null
+  return Object.entries(value).map(([key, item]) =>
+    item === null
       ? key
-      : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, one)}`,
+      : `${key}${name === 'accept' ? ': ' : '='}${textOf(`--${name} ${key}`, item)}`,
   );
 };
 
 /**
- * Undefined for `false`.
+ * Parses the entry with the option's own parser. Returns undefined for a switch that is `false`.
  * @throws UsageError if the option does not take the value
  */
 const parsedValue = (option: Option, { name, value }: Entry): unknown => {
-  const texts = textsOf(name, value).map((one) =>
-    name === 'env' ? withoutSelfReference(one) : one,
+  const texts = textsOf(name, value).map((item) =>
+    name === 'env' ? withoutSelfReference(item) : item,
   );
   const [text = ''] = texts;
+  // In commander, `required` and `optional` describe the option's value. A switch has neither.
   if (!option.required && /^(?:true|false)$/i.test(text)) {
     return text.toLowerCase() === 'true' || undefined;
   }
   if (!option.required && !option.optional) {
     throw new UsageError(`--${name} ${text}: neither true nor false`);
   }
-  if (texts.every((one) => one === '')) throw new UsageError(`--${name}: it has no value`);
-  const parse = (one: string, before: unknown): unknown =>
-    option.parseArg ? option.parseArg(one, before) : one;
-  const parsed = texts.reduce<unknown>((before, one) => parse(one, before), undefined);
+  if (texts.every((item) => item === '')) throw new UsageError(`--${name}: it has no value`);
+  const parse = (item: string, before: unknown): unknown =>
+    option.parseArg ? option.parseArg(item, before) : item;
+  const parsed = texts.reduce<unknown>((before, item) => parse(item, before), undefined);
   if (texts.length > 1 && typeof parsed !== 'object') {
     throw new UsageError(`--${name}: it takes one value, not ${texts.length}`);
   }
   return parsed;
 };
 
-/** What a command line leaves for later. Here the place in the file is still known. */
+/**
+ * Checks names and expressions that are checked later when they are typed. Doing it here lets the
+ * error name the place in the file.
+ */
 const checkNames = (
   { scenario = [], lock = [], expect, threshold = [] }: Partial<RunFlags>,
   scenarios: readonly Scenario[],
@@ -194,8 +211,17 @@ const commandOf = (value: unknown): readonly string[] => {
   return words;
 };
 
+/** @throws UsageError if `skip` names a scenario that is not built in */
+const checkSkippedNames = (
+  { skip = [] }: Partial<RunFlags>,
+  scenarios: readonly Scenario[],
+): void => {
+  for (const name of skip) findByName('scenario', name, scenarios);
+};
+
 /**
- * `options`: those of `run`.
+ * Reads the configuration of the working folder, which is empty if there is no file. `options` are
+ * those of `run`.
  * @throws UsageError naming the file, the place in it, and what is wrong there
  */
 export const readConfiguration = (
@@ -204,7 +230,7 @@ export const readConfiguration = (
 ): Configuration => {
   const ofTest = testOptions();
   const known = [...options, ...ofTest].filter(
-    ({ long }) => long && !ONLY_TYPED.includes(long.slice(2)),
+    ({ long }) => long && !COMMAND_LINE_ONLY.includes(long.slice(2)),
   );
   let configuration: Configuration = { flags: {}, command: [] };
   const entries = readEntries().filter(({ name }) => name !== SOURCES);
@@ -223,14 +249,12 @@ export const readConfiguration = (
       if (value === undefined) continue;
       const flag: Partial<RunFlags> = { [option.attributeName()]: value };
       checkNames(flag, scenarios);
-      // A scenario file may have other names.
-      if (!hasScenarioFile) {
-        for (const name of flag.skip ?? []) findByName('scenario', name, scenarios);
-      }
+      // `skip` may also name scenarios of the user's own file, which is not loaded yet.
+      if (!hasScenarioFile) checkSkippedNames(flag, scenarios);
       const part = ofTest.includes(option) ? 'ofTest' : 'flags';
       configuration = { ...configuration, [part]: { ...configuration[part], ...flag } };
     } catch (cause) {
-      throw placed(entry, cause);
+      throw withPlace(entry, cause);
     }
   }
   return configuration;
@@ -243,11 +267,12 @@ export const readLogSources = (): LogSource[] => {
   try {
     return logSourcesIn(entry.value);
   } catch (cause) {
-    throw placed(entry, cause);
+    throw withPlace(entry, cause);
   }
 };
 
-const placed = ({ place }: Entry, cause: unknown): unknown =>
+/** Prefixes a usage error with the place of the entry. Other errors are returned unchanged. */
+const withPlace = ({ place }: Entry, cause: unknown): unknown =>
   cause instanceof UsageError
     ? new UsageError(`${place}: ${cause.message}`, {
         ...(cause.hint !== undefined && { hint: cause.hint }),
@@ -256,14 +281,18 @@ const placed = ({ place }: Entry, cause: unknown): unknown =>
     : cause;
 
 const unknownOption = (name: string, known: readonly Option[]): UsageError => {
-  if (ONLY_TYPED.includes(name)) return new UsageError(`--${name} is for the command line alone`);
-  const near = similarName(name, [
+  if (COMMAND_LINE_ONLY.includes(name)) {
+    return new UsageError(`--${name} is for the command line alone`);
+  }
+  const suggestion = similarName(name, [
     COMMAND,
     SOURCES,
     ...known.filter(({ hidden }) => !hidden).map(({ long = '' }) => long.slice(2)),
   ]);
   return new UsageError(`\`run\` has no option "${name}"`, {
     hint:
-      near === undefined ? '`redlock-chaos run --help` lists them all.' : `Did you mean ${near}?`,
+      suggestion === undefined
+        ? '`redlock-chaos run --help` lists them all.'
+        : `Did you mean ${suggestion}?`,
   });
 };

@@ -1,4 +1,8 @@
-/** Adds the options of the configuration to those of a command line, which win. */
+/**
+ * Merges the options of the configuration file with those that the user typed. Typed options win,
+ * and they also remove the configured options that no longer make sense. For example,
+ * `--lock redlock` drops the configured program together with its `on` and `load`.
+ */
 import { SERVICE_OPTIONS } from '../../model/service.ts';
 import { isModule } from '../options.ts';
 import {
@@ -10,55 +14,89 @@ import {
 } from '../run-flags.ts';
 import type { Configuration } from './read-configuration.ts';
 
-/**
- * `repeated`: an earlier run or command has its own options, and only what is not stored is taken
- * from the configuration. The function returns the option that must name its servers.
- */
-export const withConfiguration = (
-  typed: Configuration,
-  { flags, command }: Configuration,
-  repeated?: () => ServerOption | undefined,
-): Configuration => {
-  if (repeated) {
-    const { env, yes } = flags;
-    const namesServers = (options: Partial<RunFlags>): boolean =>
-      SERVER_OPTIONS.some((one) => options[one]);
-    const option = namesServers(flags) && !namesServers(typed.flags) ? repeated() : undefined;
-    const servers = option && flags[option] && { [option]: flags[option] };
-    const setup = option === 'server' && flags.setup !== undefined && { setup: flags.setup };
-    return {
-      ...typed,
-      flags: { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }), ...typed.flags },
-    };
-  }
-  const remaining: { -readonly [K in keyof RunFlags]?: RunFlags[K] } = { ...flags };
-  const names = typed.flags.scenario?.filter((name) => name !== ALL) ?? [];
-  if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !names.includes(name));
+type Flags = Partial<RunFlags>;
+type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
+
+/** Whether the user's own servers are named, with `--own-redis`, `--server` or `--stack`. */
+const namesServers = (flags: Flags): boolean => SERVER_OPTIONS.some((option) => flags[option]);
+
+/** The configured options that a repeated run needs, because they are not stored with it. */
+const flagsForRepeat = (
+  typed: Flags,
+  configured: Flags,
+  neededServerOption: () => ServerOption | undefined,
+): Flags => {
+  const { env, yes } = configured;
+  const option =
+    namesServers(configured) && !namesServers(typed) ? neededServerOption() : undefined;
+  const servers = option && configured[option] && { [option]: configured[option] };
+  const setup = option === 'server' &&
+    configured.setup !== undefined && { setup: configured.setup };
+  return { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }) };
+};
+
+/** A typed scenario is run although it is configured as skipped, and the other way round. */
+const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void => {
+  const typedNames = typed.scenario?.filter((name) => name !== ALL) ?? [];
+  if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !typedNames.includes(name));
   if (remaining.scenario) {
-    remaining.scenario = remaining.scenario.filter((name) => !typed.flags.skip?.includes(name));
+    remaining.scenario = remaining.scenario.filter((name) => !typed.skip?.includes(name));
   }
-  // Another lock: what belongs to the configured one does not concern it.
+};
+
+/** If another lock or program is typed, drops the options that describe the configured one. */
+const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void => {
   if (typed.flags.lock) {
     for (const option of ['on', 'data', ...SERVICE_OPTIONS] as const) delete remaining[option];
   }
-  const isBuiltIn = typed.flags.lock && !typed.flags.lock.some(isModule);
-  // Other servers.
-  if (anyServerOption(typed.flags)) {
+  if (typed.command.length > 0) delete remaining.lock;
+};
+
+/** Drops the configured servers if the typed options imply other ones. */
+const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
+  if (anyServerOption(typed)) {
     for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
-  if (isBuiltIn || typed.flags.on !== undefined || typed.flags.nodes) {
+  const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
+  if (isBuiltInLock || typed.on !== undefined || typed.nodes) {
     delete remaining.server;
     delete remaining.servers;
   }
-  if (typed.command.length > 0) delete remaining.lock;
-  if (typed.flags.infra !== undefined && typed.flags.infra !== 'external') {
+  if (typed.infra !== undefined && typed.infra !== 'external') {
     delete remaining.nodes;
     delete remaining.server;
     delete remaining.yes;
   }
-  // A setup belongs to the configured servers, or with --on to the configured lock.
-  const isOtherLock = typed.flags.lock || SERVER_OPTIONS.some((one) => typed.flags[one]);
-  if (flags.server ? !remaining.server : isOtherLock || flags.servers) delete remaining.setup;
+};
+
+/**
+ * `setup` belongs to the configured `server` if there is one, and otherwise (with `on`) to the
+ * configured lock. It is dropped together with what it belongs to.
+ */
+const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boolean => {
+  if (configured.server) return !remaining.server;
+  return Boolean(typed.lock || namesServers(typed) || configured.servers);
+};
+
+/**
+ * Pass `neededServerOption` when an earlier run is repeated (`--replay`, `--last-failed`). That run
+ * has its own options, so only those that are never stored come from the configuration. The
+ * callback returns the option that must name the run's servers again, if any.
+ */
+export const withConfiguration = (
+  typed: Configuration,
+  { flags, command }: Configuration,
+  neededServerOption?: () => ServerOption | undefined,
+): Configuration => {
+  if (neededServerOption) {
+    const unstored = flagsForRepeat(typed.flags, flags, neededServerOption);
+    return { ...typed, flags: { ...unstored, ...typed.flags } };
+  }
+  const remaining: MutableFlags = { ...flags };
+  dropContradictedScenarios(remaining, typed.flags);
+  dropReplacedLock(remaining, typed);
+  dropReplacedServers(remaining, typed.flags);
+  if (isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
   const hasLock = typed.command.length > 0 || typed.flags.lock !== undefined;
   return { flags: { ...remaining, ...typed.flags }, command: hasLock ? typed.command : command };
 };

@@ -1,24 +1,41 @@
 /**
- * Reads the values of the configuration file as their author meant them, where YAML reads them
- * otherwise.
+ * Repairs values of the configuration file that YAML reads differently from what their author
+ * meant. To YAML, the placeholder `{listen}` and the JSON body `{"status": "paid"}` are maps, but
+ * the options that take them want text.
  */
 import { type Document, isCollection, isMap, isPair, isScalar, Scalar, visit } from 'yaml';
 
+const PLACEHOLDER = /^\{[\w.-]+\}$/;
+
+/** An inline map or list, with its position in the configuration. */
+interface InlineValue {
+  /** The top-level key, such as `env`. */
+  readonly option: string;
+  /** Whether it is the value of a key below the option, such as one variable of `env`. */
+  readonly isNested: boolean;
+  readonly isInlineMap: boolean;
+  readonly text: string;
+}
+
+const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): boolean => {
+  if (option === 'env') return isNested;
+  if (option === 'call-answer') return true;
+  return isInlineMap && (option === 'command' || isNested || PLACEHOLDER.test(text));
+};
+
 /**
- * To YAML, `{listen}` and `{"status": "paid"}` are maps. Where an option takes text, this replaces
- * them with their source. A variable without a value becomes null, unlike one with `""`.
+ * Replaces inline maps and lists by their source text, where the option takes text. It also turns a
+ * variable of `env` that has no value into null, to tell it from one that is set to `""`.
  */
 export const restoreTexts = (document: Document, source: string): void =>
   visit(document, (position, node, path) => {
-    const [option, entry] = path.filter(isPair).map(({ key }) => String(key));
+    const [option, nestedKey] = path.filter(isPair).map(({ key }) => String(key));
     if (option === undefined || option === 'sources' || position === 'key') return;
     if (option === 'env' && isScalar(node) && node.type === Scalar.PLAIN && node.value === '') {
       return new Scalar(null);
     }
     if (!isCollection(node) || !node.flow || !node.range) return;
     const text = source.slice(node.range[0], node.range[1]);
-    const isWord =
-      isMap(node) && (option === 'command' || entry !== undefined || /^\{[\w.-]+\}$/.test(text));
-    const isText = option === 'env' ? entry !== undefined : option === 'call-answer' || isWord;
-    return isText ? new Scalar(text) : undefined;
+    const value = { option, isNested: nestedKey !== undefined, isInlineMap: isMap(node), text };
+    return isMeantAsText(value) ? new Scalar(text) : undefined;
   });

@@ -1,4 +1,9 @@
-/** `--stack compose.yml`: the lock's servers are the services that `--env` names. */
+/**
+ * Supports `--stack compose.yml`, which tests a lock on the services of the user's own compose
+ * file. The lock's servers are the services that appear as placeholders in `--env`:
+ * `--env 'URL=http://{minio}'` chooses the service `minio`. A stack is those servers together with
+ * the services that they need.
+ */
 
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -18,7 +23,8 @@ import { serversNamedIn } from '../../testbed/placeholder-checks.ts';
 import type { UsersServers } from '../../testbed/users-servers.ts';
 
 /**
- * The only service of a file need not be named.
+ * Chooses the stack for the placeholders that the user wrote. If the file has only one service, it
+ * need not be named.
  * @throws UsageError
  */
 export const stackFor = (project: Project, placeholders: readonly string[]): Stack => {
@@ -50,8 +56,8 @@ export const withImages = async (
     : usersServers;
 
 /**
- * Says which services were chosen, and warns if their names cannot lead to the links on this
- * machine.
+ * Prints which services were chosen. It warns if this machine cannot make their host names resolve
+ * to our fault-injecting proxies (the links).
  */
 export const describeStack = async (
   stack: Stack,
@@ -59,6 +65,7 @@ export const describeStack = async (
   say: (line: string) => void,
 ): Promise<void> => {
   say(stackInWords(stack));
+  // No proxy exists yet. Dummy addresses are enough to find out whether the names can be set up.
   const unlinked = stack.servers.map((server) => ({
     ...server,
     port: portOf(stack, server),

@@ -1,6 +1,11 @@
 /**
- * `--infra external --own-redis …`: servers that the user already has. Nothing is written to them
- * before they were looked at and the user agrees.
+ * Reads the options by which users name their own servers, instead of the built-in ones of `--on`:
+ * - `--own-redis`: Redis servers that are already running.
+ * - `--server`: a server of any kind, as an address or as a command that starts it.
+ * - `--stack`: the services of a compose file.
+ *
+ * Running Redis servers may hold real data, so they are inspected first. If they have keys, nothing
+ * is written until the user agrees.
  */
 
 import { once } from 'node:events';
@@ -39,55 +44,71 @@ import { type RunFlags, SERVER_OPTIONS, type ServerOption } from '../run-flags.t
 import { stackFor } from './compose-servers.ts';
 
 /**
- * An alternative to `--own-redis`: everyone on the machine can read passwords on a command line.
+ * An alternative to `--own-redis`, because everyone on the machine can read passwords on a command
+ * line.
  */
-const VARIABLE = 'REDLOCK_CHAOS_NODES';
+const NODES_VARIABLE = 'REDLOCK_CHAOS_NODES';
 
 type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
-/**
- * The servers that the user named, if any.
- * @throws UsageError if they cannot be used, or an option is missing
- */
-export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
-  const { infra, nodes, server, servers, yes, env = {}, lock = [], setup } = flags;
-  const startsServers =
-    source?.setup !== undefined
-      ? infra !== 'external' &&
-        (!servers || source.data !== undefined || hasInvariant(serviceOptionsOf(source)))
-      : server?.some(isServerCommand);
-  if ((setup ?? source?.setup) !== undefined && !startsServers) {
+/** Whether a run starts any server that `--setup` could prepare. */
+const startsServersForSetup = (
+  { infra, server, servers }: ServerFlags,
+  source: Source | undefined,
+): boolean => {
+  if (source?.setup === undefined) return server?.some(isServerCommand) ?? false;
+  if (infra === 'external') return false;
+  // A compose file prepares its own services, unless the setup is for the application's data.
+  return !servers || source.data !== undefined || hasInvariant(serviceOptionsOf(source));
+};
+
+/** @throws UsageError if `--setup` has nothing to prepare, or two options name the servers */
+const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void => {
+  const hasSetup = (flags.setup ?? source?.setup) !== undefined;
+  if (hasSetup && !startsServersForSetup(flags, source)) {
     throw new UsageError(
       '--setup prepares servers that a run starts for your own lock, and there are none',
       {
-        hint: servers
+        hint: flags.servers
           ? 'Make it a setup service of the compose file.'
           : "Use it with --on or --server 'COMMAND', or leave it out.",
       },
     );
   }
-  const [one, another] = SERVER_OPTIONS.filter((option) => flags[option]);
-  if (one && another) {
-    throw new UsageError(`${flagOf(one)} and ${flagOf(another)} both name the servers`, {
+  const [first, second] = SERVER_OPTIONS.filter((option) => flags[option]);
+  if (first && second) {
+    throw new UsageError(`${flagOf(first)} and ${flagOf(second)} both name the servers`, {
       hint: 'Use --own-redis for Redis, --server for others, or --stack for a compose file.',
     });
   }
+};
+
+/**
+ * The servers that the user named, or undefined if the built-in ones are used. `source` is the
+ * user's own lock (a program or a module), if there is one.
+ * @throws UsageError if they cannot be used, or an option is missing
+ */
+export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
+  checkServerFlags(flags, source);
+  const { infra, server, servers: composeFiles, yes, env = {}, lock = [], setup } = flags;
   const placeholders = (): string[] =>
     placeholderNamesIn(templateTextsOf(source, templatesOf(env, true)));
-  const usersServers: UsersServers | undefined = servers
-    ? { kind: 'compose', ...stackFor(readProject(servers), placeholders()) }
-    : server &&
-      readServerOption(
-        server,
-        infra,
-        yes === true,
-        source?.setup === undefined ? setup : undefined,
-      );
-  if (usersServers) {
-    // A module gets the addresses as arguments.
-    if (lock.length === 0) checkNamesServer(placeholders(), serverNamesOf(usersServers));
-    return usersServers;
+  let usersServers: UsersServers;
+  if (composeFiles) {
+    usersServers = { kind: 'compose', ...stackFor(readProject(composeFiles), placeholders()) };
+  } else if (server) {
+    const serverSetup = source?.setup === undefined ? setup : undefined;
+    usersServers = readServerOption(server, infra, yes === true, serverSetup);
+  } else {
+    return ownRedisIn(flags);
   }
+  // A program learns the addresses only from placeholders. A module gets them as arguments.
+  if (lock.length === 0) checkNamesServer(placeholders(), serverNamesOf(usersServers));
+  return usersServers;
+};
+
+/** The Redis servers of `--own-redis` or of the environment variable, if any are to be used. */
+const ownRedisIn = ({ infra, nodes }: ServerFlags): UsersServers | undefined => {
   if (infra !== 'external') {
     if (nodes === undefined) return undefined;
     throw new UsageError(
@@ -95,13 +116,14 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
       { hint: 'Leave out --infra.' },
     );
   }
-  const addresses = nodes ?? names(process.env[VARIABLE] ?? '');
+  const addresses = nodes ?? names(process.env[NODES_VARIABLE] ?? '');
   if (addresses.length === 0) {
     throw new UsageError('--infra external: no server is named', {
-      hint: `Say --own-redis redis://host:port, or set ${VARIABLE}.`,
+      hint: `Say --own-redis redis://host:port, or set ${NODES_VARIABLE}.`,
     });
   }
-  process.title = 'redlock-chaos'; // in the place of the command line, with its passwords
+  // Hide the command line from `ps`, because it may contain passwords.
+  process.title = 'redlock-chaos';
   return { kind: 'external', servers: readExternalServers(addresses) };
 };
 
@@ -129,7 +151,8 @@ const readServerOption = (
 const ANSWER_LIMIT: Millis = 5_000;
 
 /**
- * For servers whose protocol is not known.
+ * Checks that each server accepts a TCP connection, which is all that we can check if its protocol
+ * is unknown.
  * @throws InfrastructureError that names the one that accepts no connection
  */
 export const checkAnswers = async (
@@ -152,20 +175,24 @@ export interface Agreement {
   readonly signal: AbortSignal;
 }
 
-const agree = async (
+const confirmIfServersHoldData = async (
   servers: readonly InspectedServer[],
   { yes, signal }: Agreement,
 ): Promise<void> => {
   const serversWithData = servers.filter(({ keys }) => keys > 0);
   if (serversWithData.length === 0 || yes) return;
-  const what = `there is other data on ${list(serversWithData.map(({ label, keys }) => `${label} (${plural(keys, 'key')})`))}`;
-  const how = 'A run writes only keys that begin with redlock-chaos-, and removes them';
-  const agreed = await yesOrNo(`${what}.\n${how}. Go on?`, signal);
-  if (agreed === undefined) throw new UsageError(what, { hint: `${how}; say --yes to go on.` });
+  const warning = `there is other data on ${list(serversWithData.map(({ label, keys }) => `${label} (${plural(keys, 'key')})`))}`;
+  const reassurance = 'A run writes only keys that begin with redlock-chaos-, and removes them';
+  const agreed = await askYesOrNo(`${warning}.\n${reassurance}. Go on?`, signal);
+  if (agreed === undefined) {
+    throw new UsageError(warning, { hint: `${reassurance}; say --yes to go on.` });
+  }
   if (!agreed) throw new UsageError('nothing was run, and nothing written');
 };
 
 /**
+ * Checks the user's running servers before the first run, and asks for consent if they hold other
+ * data.
  * @throws UsageError for servers that cannot be used, or where the user does not agree;
  *   InfrastructureError for what does not answer or allow it
  */
@@ -173,6 +200,7 @@ export const agreeOnServers = async (
   externalServers: readonly ExternalServer[],
   agreement: Agreement,
 ): Promise<readonly ExternalServer[]> => {
+  // `other` marks a server that is not Redis, whose data we cannot inspect.
   if (externalServers.some(({ other }) => other)) {
     await checkAnswers(externalServers, agreement.signal);
     return externalServers;
@@ -181,17 +209,18 @@ export const agreeOnServers = async (
   for (const [index, { label, version, keys }] of servers.entries()) {
     agreement.say(`redis-${index + 1} is ${label}: Redis ${version}, ${plural(keys, 'key')}`);
   }
-  await agree(servers, agreement);
+  await confirmIfServersHoldData(servers, agreement);
   await tryCommands(servers, `${newProject()}:trial`);
   agreement.signal.throwIfAborted();
   return servers;
 };
 
-/** False for anything but yes; undefined where there is nobody to be asked. */
-const yesOrNo = async (question: string, signal: AbortSignal): Promise<boolean | undefined> => {
+/** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
+const askYesOrNo = async (question: string, signal: AbortSignal): Promise<boolean | undefined> => {
   if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
   process.stderr.write(`${question} [y/N] `);
-  // Without an output the terminal stays as it is: Ctrl-C is a signal, and what is typed is shown.
+  // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
+  // typing is echoed.
   const reader = createInterface({ input: process.stdin });
   try {
     const [line = ''] = await Promise.race([

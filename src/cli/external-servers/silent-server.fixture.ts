@@ -1,4 +1,8 @@
-/** A lock server that ignores every request but its own, and a program with a lock on it. */
+/**
+ * Two scripts for the tests of `--server`: a tiny lock server, and a program that takes its lock.
+ * The server answers only `TAKE` and `FREE`, and stays silent on anything else, such as a probe for
+ * its protocol.
+ */
 
 /**
  * `node server.mjs HOST PORT FOLDER`. Under root it drops its privileges before it writes to its
@@ -25,7 +29,7 @@ createServer((socket) =>
   }),
 ).listen(port, host);`;
 
-/** It connects for each request. */
+/** The client, which opens a new connection for each request. */
 export const SILENT_SERVER_LOCK = `
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';

@@ -1,6 +1,6 @@
 /**
- * A small store on loopback, of a kind that redlock-chaos does not know, and a program with a lock
- * on it.
+ * For the tests of `--server`: a small HTTP key-value store on loopback, whose protocol
+ * redlock-chaos does not know, and a program that uses it as a lock.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -9,13 +9,13 @@ import { pause } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
 
 interface StoreOptions {
-  /** It looks whether there is an object, and writes its own a moment later. */
+  /** Plants a race: the store checks that the key is free, and writes it only a moment later. */
   readonly race?: true;
-  /** An object ends with the connection that has written it. */
+  /** An object is deleted when the connection that wrote it closes. */
   readonly ofConnection?: true;
 }
 
-const MOMENT: Millis = 5;
+const RACE_WINDOW: Millis = 5;
 
 interface StoredObject {
   readonly owner: string;
@@ -63,10 +63,10 @@ export class Store implements AsyncDisposable {
   ): Promise<void> {
     const { pathname: key, searchParams } = new URL(url, 'http://store');
     const owner = searchParams.get('owner') ?? '';
-    const taken = this.#objects.get(key);
-    const isFree = taken === undefined || taken.owner === owner;
-    if (isFree && this.#options.race) await pause(MOMENT);
-    if (isFree) clearTimeout(taken?.expiry);
+    const existing = this.#objects.get(key);
+    const isFree = existing === undefined || existing.owner === owner;
+    if (isFree && this.#options.race) await pause(RACE_WINDOW);
+    if (isFree) clearTimeout(existing?.expiry);
     if (isFree && method === 'DELETE') this.#objects.delete(key);
     if (isFree && method === 'PUT') {
       const lease = Number(searchParams.get('lease'));
@@ -83,7 +83,10 @@ export class Store implements AsyncDisposable {
   }
 }
 
-/** With LEASE its lock ends after LOCK_TTL_MS, and with RENEW it is renewed in time. */
+/**
+ * The program. If LEASE is set, its lock expires after LOCK_TTL_MS. If RENEW is set, it renews the
+ * lock in time.
+ */
 export const STORE_LOCK = `
 import { Agent, request } from 'node:http';
 import { createInterface } from 'node:readline';

@@ -1,6 +1,7 @@
 /**
- * Asks, in a terminal, how often a job is due. There is no default: a guess must not decide the
- * verdict.
+ * An interactive step of `redlock-chaos check`. Some logs show a scheduled job, and can only be
+ * judged if we know how often it should run (`--once-per 1h`). This asks the user for that period.
+ * There is no default, because a guess must not decide the verdict.
  */
 import { createInterface } from 'node:readline';
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
@@ -14,21 +15,23 @@ import type { Terminal } from './pick-messages.ts';
 
 const PROMPT = ` ${UNSTATED_PERIOD}, or Enter to skip: `;
 
-/** @returns undefined if the period is not the question, or the user states none */
+/**
+ * `question` describes what the logs left unclear, and suggests options that would settle it.
+ * @returns the options to judge the logs with, or undefined if the period is not what is missing,
+ *   or the user gives none
+ */
 export const askPeriod = async (
   { judged, result, question }: Examined,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
-  const open = question.suggestions.find(({ answer }) => answer.oncePer === UNSTATED_PERIOD);
-  if (
-    !open ||
-    judged.finder.holds === 0 ||
-    result.verdict !== 'inconclusive' ||
-    question.proposed
-  ) {
+  const suggestion = question.suggestions.find(({ answer }) => answer.oncePer === UNSTATED_PERIOD);
+  const foundLockHolders = judged.finder.holds !== 0;
+  if (!suggestion || !foundLockHolders || result.verdict !== 'inconclusive' || question.proposed) {
     return undefined;
   }
-  output.write(`\n The logs can be judged if ${escapeText(list(open.conditions))}.\n${PROMPT}`);
+  output.write(
+    `\n The logs can be judged if ${escapeText(list(suggestion.conditions))}.\n${PROMPT}`,
+  );
   const reader = createInterface({ input });
   try {
     for await (const line of reader) {
@@ -36,7 +39,7 @@ export const askPeriod = async (
       if (oncePer === '') break;
       try {
         parsePeriod(oncePer);
-        return { ...open.answer, oncePer };
+        return { ...suggestion.answer, oncePer };
       } catch (error) {
         if (!(error instanceof UsageError)) throw error;
         output.write(` Type a part of the calendar, such as 10s, 15m, 1h, 1d or 1w.\n${PROMPT}`);

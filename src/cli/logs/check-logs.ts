@@ -1,4 +1,11 @@
-/** `redlock-chaos check` on logs of other programs. */
+/**
+ * `redlock-chaos check` on the logs of other programs. `examineLogs` looks for two workers that
+ * held one lock at the same time, and this file is the dialogue and the output around it.
+ *
+ * If the logs cannot be judged as they are, the examination returns a `question`: the messages that
+ * might mean "acquired" or "released", and the options that might help. In a terminal the user is
+ * asked, and the logs are examined again with the answers.
+ */
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { type LogFile, STANDARD_INPUT } from '../../logs/files/log-files.ts';
@@ -26,9 +33,12 @@ export interface CheckLogsOptions extends Omit<ExamineOptions, 'version'> {
   readonly words: readonly string[];
 }
 
-/** The name of the report that is made from the logs themselves, and not from a history. */
-const OWN_REPORT = 'terminal';
-const DATA = 'json';
+/**
+ * This report is rendered from the logs themselves. The others need a history, our own event
+ * format, so one is built from the logs for them.
+ */
+const TERMINAL_REPORT = 'terminal';
+const JSON_REPORT = 'json';
 
 const examine = async (files: readonly LogFile[], options: CheckLogsOptions): Promise<Examined> => {
   using progress = new ReadingProgress();
@@ -38,6 +48,7 @@ const examine = async (files: readonly LogFile[], options: CheckLogsOptions): Pr
   );
 };
 
+/** If no hold of a lock was recognised, asks which messages begin and end one. */
 const askMessages = async ({
   judged,
   question,
@@ -53,10 +64,10 @@ export const checkLogs = async (
 ): Promise<number> => {
   let examined = await examine(files, options);
   let picked: SuggestedOptions = {};
-  const isAlone = options.reports.every(
-    ({ name, file }) => name === OWN_REPORT || file !== undefined,
+  const printsOnlyTerminalReport = options.reports.every(
+    ({ name, file }) => name === TERMINAL_REPORT || file !== undefined,
   );
-  for (const ask of isAlone && canAsk() ? [askMessages, askPeriod] : []) {
+  for (const ask of printsOnlyTerminalReport && canAsk() ? [askMessages, askPeriod] : []) {
     const answer = await ask(examined);
     if (!answer) continue;
     picked = { ...picked, ...answer };
@@ -65,11 +76,14 @@ export const checkLogs = async (
   if (Object.keys(picked).length > 0) {
     process.stderr.write(`\nNext time: ${escapeText(commandWith(options.words, picked))}\n`);
   }
-  return await report(examined, options, picked);
+  return await writeLogReports(examined, options, picked);
 };
 
-/** `picked`: what the user has chosen since the command began. */
-const report = async (
+/**
+ * Writes each requested report, and resolves to the exit code. `picked` holds the user's
+ * interactive answers.
+ */
+const writeLogReports = async (
   { judged, result, question }: Examined,
   options: CheckLogsOptions,
   picked: SuggestedOptions,
@@ -80,22 +94,23 @@ const report = async (
   const commands = question.suggestions.map(
     ({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`,
   );
-  // Other reports have no list of messages, to which the conditions of a suggestion may refer.
+  // A suggestion may refer to messages by number, but only the terminal report lists them. The
+  // other reports get the command without that condition.
   const doubts =
     result.verdict === 'inconclusive'
       ? [
           ...result.doubts,
-          ...commands.map((one) => one.replace(/^If message .*?: npx/, 'To try: npx')),
+          ...commands.map((command) => command.replace(/^If message .*?: npx/, 'To try: npx')),
         ]
       : [];
-  const full = doubts.length > 0 ? { ...result, doubts } : result;
-  const drawn = drawnLog(judged, full);
+  const fullResult = doubts.length > 0 ? { ...result, doubts } : result;
+  const drawn = drawnLog(judged, fullResult);
   async function* history(): AsyncGenerator<Uint8Array> {
     yield Buffer.from(drawn.history);
   }
   const codes: number[] = [];
   for (const requested of reports) {
-    const own: RequestedReport = {
+    const logReport: RequestedReport = {
       ...requested,
       render: ({ display }) =>
         renderLogReport(
@@ -109,13 +124,13 @@ const report = async (
           { ...display, ...(verbose && { verbose }) },
         ),
     };
-    const runs = [requested.name === DATA ? full : drawn.result];
-    const written = await writeReports(
-      [requested.name === OWN_REPORT ? own : requested],
+    const runs = [requested.name === JSON_REPORT ? fullResult : drawn.result];
+    const failureCodes = await writeReports(
+      [requested.name === TERMINAL_REPORT ? logReport : requested],
       { runs, skipped: [] },
       { ...(verbose && { verbose }), historyOf: history },
     );
-    codes.push(...written);
+    codes.push(...failureCodes);
   }
   return combineExitCodes([result.exitCode, ...codes]);
 };

@@ -1,4 +1,9 @@
-/** Lets the user pick, in a terminal, which messages begin and end a hold. */
+/**
+ * An interactive step of `redlock-chaos check`, for logs in which we recognise no lock. It shows a
+ * numbered list of the messages, and asks which of them mean that a worker acquired the lock,
+ * released it, or still holds it. A `MessageShape` stands for all log lines that differ only in
+ * their variable parts.
+ */
 import { createInterface } from 'node:readline';
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Question } from '../../logs/questions/examine-logs.ts';
@@ -15,6 +20,7 @@ const PROMPTS: Readonly<Record<AskedChange, string>> = {
   holds: 'Which says that it still has it?',
 };
 
+/** Whether a person is there to answer: all three standard streams are terminals, outside CI. */
 export const canAsk = (): boolean =>
   process.stdin.isTTY === true &&
   process.stdout.isTTY === true &&
@@ -26,7 +32,29 @@ export interface Terminal {
   readonly output: Pick<NodeJS.WritableStream, 'write'>;
 }
 
-/** @returns undefined if the user picks no entry, or closes the input */
+/**
+ * Parses an answer such as `1, 3`. An empty answer means `defaults`, and `0` means no message.
+ * @returns undefined if a number is not that of an `available` message
+ */
+const parsePicks = (
+  line: string,
+  messages: readonly MessageShape[],
+  available: readonly MessageShape[],
+  defaults: MessageShape[],
+): MessageShape[] | undefined => {
+  const numbers = line.split(/[\s,]+/).filter((word) => word !== '');
+  if (numbers.length === 0) return defaults;
+  if (numbers.join() === '0') return [];
+  const picked = numbers.flatMap(
+    (word) => available.find((shape) => shape === messages[Number(word) - 1]) ?? [],
+  );
+  return picked.length === numbers.length ? picked : undefined;
+};
+
+/**
+ * @returns the options (`--enter`, `--exit`, `--holds`) for the picked messages, or undefined if
+ *   none shows that a worker has the lock, or the user closes the input
+ */
 export const pickMessages = async (
   question: Question,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
@@ -36,26 +64,22 @@ export const pickMessages = async (
     `\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`,
   );
   output.write(' Type numbers, 0 for none, or Enter for those in brackets.\n');
-  // Without an output the terminal stays as it is: Ctrl-C is a signal, and what is typed is shown.
+  // Without an `output`, readline leaves the terminal in its normal mode: Ctrl-C is a signal, and
+  // typing is echoed.
   const reader = createInterface({ input });
   const lines = reader[Symbol.asyncIterator]();
   const picks: Partial<Record<AskedChange, MessageShape[]>> = {};
   const ask = async (change: AskedChange): Promise<MessageShape[] | undefined> => {
-    const free = messages.filter((shape) => !Object.values(picks).flat().includes(shape));
-    const usual = (proposed?.[change] ?? []).filter((shape) => free.includes(shape));
+    const available = messages.filter((shape) => !Object.values(picks).flat().includes(shape));
+    const defaults = (proposed?.[change] ?? []).filter((shape) => available.includes(shape));
     for (;;) {
       output.write(
-        ` ${PROMPTS[change]} [${usual.map((shape) => messages.indexOf(shape) + 1).join(' ') || 0}] `,
+        ` ${PROMPTS[change]} [${defaults.map((shape) => messages.indexOf(shape) + 1).join(' ') || 0}] `,
       );
       const { value, done } = await lines.next();
       if (done) return undefined;
-      const numbers = value.split(/[\s,]+/).filter((word) => word !== '');
-      if (numbers.length === 0) return usual;
-      if (numbers.join() === '0') return [];
-      const picked = numbers.flatMap(
-        (word) => free.find((shape) => shape === messages[Number(word) - 1]) ?? [],
-      );
-      if (picked.length === numbers.length) return picked;
+      const picked = parsePicks(value, messages, available, defaults);
+      if (picked) return picked;
       output.write(` Type numbers from 1 to ${messages.length}, each for one question only.\n`);
     }
   };

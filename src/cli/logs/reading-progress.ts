@@ -1,11 +1,14 @@
-/** Shows on standard error how far the logs have been read, once that takes long. */
+/**
+ * Shows on standard error how far `redlock-chaos check` has read large log files, as in
+ * `Reading app.log: 120 MB of 900 MB`. Nothing is shown if the reading is quick.
+ */
 import type { LogFile } from '../../logs/files/log-files.ts';
 import { clockFrom, type Millis, millis, type Nanos, newOrigin } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 
-/** A terminal's line is drawn over. Anywhere else each one stays. */
-const EVERY: Millis = process.stderr.isTTY ? 1_000 : 15_000;
-const CLEAR = '\r\u001b[K';
+/** A terminal redraws one line, so it can be updated often. Elsewhere each update adds a line. */
+const UPDATE_INTERVAL: Millis = process.stderr.isTTY ? 1_000 : 15_000;
+const CLEAR_LINE = '\r\u001b[K';
 
 const megabytes = (bytes: number): string => `${Math.round(bytes / 1e6)} MB`;
 
@@ -14,7 +17,7 @@ export class ReadingProgress implements Disposable {
   #latest: Nanos = 0;
   #isDrawn = false;
 
-  /** The same file, which reports each chunk that is read. */
+  /** Wraps the file, so that reading it updates the progress. */
   watch(file: LogFile): LogFile {
     const onRead = (bytes: number): void => this.#show(file, bytes);
     async function* open(): AsyncGenerator<Uint8Array> {
@@ -35,16 +38,16 @@ export class ReadingProgress implements Disposable {
   }
 
   #show({ name, bytes: size }: LogFile, bytes: number): void {
-    if (millis(this.#clock.now() - this.#latest) < EVERY) return;
+    if (millis(this.#clock.now() - this.#latest) < UPDATE_INTERVAL) return;
     this.#latest = this.#clock.now();
     const text = escapeText(
       `Reading ${name}: ${megabytes(bytes)}${bytes <= size && !name.endsWith('.gz') ? ` of ${megabytes(size)}` : ''}`,
     );
     this.#isDrawn = process.stderr.isTTY === true;
-    process.stderr.write(this.#isDrawn ? `${CLEAR}${text}` : `${text}\n`);
+    process.stderr.write(this.#isDrawn ? `${CLEAR_LINE}${text}` : `${text}\n`);
   }
 
   [Symbol.dispose](): void {
-    if (this.#isDrawn) process.stderr.write(CLEAR);
+    if (this.#isDrawn) process.stderr.write(CLEAR_LINE);
   }
 }

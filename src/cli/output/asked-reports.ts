@@ -1,4 +1,8 @@
-/** Finds, renders and writes the reports that the command line requests. */
+/**
+ * Handles `--report name[=file]` for all commands. A report is a function that renders the results
+ * of runs as text: a built-in format such as `junit`, or a user's module. This file resolves the
+ * names, checks the target files before the runs start, and writes the reports afterwards.
+ */
 import {
   appendFileSync,
   createReadStream,
@@ -21,11 +25,12 @@ import { terminalOptions } from './terminal.ts';
 
 export const REPORT_NAMES = Object.keys(REPORTS);
 const NAMES = REPORT_NAMES.join(', ');
+/** The help text of `--report`. */
 export const REPORT = `write a report (${NAMES}, or a module of your own) to a file, or print it; may be repeated`;
 
 export interface RequestedReport {
   readonly name: string;
-  /** Absent: it is printed. */
+  /** The file to write. If absent, the report goes to standard output. */
   readonly file?: string;
   readonly render: Report;
 }
@@ -53,15 +58,16 @@ export const reportNamed = async (name: string): Promise<Report> => {
 };
 
 /**
- * `junit=out/junit.xml` goes to that file, `junit` is printed.
+ * Parses the values of `--report`. `junit=out/junit.xml` goes to that file, and `junit` alone is
+ * printed.
  * @throws UsageError
  */
 export const requestedReports = async (requests: readonly string[]): Promise<RequestedReport[]> => {
   const reports: RequestedReport[] = [];
   for (const request of requests) {
-    const at = request.indexOf('=');
-    const [name, file] =
-      at === -1 ? [request, undefined] : [request.slice(0, at), request.slice(at + 1)];
+    const equalsIndex = request.indexOf('=');
+    const name = equalsIndex === -1 ? request : request.slice(0, equalsIndex);
+    const file = equalsIndex === -1 ? undefined : request.slice(equalsIndex + 1);
     if (name === '' || file === '') {
       throw new UsageError(`--report ${request}: not name=file`, { hint: EXAMPLE });
     }
@@ -108,19 +114,25 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
 const codeOf = (error: unknown): string =>
   (error as NodeJS.ErrnoException).code ?? messageOf(error);
 
+/** Streams the run's history, the file with all of its events. Empty if the file is gone. */
 async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
   const file = join(folder, 'history.jsonl');
   if (existsSync(file)) yield* createReadStream(file);
 }
 
-/** A file has a fixed width and all details. */
-const IN_FILE = { width: 100, color: false, unicode: true, verbose: true };
+/** How to render a report that goes to a file: with a fixed width and all details. */
+const FILE_DISPLAY = { width: 100, color: false, unicode: true, verbose: true };
 
 const print = (text: string): Promise<void> =>
-  new Promise((done) => void process.stdout.write(text, () => done()));
+  new Promise((done) => {
+    process.stdout.write(text, () => done());
+  });
 
-/** A report from a user's module may return anything. */
-const piecesOf = (
+/**
+ * Turns a report's result into chunks of text. It is checked, because a user's module may return
+ * anything.
+ */
+const chunksOf = (
   text: string | AsyncIterable<string>,
 ): Iterable<string> | AsyncIterable<string> => {
   if (typeof text === 'string') return [text];
@@ -143,16 +155,16 @@ export const writeReports = async (
   const codes: number[] = [];
   for (const { name, file, render } of reports) {
     const display = {
-      ...(file === undefined ? { ...terminalOptions(), verbose } : IN_FILE),
+      ...(file === undefined ? { ...terminalOptions(), verbose } : FILE_DISPLAY),
       cwd: process.cwd(),
     };
     const reported: Reported = { ...runs, version: packageVersion(), historyOf, display };
     try {
-      const pieces = piecesOf(await render(reported));
+      const chunks = chunksOf(await render(reported));
       if (file !== undefined) {
-        await writeFile(file, pieces, { flag: 'a' });
+        await writeFile(file, chunks, { flag: 'a' });
       } else {
-        for await (const piece of pieces) await print(piece);
+        for await (const chunk of chunks) await print(chunk);
       }
     } catch (error) {
       const where = file === undefined ? name : `${name}=${file}`;
@@ -169,9 +181,12 @@ export const writeReports = async (
  * Writes the summary that GitHub shows for a job. A failure is reported, but does not change the
  * exit code. With `--shard`, only `merge` writes it.
  */
-export const writeJobSummary = async (made: Omit<Runs, 'version'>): Promise<void> => {
+export const writeJobSummary = async (commandRuns: Omit<Runs, 'version'>): Promise<void> => {
   const file = process.env['GITHUB_STEP_SUMMARY'];
-  if (file && !made.shard) {
-    await writeReports([{ name: 'markdown', file, render: await reportNamed('markdown') }], made);
+  if (file && !commandRuns.shard) {
+    await writeReports(
+      [{ name: 'markdown', file, render: await reportNamed('markdown') }],
+      commandRuns,
+    );
   }
 };

@@ -1,6 +1,7 @@
 /**
- * Handles errors of standard output and error. A closed pipe (`| head`) or terminal is ignored. A
- * full disk is exit 4.
+ * Prints messages on standard error, and handles failed writes to the standard streams. A closed
+ * pipe (`| head`) or terminal is ignored. Any other failure of standard output, such as a full
+ * disk, gives exit code 4.
  */
 import { EXIT, type RedlockChaosError } from '../../model/errors.ts';
 import { escapeText } from '../../report/text/escape.ts';
@@ -12,8 +13,8 @@ export const say = (line: string): void =>
   void process.stderr.write(`redlock-chaos: ${escapeText(line)}\n`);
 
 /**
- * Without a listener the first failed write would end the process, with a stack trace and the
- * servers still there.
+ * Listens for write errors. Otherwise the first failed write would crash the process with a stack
+ * trace, and leave the servers running.
  */
 export const surviveClosedOutput = (): void => {
   process.stderr.on('error', () => {}); // there is nobody to tell
@@ -28,7 +29,7 @@ export const surviveClosedOutput = (): void => {
   });
 };
 
-/** Its sentence, and each of its choices on a line below. */
+/** Prints the error's message and hint, and below them each of the choices that it offers. */
 export const sayError = ({ sentence, choices }: RedlockChaosError): void => {
   say(sentence);
   for (const choice of choices) process.stderr.write(`  ${escapeText(choice)}\n`);

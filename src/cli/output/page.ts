@@ -1,27 +1,37 @@
-/** `--open`: the HTML report in the browser. */
+/**
+ * Implements `--open`: makes sure that an HTML report (the page) is written to a file, and opens
+ * that file in the browser.
+ */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { messageOf } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 
+/** The help text of `--open`. */
 export const OPEN =
   'open the HTML report in the browser; without --report html=file it is written to .redlock-chaos/report.html';
 
-/** The variable that a round of `--watch` gets. It writes the page, and `--watch` opens it once. */
+/**
+ * The environment variable that marks a child process of `--watch`. The child writes the page but
+ * does not open it, because the parent opens it once for all rounds.
+ */
 export const WATCHED_ROUND = 'REDLOCK_CHAOS_WATCHED_ROUND';
 
 const HTML = 'html';
 
-/** The requested reports, with a file for the page. `open`: whether there must be one. */
+/**
+ * Returns the values of `--report`. If `open` is set and none of them writes HTML to a file, one
+ * that does is added.
+ */
 export const withPage = (
   requests: readonly string[],
   open: boolean | undefined,
 ): readonly string[] =>
-  !open || pageIn(requests) !== undefined
+  !open || pageFileIn(requests) !== undefined
     ? requests
     : [...requests.filter((request) => request !== HTML), `${HTML}=${join(RUNS, 'report.html')}`];
 
-const pageIn = (requests: readonly string[]): string | undefined =>
+const pageFileIn = (requests: readonly string[]): string | undefined =>
   requests.find((request) => request.startsWith(`${HTML}=`))?.slice(HTML.length + 1);
 
 /** Over SSH and in CI, a browser would open where nobody sees it. */
@@ -37,14 +47,14 @@ const hasBrowser = ({
   (process.platform !== 'linux' || Boolean(DISPLAY || WAYLAND_DISPLAY || WSL_DISTRO_NAME));
 
 /**
- * Without a browser, `say` gets the path. Does nothing if the page could not be written, which is
- * reported already.
+ * Opens the page, or prints its path if there is no browser. Does nothing if the page could not be
+ * written, which has already been reported.
  */
 export const openPage = async (
   requests: readonly string[],
   say: (line: string) => void,
 ): Promise<void> => {
-  const file = pageIn(requests);
+  const file = pageFileIn(requests);
   if (file === undefined || !existsSync(file)) return;
   const path = resolve(file);
   if (!hasBrowser(process.env)) {

@@ -1,6 +1,7 @@
 /**
- * The output of `run`: the reports that are worth reading, a summary or scorecard at the end, and
- * the requested reports.
+ * Decides what `run` prints, and when. While runs finish, it prints the full report of those that
+ * deserve attention. At the end it prints a summary (or, for a user's own lock, the scorecard of
+ * what the lock survives), and writes the reports that `--report` requested.
  */
 
 import { createReadStream } from 'node:fs';
@@ -28,15 +29,20 @@ import { reportOf, terminalOptions } from './terminal.ts';
 export type CommandRuns = Omit<Runs, 'version'>;
 
 export interface RunOutput {
-  /** `isOnlyCell`: no other scenario or lock is run. */
+  /**
+   * Called after each run. `isOnlyCell` means that the command runs no other scenario or lock.
+   * `reference` says how a correct lock of the same kind is expected to do.
+   */
   ran(
     result: RunResult,
-    how: { readonly isOnlyCell: boolean; readonly reference?: Reference | undefined },
+    context: { readonly isOnlyCell: boolean; readonly reference?: Reference | undefined },
   ): Promise<void>;
-  /** Resolves to the exit codes of reports that could not be written. */
-  finish(made: CommandRuns): Promise<readonly number[]>;
+  /**
+   * Called after the last run. Resolves to the exit codes for reports that could not be written.
+   */
+  finish(commandRuns: CommandRuns): Promise<readonly number[]>;
   /** Called if the command could not make all runs. */
-  failed(made: CommandRuns, error: unknown): Promise<void>;
+  failed(commandRuns: CommandRuns, error: unknown): Promise<void>;
 }
 
 const print = (text: string): void => void process.stdout.write(text);
@@ -46,7 +52,7 @@ interface OutputOptions {
   readonly trials: number;
   /** The lock is the user's own. */
   readonly isCustomLock: boolean;
-  /** Writes while other runs show their progress. */
+  /** Calls `write` without garbling the progress display of the runs that are still going. */
   readonly aside: (write: () => void) => void;
 }
 
@@ -54,7 +60,8 @@ interface OutputOptions {
 const liveReport = (
   { verbose, folders, updateBaseline, scenario = [] }: RunFlags,
   { trials, isCustomLock, aside }: OutputOptions,
-): Pick<RunOutput, 'ran'> & { finish(made: CommandRuns): Promise<void> } => {
+): Pick<RunOutput, 'ran'> & { finish(commandRuns: CommandRuns): Promise<void> } => {
+  // The scenarios in which even a correct lock fails only now and then.
   const occasional = new Set<string>();
   const printed = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
@@ -75,12 +82,13 @@ const liveReport = (
       if (failsOccasionally(reference?.expectation)) occasional.add(result.scenario);
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
-    async finish(made) {
+    async finish(commandRuns) {
       const unprinted = (runs: readonly RunResult[]) =>
         isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printed.has(folder));
-      for (const result of unprinted(teachingRuns(made.runs))) await printReport(result);
+      // Also show the runs that best illustrate the result, although they went as expected.
+      for (const result of unprinted(teachingRuns(commandRuns.runs))) await printReport(result);
       const isPartial =
-        made.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
+        commandRuns.shard !== undefined || (scenario.length > 0 && !scenario.includes(ALL));
       const options = {
         verbose,
         keepsOnlyFailed: folders === 'failed',
@@ -88,14 +96,18 @@ const liveReport = (
         isPartial,
         occasional,
       };
-      print(renderConclusion(made, options, terminalOptions()));
-      if (unprinted(made.runs).length > 0 && folders !== 'failed') {
+      print(renderConclusion(commandRuns, options, terminalOptions()));
+      if (unprinted(commandRuns.runs).length > 0 && folders !== 'failed') {
         print(' All reports: npx redlock-chaos report --verbose\n');
       }
     },
   };
 };
 
+/**
+ * The terminal report on standard output is printed as the runs finish. All others are written at
+ * the end.
+ */
 const isLive = ({ name, file }: RequestedReport): boolean =>
   name === 'terminal' && file === undefined;
 
@@ -109,20 +121,20 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
     printed.length === 0 || printed.some(isLive) ? liveReport(flags, options) : undefined;
   const deferredReports = reports.filter((report) => !isLive(report));
   return {
-    async ran(result, how) {
-      await live?.ran(result, how);
+    async ran(result, context) {
+      await live?.ran(result, context);
     },
-    async finish(made) {
-      await live?.finish(made);
-      await writeJobSummary(made);
-      const failures = await writeReports(deferredReports, made, flags);
+    async finish(commandRuns) {
+      await live?.finish(commandRuns);
+      await writeJobSummary(commandRuns);
+      const failures = await writeReports(deferredReports, commandRuns, flags);
       if (flags.open && process.env[WATCHED_ROUND] === undefined) await openPage(requests, say);
       return failures;
     },
-    async failed(made, error) {
+    async failed(commandRuns, error) {
       if (!(error instanceof InfrastructureError)) return;
-      await writeJobSummary({ ...made, failure: error.message });
-      await writeReports(deferredReports, { ...made, failure: error.message });
+      await writeJobSummary({ ...commandRuns, failure: error.message });
+      await writeReports(deferredReports, { ...commandRuns, failure: error.message });
     },
   };
 };

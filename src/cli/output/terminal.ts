@@ -1,4 +1,7 @@
-/** Finds out what the terminal can show, and renders the report for it. */
+/**
+ * Detects what the user's terminal can show (width, colour and Unicode), and renders the report of
+ * a single run for it.
+ */
 
 import type { RunResult } from '../../model/verdict.ts';
 import { renderTerminal } from '../../report/terminal/terminal.ts';
@@ -6,7 +9,7 @@ import type { TerminalOptions } from '../../report/text/style.ts';
 import { timelineOf } from '../../report/timeline/excerpt.ts';
 import { docsFrom } from '../../servers/runtime/package-root.ts';
 
-/** https://no-color.org; ASCII where the locale is not UTF-8. */
+/** Honours NO_COLOR (https://no-color.org), and falls back to ASCII if the locale is not UTF-8. */
 export const terminalOptions = (): TerminalOptions => {
   const locale = process.env['LC_ALL'] || process.env['LC_CTYPE'] || process.env['LANG'] || '';
   return {
@@ -18,15 +21,19 @@ export const terminalOptions = (): TerminalOptions => {
   };
 };
 
+/** The help text of `--verbose`. */
 export const VERBOSE = 'show every run, skip and check, and whole timelines';
 
 interface ReportOptions {
-  /** What the file is called, where it is not in the run's folder. */
+  /** The name to show for the history, if it is not the file in the run's folder. */
   readonly history?: string;
   readonly verbose?: boolean | undefined;
 }
 
-/** `bytes`: of its history, from the beginning. */
+/**
+ * Renders one run. `bytes` is its whole history, the file of events from which the timeline is
+ * drawn.
+ */
 export const reportOf = async (
   result: RunResult,
   bytes: AsyncIterable<Uint8Array>,

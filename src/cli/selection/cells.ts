@@ -1,4 +1,9 @@
-/** Pairs the scenarios of a command line with their locks, and plans each pair. */
+/**
+ * Turns the options of `run` into a list of cells. A cell is one scenario (a named plan of faults)
+ * on one lock, with the plan for running it: `run failover,latency --lock sentinel,redlock` has up
+ * to four. Pairs that do not fit each other are skipped or end the command, as `unfit-pairs.ts`
+ * decides.
+ */
 
 import { acceptingLosses } from '../../judge/baseline/baseline.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -26,13 +31,94 @@ import {
   type UnfitPair,
 } from './unfit-pairs.ts';
 
-/** With `all`, `--work` changes only this scenario. */
+/**
+ * When all scenarios are run, `--work` (the time that a holder keeps the lock) changes only this
+ * one.
+ */
 const WORK_SCENARIO = 'long-work';
 
-/** Runs the preflight of a custom lock, once the scenarios are known. */
+/**
+ * Runs the preflight of a user's own (custom) lock: a first run that finds its key, lease and
+ * abilities.
+ */
 export type Preflight = (scenarios: readonly Scenario[]) => Promise<LockDefinition>;
 
-/** @throws UsageError for a wrong name, if nothing can run, or if a named file cannot run */
+/** @throws UsageError if `--work` is given for an application that decides its own work */
+const checkWorkApplies = ({ work }: RunFlags, customLocks: readonly LockDefinition[]): void => {
+  const selfDriven = customLocks.find(
+    ({ customLock }) => steeringOf(customLock?.traits) !== 'orders',
+  );
+  if (work !== undefined && selfDriven) {
+    throw new UsageError(`--work has no effect on ${selfDriven.name}, which does its own work`, {
+      hint: 'Leave out --work.',
+    });
+  }
+};
+
+/** What the planning of all pairs shares. */
+interface PlanningContext {
+  readonly flags: RunFlags;
+  readonly catalogue: readonly Scenario[];
+  /** The scenarios that the user named. The others come from `all`. */
+  readonly named: readonly Scenario[];
+  /** Undefined if the user named no lock, so that each scenario runs its own locks. */
+  readonly namedLocks: readonly LockDefinition[] | undefined;
+  /** The error for each scenario whose file names unknown locks or servers. */
+  readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
+  /** The settings of the command line that replace those of the scenarios. */
+  readonly overrides: Cell['overrides'];
+  readonly seed: string;
+}
+
+/**
+ * The locks to pair the scenario with. `all` does not even list a scenario as skipped if it is
+ * about servers that a custom lock does not use.
+ */
+const locksToPair = (
+  scenario: Scenario,
+  { named, namedLocks }: PlanningContext,
+): LockDefinition[] =>
+  (namedLocks ?? locksOf(scenario).map(builtInLock)).filter(
+    (lock) =>
+      !lock.customLock ||
+      named.includes(scenario) ||
+      lock.topologies.some((kind) => scenario.stories[kind]) ||
+      asksApplication(scenario, lock),
+  );
+
+const overridesFor = (
+  scenario: Scenario,
+  { flags, catalogue, named, overrides }: PlanningContext,
+): Cell['overrides'] => {
+  const { holdTime: _, ...withoutHoldTime } = overrides;
+  const ignoresWork = (flags.scenario ?? [ALL]).includes(ALL) && scenario.name !== WORK_SCENARIO;
+  const chosen = named.includes(scenario) ? 'by-name' : 'with-all';
+  return {
+    ...(ignoresWork ? withoutHoldTime : overrides),
+    ...(catalogue.includes(scenario) && { chosen }),
+  };
+};
+
+/** Plans the scenario on the lock, or returns why they do not fit. */
+const planPair = (
+  scenario: Scenario,
+  lock: LockDefinition,
+  context: PlanningContext,
+): Cell | UnfitPair => {
+  const { flags, seed, wrongNames } = context;
+  try {
+    return cellOf(scenario, lock, { overrides: overridesFor(scenario, context), seed }, flags);
+  } catch (error) {
+    if (!(error instanceof UsageError)) throw error;
+    const fileError = error instanceof UnsupportedFaultError ? wrongNames.get(scenario) : undefined;
+    return { scenario, lock: lock.name, error, fileError };
+  }
+};
+
+/**
+ * `catalogue` holds the built-in scenarios, and `preflights` has one function for each custom lock.
+ * @throws UsageError for a wrong name, if nothing can run, or if a named file cannot run
+ */
 export const cellsOf = async (
   flags: RunFlags,
   catalogue: readonly Scenario[],
@@ -55,53 +141,19 @@ export const cellsOf = async (
   const customLocks: LockDefinition[] = [];
   for (const preflight of preflights) customLocks.push(await preflight(scenarios));
   const usersServers = usersServersIn(flags, customLocks[0]?.customLock?.source);
-  const selfDriven = customLocks.find(
-    ({ customLock }) => steeringOf(customLock?.traits) !== 'orders',
-  );
-  if (flags.work !== undefined && selfDriven) {
-    throw new UsageError(`--work has no effect on ${selfDriven.name}, which does its own work`, {
-      hint: 'Leave out --work.',
-    });
-  }
+  checkWorkApplies(flags, customLocks);
   const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);
   if (!namedLocks) {
     for (const scenario of named) checkOwnLocks(scenario, wrongNames.get(scenario));
   }
 
   const overrides = overridesOf(flags, usersServers);
-  const { holdTime: _, ...withoutHoldTime } = overrides;
-  const cells: Cell[] = [];
-  const skipped: UnfitPair[] = [];
-  for (const scenario of scenarios) {
-    // `all` does not list scenarios for servers that a custom lock does not use.
-    const isListed = (lock: LockDefinition): boolean =>
-      !lock.customLock ||
-      named.includes(scenario) ||
-      lock.topologies.some((kind) => scenario.stories[kind]) ||
-      asksApplication(scenario, lock);
-    const chosen =
-      catalogue.includes(scenario) &&
-      ({ chosen: named.includes(scenario) ? 'by-name' : 'with-all' } as const);
-    const keepsHolds = (flags.scenario ?? [ALL]).includes(ALL) && scenario.name !== WORK_SCENARIO;
-    for (const lock of (namedLocks ?? locksOf(scenario).map(builtInLock)).filter(isListed)) {
-      try {
-        cells.push(
-          cellOf(
-            scenario,
-            lock,
-            { overrides: { ...(keepsHolds ? withoutHoldTime : overrides), ...chosen }, seed },
-            flags,
-          ),
-        );
-      } catch (error) {
-        if (!(error instanceof UsageError)) throw error;
-        const fileError =
-          error instanceof UnsupportedFaultError ? wrongNames.get(scenario) : undefined;
-        skipped.push({ scenario, lock: lock.name, error, fileError });
-      }
-    }
-  }
-
+  const context = { flags, catalogue, named, namedLocks, wrongNames, overrides, seed };
+  const pairs = scenarios.flatMap((scenario) =>
+    locksToPair(scenario, context).map((lock) => planPair(scenario, lock, context)),
+  );
+  const cells = pairs.filter((pair) => 'plan' in pair);
+  const skipped = pairs.filter((pair) => 'error' in pair);
   if (cells.length === 0 && named.length === 0) {
     throw new UsageError('nothing to run: every scenario was skipped', {
       hint: skipped[0]?.error.message ?? 'Name a scenario.',
@@ -152,6 +204,9 @@ const cellOf = (
 
 const builtInLock = (name: string): LockDefinition => findByName('lock', name, LOCKS);
 
+/**
+ * The names of a scenario's own locks: the correct ones, and the broken ones that it must catch.
+ */
 const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
   ...new Set([...locks, ...broken.map(({ lock }) => lock)]),
 ];

@@ -1,4 +1,7 @@
-/** The scenarios that a command line names, except for the ones in `--skip`. */
+/**
+ * Resolves the scenario names of a command line to scenarios (named plans of faults). A name is a
+ * built-in scenario, `all`, or the path of a user's file. Those of `--skip` are left out.
+ */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -19,8 +22,9 @@ type NamingFlags = Partial<Pick<RunFlags, 'lock' | 'infra' | 'composeFile'>> & {
 };
 
 /**
- * A lock on the command line replaces the file's locks, and external servers are in no compose
- * file.
+ * The names of locks and servers against which a scenario file is checked. Locks are not checked if
+ * the command line replaces the file's locks, and servers are not checked if they are external, and
+ * so in no compose file.
  */
 export const knownNames = ({
   lock,
@@ -36,7 +40,10 @@ interface ChosenScenarios {
   readonly scenarios: readonly Scenario[];
   /** The scenarios that the user named, or whose file they named. The others come from `all`. */
   readonly named: readonly Scenario[];
-  /** For scenarios from files with wrong names of locks or servers. */
+  /**
+   * The error for each scenario whose file names unknown locks or servers. It is thrown later, and
+   * only if the names matter.
+   */
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
@@ -71,16 +78,18 @@ export const chooseScenarios = async (
 };
 
 /** One error for the mistakes of several names or files. */
-const combined = (errors: readonly UsageError[]): UsageError =>
-  (errors.length === 1 && errors[0]) ||
-  new UsageError(`${errors.length} scenarios have mistakes:`, {
+const combineErrors = (errors: readonly UsageError[]): UsageError => {
+  const [first] = errors;
+  if (first && errors.length === 1) return first;
+  return new UsageError(`${errors.length} scenarios have mistakes:`, {
     choices: errors.flatMap(({ sentence, choices }) => [
       sentence,
       ...choices.map((choice) => `  ${choice}`),
     ]),
   });
+};
 
-/** Names of the catalogue, `all` of it, and files of the user's own. */
+/** Loads the scenarios for all names. The mistakes of all names and files are reported together. */
 const findScenarios = async (
   names: readonly string[],
   catalogue: readonly Scenario[],
@@ -93,12 +102,12 @@ const findScenarios = async (
       wrongNames: undefined,
     };
   };
-  const asValue = (error: unknown): UsageError => {
+  const keepUsageError = (error: unknown): UsageError => {
     if (error instanceof UsageError) return error;
     throw error;
   };
-  const results = await Promise.all(names.map((name) => find(name).catch(asValue)));
-  const mistakes = combined(
+  const results = await Promise.all(names.map((name) => find(name).catch(keepUsageError)));
+  const mistakes = combineErrors(
     results.flatMap((result) =>
       result instanceof UsageError ? result : (result.wrongNames ?? []),
     ),

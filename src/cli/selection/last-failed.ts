@@ -1,4 +1,7 @@
-/** `--last-failed`: repeats the failed runs of the last command, with its options. */
+/**
+ * Implements `run --last-failed`, which repeats the runs that failed in the last command. That
+ * command's options and results are read from `.redlock-chaos/last.json`.
+ */
 import { UsageError } from '../../model/errors.ts';
 import { anyServerOption, type RunFlags, type ServerOption } from '../run-flags.ts';
 import { readLastCommand } from '../stored-runs/last-command.ts';
@@ -12,8 +15,8 @@ export interface NamedRun {
   readonly lock: string;
 }
 
-/** The options that choose runs, which `--last-failed` does itself. */
-const CHOOSING = [
+/** These options select runs, and so conflict with `--last-failed`. */
+const SELECTING_OPTIONS = [
   'scenario',
   'skip',
   'lock',
@@ -29,7 +32,8 @@ interface RepeatedCommand {
 }
 
 /**
- * `typed`: the options beside `--last-failed`, which win.
+ * Builds the command that repeats the failures. `typed` holds the options that were given with
+ * `--last-failed`, which override the stored ones.
  * @throws UsageError if nothing failed, or something contradicts the last command
  */
 export const repeatFailed = (
@@ -39,7 +43,7 @@ export const repeatFailed = (
   const contradiction =
     program.length > 0
       ? '--'
-      : CHOOSING.filter((name) => typed[name] !== undefined).map((name) => `--${name}`)[0];
+      : SELECTING_OPTIONS.filter((name) => typed[name] !== undefined).map((name) => `--${name}`)[0];
   if (contradiction !== undefined) {
     throw new UsageError(`--last-failed runs the scenarios and the lock of the last command`, {
       hint:
@@ -83,7 +87,10 @@ export const serverOptionOfLast = (
   return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;
 };
 
-/** @throws UsageError if one of these runs cannot be made any more */
+/**
+ * Narrows the planned pairs of a scenario and a lock (the cells) to these runs.
+ * @throws UsageError if one of these runs cannot be made any more
+ */
 export const onlyRuns = (selection: Selection, runs: readonly NamedRun[]): Selection => {
   const isRun = ({ scenario, lock }: Pair, run: NamedRun): boolean =>
     scenario.name === run.scenario && lock === run.lock;

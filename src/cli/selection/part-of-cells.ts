@@ -1,4 +1,9 @@
-/** `--shard 2/4`: the second of four parts of the requested runs. */
+/**
+ * Implements `--shard 2/4`: picks the second of four parts of the requested runs, so that several
+ * CI machines can share a command. Every machine computes the same division by itself, and `merge`
+ * combines their reports. A cell is one scenario on one lock, and `--trials n` runs each cell n
+ * times.
+ */
 import { UsageError } from '../../model/errors.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';
 import type { RunFlags } from '../run-flags.ts';
@@ -7,8 +12,11 @@ import { dependsOnTiming } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import type { Cell } from './selection.ts';
 
-/** The options that decide which runs are made, or how they end. */
-const DECIDING = [
+/**
+ * The options that affect which runs are made or how they end. Each part records them, so that
+ * `merge` can check that all parts agree.
+ */
+const DECIDING_OPTIONS = [
   'infra',
   'on',
   'seed',
@@ -32,14 +40,14 @@ const textOf = (value: unknown): string =>
 
 const decidingOptions = (flags: RunFlags): Record<string, string> =>
   Object.fromEntries(
-    DECIDING.map(
+    DECIDING_OPTIONS.map(
       (name) => [name, flags[name] === undefined ? '' : textOf(flags[name])] as const,
     ).filter(([, text]) => text !== '' && text !== '{}'),
   );
 
 /**
- * Ignores random faults: each machine may draw different ones, but all machines must divide the
- * runs in the same way.
+ * How long a run takes, and whether it needs the machine to itself. This ignores random faults,
+ * which may differ between machines, because all machines must divide the runs in the same way.
  */
 const loadOf = ({ plan: { scenario, story } }: Cell): Load => ({
   time: usualTimeOf(scenario.name),
@@ -47,7 +55,7 @@ const loadOf = ({ plan: { scenario, story } }: Cell): Load => ({
 });
 
 export interface SelectedPart {
-  /** Each with the trials that belong to the part. */
+  /** The cells to run on this machine, each with the numbers of its trials. */
   readonly cells: readonly Cell[];
   readonly shard: Shard;
 }
@@ -70,42 +78,42 @@ export const partOf = (
       },
     );
   }
-  const all = cells.flatMap((cell) =>
-    Array.from({ length: trials }, (_, at) => ({ cell, trial: at + 1 })),
+  const allTrials = cells.flatMap((cell) =>
+    Array.from({ length: trials }, (_, offset) => ({ cell, trial: offset + 1 })),
   );
-  if (all.length < total) {
+  if (allTrials.length < total) {
     throw new UsageError(
-      `--shard ${index}/${total}: that is more parts than there are runs: ${all.length}`,
+      `--shard ${index}/${total}: that is more parts than there are runs: ${allTrials.length}`,
       {
         hint: 'Use fewer parts.',
       },
     );
   }
-  const parts = shareOut(
-    all.map(({ cell }) => loadOf(cell)),
+  const shardOfTrial = shareOut(
+    allTrials.map(({ cell }) => loadOf(cell)),
     total,
   );
-  const runs = all.map(
-    ({ cell: { plan }, trial }, place): SharedRun => ({
+  const runs = allTrials.map(
+    ({ cell: { plan }, trial }, position): SharedRun => ({
       scenario: plan.scenario.name,
       lock: plan.workload.name,
       ...(trials > 1 && { trial }),
-      shard: parts[place] ?? 0,
+      shard: shardOfTrial[position] ?? 0,
     }),
   );
-  const runsOfPart = all.filter((_, place) => parts[place] === index);
+  const runsOfPart = allTrials.filter((_, position) => shardOfTrial[position] === index);
   return {
     cells: cells
       .map((cell) => ({
         ...cell,
-        trials: runsOfPart.filter((one) => one.cell === cell).map(({ trial }) => trial),
+        trials: runsOfPart.filter((run) => run.cell === cell).map(({ trial }) => trial),
       }))
       .filter((cell) => cell.trials.length > 0),
     shard: { index, total, options: decidingOptions(flags), runs },
   };
 };
 
-/** A part of a test that has only trials of the data. */
+/** The record of a part of `test` that runs no scenario, and only checks the application's data. */
 export const partWithoutRuns = (flags: RunFlags & Required<Pick<RunFlags, 'shard'>>): Shard => ({
   ...flags.shard,
   options: decidingOptions(flags),

@@ -1,4 +1,8 @@
-/** `--replay`: repeats the run in a folder. */
+/**
+ * Implements `run --replay FOLDER`, which repeats an earlier run. Every run stores a recipe in its
+ * folder: the scenario, lock, options and random seed. This file plans the same run from that
+ * recipe, and refuses options that contradict it.
+ */
 
 import { existsSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
@@ -13,16 +17,16 @@ import { overridesOf, type Selection, seedOf } from './selection.ts';
 
 /** @throws UsageError if an option contradicts the scenario, lock or seed of the run */
 const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: RunFlags): void => {
-  const options: readonly (readonly [option: string, was: string, asked: readonly string[]])[] = [
-    ['--scenario', scenario.name, flags.scenario ?? []],
-    ['--lock', lock, flags.lock ?? []],
-    ['--seed', seed, flags.seed === undefined ? [] : [flags.seed]],
+  const comparisons = [
+    { option: '--scenario', recorded: scenario.name, requested: flags.scenario ?? [] },
+    { option: '--lock', recorded: lock, requested: flags.lock ?? [] },
+    { option: '--seed', recorded: seed, requested: flags.seed === undefined ? [] : [flags.seed] },
   ];
-  for (const [option, recorded, requested] of options) {
-    const other = requested.find((name) => name !== recorded);
-    if (other !== undefined) {
+  for (const { option, recorded, requested } of comparisons) {
+    const conflicting = requested.find((name) => name !== recorded);
+    if (conflicting !== undefined) {
       throw new UsageError(
-        `${option} ${other}: ${folder} is a run with ${option} ${recorded}, and --replay runs the same again`,
+        `${option} ${conflicting}: ${folder} is a run with ${option} ${recorded}, and --replay runs the same again`,
         {
           hint: `Leave out ${option}, or --replay.`,
         },
@@ -32,7 +36,8 @@ const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: Ru
 };
 
 /**
- * Neither the address nor the variables are stored.
+ * A recipe stores neither the address of a user's own server nor the variables, so they must be
+ * given again.
  * @throws UsageError unless `--server` or `--stack` is given if, and only if, the run used such a
  *   server
  */
@@ -42,6 +47,7 @@ const checkServer = (
   flags: RunFlags,
 ): void => {
   const option = anyServerOption(flags);
+  // `other` stands for a server that the user supplied, rather than a built-in kind.
   const isNeeded = customLock?.on === 'other';
   if (isNeeded && !option) {
     if (infra === 'docker') {
@@ -66,6 +72,7 @@ const checkServer = (
 
 const LAST = 'last';
 
+/** Resolves `last` to the folder of the last run, unless a folder of that name exists. */
 export const storedRunFolder = (run: string): string =>
   run === LAST && !existsSync(LAST) ? onlyLastRun() : run;
 
@@ -92,6 +99,8 @@ export const selectReplay = (run: string, flags: RunFlags): Selection => {
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
   const { scenario, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
+  // A new `--setup` replaces the one that is stored with the lock, unless it belongs to the user's
+  // servers.
   const setup = flags.setup !== undefined &&
     (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
   const workload = workloadOfRecipe({

@@ -1,4 +1,8 @@
-/** The runs that a command line asks for. */
+/**
+ * The result of reading a command line: which scenarios will run on which locks, which pairs were
+ * skipped, and on which servers. `cells.ts` and `replay.ts` build a `Selection`, and `run` executes
+ * it.
+ */
 
 import type { UsageError } from '../../model/errors.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -11,7 +15,10 @@ import { contractIn } from '../contract-options.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
 import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 
-/** A scenario on a lock: it is run once for each trial. */
+/**
+ * One scenario (a named plan of faults) on one lock. It is run once, or with `--trials n` n times,
+ * and each repetition is called a trial.
+ */
 export interface Cell {
   /** The plan of the first trial. Each later trial gets its own, with its own seed. */
   readonly plan: RunPlan;
@@ -31,15 +38,18 @@ export const withExpectation = (cell: Cell, expect: Expectation): Cell => ({
 export interface Selection {
   readonly cells: readonly Cell[];
   readonly skipped: readonly UnfitPair[];
+  /** Decides whether a pair that turns out later not to fit is skipped, or ends the command. */
   readonly maySkip: MaySkip;
   readonly infra: Infra;
+  /** The user's own servers, or undefined if the built-in ones are started. */
   readonly usersServers: UsersServers | undefined;
   /** The compose file that replaces the built-in one. */
   readonly composeFile: string | undefined;
-  /** For scenarios from files with wrong names of locks or servers. */
+  /** The error for each scenario whose file names unknown locks or servers. */
   readonly wrongNames?: ReadonlyMap<Scenario, UsageError>;
 }
 
+/** The settings of the command line that replace those of a scenario, such as `--ttl`. */
 export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefined): Overrides => {
   const { contenders, ttl, work, expect, threshold, lockOption } = flags;
   const contract = contractIn(flags);
@@ -55,6 +65,6 @@ export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefi
   };
 };
 
-/** Each trial has a seed of its own, which `--seed` takes. */
+/** The random seed of one trial. Passing it to `--seed` repeats that trial. */
 export const seedOf = (seed: string, trial: number, trials: number): string =>
   trials === 1 ? seed : `${seed}-${trial}`;

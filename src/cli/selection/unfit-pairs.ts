@@ -1,6 +1,9 @@
 /**
- * Decides whether a scenario and a lock that cannot run together are skipped, or end the command.
- * A pair may turn out unfit when it is planned, when this machine is checked, or while it runs.
+ * Decides what happens when a scenario and a lock cannot run together, for example a Sentinel
+ * failover with a lock on etcd. Such an unfit pair is skipped if the user asked for a broad
+ * selection such as `all`. It ends the command with an error if the user asked for exactly that
+ * pair. A pair may turn out unfit when it is planned, when this machine is checked, or while it
+ * runs.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -34,7 +37,9 @@ export interface UnfitPair extends Pair {
   readonly fileError?: RedlockChaosError | undefined;
 }
 
-/** For a run that has shown that its story does not fit the lock. */
+/**
+ * The unfit pair for a run that found out, while running, that its scenario does not fit the lock.
+ */
 export const unfitPairOf = (
   cell: { readonly plan: RunPlan },
   { failure = 'refused' }: RunResult,
@@ -43,6 +48,7 @@ export const unfitPairOf = (
   error: new UsageError(failure),
 });
 
+/** The entry for the report. `asked` is the situation that the scenario would have tested. */
 export const skippedRunOf = ({
   scenario: { name, stories },
   lock,
@@ -74,13 +80,20 @@ export interface RequestedPairs {
   readonly named: readonly Scenario[];
   /** The named scenarios that come from the user's files. */
   readonly files: readonly Scenario[];
-  /** It has several scenarios or several locks, and so runs the pairs that fit. */
+  /**
+   * Whether the command has several scenarios or several locks, which means "run the pairs that
+   * fit".
+   */
   readonly isList: boolean;
   /** Without named locks, each scenario runs its own locks, and adds known-broken ones. */
   readonly namesLocks: boolean;
   readonly isOnExternalServers: boolean;
 }
 
+/**
+ * The rule for pairs that cannot be planned. A scenario from the user's own file must run on at
+ * least one lock.
+ */
 export const maySkipInPlanning =
   ({ files, isList, namesLocks, isOnExternalServers }: RequestedPairs): MaySkip =>
   ({ scenario }, hasOtherLock) => {
@@ -90,6 +103,10 @@ export const maySkipInPlanning =
     return hasOtherLock || !files.includes(scenario);
   };
 
+/**
+ * The rule for pairs that were planned, but then lack a program on this machine or are refused
+ * while running.
+ */
 export const maySkipAfterPlanning =
   ({ named, files, isList, namesLocks }: RequestedPairs): MaySkip =>
   ({ scenario, lock, error }, hasOtherLock) => {

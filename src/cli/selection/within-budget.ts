@@ -1,4 +1,8 @@
-/** `--budget 20m`: picks the most informative runs that fit into this time. */
+/**
+ * Implements `--budget 20m`: picks the most informative cells (pairs of a scenario and a lock) that
+ * fit into this time. Reports of earlier commands, given with `--earlier`, show which ones those
+ * are, so that successive nightly jobs take turns through the scenarios.
+ */
 import { UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
 import { longestHold } from '../../model/scenario.ts';
@@ -37,19 +41,19 @@ export const earlierRuns = async ({
 };
 
 /**
- * First the runs that were skipped last time, then failed ones, then runs whose verdict has changed
- * before, then the rest.
+ * The priority of a cell, where lower goes first: 0 if it was not run last time, 1 if it failed, 2
+ * if its verdict has varied, and 3 otherwise.
  */
 const rankOf = ({ plan }: Cell, earlier: readonly (readonly RunResult[])[]): number => {
-  const before = earlier.map((runs) =>
+  const runsByReport = earlier.map((runs) =>
     runs.filter(
       ({ scenario, lock }) => scenario === plan.scenario.name && lock === plan.workload.name,
     ),
   );
-  const latest = before.at(-1) ?? [];
+  const latest = runsByReport.at(-1) ?? [];
   if (latest.length === 0) return 0;
   if (latest.some((run) => testStatusOf(run) !== 'passed')) return 1;
-  return new Set(before.flat().map(({ verdict }) => verdict)).size > 1 ? 2 : 3;
+  return new Set(runsByReport.flat().map(({ verdict }) => verdict)).size > 1 ? 2 : 3;
 };
 
 interface Budget {
@@ -69,17 +73,19 @@ export const withinBudget = (
   cells: readonly Cell[],
   { budget, trials, jobs, earlier }: Budget,
 ): ReadonlySet<Cell> => {
+  // The estimated share of the budget. A run that depends on timing is made alone, and the others
+  // in parallel.
   const timeOf = ({ plan: { scenario, story } }: Cell): Millis =>
     (Math.max(usualTimeOf(scenario.name), longestHold(story)) * trials) /
     (dependsOnTiming(story) ? 1 : Math.min(jobs, cells.length));
   const chosen = new Set<Cell>();
-  let left = budget;
+  let timeLeft = budget;
   for (const cell of cells.toSorted(
-    (one, other) => rankOf(one, earlier) - rankOf(other, earlier),
+    (first, second) => rankOf(first, earlier) - rankOf(second, earlier),
   )) {
     const time = timeOf(cell);
-    if (time > left) continue;
-    left -= time;
+    if (time > timeLeft) continue;
+    timeLeft -= time;
     chosen.add(cell);
   }
   if (chosen.size > 0 || cells.length === 0) return chosen;

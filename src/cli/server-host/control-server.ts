@@ -1,6 +1,7 @@
 /**
- * Lets tests in any language ask for faults over HTTP: `POST /kill/primary`, `POST /promoted`.
- * Answers are one line of text.
+ * The HTTP server that `redlock-chaos up --on` leaves running, through which tests in any language
+ * inject faults into their servers. For example, `POST /kill/primary` kills the primary, and
+ * `POST /promoted` waits for its successor. Each answer is one line of text.
  */
 
 import { randomBytes, timingSafeEqual } from 'node:crypto';
@@ -10,7 +11,7 @@ import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts'
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { FaultRequest } from './protocol.ts';
 
-const HERE = '127.0.0.1';
+const LOOPBACK = '127.0.0.1';
 
 const decoded = (part: string): string => {
   try {
@@ -23,11 +24,11 @@ const decoded = (part: string): string => {
 };
 
 /**
- * `/latency/redis-1?latency=200`: a fault, its nodes, and its other parameters, as in a scenario
- * file.
+ * Parses a path such as `/latency/redis-1?latency=200`: the kind of fault, the servers that it
+ * hits, and its other parameters, as in a scenario file.
  */
 export const faultRequestIn = (path: string): FaultRequest => {
-  const { pathname, searchParams } = new URL(path, `http://${HERE}`);
+  const { pathname, searchParams } = new URL(path, `http://${LOOPBACK}`);
   const [kind = '', nodes] = pathname.slice(1).split('/').map(decoded);
   const selector = nodes?.includes(',') ? nodes.split(',') : nodes;
   if (kind === 'promoted') return { await: 'promotion' };
@@ -48,6 +49,7 @@ export const faultRequestIn = (path: string): FaultRequest => {
   };
 };
 
+/** Compares in constant time, so that response times do not reveal the secret. */
 const beginsWith = (path: string, secret: string): boolean => {
   const actual = Buffer.from(path).subarray(0, secret.length);
   const wanted = Buffer.from(secret);
@@ -55,8 +57,8 @@ const beginsWith = (path: string, secret: string): boolean => {
 };
 
 /**
- * Resolves to its address. Every user of this machine can reach the port, so the address ends with
- * a secret.
+ * Starts the server, and resolves to its URL. Every user of this machine can reach the port, so the
+ * URL ends with a secret.
  */
 export const startControlServer = async (
   answerTo: (request: FaultRequest) => Promise<string>,
@@ -65,7 +67,7 @@ export const startControlServer = async (
   const server = createServer(async ({ method, url = '/', headers }, response) => {
     const reply = (status: number, text: string): void =>
       void response.writeHead(status, { 'content-type': 'text/plain' }).end(`${text}\n`);
-    // A browser sends it with every POST: no web page may break servers.
+    // Browsers send `Origin` with every POST. Refusing it keeps web pages from injecting faults.
     if (headers.origin !== undefined) return reply(403, 'not for web pages');
     if (!beginsWith(url, `${secret}/`)) {
       return reply(
@@ -84,8 +86,8 @@ export const startControlServer = async (
     }
   });
   server.requestTimeout = 0;
-  server.listen(0, HERE);
+  server.listen(0, LOOPBACK);
   await once(server, 'listening');
   const address = server.address();
-  return `http://${HERE}:${typeof address === 'object' && address ? address.port : 0}${secret}`;
+  return `http://${LOOPBACK}:${typeof address === 'object' && address ? address.port : 0}${secret}`;
 };

@@ -1,6 +1,8 @@
 /**
- * Describes running servers to their clients. All addresses lead through links, so that faults
- * reach every client.
+ * Builds the description of running servers that `startServers` returns and `up --on` prints: URLs,
+ * environment variables and client options. Those lead through links, the Toxiproxy routes on which
+ * network faults act, so that faults reach every client. The cluster's word for the clients is
+ * `contenders`.
  */
 
 import type { Address, LockServers, TopologyKind } from '../../model/topology.ts';
@@ -17,7 +19,10 @@ export const toxiproxiesOf = (cluster: Cluster, { namespaces }: ClusterPlan): re
     .filter(({ links }) => links.some(({ from }) => from === 'contenders'))
     .map(({ name }) => `http://${hostAndPort(cluster.runtime.address(name, CONTROL_PORT))}`);
 
-/** For `new Redis(…)` of ioredis and `new Client(…)` of pg. */
+/**
+ * The options for `new Redis(…)` of ioredis or `new Client(…)` of pg. Undefined for other kinds of
+ * server.
+ */
 const optionsFor = (
   on: TopologyKind,
   { sentinels, group, natMap }: LockServers,
@@ -47,6 +52,7 @@ export const describeServers = (
     env,
     ...(options && { options }),
     nodes: [...cluster.nodes.values()]
+      // The ledger is a server for our own bookkeeping, and not for the user's clients.
       .filter(({ role }) => role !== 'ledger')
       .map(({ name, role }) => ({
         name,

@@ -1,6 +1,7 @@
 /**
- * Servers for tests, with the relays that their clients connect to and the faults that tests ask
- * for.
+ * Starts one set of servers for a user's own tests (`startServers`, or `up --on`), in Docker or as
+ * local processes. It also opens the relays that clients connect to, and applies the faults that
+ * the tests request. It runs inside the server host process (`main.ts`).
  */
 import { rm } from 'node:fs/promises';
 import { withoutContenders } from '../../faults/without-contenders.ts';
@@ -24,7 +25,7 @@ import { RequestedFaults } from './requested-faults.ts';
 
 export interface HostedServers extends AsyncDisposable {
   readonly description: ServersDescription;
-  /** Resolves when it has taken effect, to what shows it. */
+  /** Injects, heals or awaits something. Resolves once that has happened, to a line of evidence. */
   apply(request: FaultRequest): Promise<string>;
 }
 
@@ -33,12 +34,16 @@ export interface HostContext {
   readonly signal: AbortSignal;
 }
 
+/** A temporary folder for files that clients need. It is removed on disposal. */
 const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly path: string } => {
   const path = makeTempFolder(project, { kept });
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
 };
 
-/** @throws UsageError or InfrastructureError; then nothing is left */
+/**
+ * `open` registers each resource, and `close` disposes of them all.
+ * @throws UsageError or InfrastructureError, after removing whatever was already started
+ */
 export const startHostedServers = (
   { on, infra, stays, composeFile, publishAddress }: StartRequest['start'],
   { say, signal }: HostContext,
@@ -48,7 +53,8 @@ export const startHostedServers = (
     if (!clients) throw new UsageError(`there are no clients for ${ARRANGEMENTS[on]?.words ?? on}`);
     const compose = readComposeFile(composeFile ?? composePath());
     const mode = await chooseMode(infra, { say, signal, publishAddress, composeFile });
-    void cleanUp(mode).catch(() => {}); // what killed tests have left
+    // Remove the leftovers of killed tests in the background.
+    void cleanUp(mode).catch(() => {});
     await checkMode(mode, { topology: on, counters: false, compose, say, signal });
     const plan = planCluster(compose, { topologies: [on], apart: [] });
     const runtime = open(

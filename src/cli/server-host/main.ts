@@ -1,6 +1,7 @@
 /**
- * A process that keeps servers for tests: for `startServers` until its test is over, and for `up`
- * until `down`.
+ * The entry point of the server host: a child process that owns the servers of a user's own tests,
+ * and answers the requests of `protocol.ts`. For `startServers` it lives until the test is over.
+ * For `up --on` it outlives its parent, and takes faults over HTTP until `redlock-chaos down`.
  */
 
 import { InterruptedError, UsageError } from '../../model/errors.ts';
@@ -14,7 +15,7 @@ const shutdown = new AbortController();
 let starting: Promise<HostedServers> | undefined;
 /** Removes the servers if this process is killed. */
 let watchdog: Disposable | undefined;
-/** The servers stay when the process that asked for them ends. */
+/** Whether the servers outlive the parent process. */
 let stays = false;
 
 const start = async (request: StartRequest['start']): Promise<ServersDescription> => {
@@ -32,7 +33,7 @@ const start = async (request: StartRequest['start']): Promise<ServersDescription
   };
 };
 
-const end = async (): Promise<void> => {
+const shutDown = async (): Promise<void> => {
   // Ctrl-C in a terminal comes twice: as a signal, and as the end of the parent.
   if (shutdown.signal.aborted) return;
   shutdown.abort(new InterruptedError('SIGTERM'));
@@ -48,6 +49,8 @@ answerCalls(async (request: HostRequest) => {
   return (await starting).apply(request);
 });
 process.once('disconnect', () => {
-  if (!stays) void end();
+  if (!stays) void shutDown();
 });
-for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) process.on(signal, () => void end());
+for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM'] as const) {
+  process.on(signal, () => void shutDown());
+}

@@ -1,6 +1,8 @@
 /**
- * What can be asked of the process that keeps servers for tests, and its description of them, as
- * `up --json` prints it.
+ * The messages between the server host, a child process that owns the servers of a user's own
+ * tests, and its parent (`startServers` or `up --on`). The parent sends one `StartRequest`, gets a
+ * `ServersDescription` back, and may then send `FaultRequest`s. `up --json` prints that
+ * description.
  */
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { NodeRole, TopologyKind } from '../../model/topology.ts';
@@ -9,14 +11,14 @@ export interface StartRequest {
   readonly start: {
     readonly on: TopologyKind;
     readonly infra: 'auto' | 'docker' | 'local';
-    /** The servers stay until `redlock-chaos down`, also after the process that asked for them. */
+    /** Whether the servers outlive the parent process, until `redlock-chaos down`. */
     readonly stays: boolean;
     readonly composeFile?: string;
     readonly publishAddress?: string;
   };
 }
 
-/** Each is answered when it has taken effect, with what shows it. */
+/** Each request is answered once it has taken effect, with a line of evidence. */
 export type FaultRequest =
   | { readonly inject: FaultSpec }
   | { readonly restart: NodeSelector }
@@ -26,7 +28,7 @@ export type FaultRequest =
 export type HostRequest = StartRequest | FaultRequest;
 
 export interface ServersDescription {
-  /** For `redlock-chaos down`. */
+  /** The name to pass to `redlock-chaos down`. */
   readonly name: string;
   readonly on: TopologyKind;
   readonly infra: 'docker' | 'local';
@@ -35,16 +37,16 @@ export interface ServersDescription {
    * current primary.
    */
   readonly url: string;
-  /** Each server that keeps data. */
+  /** The URL of each server that stores data. */
   readonly urls: readonly string[];
-  /** The same as environment variables, as programs expect them. */
+  /** The addresses as environment variables, such as `REDIS_URL`. */
   readonly env: Readonly<Record<string, string>>;
-  /** What the usual client for Node.js takes, where that is an object. */
+  /** The options object for the usual Node.js client, if it takes one. */
   readonly options?: object;
   readonly nodes: readonly {
     readonly name: string;
     readonly role: NodeRole;
-    /** The server itself, past Toxiproxy: no fault of a link shows here. */
+    /** The direct address. It bypasses Toxiproxy, so network faults do not affect it. */
     readonly address: string;
   }[];
   /** The control addresses of the Toxiproxies between clients and servers. */

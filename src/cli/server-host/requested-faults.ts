@@ -1,6 +1,8 @@
 /**
- * Faults that a test asks for, one by one, on the servers that it uses. Each is proved before the
- * test goes on.
+ * Injects and heals the faults that a user's own test requests, such as `servers.kill('primary')`.
+ * Every fault is proved: we check that it really took effect before the test goes on, and answer
+ * with that evidence. An `AimedFault` is a fault whose selector (`primary`) has been resolved to
+ * actual servers.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';
@@ -11,26 +13,29 @@ import { InfrastructureError, TooLateError, UsageError } from '../../model/error
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
-/** A fault may need more (`healLimit`). */
+/** How long healing may take, unless the fault's own `healLimit` is longer. */
 const HEAL_LIMIT: Millis = 15_000;
-/** Other servers need 2 to 4 s, and a busy machine more. */
+/**
+ * How long to wait for a new primary. It is generous: most servers need 2 to 4 s, and more on a
+ * busy machine.
+ */
 const PROMOTION_LIMIT: Millis = 50_000;
 
 export class RequestedFaults {
   readonly #context: FaultContext;
   /** The faults that are not healed yet, in the order of their injection. */
   readonly #active: AimedFault[] = [];
-  /** The primary that the latest fault met: another one takes its place. */
+  /** The primary that a fault hit most recently. `promoted` waits for a different one. */
   #formerPrimary: string | undefined;
 
-  /** `primary`: that of the start. */
+  /** `primary` is the name of the initial primary, if these servers have one. */
   constructor(context: FaultContext, primary: string | undefined) {
     this.#context = context;
     this.#formerPrimary = primary;
   }
 
   /**
-   * Resolves when the fault has taken effect, to what shows it.
+   * Resolves once the fault has taken effect, to the evidence for that.
    * @throws UsageError for a fault that is not possible here, InfrastructureError if it had no
    *   effect
    */
@@ -78,28 +83,29 @@ export class RequestedFaults {
   }
 
   /**
-   * Resolves to the server that has taken the place of the primary, or leader, since the latest
-   * fault that met it.
+   * Waits until another server has replaced the primary (or leader) that the latest fault hit, and
+   * resolves to its name.
    */
   async promoted(): Promise<string> {
     const succession = successionOf(this.#context);
-    const next = async (): Promise<string | undefined> => {
+    const newPrimary = async (): Promise<string | undefined> => {
       const primary = await succession.primary();
       return primary === this.#formerPrimary ? undefined : primary;
     };
     try {
-      return await until(PROMOTION_LIMIT, 'promotion', next, this.#context.signal);
+      return await until(PROMOTION_LIMIT, 'promotion', newPrimary, this.#context.signal);
     } catch (cause) {
       if (!(cause instanceof TooLateError)) throw cause;
-      const now = (await succession.primary()) ?? 'none';
+      const currentPrimary = (await succession.primary()) ?? 'none';
       const why = await succession.whyNoPromotion();
       throw new TooLateError(
-        `nothing took the place of the ${succession.title} within ${PROMOTION_LIMIT / 1_000} s: it is ${now}${why}`,
+        `nothing took the place of the ${succession.title} within ${PROMOTION_LIMIT / 1_000} s: it is ${currentPrimary}${why}`,
       );
     }
   }
 }
 
+/** Resolves to the proof's evidence, or throws if the action had no effect. */
 const provedBy = async (words: string, proof: Promise<Proof>): Promise<string> => {
   const { proved, detail } = await proof;
   if (!proved) throw new InfrastructureError(`${words} had no effect: ${detail}`);

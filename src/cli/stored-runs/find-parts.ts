@@ -1,6 +1,8 @@
 /**
- * Finds the reports of a sharded command, and the folders of its runs, anywhere below the given
- * paths.
+ * Finds the input of `redlock-chaos merge`. A command that `--shard` split over several machines
+ * leaves one JSON report on each, called a part. CI systems download them into arbitrary folders,
+ * so this searches everything below the given paths, for the parts and for the folders of their
+ * runs.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -14,29 +16,32 @@ interface FoundParts {
   readonly troubles: readonly string[];
 }
 
+/** What a search has found: JSON files and run folders. */
 interface Tree {
   readonly files: string[];
   /** The folders of runs, by their names. */
   readonly runs: Map<string, string>;
 }
 
-const search = (folder: string, tree: Tree): void => {
+const collectInto = (folder: string, tree: Tree): void => {
   if (existsSync(join(folder, 'history.jsonl'))) {
     tree.runs.set(basename(folder), folder);
     return;
   }
-  for (const entry of readdirSync(folder, { withFileTypes: true }).toSorted((one, other) =>
-    one.name.localeCompare(other.name),
+  for (const entry of readdirSync(folder, { withFileTypes: true }).toSorted((first, second) =>
+    first.name.localeCompare(second.name),
   )) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) search(path, tree);
+    if (entry.isDirectory()) collectInto(path, tree);
     else if (entry.name.endsWith('.json')) tree.files.push(path);
   }
 };
 
 /**
- * Undefined for a JSON file of something else, unless the user named it.
- * @throws UsageError
+ * Reads a part. Returns undefined for a report that is not from `--shard`, and for an unrelated
+ * JSON file.
+ * @throws UsageError if the file is unreadable, or is not a valid report although it looks like a
+ *   part or the user named it
  */
 const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | undefined> => {
   const content = readJson(file);
@@ -49,13 +54,16 @@ const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | un
 const treeOf = (paths: readonly string[]): Tree => {
   const tree: Tree = { files: [], runs: new Map() };
   for (const path of paths) {
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) search(path, tree);
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) collectInto(path, tree);
     else tree.files.push(path);
   }
   return tree;
 };
 
-/** The readable JSON documents of one sort, by their files. */
+/**
+ * The JSON documents below the paths that `isWanted` accepts, by file name. Unreadable files are
+ * ignored.
+ */
 export const findDocuments = (
   paths: readonly string[],
   isWanted: (document: unknown) => boolean,
@@ -90,12 +98,14 @@ export const findParts = async (paths: readonly string[]): Promise<FoundParts> =
       troubles.push(error.sentence.replace(/\.?$/, '.'));
     }
   }
-  const moved = parts.map((part) => ({
+  // The reports name the folders of the machine that made them. Point them to the copies found
+  // here.
+  const relocatedParts = parts.map((part) => ({
     ...part,
     runs: part.runs.map((run) => ({
       ...run,
       folder: tree.runs.get(basename(run.folder)) ?? run.folder,
     })),
   }));
-  return { parts: moved, troubles };
+  return { parts: relocatedParts, troubles };
 };

@@ -1,4 +1,8 @@
-/** Builds the result of a run from its history alone. */
+/**
+ * Builds a run's result from the judgement of its history (the file with all of its events), for
+ * cases without a `result.json`. Facts that the history lacks, such as timings of phases and image
+ * names, stay empty.
+ */
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import type { Judged } from '../../judge/check-history.ts';
@@ -7,8 +11,8 @@ import { judgedOutcome } from '../../run/conductor/outcome.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 
 /**
- * Contains no current time, so that the same history always gives the same result. `path`: the
- * history or its folder.
+ * The result contains no current time, so the same history always gives the same result. `begin` is
+ * the history's first event. `path` is the history or its folder, or undefined for standard input.
  */
 export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined): RunResult => ({
   scenario: begin?.scenario ?? '',

@@ -1,6 +1,7 @@
 /**
- * `.redlock-chaos/last.json`: the last command that made runs, so that it can be reported and
- * repeated without naming a folder.
+ * Writes and reads `.redlock-chaos/last.json`, which records the options and runs of the last
+ * command. It lets `report`, `check`, `--replay last` and `--last-failed` work without the user
+ * naming a folder.
  */
 
 import { existsSync } from 'node:fs';
@@ -19,14 +20,14 @@ import { readJson } from './read-document.ts';
 
 const FILE = 'last.json';
 
-/** Missing fields: the file names only runs. */
+/** Most fields have defaults, so that a file that only lists runs is valid too. */
 const schema = z.object({
   /** The program of a custom lock. */
   command: z.array(z.string()).default([]),
   options: z.record(z.string(), z.unknown()).default({}),
   /** The names of the variables that the lock got. Their values may be secret. */
   env: z.array(z.string()).default([]),
-  /** `folder`: its name. */
+  /** `folder` is the name of the run's folder in `.redlock-chaos/`. */
   runs: z.array(
     z.object({
       folder: z.string(),
@@ -50,10 +51,11 @@ export interface LastCommand extends Omit<z.output<typeof schema>, 'options'> {
 }
 
 /**
- * Not stored: addresses with their passwords, the consent to write to them, and what chose some of
- * the runs or accepted their failures.
+ * The options to store. Left out are addresses and variables (they may contain passwords), the
+ * consent to write to the user's servers, and the options that chose a subset of the runs or
+ * accepted their failures.
  */
-const repeatable = ({
+const storableOptions = ({
   nodes: _nodes,
   env: _env,
   yes: _yes,
@@ -86,11 +88,13 @@ export const writeLastCommand = (
   const [first] = runs;
   if (!first) return;
   const folderOf = (run: RunResult): string => basename(run.folder);
-  // The folder of a replay has the seed. `last` would mean another run by now.
-  const again = flags.replay === undefined ? { seed } : { replay: join(RUNS, folderOf(first)) };
+  // For a replay, store the new run's folder, which has the seed. The typed value may be `last`,
+  // which will mean another run next time.
+  const repeatOptions =
+    flags.replay === undefined ? { seed } : { replay: join(RUNS, folderOf(first)) };
   const content = {
     command,
-    options: { ...repeatable(flags), ...again },
+    options: { ...storableOptions(flags), ...repeatOptions },
     env: Object.keys(flags.env ?? {}),
     runs: runs.map((run) => ({
       scenario: run.scenario,
@@ -129,7 +133,10 @@ export const readLastCommand = (): LastCommand => {
 
 interface LastRuns {
   readonly folders: readonly string[];
-  /** How many more there were, whose folders are gone, as with `--folders failed`. */
+  /**
+   * How many more runs there were whose folders are gone, for example because of
+   * `--folders failed`.
+   */
   readonly removed: number;
 }
 
@@ -146,7 +153,7 @@ export const lastRuns = (): LastRuns => {
 };
 
 /**
- * The run of the last command.
+ * The folder of the last command's only run.
  * @throws UsageError that lists them, if there are several
  */
 export const onlyLastRun = (): string => {

@@ -1,4 +1,7 @@
-/** Reads a JSON report. */
+/**
+ * Reads JSON files, and validates those that should be reports of `--report json`. The errors say
+ * what is wrong with the file, for example that it is empty or cut off.
+ */
 import { messageOf, UsageError, unreadable } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import type { JsonDocument } from '../../report/formats/json.ts';
@@ -24,7 +27,7 @@ export const readJson = (file: string): unknown => {
 };
 
 /**
- * `content`: what the file holds.
+ * Validates `content`, the parsed JSON of `file`, as a report of runs.
  * @throws UsageError naming the file and what is wrong in it.
  */
 export const asDocument = async (content: unknown, file: string): Promise<JsonDocument> => {

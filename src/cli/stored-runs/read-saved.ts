@@ -1,4 +1,7 @@
-/** Reads a text file in any common encoding. */
+/**
+ * Reads a text file that a user may have saved or edited, such as a configuration or a report, in
+ * any common encoding. A failure becomes a short error that names the file.
+ */
 import { readFileSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { decodeText } from '../../model/text-encoding.ts';

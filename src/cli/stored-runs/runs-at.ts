@@ -1,4 +1,7 @@
-/** The runs of a JSON report, of a run's folder, or of a folder of them. */
+/**
+ * Loads the results of earlier runs, for `diff` and `--earlier`. The path may be a JSON report, the
+ * folder of one run, or a folder of such folders.
+ */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
@@ -22,7 +25,7 @@ const runFoldersIn = (folder: string): string[] => {
 
 export interface StoredRuns {
   readonly runs: readonly RunResult[];
-  /** Why others are missing. */
+  /** The error that ended the command early, if some of its runs are missing. */
   readonly failure?: string;
 }
 
@@ -38,11 +41,12 @@ export const runsAt = async (path: string): Promise<StoredRuns> => {
     });
   }
   const runs = await Promise.all(folders.map(storedRun));
-  // A run that was repeated counts once: by the result that has its tries.
-  const repeated = new Set(
+  // An inconclusive run may have been retried. The last result lists all tries, so drop the folders
+  // of the earlier ones.
+  const supersededFolders = new Set(
     runs.flatMap(({ folder, tries = [] }) =>
-      tries.map((one) => basename(one.folder)).filter((name) => name !== basename(folder)),
+      tries.map((attempt) => basename(attempt.folder)).filter((name) => name !== basename(folder)),
     ),
   );
-  return { runs: runs.filter(({ folder }) => !repeated.has(basename(folder))) };
+  return { runs: runs.filter(({ folder }) => !supersededFolders.has(basename(folder))) };
 };

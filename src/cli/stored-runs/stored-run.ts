@@ -1,4 +1,7 @@
-/** Reads a run back from its folder. */
+/**
+ * Reads the result of a finished run from its folder in `.redlock-chaos/`. The folder has
+ * `result.json`, and `history.jsonl` with all events of the run.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkHistory } from '../../judge/check-history.ts';
@@ -34,6 +37,6 @@ export const storedRun = async (folder: string): Promise<RunResult> => {
       hint: `Judge its history again: redlock-chaos check ${folder}.`,
     });
   }
-  // It may have been moved since, or come from another machine.
+  // Replace the stored path: the folder may have been moved, or come from another machine.
   return { ...(content as RunResult), folder };
 };

@@ -1,4 +1,7 @@
-/** What `--watch` runs next. */
+/**
+ * Decides what the next round of `run --watch` runs: everything, or only what failed. A round is
+ * one execution of the command.
+ */
 import { EXIT } from '../../model/errors.ts';
 
 /** `failed`: only what did not come out as expected. */
@@ -7,28 +10,33 @@ export type RerunScope = 'all' | 'failed';
 interface Round {
   readonly scope: RerunScope;
   readonly exitCode: number;
-  /** Its runs. */
+  /** The runs that the round made. */
   readonly runs: readonly { readonly passed: boolean }[];
 }
 
 export interface NextRound {
   readonly scope: RerunScope;
-  /** No change is waited for. */
+  /** Whether the round starts without waiting for a file to change. */
   readonly atOnce: boolean;
 }
 
 /**
- * What failed goes first. Once it passes, the rest follows at once. So it does if nothing that
- * failed could be run: a change may have come when the round before had passed, and was only
+ * After failures, only the failed runs are repeated. Once they pass, everything is run at once.
+ *
+ * The same happens if a round of failed runs ends with a usage error, because it found nothing to
+ * repeat. That occurs when a change interrupted a round that had already passed, and was only
  * writing its reports.
  */
 export const nextScope = ({ scope, exitCode, runs }: Round): NextRound => {
-  const isJudged = [EXIT.asExpected, EXIT.violated, EXIT.unavailable, EXIT.inconclusive].some(
+  const hasVerdict = [EXIT.asExpected, EXIT.violated, EXIT.unavailable, EXIT.inconclusive].some(
     (code) => code === exitCode,
   );
-  const failed = runs.filter(({ passed }) => !passed).length;
-  if (!isJudged || failed === 0) {
-    return { scope: 'all', atOnce: scope === 'failed' && (isJudged || exitCode === EXIT.usage) };
+  const failedCount = runs.filter(({ passed }) => !passed).length;
+  if (!hasVerdict || failedCount === 0) {
+    return { scope: 'all', atOnce: scope === 'failed' && (hasVerdict || exitCode === EXIT.usage) };
   }
-  return { scope: scope === 'failed' || failed < runs.length ? 'failed' : 'all', atOnce: false };
+  return {
+    scope: scope === 'failed' || failedCount < runs.length ? 'failed' : 'all',
+    atOnce: false,
+  };
 };

@@ -1,4 +1,9 @@
-/** `run --watch`: runs the command again whenever the lock changes. */
+/**
+ * Implements `run --watch`: runs the command again whenever a file of the lock changes. Each
+ * execution, called a round, is a child process. A change or a key interrupts the current round:
+ * Enter runs everything again, and `q` quits. `next-scope.ts` decides whether a round repeats only
+ * the failed runs.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { relative } from 'node:path';
 import { EXIT, InterruptedError, messageOf, UsageError } from '../../model/errors.ts';
@@ -10,21 +15,24 @@ import { readLastCommand } from '../stored-runs/last-command.ts';
 import { type NextRound, nextScope, type RerunScope } from './next-scope.ts';
 import { filesToWatch, isConfiguration, watchFiles } from './watched-files.ts';
 
-/** What the user or a changed file asks for. */
+/** What should happen next: rerun because a file `changed`, rerun `all`, or `end` the watch. */
 type Request = 'changed' | 'all' | 'end';
-const STRENGTH: readonly Request[] = ['changed', 'all', 'end'];
+/** A later request in this list overrides an earlier one. */
+const BY_PRIORITY: readonly Request[] = ['changed', 'all', 'end'];
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
 
 interface WatchedCommand {
-  /** With the configuration. */
+  /** The options, including those of the configuration file. */
   readonly flags: Partial<RunFlags>;
   /** The program of a custom lock. */
   readonly command: readonly string[];
-  /** The words behind `run` as they were typed, without `--watch`. */
+  /** The arguments after `run` as they were typed, without `--watch`. */
   readonly typed: readonly string[];
-  /** What `--last-failed` does not know from the last command. */
+  /**
+   * The options that are not stored with a command, and so must be passed to `--last-failed` again.
+   */
   readonly unstored: Pick<RunFlags, 'env' | 'nodes' | 'yes'>;
 }
 
@@ -36,7 +44,10 @@ const KEYS: Readonly<Record<string, Request>> = {
   '\n': 'all',
 };
 
-/** A variable of our own environment is passed on by its name alone. */
+/**
+ * Turns those options back into arguments. A variable of our own environment is passed by its name
+ * alone.
+ */
 const unstoredWords = ({ env = {}, nodes, yes }: WatchedCommand['unstored']): string[] => [
   ...Object.entries(env).flatMap(([name, value]) => [
     '--env',
@@ -53,7 +64,7 @@ interface Round {
 
 /** The exit code for a round that a signal ended before it could set its own. */
 const exitCodeOf = (signal: NodeJS.Signals | null): number => {
-  const known = SIGNALS.find((one) => one === signal);
+  const known = SIGNALS.find((candidate) => candidate === signal);
   return known ? new InterruptedError(known).exitCode : EXIT.infrastructure;
 };
 
@@ -78,17 +89,20 @@ const hasRuns = (exitCode: number): boolean =>
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
-/** Keeps what was asked for until it is taken. Of several requests, the strongest counts. */
+/**
+ * Holds the pending request until it is taken. Of several requests, the one with the highest
+ * priority wins.
+ */
 class Requests {
   #request: Request | undefined;
   #notify = (): void => {};
-  /** What stops the round that is under way. */
+  /** The signal to send to the current round when it is interrupted. */
   signal: Signal = 'SIGINT';
 
   readonly add = (request: Request): void => {
     if (
       this.#request === undefined ||
-      STRENGTH.indexOf(request) > STRENGTH.indexOf(this.#request)
+      BY_PRIORITY.indexOf(request) > BY_PRIORITY.indexOf(this.#request)
     ) {
       this.#request = request;
     }
@@ -138,7 +152,8 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
   const requests = new Requests();
   const onChange = (changed: readonly string[]): void => {
     say(`${relative('.', changed[0] ?? '')} has changed.`);
-    // What failed would be repeated with the options of the last command.
+    // A changed configuration needs a full round, because `--last-failed` would reuse the old
+    // options.
     requests.add(changed.some(isConfiguration) ? 'all' : 'changed');
   };
   const onKey = (key: Buffer): void => {
@@ -164,26 +179,40 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
   }
 };
 
+/** Runs one round until it ends, or until a request interrupts it. */
+const runRound = async (
+  scope: RerunScope,
+  watched: WatchedCommand,
+  requests: Requests,
+): Promise<{ readonly exitCode: number; readonly isInterrupted: boolean }> => {
+  const round = startRound(scope, watched);
+  await Promise.race([requests.arrived(), round.exitCode]);
+  const isInterrupted = !requests.isEmpty;
+  // If the round went on, some of its processes would run the old lock, and others the new one.
+  if (isInterrupted) round.process.kill(requests.signal);
+  return { exitCode: await round.exitCode, isInterrupted };
+};
+
+/** Announces the next round and, unless that starts at once, waits for a request. */
+const waitForNextRound = async ({ atOnce }: NextRound, requests: Requests): Promise<void> => {
+  say(atOnce ? 'Now all of it:' : 'Waiting for a change. Enter runs all again, q ends.');
+  if (!atOnce) await requests.arrived();
+};
+
 const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<number> => {
   let scope: RerunScope = 'all';
-  let { open: mustOpen = false } = watched.flags;
+  let mustOpenPage = watched.flags.open === true;
   for (;;) {
-    const round = startRound(scope, watched);
-    await Promise.race([requests.arrived(), round.exitCode]);
-    const isInterrupted = !requests.isEmpty;
-    // Some contenders would run the old lock, and others the new one.
-    if (isInterrupted) round.process.kill(requests.signal);
-    const exitCode = await round.exitCode;
+    const { exitCode, isInterrupted } = await runRound(scope, watched, requests);
+    if (mustOpenPage && !isInterrupted && hasRuns(exitCode)) {
+      await openPage(withPage(watched.flags.report ?? [], true), say);
+      mustOpenPage = false;
+    }
     if (!isInterrupted) {
-      if (mustOpen && hasRuns(exitCode)) {
-        await openPage(withPage(watched.flags.report ?? [], true), say);
-        mustOpen = false;
-      }
       const next = afterRound(scope, exitCode);
       scope = next.scope;
-      say(next.atOnce ? 'Now all of it:' : 'Waiting for a change. Enter runs all again, q ends.');
+      await waitForNextRound(next, requests);
       if (next.atOnce) continue;
-      await requests.arrived();
     }
     const request = requests.take();
     if (request === 'end') return exitCode;

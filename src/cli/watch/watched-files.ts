@@ -1,4 +1,8 @@
-/** `--watch` watches the files on the command line, and nearby files in the same languages. */
+/**
+ * Chooses and watches the files for `run --watch`: those that the command line names, and nearby
+ * source files in the same language. For `-- python worker.py`, that is every `.py` file below the
+ * working folder, and the configuration.
+ */
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, extname, relative, resolve } from 'node:path';
 import { watch } from 'chokidar';
@@ -8,66 +12,70 @@ import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
 import { isModule } from '../options.ts';
 import type { RunFlags } from '../run-flags.ts';
 
-/** They import each other. */
+/** These count as one language, because such files import each other. */
 const JAVASCRIPT = ['.js', '.mjs', '.cjs', '.ts', '.mts', '.cts', '.jsx', '.tsx'];
 
-/**
- * The languages that locks are written in, and what their compilers make for `java -jar` and
- * `dotnet`.
- */
-const SOURCES = [
+/** The extensions of source files, and of the compiled files that `java -jar` and `dotnet` run. */
+const SOURCE_EXTENSIONS = [
   ...JAVASCRIPT,
-  ...[
-    '.py',
-    '.rb',
-    '.php',
-    '.pl',
-    '.lua',
-    '.sh',
-    '.go',
-    '.rs',
-    '.c',
-    '.h',
-    '.cc',
-    '.cpp',
-    '.hpp',
-    '.cs',
-    '.fs',
-    '.swift',
-  ],
-  ...['.java', '.kt', '.scala', '.groovy', '.clj', '.ex', '.exs', '.erl', '.jar', '.dll'],
+  '.py',
+  '.rb',
+  '.php',
+  '.pl',
+  '.lua',
+  '.sh',
+  '.go',
+  '.rs',
+  '.c',
+  '.h',
+  '.cc',
+  '.cpp',
+  '.hpp',
+  '.cs',
+  '.fs',
+  '.swift',
+  '.java',
+  '.kt',
+  '.scala',
+  '.groovy',
+  '.clj',
+  '.ex',
+  '.exs',
+  '.erl',
+  '.jar',
+  '.dll',
 ];
 
-/** Others are folders, which programs make and remove as they run. */
-const CHANGES_OF_FILES: readonly string[] = ['add', 'change', 'unlink'];
+/** The other events are about folders, which programs create and remove as they run. */
+const FILE_EVENTS: readonly string[] = ['add', 'change', 'unlink'];
 
-/**
- * What others have written, or programs have made of the sources. Folders that begin with a dot are
- * left out too.
- */
-const FOREIGN_FOLDERS = ['node_modules', 'vendor', 'venv', '__pycache__', 'target'];
+/** Folders of dependencies and build output. Folders that begin with a dot are ignored too. */
+const IGNORED_FOLDERS = ['node_modules', 'vendor', 'venv', '__pycache__', 'target'];
 
 export interface WatchedFiles {
-  /** A change of these counts, whatever they are. */
+  /** Files that are watched whatever their extension. */
   readonly named: readonly string[];
-  /** The folders with the files around them. */
+  /** Folders that are watched recursively. */
   readonly folders: readonly string[];
-  /** The endings that count there. So what a program writes, such as its log, starts no run. */
+  /**
+   * The extensions that count in those folders. Other files, such as a program's log, start no run.
+   */
   readonly endings: readonly string[];
 }
 
 export const isConfiguration = (file: string): boolean =>
   CONFIGURATION_FILES.includes(basename(file));
 
-const isSource = (file: string): boolean => SOURCES.includes(extname(file));
+const isSource = (file: string): boolean => SOURCE_EXTENSIONS.includes(extname(file));
 
 const isFile = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /**
- * `cwd`: the whole tree below it is watched, unless the source lies elsewhere. Of the command's
- * files only the program or script counts, since the others may be written by it, such as its log.
- * `python -m shop.worker` and `go run .` name no source: any may belong to them.
+ * The whole tree below `cwd` is watched. For a source file outside it, that file's folder is
+ * watched instead. Of the files in `command`, only the program or script counts, because the
+ * program may write the others. Commands such as `python -m shop.worker` and `go run .` name no
+ * source file, so all languages count for them.
  */
 export const filesToWatch = (
   { lock = [], scenario = [] }: Pick<RunFlags, 'lock' | 'scenario'>,
@@ -76,23 +84,26 @@ export const filesToWatch = (
 ): WatchedFiles => {
   const filesIn = (words: readonly string[]): string[] =>
     words.map((word) => resolve(cwd, word)).filter(isFile);
-  const ofCommand = filesIn(command);
-  const script = ofCommand.find(isSource);
-  const program = script ?? ofCommand.find((file) => extname(file) === '');
-  const ofLock = [...(program === undefined ? [] : [program]), ...filesIn(lock.filter(isModule))];
-  const others = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES]
+  const commandFiles = filesIn(command);
+  const script = commandFiles.find(isSource);
+  const program = script ?? commandFiles.find((file) => extname(file) === '');
+  const lockFiles = [
+    ...(program === undefined ? [] : [program]),
+    ...filesIn(lock.filter(isModule)),
+  ];
+  const settingsFiles = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES]
     .map((file) => resolve(cwd, file))
     .filter(existsSync);
-  const sources = ofLock.filter(isSource);
+  const sources = lockFiles.filter(isSource);
   const namesNoSource = command.length > 0 && script === undefined;
-  const endings = new Set(namesNoSource ? SOURCES : sources.map((file) => extname(file)));
+  const endings = new Set(namesNoSource ? SOURCE_EXTENSIONS : sources.map((file) => extname(file)));
   if (JAVASCRIPT.some((ending) => endings.has(ending))) {
     for (const ending of JAVASCRIPT) endings.add(ending);
   }
   const folderOf = (file: string): string =>
     relative(cwd, file).startsWith('..') ? dirname(file) : cwd;
   const folders = new Set([...(namesNoSource ? [cwd] : []), ...sources.map(folderOf)]);
-  return { named: [...ofLock, ...others], folders: [...folders], endings: [...endings] };
+  return { named: [...lockFiles, ...settingsFiles], folders: [...folders], endings: [...endings] };
 };
 
 interface FileWatcher extends AsyncDisposable {
@@ -100,12 +111,16 @@ interface FileWatcher extends AsyncDisposable {
   readonly ready: Promise<void>;
 }
 
-/** Editors write several files at once, or one in steps. */
-const QUIET: Millis = 100;
+/**
+ * How long to wait for more changes, because editors write several files at once, or one file in
+ * steps.
+ */
+const DEBOUNCE: Millis = 100;
 
 /**
- * `onChange` gets the files that changed together, in their order.
- * @returns what ends it
+ * Watches until the result is disposed of. `onChange` gets the files that changed together, in
+ * order.
+ * @returns the watcher
  */
 export const watchFiles = (
   { named, folders, endings }: WatchedFiles,
@@ -116,20 +131,20 @@ export const watchFiles = (
     if (named.includes(path) || folders.includes(path)) return false;
     if (stats?.isFile()) return !endings.includes(extname(path));
     const name = basename(path);
-    return name.startsWith('.') || FOREIGN_FOLDERS.includes(name);
+    return name.startsWith('.') || IGNORED_FOLDERS.includes(name);
   };
   const watcher = watch([...folders, ...named], { ignored: isIgnored, ignoreInitial: true });
   let changed: string[] = [];
   let timer: NodeJS.Timeout | undefined;
   watcher.on('all', (event, path) => {
-    if (!CHANGES_OF_FILES.includes(event)) return;
+    if (!FILE_EVENTS.includes(event)) return;
     changed.push(path);
     clearTimeout(timer);
     timer = setTimeout(() => {
       const files = changed;
       changed = [];
       onChange(files);
-    }, QUIET);
+    }, DEBOUNCE);
   });
   watcher.on('error', onError);
   return {
