@@ -1,4 +1,8 @@
-/** A handmade breach, and a run that shows it. */
+/**
+ * Test data for reports: a breach, which is a violation of a rule that every correct lock follows,
+ * and runs that show it. In the example, c1 releases its lock too late and deletes the key of the
+ * next holder, c2.
+ */
 import type { Breach } from '../model/duty.ts';
 import type { RunResult } from '../model/verdict.ts';
 import { check, result } from './result.fixture.ts';
@@ -37,14 +41,14 @@ export const FOREIGN_DELETE: Breach = {
 };
 
 /** A failed run of a custom lock on one Redis. */
-export const failedRun = (more: Partial<RunResult>): RunResult =>
+export const failedRun = (overrides: Partial<RunResult>): RunResult =>
   result({
     lock: 'python worker.py',
     topology: 'single',
     expected: 'holds',
     asExpected: false,
     exitCode: 1,
-    ...more,
+    ...overrides,
   });
 
 export const breachedRun = (scenario: string, ...breaches: readonly Breach[]): RunResult => {

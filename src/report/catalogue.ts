@@ -1,4 +1,7 @@
-/** The built-in reports. The rarer ones are loaded on demand. */
+/**
+ * The built-in report formats, by the name that `--report` takes. Each entry returns the function
+ * that renders the format. The rarer ones are loaded only when they are requested.
+ */
 import { renderJson } from './formats/json.ts';
 import type { Report } from './report.ts';
 import { renderTerminalReports } from './terminal/terminal.ts';

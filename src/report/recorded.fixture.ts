@@ -1,6 +1,6 @@
 /**
- * The folder of a recorded run: a node's clock jumps, and two hold the lock at once. Later versions
- * must still read it.
+ * The folder of a recorded run, for tests: a server's clock jumps, and two processes hold the lock
+ * at once. Later versions must still be able to read this run.
  */
 import { fileURLToPath } from 'node:url';
 

@@ -1,10 +1,15 @@
-/** A report is a function from the runs of one command to a text. */
+/**
+ * The interface between commands and report formats. A `Report` is a function that turns the runs
+ * of one command into text. The built-in formats implement it, and so does a user's module in
+ * `--report ./mine.mjs`. A run is one scenario (a named plan of faults) played on one lock.
+ */
 import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';
 import type { TestFacts } from '../model/test-facts.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { TerminalOptions } from './text/style.ts';
 
+/** A scenario that was not run on a lock, for example because it needs other servers. */
 export interface SkippedRun {
   readonly scenario: string;
   readonly lock: string;
@@ -13,7 +18,7 @@ export interface SkippedRun {
   readonly inShort?: string;
   /** What would let it run. */
   readonly hint?: string;
-  /** The question of its first story that asks one. */
+  /** The situation that the scenario would have tested, such as a paused holder. */
   readonly asked?: Asked;
 }
 
@@ -33,6 +38,7 @@ export interface Runs {
   readonly test?: TestFacts;
 }
 
+/** What a report function receives. */
 export interface Reported extends Runs {
   /** The bytes of a run's `history.jsonl`. Empty if the file was removed. */
   readonly historyOf: (run: RunResult) => AsyncIterable<Uint8Array>;
@@ -40,5 +46,5 @@ export interface Reported extends Runs {
   readonly display: TerminalOptions & { readonly cwd: string; readonly verbose?: boolean };
 }
 
-/** A long report comes in pieces, so that it need not fit into memory. */
+/** A long report may yield its text in chunks, so that it need not fit into memory. */
 export type Report = (reported: Reported) => string | Promise<string> | AsyncIterable<string>;

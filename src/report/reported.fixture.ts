@@ -1,13 +1,19 @@
-/** Runs for the tests of reports. */
+/**
+ * Ready-made input for the tests of report formats: a command with one run of each outcome, one
+ * with hostile names, and one with a retried run.
+ */
 
 import type { Reported } from './report.ts';
 import { result } from './result.fixture.ts';
 
-/** A name that no format may interpret. Locks, scenarios and keys can have any name. */
+/**
+ * A name full of markup and control characters, which every format must escape. Locks, scenarios
+ * and keys can have any name.
+ */
 export const HOSTILE =
   ']]></failure><script>alert(1)</script> | `x` ``` *b* [a](b) :key: %0A\n::error::x\r\u001b[2J\u0000\ud800\u202e --> {{ &amp; "\'\n```\n</code>';
 
-export const reported = (more: Partial<Reported> = {}): Reported => ({
+export const reported = (overrides: Partial<Reported> = {}): Reported => ({
   version: '1.0.0',
   runs: [
     result(),
@@ -41,7 +47,7 @@ export const reported = (more: Partial<Reported> = {}): Reported => ({
   skipped: [{ scenario: 'baseline', lock: 'etcd', reason: 'it is not for one Redis' }],
   historyOf: async function* () {},
   display: { width: 100, color: false, unicode: true, cwd: '/work' },
-  ...more,
+  ...overrides,
 });
 
 export const hostile = (): Reported => {

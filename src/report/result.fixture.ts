@@ -1,4 +1,7 @@
-/** Handmade results of runs. */
+/**
+ * Builders of run results and check results, for the tests of reports. A test overrides only the
+ * fields that it is about.
+ */
 import type { CheckResult, RunResult } from '../model/verdict.ts';
 
 export const check = (
@@ -10,7 +13,7 @@ export const check = (
 ): CheckResult => ({ name, verdict, measured: { what, value }, values: {}, findings });
 
 /** A failover under Sentinel with the expected split brain. */
-export const result = (more: Partial<RunResult> = {}): RunResult => ({
+export const result = (overrides: Partial<RunResult> = {}): RunResult => ({
   scenario: 'failover',
   lock: 'sentinel',
   topology: 'sentinel',
@@ -59,5 +62,5 @@ export const result = (more: Partial<RunResult> = {}): RunResult => ({
   images: {},
   events: 58,
   folder: '/work/.redlock-chaos/1201-0412-failover-sentinel-7f3a',
-  ...more,
+  ...overrides,
 });

@@ -1,5 +1,12 @@
 /**
- * The schema of the JSON document and of `result.json`. docs/runs.schema.json is generated from it.
+ * The zod schemas of our JSON output: the document that `--report json` writes, and the
+ * `result.json` of a single run. `merge`, `diff` and `report` validate their input with them, and
+ * docs/runs.schema.json is generated from them, so the `describe` texts are public documentation.
+ * Most objects allow unknown fields, so that documents of later versions can be read.
+ *
+ * A run is one scenario (a named plan of faults) on one lock. Its checks produce findings, and a
+ * finding may carry a breach: a broken rule, with the requests that prove it. docs/glossary.md has
+ * the other terms.
  */
 import { z } from 'zod';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
@@ -10,7 +17,10 @@ import type { RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 
-/** Any string is valid, so that documents of later versions with new names still fit. */
+/**
+ * The schema of a name from a fixed list. It accepts any string, because later versions may add
+ * names.
+ */
 const nameOf = <T extends string>(description: string): z.ZodType<T> =>
   z.string().describe(description) as unknown as z.ZodType<T>;
 
@@ -22,6 +32,7 @@ const sentences = z.array(z.string());
 const texts = z.record(z.string(), z.string());
 const names = (description: string) => z.array(z.string()).readonly().describe(description);
 
+/** What the command `test` records in addition to its runs. `last.json` stores it too. */
 export const testFactsSchema = z.object({
   required: names('the ids of the questions that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
@@ -388,5 +399,5 @@ export const documentSchema: z.ZodType<JsonDocument> = z
   })
   .meta({ title: 'The JSON document of redlock-chaos' });
 
-/** The schema as docs/runs.schema.json has it. */
+/** The document's schema as JSON Schema, which is the content of docs/runs.schema.json. */
 export const documentJsonSchema = (): object => z.toJSONSchema(documentSchema);

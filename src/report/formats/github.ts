@@ -1,4 +1,8 @@
-/** Annotations of a GitHub job: commands in its log that put an error at the top of its page. */
+/**
+ * The `github` report: annotations for GitHub Actions. Each is a line such as
+ * `::error title=TITLE::MESSAGE` in the job's log, which GitHub shows at the top of the job's page.
+ * Every run that did not pass gets an error, and the skipped runs share one notice.
+ */
 import { plural } from '../../model/phrases.ts';
 import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
@@ -7,7 +11,7 @@ import { classInWords } from '../scorecard/scored-run.ts';
 import { escapeText } from '../text/escape.ts';
 
 /** GitHub shows at most ten errors of a step, and drops the others silently. */
-const SHOWN = 10;
+const MAX_ERRORS = 10;
 
 /** GitHub cuts longer messages off silently. */
 const MESSAGE_LIMIT = 4_096;
@@ -17,13 +21,13 @@ interface Annotation {
   readonly lines: readonly string[];
 }
 
-const inMessage = (text: string): string =>
+const escapeMessage = (text: string): string =>
   text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-const inProperty = (text: string): string =>
-  inMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
+const escapeProperty = (text: string): string =>
+  escapeMessage(text).replaceAll(':', '%3A').replaceAll(',', '%2C');
 
-/** As many lines as fit, and the number of the others. */
-const fitting = (lines: readonly string[]): readonly string[] => {
+/** Keeps as many lines as fit into a message, and replaces the rest by their number. */
+const truncateToLimit = (lines: readonly string[]): readonly string[] => {
   const fits = (count: number): boolean =>
     [...lines.slice(0, count), `and ${lines.length} more`].join('\n').length <= MESSAGE_LIMIT;
   if (lines.join('\n').length <= MESSAGE_LIMIT) return lines;
@@ -36,17 +40,19 @@ const fitting = (lines: readonly string[]): readonly string[] => {
     : [...lines.slice(0, count), `and ${lines.length - count} more`];
 };
 
-const command = (level: 'error' | 'notice', { title, lines }: Annotation): string =>
-  `::${level} title=${inProperty(escapeText(title))}::${inMessage(fitting(lines.map(escapeText)).join('\n'))}\n`;
+const annotationLine = (level: 'error' | 'notice', { title, lines }: Annotation): string =>
+  `::${level} title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;
   const { groups, test } = scorecardOf(reported);
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
+    // Objections are the reasons for `test` to fail that no single run shows, such as an unmet
+    // requirement.
     ...(test?.objections ?? []).map(({ text }) => ({ title: 'redlock-chaos test', lines: [text] })),
-    // In the order of the scorecard, so that the lock's own bugs are among the errors that GitHub
-    // shows.
+    // The scorecard orders the runs by importance, so the lock's own bugs are among the errors that
+    // GitHub shows.
     ...groups
       .flatMap((group) => group.runs)
       .filter(({ status }) => status !== 'passed')
@@ -61,13 +67,13 @@ export const renderGithub = (reported: Reported): string => {
         ],
       })),
   ];
-  const shown = errors.length > SHOWN ? errors.slice(0, SHOWN - 1) : errors;
+  const shown = errors.length > MAX_ERRORS ? errors.slice(0, MAX_ERRORS - 1) : errors;
   const hidden = errors.slice(shown.length).map(({ title }) => title);
   return [
-    ...shown.map((error) => command('error', error)),
+    ...shown.map((error) => annotationLine('error', error)),
     ...(hidden.length > 0
       ? [
-          command('error', {
+          annotationLine('error', {
             title: `${hidden.length} more runs did not come out as expected`,
             lines: hidden,
           }),
@@ -75,7 +81,7 @@ export const renderGithub = (reported: Reported): string => {
       : []),
     ...(skipped.length > 0
       ? [
-          command('notice', {
+          annotationLine('notice', {
             title: `${plural(skipped.length, 'run')} skipped`,
             lines: skipped.map(
               ({ scenario, lock, reason }) => `${shortTitleOf({ scenario, lock })}: ${reason}`,

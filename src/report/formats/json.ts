@@ -1,4 +1,9 @@
-/** The JSON document that `--json` prints. */
+/**
+ * The `json` report, which `--json` prints: the results of all runs, and the summaries that the
+ * other formats show. Those come from the scorecard, which groups the failures of a user's own
+ * (custom) lock by cause, and answers questions such as "what if the holder is paused?". The format
+ * is public, and `document-schema.ts` has its schema.
+ */
 
 import { grouped } from '../../model/grouped.ts';
 import type { QuestionId } from '../../model/question.ts';
@@ -7,7 +12,8 @@ import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
 import { asTrials, type TrialSummary } from '../outcome/trials.ts';
 import type { Runs } from '../report.ts';
-import { type AnswerOutcome, answersOf, partsInWords } from '../scorecard/answers.ts';
+import { partsInWords } from '../scorecard/answer-parts.ts';
+import { type AnswerOutcome, answersOf } from '../scorecard/answers.ts';
 import { scenariosOf } from '../scorecard/entries.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
@@ -21,14 +27,15 @@ import { scoredRunsOf } from '../scorecard/scored-run.ts';
 export const DOCUMENT_VERSION = 1;
 
 /**
- * A bug, a missing precaution, or the limits. Failures without a named mistake have no name, title
- * or advice.
+ * One cause of failures, with the runs that show it: a bug, a missing precaution (an optional
+ * safeguard, such as renewal), or the limits that every lock of this kind has. Failures whose cause
+ * has no name have no `name`, `title` or `advice`.
  */
 export interface GroupEntry {
   readonly name?: string;
   readonly title?: string;
   readonly advice?: readonly string[];
-  /** Among `bugs`: these runs failed, and nothing proves a bug. */
+  /** Marks an entry of `bugs` whose runs failed although nothing proves a bug. */
   readonly causeUnknown?: true;
   readonly scenarios: readonly string[];
   /** Indexes into the document's `runs`. */
@@ -39,17 +46,23 @@ type Groups = Readonly<Record<'bugs' | 'precautions' | 'limits', readonly GroupE
 
 const groupsOf = ({ groups }: Scorecard): Groups => {
   const entriesOf = (wanted: GroupName): GroupEntry[] =>
-    (groups.find(({ name }) => name === wanted)?.entries ?? []).map(({ mistake, runs: own }) => {
-      const runs = mistake?.shownBy ?? own;
-      const named = mistake && { name: mistake.name, title: mistake.title, advice: mistake.advice };
-      const marked = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
-      return {
-        ...named,
-        ...marked,
-        scenarios: scenariosOf(runs),
-        runs: runs.map(({ index }) => index),
-      };
-    });
+    (groups.find(({ name }) => name === wanted)?.entries ?? []).map(
+      ({ mistake, runs: ownRuns }) => {
+        const runs = mistake?.shownBy ?? ownRuns;
+        const mistakeFields = mistake && {
+          name: mistake.name,
+          title: mistake.title,
+          advice: mistake.advice,
+        };
+        const causeFields = wanted === 'cause-unknown' && ({ causeUnknown: true } as const);
+        return {
+          ...mistakeFields,
+          ...causeFields,
+          scenarios: scenariosOf(runs),
+          runs: runs.map(({ index }) => index),
+        };
+      },
+    );
   return {
     bugs: [...entriesOf('bugs'), ...entriesOf('cause-unknown')],
     precautions: entriesOf('precautions'),
@@ -57,7 +70,7 @@ const groupsOf = ({ groups }: Scorecard): Groups => {
   };
 };
 
-/** A row of the scorecard's table. */
+/** How one lock did in one situation, such as a paused holder. */
 export interface QuestionEntry {
   readonly lock: string;
   readonly id: QuestionId;
@@ -72,10 +85,10 @@ export interface QuestionEntry {
 
 const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): QuestionEntry[] =>
   [...grouped(scoredRunsOf({ runs, ...(test && { test }) }), ({ result }) => result.lock)].flatMap(
-    ([lock, own]) => {
+    ([lock, ownRuns]) => {
       if (!isCustomLock({ lock })) return [];
       const { answers } = answersOf({
-        runs: own,
+        runs: ownRuns,
         skipped: skipped.filter((run) => run.lock === lock),
         isIncomplete: failure !== undefined || hasEndedEarly(test),
         data: test?.data,
@@ -93,6 +106,7 @@ const questionsOf = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>): Q
     },
   );
 
+/** The overall verdict, which only the command `test` has. */
 const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
   test
     ? {
@@ -111,6 +125,7 @@ export interface JsonDocument extends Runs {
     readonly exitCode: number;
     readonly headline: string;
     readonly notes: readonly string[];
+    /** The `--require` option that demands everything that the lock survives today. */
     readonly pin?: string;
   };
   readonly schema: number;
@@ -132,9 +147,9 @@ const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 const escapeUnits = (text: string): string =>
   text.replace(/./gs, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
-export const renderJson = (made: Runs): string => {
-  const { version, runs, skipped, failure, shard, test } = made;
-  const card = scorecardOf(made);
+export const renderJson = (commandRuns: Runs): string => {
+  const { version, runs, skipped, failure, shard, test } = commandRuns;
+  const card = scorecardOf(commandRuns);
   const document: JsonDocument = {
     schema: DOCUMENT_VERSION,
     version,
@@ -142,7 +157,7 @@ export const renderJson = (made: Runs): string => {
     runs,
     skipped,
     groups: groupsOf(card),
-    questions: questionsOf(made),
+    questions: questionsOf(commandRuns),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),

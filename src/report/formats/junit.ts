@@ -1,6 +1,7 @@
 /**
- * JUnit XML for GitLab, Jenkins and GitHub's actions: a suite for each scenario, a test for each
- * run.
+ * The `junit` report: JUnit XML for GitLab, Jenkins and GitHub Actions. Each scenario (a named plan
+ * of faults) becomes a test suite, and each run of it on a lock becomes a test case. A run with an
+ * unexpected violation is a `failure`, and one that proved nothing is an `error`.
  */
 
 import { EXIT } from '../../model/errors.ts';
@@ -30,8 +31,8 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '"': '&quot;',
 };
 
-/** XML cannot contain most control characters, not even escaped. */
-const xml = (text: string): string =>
+/** Control characters are spelt out, because XML cannot contain most of them even as entities. */
+const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
 const testOf = (
@@ -47,6 +48,10 @@ const testOf = (
   lines: [...narrativeOf(run, cwd, { test }), ...classInWords(run, mistakes)],
 });
 
+/**
+ * A test case for each reason that fails the command `test` but is no single run, such as an unmet
+ * `--require`.
+ */
 const objectionsIn = (reported: Reported): TestCase[] =>
   (scorecardOf(reported).test?.objections ?? []).map(({ title, text, exitCode }) => ({
     suite: 'redlock-chaos',
@@ -57,8 +62,8 @@ const objectionsIn = (reported: Reported): TestCase[] =>
     lines: [text],
   }));
 
-const testsOf = ({ skipped, failure, display, ...made }: Reported): TestCase[] => [
-  ...scoredRunsOf(made).map((run) => testOf(run, display.cwd, made.test)),
+const testsOf = ({ skipped, failure, display, ...commandRuns }: Reported): TestCase[] => [
+  ...scoredRunsOf(commandRuns).map((run) => testOf(run, display.cwd, commandRuns.test)),
   ...skipped.map(
     ({ scenario, lock, reason }): TestCase => ({
       suite: scenario,
@@ -84,25 +89,25 @@ const testsOf = ({ skipped, failure, display, ...made }: Reported): TestCase[] =
       ]),
 ];
 
-const counts = (tests: readonly TestCase[]): string => {
-  const of = (outcome: TestOutcome): number =>
+const countAttributes = (tests: readonly TestCase[]): string => {
+  const countOf = (outcome: TestOutcome): number =>
     tests.filter((test) => test.outcome === outcome).length;
   const seconds = tests.reduce((sum, test) => sum + test.seconds, 0);
-  return `tests="${tests.length}" failures="${of('failure')}" errors="${of('error')}" skipped="${of('skipped')}" time="${seconds.toFixed(3)}"`;
+  return `tests="${tests.length}" failures="${countOf('failure')}" errors="${countOf('error')}" skipped="${countOf('skipped')}" time="${seconds.toFixed(3)}"`;
 };
 
 const resultElement = ({ outcome, message, lines }: TestCase): string => {
-  const text = lines.map(xml).join('\n');
+  const text = lines.map(escapeXml).join('\n');
   if (outcome === undefined) return `<system-out>${text}</system-out>`;
-  if (outcome === 'skipped') return `<skipped message="${xml(message)}"/>`;
-  return `<${outcome} type="${outcome}" message="${xml(message)}">${text}</${outcome}>`;
+  if (outcome === 'skipped') return `<skipped message="${escapeXml(message)}"/>`;
+  return `<${outcome} type="${outcome}" message="${escapeXml(message)}">${text}</${outcome}>`;
 };
 
 export const renderJunit = (reported: Reported): string => {
   const tests = [...testsOf(reported), ...objectionsIn(reported)];
-  // GitLab merges tests with the same name.
+  // GitLab merges tests with the same name, so repeated names get a number.
   const uses = new Map<string, number>();
-  const nameOf = ({ name }: TestCase): string => {
+  const uniqueNameOf = ({ name }: TestCase): string => {
     const times = (uses.get(name) ?? 0) + 1;
     uses.set(name, times);
     return times === 1 ? name : `${name} (${times})`;
@@ -111,9 +116,9 @@ export const renderJunit = (reported: Reported): string => {
     const suiteTests = tests.filter((test) => test.suite === suite);
     const cases = suiteTests.map(
       (test) =>
-        `    <testcase classname="${xml(suite)}" name="${xml(nameOf(test))}" time="${test.seconds.toFixed(3)}">${resultElement(test)}</testcase>\n`,
+        `    <testcase classname="${escapeXml(suite)}" name="${escapeXml(uniqueNameOf(test))}" time="${test.seconds.toFixed(3)}">${resultElement(test)}</testcase>\n`,
     );
-    return `  <testsuite name="${xml(suite)}" ${counts(suiteTests)}>\n${cases.join('')}  </testsuite>\n`;
+    return `  <testsuite name="${escapeXml(suite)}" ${countAttributes(suiteTests)}>\n${cases.join('')}  </testsuite>\n`;
   });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="redlock-chaos" ${counts(tests)}>\n${suites.join('')}</testsuites>\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="redlock-chaos" ${countAttributes(tests)}>\n${suites.join('')}</testsuites>\n`;
 };

@@ -1,6 +1,8 @@
 /**
- * The scorecard in Markdown, for GitHub and GitLab: the answer, the groups that need action with
- * the story of each run, the questions, and the other groups folded.
+ * The `markdown` report, for job summaries and comments on GitHub and GitLab. It renders the
+ * scorecard, which sorts the runs into groups such as bugs and known limits. From top to bottom it
+ * has the headline, the groups that need action (with the details of each failed run), the table of
+ * "what if" questions, and the remaining groups folded away.
  */
 
 import { duration, plural } from '../../model/phrases.ts';
@@ -20,21 +22,25 @@ import { cutTo } from '../text/columns.ts';
 import { escapeText } from '../text/escape.ts';
 
 /**
- * GitHub rejects summaries above 1 MiB. These limits keep below that, however long the names are.
+ * GitHub rejects summaries above 1 MiB. These limits keep the report below that, however long the
+ * names are.
  */
-const ROWS = 300;
-const STORIES = 20;
-const LONGEST_STORY = 6_000;
+const MAX_ROWS = 300;
+const MAX_DETAILED_RUNS = 20;
+const MAX_BLOCK_LENGTH = 6_000;
 const LONGEST_NAME = 80;
 const LONGEST_REASON = 400;
 const MOST_PARTS = 60;
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
-/** As expected, though the lock did not hold. */
+/** The sign for a lock that failed, where that was expected. */
 const EXPECTED_FAILURE = '🟡';
 
-/** A limit or a missing precaution fails the job too, but must not look like a bug. */
+/**
+ * A limit of this kind of lock, or a missing optional safeguard, fails the job too, but must not
+ * look like a bug.
+ */
 const isNoBug = ({ failureClass }: ScoredRun): boolean =>
   failureClass === 'limit' || failureClass === 'precaution';
 
@@ -43,7 +49,7 @@ const signOf = (run: ScoredRun): string => {
   return isNoBug(run) ? SIGNS.error : SIGNS[run.status];
 };
 
-/** A cross or a warning stands above every job that fails. */
+/** The sign before the headline. A job that fails always gets a cross or a warning. */
 const headlineSign = ({ headline, groups, failure, test }: Scorecard): string => {
   if (test) return { red: SIGNS.failed, yellow: SIGNS.error, green: SIGNS.passed }[headline.colour];
   const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
@@ -65,8 +71,8 @@ const nameOf = ({ result }: ScoredRun): string => {
 };
 
 /** A code block. Its fence is longer than any fence in the text. */
-const block = (lines: readonly string[]): string => {
-  const text = lines.map(escapeText).join('\n').slice(0, LONGEST_STORY);
+const codeBlock = (lines: readonly string[]): string => {
+  const text = lines.map(escapeText).join('\n').slice(0, MAX_BLOCK_LENGTH);
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longest + 1);
   return `${fence}text\n${text}\n${fence}`;
@@ -78,29 +84,36 @@ const folded = (summary: string, content: readonly string[]): string[] => [
   '</details>',
 ];
 
-/** The runs of one custom lock share its name, and all are expected to hold. */
+/**
+ * The table of runs. For a user's own (custom) lock it omits two columns, because the lock is
+ * always the same and is always expected to hold.
+ */
 const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
-  const isOwn = lock?.isCustom === true;
+  const isCustomLock = lock?.isCustom === true;
   const rowOf = (run: ScoredRun): string[] => {
     const { result } = run;
-    const which = result.trial === undefined ? '' : ` (${result.trial})`;
+    const trialSuffix = result.trial === undefined ? '' : ` (${result.trial})`;
     const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
-    const what =
+    const nameCells =
       result.scenario === ''
         ? ['logs', '']
-        : [code(result.scenario), `${code(result.lock)}${which}`];
-    const cells = isOwn
-      ? [`${nameOf(run)}${which}`, verdict]
-      : [...what, verdict, code(expectedInWords(result))];
+        : [code(result.scenario), `${code(result.lock)}${trialSuffix}`];
+    const cells = isCustomLock
+      ? [`${nameOf(run)}${trialSuffix}`, verdict]
+      : [...nameCells, verdict, code(expectedInWords(result))];
     return [signOf(run), ...cells, duration(durationOf(result))];
   };
   return table(
-    isOwn ? ['scenario', 'verdict', 'time'] : ['scenario', 'lock', 'verdict', 'expected', 'time'],
+    isCustomLock
+      ? ['scenario', 'verdict', 'time']
+      : ['scenario', 'lock', 'verdict', 'expected', 'time'],
     runs.map(rowOf),
   );
 };
 
-/** The first column has the signs. */
+/**
+ * A Markdown table whose first column, for the signs, has no heading. Empty if there are no rows.
+ */
 const table = (headings: readonly string[], rows: readonly (readonly string[])[]): string[] => {
   const head = [`| | ${headings.join(' | ')} |`, `|${'---|'.repeat(headings.length + 1)}`];
   return rows.length === 0
@@ -126,18 +139,24 @@ const answerRow = ({ colour, question, label, parts }: Answer): string[] => {
   return [ANSWER_SIGNS[colour], question, `**${label}**: ${shown.join('')}`];
 };
 
-/** Advice may name the user's key. Its own code spans stay. */
+/**
+ * Escapes Markdown in a sentence, which may contain the user's key. Code spans in backticks are
+ * kept.
+ */
 const prose = (text: string): string =>
   escapeText(text).replace(/`[^`]+`|[\\`*_<>[\]&@~]/g, (found) =>
     found.length > 1 ? found : `&#${found.charCodeAt(0)};`,
   );
 
+/**
+ * A bug or a missing safeguard: its title, the requests that prove it (`breach`), and the advice.
+ */
 const mistakeBlocks = ({ kind, title, breach, advice, shownBy }: SharedMistake): string[] => [
   `#### ${prose(title)}`,
   ...(breach
     ? [
-        `In ${[...new Set(shownBy.map(nameOf))].slice(0, STORIES).join(', ')}:`,
-        block(proofInWords(breach)),
+        `In ${[...new Set(shownBy.map(nameOf))].slice(0, MAX_DETAILED_RUNS).join(', ')}:`,
+        codeBlock(proofInWords(breach)),
       ]
     : []),
   ...advice.map((text) => `**${remedyLabelOf({ kind })}:** ${prose(text)}`),
@@ -148,8 +167,8 @@ export const renderMarkdown = (reported: Reported): string => {
   const { headline, lock, servers, scope, groups, skipped, failure } = card;
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
-  const inTable = new Set(runs.slice(0, ROWS));
-  const withStory = new Set(failed.slice(0, STORIES));
+  const inTable = new Set(runs.slice(0, MAX_ROWS));
+  const withDetails = new Set(failed.slice(0, MAX_DETAILED_RUNS));
   const entryBlocks = ({ mistake, runs: members }: ScorecardEntry): string[] => [
     ...(mistake ? mistakeBlocks(mistake) : []),
     ...tableOf(
@@ -157,9 +176,9 @@ export const renderMarkdown = (reported: Reported): string => {
       members.filter((run) => inTable.has(run)),
     ),
     ...members
-      .filter((run) => withStory.has(run))
+      .filter((run) => withDetails.has(run))
       .map(({ result, label }) =>
-        block([
+        codeBlock([
           shortTitleOf(result),
           ...narrativeOf(result, reported.display.cwd, card.test && { label, test: reported.test }),
         ]),
@@ -184,7 +203,7 @@ export const renderMarkdown = (reported: Reported): string => {
   );
   return `${[
     `## ${headlineSign(card)} redlock-chaos: ${headlineInWords(headline, code)}`,
-    ...(failure === undefined ? [] : [block([`Not all runs could be made: ${failure}`])]),
+    ...(failure === undefined ? [] : [codeBlock([`Not all runs could be made: ${failure}`])]),
     ...(lock?.isCustom ? [`Your lock: ${code(lock.shortName)} on ${prose(servers)}.`] : []),
     ...(card.test?.remedies ?? []).map(prose),
     ...scope.witness,
@@ -199,16 +218,18 @@ export const renderMarkdown = (reported: Reported): string => {
           ),
         ]
       : []),
-    ...(card.test?.pin ? [PIN_IN_WORDS, block([card.test.pin])] : []),
+    ...(card.test?.pin ? [PIN_IN_WORDS, codeBlock([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
-    ...(runs.length > ROWS ? [`${runs.length - ROWS} more runs are not in the tables.`] : []),
-    ...(failed.length > STORIES
+    ...(runs.length > MAX_ROWS
+      ? [`${runs.length - MAX_ROWS} more runs are not in the tables.`]
+      : []),
+    ...(failed.length > MAX_DETAILED_RUNS
       ? [
-          `${failed.length - STORIES} more runs were not as expected. Their details are not shown here.`,
+          `${failed.length - MAX_DETAILED_RUNS} more runs were not as expected. Their details are not shown here.`,
         ]
       : []),
     ...(skipped.length > 0
-      ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [block(skippedLines)])
+      ? folded(`Skipped: ${plural(skipped.length, 'run')}`, [codeBlock(skippedLines)])
       : []),
   ].join('\n\n')}\n\n`;
 };

@@ -1,6 +1,8 @@
 /**
- * A sequence diagram of one violation, for a bug report. GitHub and GitLab draw it in a code block
- * of the language `mermaid`.
+ * The `mermaid` report: a sequence diagram of one violation, to paste into a bug report. GitHub and
+ * GitLab draw it in a code block of the language `mermaid`. It is built from the run's history (the
+ * file of all events), and shows the contenders (the processes that compete for the lock), the
+ * servers that granted it, and the faults.
  */
 import { HistoryReader } from '../../history/read-history.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -12,17 +14,22 @@ import { titleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { escapeText } from '../text/escape.ts';
 
+/** The participant for the test's own data, which holders of the lock update. */
 const LEDGER = 'ledger';
 /** A longer diagram is unreadable. */
-const STEPS = 80;
+const MAX_STEPS = 80;
 
 /** Escapes characters that Mermaid interprets, and `#` itself. */
-const text = (words: string): string =>
+const escapeMermaid = (words: string): string =>
   escapeText(words).replace(
     /[^\p{L}\p{N} _.,'()/+%:-]/gu,
     (character) => `#${character.codePointAt(0)};`,
   );
 
+/**
+ * The finding to draw: the overlap of two holders that decided the verdict, or else the first
+ * failure.
+ */
 const violationOf = ({ checks }: RunResult): Finding | undefined =>
   decisiveOverlap(checks) ??
   checks.flatMap(({ verdict, findings }) =>
@@ -33,7 +40,7 @@ const violationOf = ({ checks }: RunResult): Finding | undefined =>
  * The lines of the history that the diagram covers. An update that was lost in the overlap may come
  * after the overlap, and is included.
  */
-const linesOf = (
+const lineRangeOf = (
   { checks }: RunResult,
   { contenders, lines }: Finding,
 ): readonly [first: number, last: number] => {
@@ -55,6 +62,25 @@ const linesOf = (
 };
 
 /**
+ * Tracks what is still in effect after this event: the faults that are not healed, and each
+ * contender's grant and entry until it leaves the critical section.
+ */
+const trackInEffect = (inEffect: Map<string, HistoryEvent>, event: HistoryEvent): void => {
+  if (event.type === 'fault' && event.phase === 'inject') {
+    inEffect.set(event.step, event);
+  } else if (event.type === 'fault' && event.phase === 'healed') {
+    inEffect.delete(event.step);
+  } else if (event.type === 'ok' && event.f === 'acquire') {
+    inEffect.set(event.writer, event);
+  } else if (event.type === 'enter') {
+    inEffect.set(`${event.writer} inside`, event);
+  } else if (event.type === 'exit') {
+    inEffect.delete(event.writer);
+    inEffect.delete(`${event.writer} inside`);
+  }
+};
+
+/**
  * The events of the diagram: faults that still lasted, the last grant of each contender involved,
  * and everything they did in the violation.
  */
@@ -64,43 +90,32 @@ const eventsOf = async (
   bytes: AsyncIterable<Uint8Array>,
 ): Promise<readonly HistoryEvent[]> => {
   const { contenders } = violation;
-  const [first, last] = linesOf(run, violation);
+  const [first, last] = lineRangeOf(run, violation);
   const before = new Map<string, HistoryEvent>();
   const during: HistoryEvent[] = [];
   await new HistoryReader(bytes).read((event, line) => {
     const isRelevant =
       event.type === 'fault' || event.type === 'milestone' || contenders.includes(event.writer);
     if (!isRelevant || line > last) return;
-    if (line >= first) {
-      if (during.length < STEPS * 20) during.push(event);
-    } else if (event.type === 'fault' && event.phase === 'inject') {
-      before.set(event.step, event);
-    } else if (event.type === 'fault' && event.phase === 'healed') {
-      before.delete(event.step);
-    } else if (event.type === 'ok' && event.f === 'acquire') {
-      before.set(event.writer, event);
-    } else if (event.type === 'enter') {
-      before.set(`${event.writer} inside`, event);
-    } else if (event.type === 'exit') {
-      before.delete(event.writer);
-      before.delete(`${event.writer} inside`);
-    }
+    if (line < first) trackInEffect(before, event);
+    else if (during.length < MAX_STEPS * 20) during.push(event);
   });
   return [...before.values(), ...during];
 };
 
+/** Turns events into Mermaid's text. An event's `writer` is the process that logged it. */
 class Diagram {
   readonly #participants = new Map<string, string>();
   readonly #inside = new Set<string>();
   readonly #steps: string[] = [];
   readonly #zero: Nanos;
-  readonly #contenders: number;
-  #together = false;
+  readonly #contenderCount: number;
+  #hasNotedOverlap = false;
 
   constructor(contenders: readonly string[], zero: Nanos) {
     this.#zero = zero;
     for (const contender of contenders) this.#id(contender);
-    this.#contenders = this.#participants.size;
+    this.#contenderCount = this.#participants.size;
   }
 
   /** Names can contain any character, so participants have numbers as ids. */
@@ -111,13 +126,13 @@ class Diagram {
   }
 
   #step(line: string): void {
-    if (this.#steps.length < STEPS) this.#steps.push(line);
+    if (this.#steps.length < MAX_STEPS) this.#steps.push(line);
   }
 
   #note(names: readonly string[], words: string, at: Nanos): void {
     const ids = names.map((name) => this.#id(name));
     const participants = ids.length === 1 ? ids[0] : `${ids[0]},${ids.at(-1)}`;
-    this.#step(`Note over ${participants}: ${text(`${span(this.#zero, at)}: ${words}`)}`);
+    this.#step(`Note over ${participants}: ${escapeMermaid(`${span(this.#zero, at)}: ${words}`)}`);
   }
 
   see(event: HistoryEvent): void {
@@ -144,15 +159,18 @@ class Diagram {
     }
   }
 
+  /** Draws a successful operation `f`, with an arrow to each server that answered yes. */
   #ok({ writer, f, key, answers = [] }: EventOf<'ok'>): void {
     if (f === 'write') {
-      this.#step(`${this.#id(writer)}->>${this.#id(LEDGER)}: ${text(`writes for ${key}`)}`);
+      this.#step(
+        `${this.#id(writer)}->>${this.#id(LEDGER)}: ${escapeMermaid(`writes for ${key}`)}`,
+      );
     }
     if (f === 'read') return;
     const words = { acquire: 'gets', extend: 'extends', release: 'releases', write: '' }[f];
     for (const { node, said } of answers) {
       if (said === 'granted' || said === '1') {
-        this.#step(`${this.#id(writer)}->>${this.#id(node)}: ${text(`${words} ${key}`)}`);
+        this.#step(`${this.#id(writer)}->>${this.#id(node)}: ${escapeMermaid(`${words} ${key}`)}`);
       }
     }
   }
@@ -162,8 +180,8 @@ class Diagram {
     this.#step(`activate ${this.#id(writer)}`);
     this.#inside.add(writer);
     this.#note([writer], `${writer} is inside ${key}`, at);
-    if (this.#inside.size < 2 || this.#together) return;
-    this.#together = true;
+    if (this.#inside.size < 2 || this.#hasNotedOverlap) return;
+    this.#hasNotedOverlap = true;
     this.#note([...this.#inside], 'BOTH ARE INSIDE', at);
   }
 
@@ -175,15 +193,16 @@ class Diagram {
 
   /** Participants in order: contenders, nodes, and the ledger last. */
   toString(): string {
-    const contenders = [...this.#participants].slice(0, this.#contenders);
-    const nodes = [...this.#participants].slice(this.#contenders);
-    const isLast = ([name]: readonly [string, string]): number => Number(name === LEDGER);
+    const contenders = [...this.#participants].slice(0, this.#contenderCount);
+    const nodes = [...this.#participants].slice(this.#contenderCount);
+    const ledgerLast = ([name]: readonly [string, string]): number => Number(name === LEDGER);
     const sorted = nodes.toSorted(
-      (one, other) =>
-        isLast(one) - isLast(other) || one[0].localeCompare(other[0], 'en', { numeric: true }),
+      (first, second) =>
+        ledgerLast(first) - ledgerLast(second) ||
+        first[0].localeCompare(second[0], 'en', { numeric: true }),
     );
     const participants = [...contenders, ...sorted].map(
-      ([name, id]) => `participant ${id} as ${text(name)}`,
+      ([name, id]) => `participant ${id} as ${escapeMermaid(name)}`,
     );
     return ['sequenceDiagram', ...participants, ...this.#steps].join('\n  ');
   }
@@ -197,7 +216,7 @@ export const renderMermaid = async ({ runs, historyOf }: Reported): Promise<stri
     const events = await eventsOf(run, violation, historyOf(run));
     const diagram = new Diagram(violation.contenders, events[0]?.at ?? 0);
     for (const event of events) diagram.see(event);
-    return `%% ${text(titleOf(run))}\n%% ${text(violation.text)}\n${diagram}\n`;
+    return `%% ${escapeMermaid(titleOf(run))}\n%% ${escapeMermaid(violation.text)}\n${diagram}\n`;
   }
   return 'sequenceDiagram\n  participant p1 as redlock-chaos\n  Note over p1: no violation was seen\n';
 };

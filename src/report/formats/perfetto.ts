@@ -1,6 +1,8 @@
 /**
- * A trace for https://ui.perfetto.dev in the Trace Event Format: operations, holds, faults and
- * overlaps.
+ * The `perfetto` report: a trace in Chrome's Trace Event Format, to open at
+ * https://ui.perfetto.dev. It converts the history of each run (its file of events) into one track
+ * for each process, with spans for lock operations, time in the critical section, and faults. One
+ * more track marks the overlaps, where two processes held the lock at once.
  */
 import { streamEvents } from '../../history/stream-events.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -11,8 +13,8 @@ import { titleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 
 /**
- * `b` and `e`: a span begins and ends, and spans may overlap. `i`: a moment. `M`: the name of a
- * track.
+ * `ph` is the format's event type: `b` and `e` begin and end a span (spans may overlap), `i` is an
+ * instant, and `M` names a track.
  */
 interface TraceEvent {
   readonly ph: 'b' | 'e' | 'i' | 'M';
@@ -22,13 +24,15 @@ interface TraceEvent {
   readonly args?: object;
 }
 
-const OVERLAPS = 'overlaps';
+const OVERLAP_TRACK = 'overlaps';
 
 /** Converts the events of one run, line by line. Only open spans are kept in memory. */
 class Trace {
   /** A prefix for the names of tracks, if there are several runs. */
   readonly #title: string;
+  /** The id of each track by its name. All runs share this map. */
   readonly #tracks: Map<string, number>;
+  /** The spans that have begun and not ended, by id. */
   readonly #open = new Map<string, readonly [track: string, name: string]>();
   #text = '';
 
@@ -37,7 +41,7 @@ class Trace {
     this.#tracks = tracks;
   }
 
-  /** Returns the text since the last call. */
+  /** Returns the JSON text that was produced since the last call. */
   take(): string {
     const text = this.#text;
     this.#text = '';
@@ -50,7 +54,7 @@ class Trace {
     );
     for (const [index, { class: name = 'overlap', from, to, ...args }] of findings.entries()) {
       if (from === undefined || to === undefined) continue;
-      this.#begin(OVERLAPS, `overlap ${index}`, name, from, args);
+      this.#begin(OVERLAP_TRACK, `overlap ${index}`, name, from, args);
       this.#end(`overlap ${index}`, to);
     }
   }
@@ -58,24 +62,26 @@ class Trace {
   see(event: HistoryEvent, line: number): void {
     const { writer, incarnation, seq: _, at, type, ...rest } = event;
     const args = { line, ...rest };
-    const life = `${writer}#${incarnation}`;
+    // A killed process is restarted under the same name, as a new incarnation.
+    const idPrefix = `${writer}#${incarnation}`;
+    // An operation begins with `invoke`, and ends with `ok`, `fail` or `info` (outcome unknown).
     if (event.type === 'invoke') {
-      this.#begin(writer, `${life} ${event.op}`, `${event.f} ${event.key}`, at, args);
+      this.#begin(writer, `${idPrefix} ${event.op}`, `${event.f} ${event.key}`, at, args);
     } else if (event.type === 'ok' || event.type === 'fail' || event.type === 'info') {
-      this.#end(`${life} ${event.op}`, at, { ...args, came: type });
+      this.#end(`${idPrefix} ${event.op}`, at, { ...args, came: type });
     } else if (event.type === 'enter') {
       this.#begin(
         writer,
-        `${life} inside ${event.op} ${event.key}`,
+        `${idPrefix} inside ${event.op} ${event.key}`,
         `inside ${event.key}`,
         at,
         args,
       );
     } else if (event.type === 'exit') {
-      this.#end(`${life} inside ${event.op} ${event.key}`, at, args);
+      this.#end(`${idPrefix} inside ${event.op} ${event.key}`, at, args);
     } else if (event.type === 'gap') {
-      this.#begin(writer, `${life} gap`, 'held up', event.from, args);
-      this.#end(`${life} gap`, event.to);
+      this.#begin(writer, `${idPrefix} gap`, 'held up', event.from, args);
+      this.#end(`${idPrefix} gap`, event.to);
     } else if (event.type === 'fault') {
       this.#fault(event, args);
     } else if (event.type === 'milestone' || event.type === 'kill') {
@@ -100,9 +106,9 @@ class Trace {
 
   /** Ends all open spans of a dead process. */
   #died(contender: string, incarnation: number, at: Nanos): void {
-    const life = `${contender}#${incarnation} `;
+    const idPrefix = `${contender}#${incarnation} `;
     for (const id of [...this.#open.keys()]) {
-      if (id.startsWith(life)) this.#end(id, at, { died: true });
+      if (id.startsWith(idPrefix)) this.#end(id, at, { died: true });
     }
   }
 
@@ -126,9 +132,9 @@ class Trace {
       this.#tracks.set(track, pid);
       this.#write(writer, { ph: 'M', name: 'process_name', args: { name: track } });
     }
-    const which = id === undefined ? { s: 'g' } : { id: `${pid} ${id}` };
+    const scopeOrId = id === undefined ? { s: 'g' } : { id: `${pid} ${id}` };
     // `ts` is in microseconds.
-    this.#text += `,\n${JSON.stringify({ ...event, cat: 'lock', pid, tid: 0, ts: at / 1_000, ...which })}`;
+    this.#text += `,\n${JSON.stringify({ ...event, cat: 'lock', pid, tid: 0, ts: at / 1_000, ...scopeOrId })}`;
   }
 }
 

@@ -1,6 +1,8 @@
 /**
- * The scorecard as one page that works offline. Each run is a row that opens to its story, timeline
- * and checks. Only the timelines and the search need scripts, because many CI servers block them.
+ * The `html` report: one self-contained page that works offline. It renders the scorecard, which
+ * sorts the runs into groups such as bugs, known limits and passes. Each run is a row that opens to
+ * its explanation, timeline and checks. Only the timelines and the search need JavaScript, because
+ * many CI servers block scripts.
  */
 import { readFileSync } from 'node:fs';
 import { hasFailed } from '../../judge/verdict/failure-class.ts';
@@ -17,7 +19,7 @@ import { headerOf, questionsOf, ratesOf, skippedOf } from './overview.ts';
 import { runDetails } from './run-details.ts';
 import { html } from './text.ts';
 
-/** The page loads nothing from the network. */
+/** The content security policy. The page loads nothing from the network. */
 const POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
 
 const adviceOf = ({ meaning, advice }: Group): string => {
@@ -26,16 +28,24 @@ const adviceOf = ({ meaning, advice }: Group): string => {
 };
 
 /**
- * The sign has the colour of the group, as in the bar above: only a bug or an unexplained failure
- * is a red cross. A harmless run is green throughout.
+ * The row of a run. Its icon has the colour of its group, as in the bar at the top of the page, so
+ * only a bug or an unexplained failure gets a red cross. A harmless run is green throughout.
  */
 const summaryOf = (
   card: Scorecard,
   group: Group,
   { result, status, label, colour, why }: ScoredRun,
-): string =>
-  `<summary class="row">${icon((status === 'failed' || hasFailed(result)) && group.colour !== 'red' ? 'warning' : status, group.colour)}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${group.colour === 'green' ? 'green' : colour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
+): string => {
+  const isWarning = (status === 'failed' || hasFailed(result)) && group.colour !== 'red';
+  const sign = icon(isWarning ? 'warning' : status, group.colour);
+  const labelColour = group.colour === 'green' ? 'green' : colour;
+  return `<summary class="row">${sign}<b class="name">${html(nameOn(card, result))}</b> <span class="word ${labelColour}">${label}</span> <span class="why">${html(why)}</span> <span class="time">${duration(durationOf(result))}</span></summary>`;
+};
 
+/**
+ * The section of a group. It has a card for each entry: a mistake (a bug or a missing safeguard)
+ * with its runs, or runs alone.
+ */
 async function* groupOf(card: Scorecard, group: Group, reported: Reported): AsyncGenerator<string> {
   const { name, title, entries, runs } = group;
   yield `<section id="${name}" class="group"><h2>${html(title)} <span class="count">${plural(runs.length, 'run')}</span></h2>\n`;
@@ -67,20 +77,20 @@ const onlyRunOf = async (group: Group, reported: Reported): Promise<string> => {
 export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
   const { version, runs, skipped } = reported;
   const card = scorecardOf(reported);
-  const only = runs.length + skipped.length === 1 ? runs[0] : undefined;
+  const onlyRun = runs.length + skipped.length === 1 ? runs[0] : undefined;
   yield `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
 <title>${html(headlineInWords(card.headline))} · redlock-chaos</title>
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
-${headerOf(card, runs, only)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
-  const urgent = card.groups.filter(({ needsAction }) => needsAction);
-  const others = card.groups.filter(({ needsAction }) => !needsAction);
-  for (const part of [...urgent, questionsOf(card), ...others]) {
-    if (typeof part === 'string') yield part;
-    else if (only) yield await onlyRunOf(part, reported);
-    else yield* groupOf(card, part, reported);
+${headerOf(card, runs, onlyRun)}<main${card.lock ? '' : ' class="several-locks"'}>\n${ratesOf(card, runs)}`;
+  const urgentGroups = card.groups.filter(({ needsAction }) => needsAction);
+  const otherGroups = card.groups.filter(({ needsAction }) => !needsAction);
+  for (const section of [...urgentGroups, questionsOf(card), ...otherGroups]) {
+    if (typeof section === 'string') yield section;
+    else if (onlyRun) yield await onlyRunOf(section, reported);
+    else yield* groupOf(card, section, reported);
   }
   yield `${skippedOf(card)}</main>
 <script>${readFileSync(reportPagePath('js'), 'utf8')}</script></body></html>

@@ -1,4 +1,7 @@
-/** The signs of the page, drawn as SVG so that they look the same with every font. */
+/**
+ * The status icons of the HTML report (tick, cross, question mark and so on). They are inline SVG,
+ * so that they look the same with every font.
+ */
 import type { TestStatus } from '../outcome/test-status.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
 
@@ -10,6 +13,6 @@ const PATHS = {
   skipped: 'M5 8h6',
 } as const satisfies Readonly<Record<TestStatus | 'warning' | 'skipped', string>>;
 
-/** The text beside a sign says the same, so screen readers skip it. */
+/** The icon is hidden from screen readers, because the text beside it says the same. */
 export const icon = (name: keyof typeof PATHS, colour: Colour | 'grey'): string =>
   `<svg class="icon ${colour}" width="16" height="16" viewBox="0 0 16 16" aria-hidden="true"><circle cx="8" cy="8" r="8"/><path d="${PATHS[name]}"/></svg>`;

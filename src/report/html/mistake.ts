@@ -1,4 +1,8 @@
-/** A bug or a missing precaution on the page: its title, its proof, and the advice. */
+/**
+ * Renders a mistake for the HTML report. A mistake is a bug in the user's lock, or a missing
+ * precaution (an optional safeguard, such as renewal). It is shown with its title, a sequence
+ * diagram of the requests that prove it, and advice.
+ */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
@@ -9,11 +13,12 @@ import { sequenceDiagram } from './sequence-diagram.ts';
 import { html, prose } from './text.ts';
 
 interface ShownMistake extends Pick<Mistake, 'kind' | 'title'> {
+  /** The broken rule with its proof, if there is one. */
   readonly breach?: Breach | undefined;
   readonly advice: readonly string[];
 }
 
-/** `elsewhere`: runs that show it too, and stand under another bug. */
+/** `elsewhere` are the runs that show this mistake too, but are listed under another bug. */
 export const mistakeOf = (
   { kind, title, breach, advice }: ShownMistake,
   elsewhere: readonly ScoredRun[] = [],

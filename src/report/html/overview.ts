@@ -1,6 +1,8 @@
 /**
- * The parts of the page that are about all runs: the headline with the counts, the questions, the
- * rates of trials, and the skipped scenarios.
+ * The parts of the HTML report that cover all runs: the header with the headline and the counts,
+ * the table of "what if" questions, the failure rates of repeated runs, and the skipped scenarios.
+ * They render a `Scorecard`, the summary that all formats share. Its `test` is set only for the
+ * command `test`.
  */
 
 import { list, plural } from '../../model/phrases.ts';
@@ -9,7 +11,7 @@ import { runNameOf } from '../outcome/run-in-words.ts';
 import { asTrials } from '../outcome/trials.ts';
 import { verdictInWords } from '../outcome/verdict-in-words.ts';
 import { rateInWords } from '../outcome/violation-rate.ts';
-import { type AnswerPart, partsInWords } from '../scorecard/answers.ts';
+import { type AnswerPart, partsInWords } from '../scorecard/answer-parts.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { nameOn, type Scorecard } from '../scorecard/scorecard.ts';
 import { PIN_IN_WORDS } from '../scorecard/test-verdict.ts';
@@ -18,7 +20,7 @@ import { html, prose } from './text.ts';
 
 const ICONS = { red: 'failed', yellow: 'warning', green: 'passed', grey: 'skipped' } as const;
 
-/** For readers who do not know redlock-chaos. */
+/** Introductions for readers who do not know redlock-chaos, one for each kind of command. */
 const ABOUT_RUNS =
   'Processes (c1, c2, …) competed for a lock on real servers while faults were injected. The lock must never admit two of them at once.';
 const ABOUT_TEST =
@@ -28,7 +30,10 @@ const ABOUT_LOGS =
 
 const FILES_SHOWN = 5;
 
-/** Logs have no lock and no servers. Their findings name the files. */
+/**
+ * Says what was tested. If other programs' logs were judged, there is no lock or server, so it
+ * names the log files.
+ */
 const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): string => {
   if (lock) {
     return `${lock.isCustom ? 'Your lock' : 'The built-in lock'} <code title="${html(lock.name)}">${html(lock.shortName)}</code> on ${html(servers)}`;
@@ -39,10 +44,10 @@ const subjectOf = ({ lock, servers }: Scorecard, runs: readonly RunResult[]): st
   const files = [...new Set(quotes.map(({ file }) => file))];
   const locks = new Set(runs.flatMap((run) => run.lock || []));
   if (locks.size > 0) return `${plural(locks.size, 'lock')} on ${html(servers)}`;
-  const more = files.length - FILES_SHOWN;
+  const hiddenCount = files.length - FILES_SHOWN;
   return list([
     ...files.slice(0, FILES_SHOWN).map((file) => `<code>${html(file)}</code>`),
-    ...(more > 0 ? [`${more} more`] : []),
+    ...(hiddenCount > 0 ? [`${hiddenCount} more`] : []),
   ]);
 };
 
@@ -71,11 +76,11 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
   return `<div class="bar" aria-hidden="true">${bar.join('')}</div>\n<nav class="counts" aria-label="Groups of runs">${links.join('')}</nav>\n`;
 };
 
-/** `only`: the run, if the page has no other. */
+/** The page's header. `onlyRun` is given if the page shows just that run. */
 export const headerOf = (
   card: Scorecard,
   runs: readonly RunResult[],
-  only: RunResult | undefined,
+  onlyRun: RunResult | undefined,
 ): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
@@ -83,7 +88,7 @@ export const headerOf = (
   return [
     `<header>\n<h1>${icon(ICONS[headline.colour], headline.colour)}<span>${html(headlineInWords(headline))}</span></h1>\n`,
     subject === '' ? '' : `<p class="subject">${subject}</p>\n`,
-    only ? remarkOn(only) : '',
+    onlyRun ? remarkOn(onlyRun) : '',
     ...[...(card.test?.remedies ?? []), ...scope.witness, ...scope.questions].map(
       (text) => `<p class="remark">${prose(text)}</p>\n`,
     ),
@@ -95,11 +100,12 @@ export const headerOf = (
       ? ''
       : `<p class="alert">Not all runs could be made: ${html(failure)}</p>\n`,
     // The headline of `test` counts situations, and counts of runs would seem to contradict it.
-    only || card.test ? '' : countsOf(card),
+    onlyRun || card.test ? '' : countsOf(card),
     '</header>\n',
   ].join('');
 };
 
+/** A fragment of an answer: plain text, or the name of a scenario, which links to its run. */
 const partOf = (part: AnswerPart): string => {
   if (typeof part === 'string') return prose(part);
   return part.run
@@ -107,12 +113,13 @@ const partOf = (part: AnswerPart): string => {
     : html(part.name);
 };
 
+/** The short answer, which opens to the full one if that says more. */
 const foldedEvidence = (effect: string, parts: readonly AnswerPart[]): string =>
   partsInWords(parts) === effect
     ? prose(effect)
     : `<details><summary>${prose(effect)}</summary>${parts.map(partOf).join('')}</details>`;
 
-/** Empty unless the runs are of one custom lock. */
+/** The table of questions. Empty unless all runs tested the same lock of the user's own. */
 export const questionsOf = ({ table, test }: Scorecard): string => {
   const rows = table.map(
     ({ colour, question, label, effect, parts }) =>
@@ -123,7 +130,7 @@ export const questionsOf = ({ table, test }: Scorecard): string => {
     : `<section id="questions"><h2>What if …</h2><ul class="card">\n${rows.join('\n')}\n</ul></section>\n`;
 };
 
-/** Empty unless a scenario was repeated. */
+/** How often each scenario failed. Empty unless one was repeated with `--trials`. */
 export const ratesOf = (card: Scorecard, runs: readonly RunResult[]): string => {
   const rows = asTrials(runs)
     .filter(({ count }) => count > 1)
@@ -136,7 +143,7 @@ export const ratesOf = (card: Scorecard, runs: readonly RunResult[]): string => 
     : `<section><h2>Trials</h2><dl class="card">${rows.join('\n')}</dl></section>\n`;
 };
 
-/** One line, which opens to the reasons. */
+/** The skipped scenarios as one line, which opens to the reasons. */
 export const skippedOf = (card: Scorecard): string => {
   const { skipped } = card;
   if (skipped.length === 0) return '';

@@ -1,4 +1,9 @@
-/** The data of a timeline on the page, in a short form: histories are long. */
+/**
+ * Converts a run's timeline to a `Picture`: the JSON that the HTML report embeds, and that its
+ * script draws. A picture has lanes (rows) for the faults, for each process that competes for the
+ * lock, and for each server. Each lane is a list of bars, which are tuples with rounded times
+ * because a run can have very many.
+ */
 import type { Nanos } from '../../model/time.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
 import type { ContenderPause } from '../timeline/pauses.ts';
@@ -8,7 +13,10 @@ import type { KeyTimeline, Timeline } from '../timeline/timeline.ts';
 /** Milliseconds since the workload began. */
 type PictureTime = number;
 
-/** `key`: the time for which a node had the lock's key. */
+/**
+ * What a bar shows: a phase of waiting for or holding the lock, a pause of the process, a fault, or
+ * (`key`) the time in which a server stored the lock's key.
+ */
 export type BarKind = SegmentKind | ContenderPause | NemesisMark['kind'] | 'key';
 export type Bar = readonly [kind: BarKind, from: PictureTime, to: PictureTime, label?: string];
 
@@ -24,89 +32,98 @@ export interface Picture {
   readonly from: PictureTime;
   readonly to: PictureTime;
   readonly lanes: readonly PictureLane[];
-  /** `certain`: false if one of the two may already have been dead. */
+  /**
+   * The times in which two processes held the lock. `certain` is false if one of the two may
+   * already have been dead.
+   */
   readonly overlaps: readonly {
     readonly key: string;
     readonly from: PictureTime;
     readonly to: PictureTime;
     readonly certain: boolean;
   }[];
-  /** Each grant, with the wait before it. */
+  /** Each successful acquire, with how long it waited. */
   readonly waits: readonly (readonly [at: PictureTime, waited: PictureTime])[];
 }
 
-const byTime = (bars: readonly Bar[]): Bar[] => bars.toSorted(([, one], [, other]) => one - other);
+const byTime = (bars: readonly Bar[]): Bar[] =>
+  bars.toSorted(([, first], [, second]) => first - second);
 
-/** The label of a moment takes this part of the picture's width. */
-const WORDS = 0.16;
+/** The share of the picture's width that is reserved for the label of a fault. */
+const LABEL_SHARE = 0.16;
 
 /** Puts faults into as few lanes as possible without collisions. */
-const nemesisLanes = (
+const faultLanes = (
   marks: readonly NemesisMark[],
-  at: (moment: Nanos) => PictureTime,
-  words: PictureTime,
+  pictureTime: (moment: Nanos) => PictureTime,
+  labelDuration: PictureTime,
 ): PictureLane[] => {
   const lanes: Bar[][] = [];
-  const ends = (bar: Bar | undefined): PictureTime =>
-    bar ? Math.max(bar[2], bar[1] + words) : Number.NEGATIVE_INFINITY;
+  const occupiedUntil = (bar: Bar | undefined): PictureTime =>
+    bar ? Math.max(bar[2], bar[1] + labelDuration) : Number.NEGATIVE_INFINITY;
   for (const { kind, from, to, label } of marks) {
-    const free = lanes.find((bars) => ends(bars.at(-1)) < at(from)) ?? [];
-    if (free.length === 0) lanes.push(free);
-    free.push([kind, at(from), at(to), label]);
+    const freeLane = lanes.find((bars) => occupiedUntil(bars.at(-1)) < pictureTime(from)) ?? [];
+    if (freeLane.length === 0) lanes.push(freeLane);
+    freeLane.push([kind, pictureTime(from), pictureTime(to), label]);
   }
   return lanes.map((bars, index) => ({ name: index === 0 ? 'faults' : '', bars }));
 };
 
 const lanesOf = (
   { key, lanes, nodes }: KeyTimeline,
-  at: (moment: Nanos) => PictureTime,
+  pictureTime: (moment: Nanos) => PictureTime,
 ): PictureLane[] => {
   const contenders = lanes.map(({ contender, segments, pauses }) => ({
     name: contender,
     key,
     bars: byTime(
-      [...segments, ...pauses].map(({ kind, from, to }) => [kind, at(from), at(to)] as const),
+      [...segments, ...pauses].map(
+        ({ kind, from, to }) => [kind, pictureTime(from), pictureTime(to)] as const,
+      ),
     ),
   }));
-  const names = [...new Set(nodes.map(({ node }) => node))].sort((one, other) =>
-    one.localeCompare(other, 'en', { numeric: true }),
+  const names = [...new Set(nodes.map(({ node }) => node))].sort((first, second) =>
+    first.localeCompare(second, 'en', { numeric: true }),
   );
-  const keys = names.map((name) => ({
+  const serverLanes = names.map((name) => ({
     name,
     key,
     bars: byTime(
       nodes.flatMap(({ node, contender = '', from, to }) =>
-        node === name ? [['key', at(from), at(to), contender] as const] : [],
+        node === name ? [['key', pictureTime(from), pictureTime(to), contender] as const] : [],
       ),
     ),
   }));
-  return [...contenders, ...keys];
+  return [...contenders, ...serverLanes];
 };
 
 export const pictureOf = ({ zero, from, to, keys, nemesis }: Timeline): Picture => {
-  const at = (moment: Nanos): PictureTime => Math.round((moment - zero) / 1e4) / 100;
+  // From nanoseconds to milliseconds with two decimals.
+  const pictureTime = (moment: Nanos): PictureTime => Math.round((moment - zero) / 1e4) / 100;
   const waits = keys.flatMap(({ lanes }) =>
     lanes.flatMap(({ segments }) =>
-      segments.flatMap((one) =>
-        one.granted ? [[at(one.to), at(one.to) - at(one.from)] as const] : [],
+      segments.flatMap((wait) =>
+        wait.granted
+          ? [[pictureTime(wait.to), pictureTime(wait.to) - pictureTime(wait.from)] as const]
+          : [],
       ),
     ),
   );
   return {
-    from: at(from),
-    to: at(to),
+    from: pictureTime(from),
+    to: pictureTime(to),
     lanes: [
-      ...nemesisLanes(nemesis, at, WORDS * (at(to) - at(from))),
-      ...keys.flatMap((key) => lanesOf(key, at)),
+      ...faultLanes(nemesis, pictureTime, LABEL_SHARE * (pictureTime(to) - pictureTime(from))),
+      ...keys.flatMap((key) => lanesOf(key, pictureTime)),
     ],
     overlaps: keys.flatMap(({ key, overlaps }) =>
       overlaps.map((span) => ({
         key,
-        from: at(span.from),
-        to: at(span.to),
+        from: pictureTime(span.from),
+        to: pictureTime(span.to),
         certain: span.certain,
       })),
     ),
-    waits: waits.toSorted(([one], [other]) => one - other),
+    waits: waits.toSorted(([first], [second]) => first - second),
   };
 };

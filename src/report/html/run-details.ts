@@ -1,5 +1,8 @@
 /**
- * All that the page says of one run: what happened, the timeline, the checks, and how to repeat it.
+ * Renders the details of one run for the HTML report: what happened, the timeline, the checks with
+ * their findings, and the command that repeats the run. A check judges one property, such as mutual
+ * exclusion, and a finding is something that it noticed, with the lines of the history (the run's
+ * event file) that show it.
  */
 
 import { relative } from 'node:path';
@@ -26,7 +29,7 @@ const CHECK_ICONS: Readonly<Record<CheckVerdict, string>> = {
   info: icon('skipped', 'grey'),
 };
 
-/** The longest history that is drawn. The page then opens in a second or two. */
+/** The longest history that is drawn, in lines. At this size the page opens in a second or two. */
 const MOST_LINES = 150_000;
 
 /** Further findings of a check are folded. */
@@ -35,7 +38,10 @@ const FINDINGS_SHOWN = 3;
 const quoteOf = ({ file, line, text }: Quote): string =>
   `<div><span>${html(`${file}:${line}`)}</span> <code>${html(text.replaceAll('\t', '  '))}</code></div>`;
 
-/** `zero`: the start of the workload. */
+/**
+ * One finding as a list item. `zero` is the start of the workload, from which the timeline counts;
+ * it is undefined if there is no timeline.
+ */
 const findingOf = (
   { text, from, to, lines, quotes, counts, why }: Finding,
   zero: number | undefined,
@@ -43,26 +49,26 @@ const findingOf = (
   const [first, last] = [from, to ?? from].map((at) =>
     at === undefined || zero === undefined ? undefined : (at - zero) / 1e6,
   );
-  const show =
+  const timelineButton =
     first === undefined
       ? ''
       : ` <button hidden data-from="${first}" data-to="${last}">Show in timeline</button>`;
   const excuse = counts ? '' : ` It does not count${why === undefined ? '' : `: ${html(why)}`}.`;
-  const where =
+  const historyLines =
     quotes || lines.length === 0
       ? ''
       : ` <small>History, ${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')}</small>`;
-  return `<li>${html(text)}${excuse}${where}${show}${quotes?.length ? `<div class="quotes">${quotes.map(quoteOf).join('')}</div>` : ''}</li>`;
+  return `<li>${html(text)}${excuse}${historyLines}${timelineButton}${quotes?.length ? `<div class="quotes">${quotes.map(quoteOf).join('')}</div>` : ''}</li>`;
 };
 
 const findingsOf = (findings: readonly Finding[], zero: number | undefined): string => {
-  const listOf = (some: readonly Finding[]): string =>
-    `<ul>${some.map((finding) => findingOf(finding, zero)).join('')}</ul>`;
-  const more = findings.slice(FINDINGS_SHOWN);
+  const listOf = (shownFindings: readonly Finding[]): string =>
+    `<ul>${shownFindings.map((finding) => findingOf(finding, zero)).join('')}</ul>`;
+  const foldedFindings = findings.slice(FINDINGS_SHOWN);
   const folded =
-    more.length === 0
+    foldedFindings.length === 0
       ? ''
-      : `<details><summary>${plural(more.length, 'more finding')}</summary>${listOf(more)}</details>`;
+      : `<details><summary>${plural(foldedFindings.length, 'more finding')}</summary>${listOf(foldedFindings)}</details>`;
   return findings.length === 0
     ? ''
     : `<div class="findings">${listOf(findings.slice(0, FINDINGS_SHOWN))}${folded}</div>`;
@@ -74,24 +80,27 @@ const checkOf = (
 ): string =>
   `<li class="check">${CHECK_ICONS[verdict]}<div><b>${html(name)}</b><span class="unseen"> (${verdict})</span> <small>${html(CHECKS[name]?.requires ?? '')}</small></div><div>${html(`${measured.what}: ${measured.value}`)}</div>${findingsOf(findings, zero)}</li>`;
 
-const part = (title: string, content: string): string =>
+const section = (title: string, content: string): string =>
   `<section class="part"><h4>${title}</h4>\n${content}</section>\n`;
 
-const sentences = (title: string, lines: readonly string[]): string =>
-  lines.length === 0 ? '' : part(title, lines.map((line) => `<p>${html(line)}</p>`).join('\n'));
+const paragraphSection = (title: string, lines: readonly string[]): string =>
+  lines.length === 0 ? '' : section(title, lines.map((line) => `<p>${html(line)}</p>`).join('\n'));
 
 const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
   const command =
     shellWords(['npx', 'redlock-chaos', 'run', '--replay', folder]) + addedToReplay(run, test);
   const facts = `Expected: ${expectedInWords(run)}. Seed ${run.seed}, ${run.infra}. The history has ${plural(run.events, 'event')}: ${folder}/history.jsonl`;
-  return part(
+  return section(
     'Run it again',
     `<pre class="command">${html(command)}</pre><p><small>${html(facts)}</small></p>`,
   );
 };
 
-/** `hasAdvice`: the scorecard already says what to change. */
+/**
+ * `hasAdvice` means that the page already says what to change above this run, so it is not
+ * repeated.
+ */
 export const runDetails = async (
   run: RunResult,
   { historyOf, display, test }: Reported,
@@ -105,15 +114,17 @@ export const runDetails = async (
       : '<p><small>There is no timeline: the history was removed, is too long, or has no contender.</small></p>';
   const checks = run.checks.map((check) => checkOf(check, timeline?.zero));
   return [
-    sentences('What happened', [
+    paragraphSection('What happened', [
       ...(run.failure === undefined ? [] : [`Failed: ${run.failure}`]),
       ...run.outcome,
     ]),
     ...mistakes.map((mistake) => mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() })),
-    sentences('Doubts', run.doubts),
-    sentences('Tries', triesOf(run, display.cwd)),
-    part('Timeline', picture),
-    checks.length === 0 ? '' : part('Checks', `<ul class="checks">\n${checks.join('\n')}\n</ul>`),
+    paragraphSection('Doubts', run.doubts),
+    paragraphSection('Tries', triesOf(run, display.cwd)),
+    section('Timeline', picture),
+    checks.length === 0
+      ? ''
+      : section('Checks', `<ul class="checks">\n${checks.join('\n')}\n</ul>`),
     run.scenario === '' ? '' : replayOf(run, display.cwd, test),
   ].join('');
 };

@@ -1,6 +1,8 @@
 /**
- * Draws the proof of a breach as a sequence diagram in SVG: a lifeline for each party, and a row
- * for each request or event.
+ * Draws the proof of a bug as an SVG sequence diagram, for the HTML report. A breach is a broken
+ * rule of a lock, and its proof is the few requests and events that show it. Each party (a process
+ * that competes for the lock, a server, or the test) gets a vertical lifeline. A request is an
+ * arrow with its reply, and an event is a box.
  */
 import type { Breach, ProofLine } from '../../model/duty.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -10,19 +12,19 @@ import { escapeControls } from '../text/escape.ts';
 import { wrap } from '../text/wrap.ts';
 import { html } from './text.ts';
 
-/** In pixels. The labels have a monospace font of 12 px. */
-const CHARACTER = 7.3;
-const LINE = 16;
+/** Sizes in pixels. The labels have a monospace font of 12 px. */
+const CHARACTER_WIDTH = 7.3;
+const LINE_HEIGHT = 16;
 const TIME_COLUMN = 64;
-const HEAD = 26;
+const HEADER_HEIGHT = 26;
 const ROW_GAP = 12;
 
 /** The characters in a line of a label, by the number of lifelines. */
 const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
 
 /**
- * The first contender, the servers, the other contenders, and the test. So most arrows cross no
- * lifeline.
+ * Orders the lifelines: the first client, the servers, the other clients, and the test. In this
+ * order, most arrows cross no lifeline.
  */
 const partiesOf = (proof: readonly ProofLine[]): string[] => {
   const all = [
@@ -33,21 +35,21 @@ const partiesOf = (proof: readonly ProofLine[]): string[] => {
       isContenderName(name) ||
       proof.some(({ actor, node }) => actor === name && node !== undefined),
   );
-  const others = all.filter((name) => !senders.includes(name) && name !== 'test');
-  return [...new Set([...senders.slice(0, 1), ...others, ...senders.slice(1), ...all])];
+  const servers = all.filter((name) => !senders.includes(name) && name !== 'test');
+  return [...new Set([...senders.slice(0, 1), ...servers, ...senders.slice(1), ...all])];
 };
 
-const label = (lines: readonly string[], x: number, top: number, kind: string): string =>
+const label = (lines: readonly string[], x: number, top: number, cssClass: string): string =>
   lines
     .map(
       (line, index) =>
-        `<text class="${kind}" x="${x}" y="${top + (index + 1) * LINE - 4}">${html(line)}</text>`,
+        `<text class="${cssClass}" x="${x}" y="${top + (index + 1) * LINE_HEIGHT - 4}">${html(line)}</text>`,
     )
     .join('');
 
-const arrow = (from: number, to: number, y: number, kind: string): string => {
-  const back = to - Math.sign(to - from) * 8;
-  return `<path class="${kind}" d="M${from} ${y}H${back}"/><path class="tip" d="M${to} ${y}L${back} ${y - 4}V${y + 4}Z"/>`;
+const arrow = (from: number, to: number, y: number, cssClass: string): string => {
+  const tipBase = to - Math.sign(to - from) * 8;
+  return `<path class="${cssClass}" d="M${from} ${y}H${tipBase}"/><path class="tip" d="M${to} ${y}L${tipBase} ${y - 4}V${y + 4}Z"/>`;
 };
 
 const box = (
@@ -55,15 +57,16 @@ const box = (
   x: number,
   top: number,
   height: number,
-  kind: string,
+  cssClass: string,
 ): string => {
-  const width = Math.round(Math.max(0, ...lines.map(widthOf)) * CHARACTER) + 16;
-  return `<rect class="${kind}" x="${x - width / 2}" y="${top}" width="${width}" height="${height}" rx="4"/>`;
+  const width = Math.round(Math.max(0, ...lines.map(widthOf)) * CHARACTER_WIDTH) + 16;
+  return `<rect class="${cssClass}" x="${x - width / 2}" y="${top}" width="${width}" height="${height}" rx="4"/>`;
 };
 
 /** An arrow may pass a lifeline. The label's backdrop hides it there. */
-const arrowLabel = (lines: readonly string[], x: number, top: number, kind: string): string =>
-  box(lines, x, top - 1, lines.length * LINE + 2, 'backdrop') + label(lines, x, top, kind);
+const arrowLabel = (lines: readonly string[], x: number, top: number, cssClass: string): string =>
+  box(lines, x, top - 1, lines.length * LINE_HEIGHT + 2, 'backdrop') +
+  label(lines, x, top, cssClass);
 
 interface Row {
   readonly svg: string;
@@ -81,7 +84,7 @@ const eventRow = (
   { xOf, linesOf }: Layout,
 ): Row => {
   const lines = linesOf(outcome === undefined ? text : `${text}: ${outcome}`);
-  const height = lines.length * LINE + 6;
+  const height = lines.length * LINE_HEIGHT + 6;
   return {
     svg: box(lines, xOf(actor), top, height, 'event') + label(lines, xOf(actor), top + 3, 'said'),
     height,
@@ -98,27 +101,28 @@ const requestRow = (
   const from = xOf(actor);
   const to = xOf(node);
   const middle = (from + to) / 2;
-  const asked = linesOf(text);
-  const answered = linesOf(outcome ?? '');
-  const sentAt = top + asked.length * LINE + 4;
-  const request = arrowLabel(asked, middle, top, 'said') + arrow(from, to, sentAt, 'request');
-  if (answered.length === 0) return { svg: request, height: sentAt + 4 - top };
-  const repliedAt = sentAt + 11;
+  const requestLines = linesOf(text);
+  const replyLines = linesOf(outcome ?? '');
+  const requestY = top + requestLines.length * LINE_HEIGHT + 4;
+  const request =
+    arrowLabel(requestLines, middle, top, 'said') + arrow(from, to, requestY, 'request');
+  if (replyLines.length === 0) return { svg: request, height: requestY + 4 - top };
+  const replyY = requestY + 11;
   const reply =
-    arrow(to, from, repliedAt, 'reply') + arrowLabel(answered, middle, repliedAt + 3, 'outcome');
-  return { svg: request + reply, height: repliedAt + 3 + answered.length * LINE - top };
+    arrow(to, from, replyY, 'reply') + arrowLabel(replyLines, middle, replyY + 3, 'outcome');
+  return { svg: request + reply, height: replyY + 3 + replyLines.length * LINE_HEIGHT - top };
 };
 
 export const sequenceDiagram = (breach: Breach): string => {
   const parties = partiesOf(breach.proof);
   if (parties.length === 0) return '';
   const characters = labelWidth(parties.length);
-  const lane = Math.round(characters * CHARACTER) + 24;
+  const laneWidth = Math.round(characters * CHARACTER_WIDTH) + 24;
   const layout: Layout = {
-    xOf: (party) => TIME_COLUMN + lane * (parties.indexOf(party) + 0.5),
+    xOf: (party) => TIME_COLUMN + laneWidth * (parties.indexOf(party) + 0.5),
     linesOf: (text) => wrap(escapeControls(text), characters, ''),
   };
-  let top = HEAD + ROW_GAP;
+  let top = HEADER_HEIGHT + ROW_GAP;
   const rows = breach.proof.map((line) => {
     const { svg, height } =
       line.node === undefined
@@ -131,9 +135,9 @@ export const sequenceDiagram = (breach: Breach): string => {
   const lifelines = parties.map((party) => {
     const x = layout.xOf(party);
     const name = layout.linesOf(party).slice(0, 1);
-    return `<path class="lifeline" d="M${x} ${HEAD}V${top}"/>${box(name, x, 1, HEAD - 1, 'party')}${label(name, x, 6, 'title')}`;
+    return `<path class="lifeline" d="M${x} ${HEADER_HEIGHT}V${top}"/>${box(name, x, 1, HEADER_HEIGHT - 1, 'party')}${label(name, x, 6, 'title')}`;
   });
-  const width = TIME_COLUMN + lane * parties.length;
+  const width = TIME_COLUMN + laneWidth * parties.length;
   const inWords = html(proofInWords(breach).join('; ').replace(/ +/g, ' '));
   return `<div class="sequence"><svg role="img" aria-label="${inWords}" width="${width}" viewBox="0 0 ${width} ${top}">${lifelines.join('')}\n${rows.join('\n')}</svg></div>`;
 };

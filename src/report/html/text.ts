@@ -1,4 +1,7 @@
-/** Escapes text for HTML. Names of locks, scenarios and servers can contain anything. */
+/**
+ * Escapes text for the HTML report. The names of locks, scenarios and servers come from users, and
+ * can contain anything.
+ */
 import { escapeControls } from '../text/escape.ts';
 
 const ENTITIES: Readonly<Record<string, string>> = {
@@ -12,7 +15,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 export const html = (text: string): string =>
   escapeControls(text).replace(/[&<>"']/g, (character) => ENTITIES[character] ?? '');
 
-/** Our own sentences mark code with backticks. */
+/** Escapes one of our own sentences, and renders what it has in backticks as code. */
 export const prose = (text: string): string =>
   html(text).replaceAll(/`([^`]+)`/g, '<code>$1</code>');
 
@@ -21,6 +24,6 @@ export const prose = (text: string): string =>
  * characters.
  */
 export const dataIn = (value: unknown): string =>
-  JSON.stringify(value, (_, one) =>
-    typeof one === 'string' ? escapeControls(one) : one,
+  JSON.stringify(value, (_, field) =>
+    typeof field === 'string' ? escapeControls(field) : field,
   ).replaceAll('<', '\\u003c');

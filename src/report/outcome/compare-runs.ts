@@ -1,4 +1,8 @@
-/** Compares two reports: which runs are worse, better, new or gone. */
+/**
+ * Compares two sets of runs for `redlock-chaos diff`. Runs are matched by scenario and lock, and
+ * each pair whose outcome changed is reported as worse, better, new or gone. If a scenario was
+ * repeated on a lock (several trials), the repetitions count as one.
+ */
 
 import { acceptable } from '../../judge/baseline/baseline.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
@@ -17,7 +21,7 @@ export interface RunChange {
   /** The verdicts in a few words. Absent if that report has no such run. */
   readonly before?: string;
   readonly after?: string;
-  /** This change fails the comparison. */
+  /** Whether this change makes `diff` fail: something got worse, or a new run does not pass. */
   readonly counts: boolean;
 }
 
@@ -25,7 +29,7 @@ export interface RunChange {
 interface CombinedTrials {
   readonly scenario: string;
   readonly lock: string;
-  /** The index of the exit code in `CODES`: a higher rank is worse. */
+  /** The index of the combined exit code in `CODES_BY_SEVERITY`. A higher rank is worse. */
   readonly rank: number;
   /** Violations that were not expected. */
   readonly unexpected: readonly string[];
@@ -34,8 +38,8 @@ interface CombinedTrials {
   readonly words: string;
 }
 
-/** The best first. */
-const CODES: readonly number[] = [
+/** Exit codes, from best to worst. */
+const CODES_BY_SEVERITY: readonly number[] = [
   EXIT.asExpected,
   EXIT.unavailable,
   EXIT.inconclusive,
@@ -60,7 +64,7 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
     return {
       scenario,
       lock,
-      rank: CODES.indexOf(combineExitCodes(trials.map(({ exitCode }) => exitCode))),
+      rank: CODES_BY_SEVERITY.indexOf(combineExitCodes(trials.map(({ exitCode }) => exitCode))),
       unexpected,
       violations: [...new Set(trials.flatMap(acceptable))],
       words: outcomeInWords(trials, unexpected),
@@ -83,17 +87,28 @@ const kindOf = (before: CombinedTrials, after: CombinedTrials): RunChangeKind | 
   return after.unexpected.length < before.unexpected.length ? 'better' : undefined;
 };
 
-const ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
+const changeKindOf = (
+  before: CombinedTrials | undefined,
+  after: CombinedTrials | undefined,
+): RunChangeKind | undefined => {
+  if (!after) return 'gone';
+  return before ? kindOf(before, after) : 'new';
+};
 
-/** The worst first. */
+const KIND_ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
+
+/**
+ * Lists the changes. Those that fail the comparison come first, by severity, and then the others by
+ * kind.
+ */
 export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'>): RunChange[] => {
   const oldTrials = combinedTrials(before);
   const newTrials = combinedTrials(after);
   const changes = [...new Set([...newTrials.keys(), ...oldTrials.keys()])].flatMap((key) => {
     const old = oldTrials.get(key);
-    const now = newTrials.get(key);
-    const kind = old && now ? kindOf(old, now) : now ? 'new' : 'gone';
-    const { scenario = '', lock = '', rank = 0 } = now ?? old ?? {};
+    const current = newTrials.get(key);
+    const kind = changeKindOf(old, current);
+    const { scenario = '', lock = '', rank = 0 } = current ?? old ?? {};
     if (!kind) return [];
     const counts = kind === 'worse' || (kind === 'new' && rank > 0);
     const change = {
@@ -101,17 +116,17 @@ export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'
       scenario,
       lock,
       ...(old && { before: old.words }),
-      ...(now && { after: now.words }),
+      ...(current && { after: current.words }),
       counts,
     };
     return [{ change, rank }];
   });
   return changes
-    .toSorted(({ change: one, rank: oneRank }, { change: other, rank: otherRank }) => {
-      const byKind = ORDER.indexOf(one.kind) - ORDER.indexOf(other.kind);
+    .toSorted(({ change: first, rank: firstRank }, { change: second, rank: secondRank }) => {
+      const byKind = KIND_ORDER.indexOf(first.kind) - KIND_ORDER.indexOf(second.kind);
       return (
-        Number(other.counts) - Number(one.counts) ||
-        (one.counts ? otherRank - oneRank : byKind || otherRank - oneRank)
+        Number(second.counts) - Number(first.counts) ||
+        (first.counts ? secondRank - firstRank : byKind || secondRank - firstRank)
       );
     })
     .map(({ change }) => change);

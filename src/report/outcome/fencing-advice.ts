@@ -1,16 +1,29 @@
-/** Says what protects the data where no lock of a kind is safe. */
+/**
+ * The advice for failures that no lock of this kind can avoid. The remedy is a fencing token: a
+ * number that grows with each grant, so that the protected resource can refuse a holder whose lock
+ * has expired.
+ */
 
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
-/** `etcd-single` is one server of a consensus system. */
+/**
+ * Whether the lock already uses a consensus system. `etcd-single`, one server of such a system,
+ * counts too.
+ */
 const isConsensus = ({ topology }: RunResult): boolean =>
   isReplicatedQuorum({ topology: topology.replace('-single', '') });
 
-/** No server can keep a holder from outstaying its lease. */
+/**
+ * Whether a holder kept working after its lease had ended. No choice of server can prevent that.
+ */
 const isOverrun = ({ checks }: RunResult): boolean => decisiveOverlap(checks)?.class === 'overrun';
 
+/**
+ * The advice for these unsafe runs, or undefined if there are none. It also suggests a consensus
+ * system where that would help.
+ */
 export const fencingAdvice = (unsafe: readonly RunResult[]): string | undefined => {
   if (unsafe.length === 0) return undefined;
   const alternative =

@@ -1,4 +1,8 @@
-/** Recognises and names the failures that every lock of a kind has. */
+/**
+ * The wording for limits. A limit is a failure that every correct lock of a kind has, and so is not
+ * the user's bug: for example, a lock on Sentinel can be lost in a failover. This file also names
+ * the servers of runs (their topology), and tells a user's own lock from a built-in one.
+ */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { list } from '../../model/phrases.ts';
@@ -7,12 +11,13 @@ import type { RunResult } from '../../model/verdict.ts';
 
 type OnServers = Pick<RunResult, 'topology' | 'on'>;
 
-/** Logs have no lock. */
+/** Whether the lock is the user's own. The name is empty if other programs' logs were judged. */
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean =>
   lock !== '' && !LOCKS.some(({ name }) => name === lock);
 
 /**
- * `one Redis and Sentinel`. One ZooKeeper is not named beside a ZooKeeper ensemble. Empty for logs.
+ * Names the servers of these runs, such as `one Redis and Sentinel`. A single server is not named
+ * beside a cluster of the same product. Empty for logs.
  */
 export const serversInWords = (runs: readonly OnServers[]): string => {
   const all = new Set(runs.flatMap(({ topology }) => topology || []));
@@ -29,11 +34,11 @@ export const serversInWords = (runs: readonly OnServers[]): string => {
 };
 
 /**
- * `Limits of every lock on one Redis`. PostgreSQL has two kinds of lock, and they survive different
- * faults.
+ * The heading for limits, such as `Limits of every lock on one Redis`. For PostgreSQL it says "of
+ * this kind", because its two kinds of lock survive different faults.
  */
 export const limitsInWords = (runs: readonly OnServers[]): string => {
-  // There is no built-in lock to compare with.
+  // `other` is a server that we do not know, so there is no built-in lock to compare with.
   if (runs.some(({ topology }) => topology === 'other')) {
     return 'Usual limits of locks of this kind';
   }
@@ -43,7 +48,7 @@ export const limitsInWords = (runs: readonly OnServers[]): string => {
   return `Limits of every ${lock} on ${serversInWords(runs)}`;
 };
 
-/** Explains a failure of that class. */
+/** Explains a failure whose cause is unknown. */
 export const CAUSE_UNKNOWN_IN_WORDS =
   'The history does not show why this happened. The cause may lie in the lock, the servers or the test.';
 

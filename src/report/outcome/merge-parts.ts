@@ -1,4 +1,9 @@
-/** Merges the parts of a sharded command, and names the runs that are missing. */
+/**
+ * The logic of `redlock-chaos merge`. `--shard 2/4` runs one part of a command, and its report also
+ * lists which part runs what. This file joins the parts into one list of runs. It skips parts that
+ * are duplicates or belong to another command, and names every run that is missing, so that a lost
+ * part cannot look like a pass.
+ */
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { grouped } from '../../model/grouped.ts';
@@ -31,7 +36,7 @@ export interface MergedRuns
 const keyOf = ({ scenario, lock, trial }: Pick<SharedRun, 'scenario' | 'lock' | 'trial'>): string =>
   JSON.stringify([scenario, lock, trial]);
 
-/** Equal for all parts of one command. */
+/** A fingerprint that is equal for all parts of one command. */
 const commandKey = ({ version, test, shard: { total, options, runs } }: ShardReport): string =>
   JSON.stringify([
     version,
@@ -43,30 +48,30 @@ const commandKey = ({ version, test, shard: { total, options, runs } }: ShardRep
   ]);
 
 /** Why a part belongs to another command: the first difference. */
-const difference = (part: ShardReport, other: ShardReport): string => {
-  if (part.version !== other.version) {
-    return `it is of version ${part.version}, and the others are of ${other.version}`;
+const firstDifference = (part: ShardReport, reference: ShardReport): string => {
+  if (part.version !== reference.version) {
+    return `it is of version ${part.version}, and the others are of ${reference.version}`;
   }
-  if (!part.test !== !other.test) return 'parts of `run` and of `test` do not go together';
+  if (!part.test !== !reference.test) return 'parts of `run` and of `test` do not go together';
   const rulesOf = ({ test }: ShardReport): string =>
     JSON.stringify([test?.required, test?.ignored]);
-  if (rulesOf(part) !== rulesOf(other)) {
+  if (rulesOf(part) !== rulesOf(reference)) {
     return 'its --require or --ignore differs from that of the others';
   }
   const shard = part.shard;
-  const otherShard = other.shard;
-  if (shard.total !== otherShard.total) {
-    return `it is one of ${shard.total} parts, and the others are of ${otherShard.total}`;
+  const referenceShard = reference.shard;
+  if (shard.total !== referenceShard.total) {
+    return `it is one of ${shard.total} parts, and the others are of ${referenceShard.total}`;
   }
-  const option = Object.keys({ ...shard.options, ...otherShard.options }).find(
-    (name) => shard.options[name] !== otherShard.options[name],
+  const option = Object.keys({ ...shard.options, ...referenceShard.options }).find(
+    (name) => shard.options[name] !== referenceShard.options[name],
   );
   const valueIn = (options: Shard['options']): string =>
     option === undefined ? '' : (options[option] ?? 'not given');
   if (option !== undefined) {
-    return `its ${option} is ${valueIn(shard.options)}, and that of the others ${valueIn(otherShard.options)}`;
+    return `its ${option} is ${valueIn(shard.options)}, and that of the others ${valueIn(referenceShard.options)}`;
   }
-  const known = new Set(otherShard.runs.map(keyOf));
+  const known = new Set(referenceShard.runs.map(keyOf));
   const stray = shard.runs.find((run) => !known.has(keyOf(run)));
   return stray
     ? `its command runs ${titleOf(stray)}, and that of the others does not`
@@ -78,24 +83,27 @@ const skippedInWords = ({ runs }: ShardReport): string => {
   return `It is skipped${violations > 0 ? `, with ${plural(violations, 'violation')} in it` : ''}.`;
 };
 
-/** The parts of the most frequent command, each once, and why the other files are skipped. */
+/**
+ * Keeps the parts of the command that has the most files, without duplicates. `troubles` says why
+ * each other file is skipped.
+ */
 const partsOfOneCommand = (
   parts: readonly ShardReport[],
 ): { readonly partsOfCommand: readonly ShardReport[]; readonly troubles: readonly string[] } => {
   const [largest = []]: readonly (readonly ShardReport[])[] = [
     ...grouped(parts, commandKey).values(),
-  ].toSorted((one, other) => other.length - one.length);
+  ].toSorted((first, second) => second.length - first.length);
   const partsOfCommand = largest.filter(
     (part, at) => largest.findIndex(({ shard }) => shard.index === part.shard.index) === at,
   );
   const troubles = parts.flatMap((part) => {
     if (partsOfCommand.includes(part)) return [];
-    const twin = largest.includes(part)
+    const duplicateOf = largest.includes(part)
       ? partsOfCommand.find(({ shard }) => shard.index === part.shard.index)
       : undefined;
-    const why = twin
-      ? `part ${part.shard.index} is there twice, also as ${twin.file}`
-      : `of another command: ${largest[0] ? difference(part, largest[0]) : ''}`;
+    const why = duplicateOf
+      ? `part ${part.shard.index} is there twice, also as ${duplicateOf.file}`
+      : `of another command: ${largest[0] ? firstDifference(part, largest[0]) : ''}`;
     return [`${part.file}: ${why}. ${skippedInWords(part)}`];
   });
   return { partsOfCommand, troubles };
@@ -108,73 +116,79 @@ const missingRunsInWords = (
   part: ShardReport | undefined,
   absent: readonly SharedRun[],
 ): string[] => {
-  const which = `part ${shard} of ${total}`;
+  const partName = `part ${shard} of ${total}`;
   if (!part) return [`Part ${shard} of ${total} is missing, and with it ${titlesOf(absent)}.`];
-  const without = absent.length > 0 ? ` Not run: ${titlesOf(absent)}.` : '';
+  const notRun = absent.length > 0 ? ` Not run: ${titlesOf(absent)}.` : '';
   if (part.failure !== undefined) {
-    return [`${part.file}, ${which}: ${part.failure.replace(/\.$/, '')}.${without}`];
+    return [`${part.file}, ${partName}: ${part.failure.replace(/\.$/, '')}.${notRun}`];
   }
-  return without === '' ? [] : [`${part.file}, ${which}: not all of its runs are there.${without}`];
+  return notRun === ''
+    ? []
+    : [`${part.file}, ${partName}: not all of its runs are there.${notRun}`];
 };
 
-const joinSweeps = (one: TestFacts['sweep'], other: TestFacts['sweep']): TestFacts['sweep'] => {
-  const leftOut = Math.max(one.leftOut ?? 0, other.leftOut ?? 0);
+/**
+ * Adds up two shares of the sweep, in which `test` tries each fault at each request of the lock.
+ */
+const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): TestFacts['sweep'] => {
+  const leftOut = Math.max(first.leftOut ?? 0, second.leftOut ?? 0);
   return {
-    ...one,
-    ...other,
+    ...first,
+    ...second,
     // A part whose sweep did not begin has no requests, and its share is missing.
-    requests: Math.min(one.requests, other.requests),
+    requests: Math.min(first.requests, second.requests),
     ...(leftOut > 0 && { leftOut }),
-    trials: one.trials + other.trials,
-    tried: one.tried + other.tried,
+    trials: first.trials + second.trials,
+    tried: first.tried + second.tried,
   };
 };
 
-const joinData = (one: DataFacts, other: DataFacts): DataFacts => {
-  const faults = Object.entries(one.faults).map(([fault, own]) => {
-    const more = other.faults[fault] ?? { trials: 0, held: 0 };
+/** Adds up two shares of the trials that check an application's data. */
+const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
+  const faults = Object.entries(first.faults).map(([fault, counts]) => {
+    const otherCounts = second.faults[fault] ?? { trials: 0, held: 0 };
     return [
       fault,
       {
-        ...own,
-        ...more,
-        trials: own.trials + more.trials,
-        held: own.held + more.held,
-        ...((own.left ?? more.left) !== undefined && {
-          left: trialsLeftIn(own) + trialsLeftIn(more),
+        ...counts,
+        ...otherCounts,
+        trials: counts.trials + otherCounts.trials,
+        held: counts.held + otherCounts.held,
+        ...((counts.left ?? otherCounts.left) !== undefined && {
+          left: trialsLeftIn(counts) + trialsLeftIn(otherCounts),
         }),
       },
     ];
   });
-  return { ...other, ...one, faults: Object.fromEntries(faults) };
+  return { ...second, ...first, faults: Object.fromEntries(faults) };
 };
 
-const joinTests = (one: TestFacts, other: TestFacts): TestFacts => ({
-  ...other,
-  ...one,
-  occasional: [...one.occasional, ...other.occasional],
-  unfinished: [...one.unfinished, ...other.unfinished],
-  isOutOfTime: one.isOutOfTime || other.isOutOfTime,
-  ...(one.data && other.data && { data: joinData(one.data, other.data) }),
-  sweep: joinSweeps(one.sweep, other.sweep),
+const joinTests = (first: TestFacts, second: TestFacts): TestFacts => ({
+  ...second,
+  ...first,
+  occasional: [...first.occasional, ...second.occasional],
+  unfinished: [...first.unfinished, ...second.unfinished],
+  isOutOfTime: first.isOutOfTime || second.isOutOfTime,
+  ...(first.data && second.data && { data: joinData(first.data, second.data) }),
+  sweep: joinSweeps(first.sweep, second.sweep),
 });
 
 /** The runs are in the order of the command, as if one machine had made them all. */
 export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   const { partsOfCommand, troubles } = partsOfOneCommand(parts);
-  const whole = partsOfCommand[0]?.shard;
-  if (!whole) return { runs: [], skipped: [], options: {}, troubles };
+  const wholeCommand = partsOfCommand[0]?.shard;
+  if (!wholeCommand) return { runs: [], skipped: [], options: {}, troubles };
   const runKey = (shard: number, run: Pick<SharedRun, 'scenario' | 'lock' | 'trial'>): string =>
     `${shard} ${keyOf(run)}`;
-  const made = grouped(
+  const runsByKey = grouped(
     partsOfCommand.flatMap(({ shard, runs }) =>
       runs.map((run) => ({ key: runKey(shard.index, run), run })),
     ),
     ({ key }) => key,
   );
   const absent: SharedRun[] = [];
-  const runs = whole.runs.flatMap((run) => {
-    const found = made.get(runKey(run.shard, run))?.shift();
+  const runs = wholeCommand.runs.flatMap((run) => {
+    const found = runsByKey.get(runKey(run.shard, run))?.shift();
     if (!found) absent.push(run);
     return found ? [found.run] : [];
   });
@@ -185,25 +199,27 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
       (run) => JSON.stringify([run.scenario, run.lock, run.reason]),
     ).values(),
   ];
-  /** There is a reason why the part did not make this run. */
+  /** Whether the part had a good reason not to make this run. */
   const isExplained = (run: SharedRun, { runs: partRuns, skipped, test }: ShardReport): boolean => {
     const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean =>
       scenario === run.scenario && lock === run.lock;
-    // `--until-violation` ends the trials.
+    // `--until-violation` stops repeating a run once it was violated.
     const hasEnded =
-      whole.options['untilViolation'] !== undefined &&
-      partRuns.some((made) => isSame(made) && made.verdict === 'violated');
+      wholeCommand.options['untilViolation'] !== undefined &&
+      partRuns.some((result) => isSame(result) && result.verdict === 'violated');
     return hasEnded || skipped.some(isSame) || test?.unfinished.includes(run.scenario) === true;
   };
-  const missing = Array.from({ length: whole.total }, (_, at) => at + 1).flatMap((shard) => {
+  const missing = Array.from({ length: wholeCommand.total }, (_, at) => at + 1).flatMap((shard) => {
     const part = partsOfCommand.find(({ shard: { index } }) => index === shard);
     const unexplained = absent.filter(
       (run) => run.shard === shard && !(part && isExplained(run, part)),
     );
-    return missingRunsInWords(shard, whole, part, unexplained);
+    return missingRunsInWords(shard, wholeCommand, part, unexplained);
   });
-  const [first, ...others] = partsOfCommand.flatMap(({ test }) => test ?? []);
-  const finds = first
+  const [firstTest, ...otherTests] = partsOfCommand.flatMap(({ test }) => test ?? []);
+  // `test` also makes runs that no part could list in advance: those of the sweep and of the data's
+  // checks.
+  const searchRuns = firstTest
     ? partsOfCommand.flatMap((part) =>
         part.runs.filter(
           ({ scenario }) =>
@@ -214,10 +230,10 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
       )
     : [];
   return {
-    runs: [...runs, ...finds],
-    ...(first && { test: others.reduce(joinTests, first) }),
+    runs: [...runs, ...searchRuns],
+    ...(firstTest && { test: otherTests.reduce(joinTests, firstTest) }),
     skipped: skipped.flatMap(([first]) => first ?? []),
-    options: whole.options,
+    options: wholeCommand.options,
     troubles: [...troubles, ...missing],
   };
 };

@@ -1,4 +1,8 @@
-/** A mistake as plain lines. */
+/**
+ * Describes a mistake in plain lines of text: its title, its proof and the advice. A mistake is a
+ * bug, a missing precaution (an optional safeguard, such as renewal), or a failure of unknown
+ * cause.
+ */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import { checkOf } from '../../model/failures.ts';
@@ -14,8 +18,12 @@ export const remedyLabelOf = ({ kind }: Pick<Mistake, 'kind'>): string =>
   kind === 'precaution' ? 'To be safer' : 'To fix';
 
 /** For formats without columns or colours, which escape the lines themselves. */
-export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => [
-  `${breach && checkOf(breach.name) === 'data' ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
-  ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
-  ...(advice === undefined ? [] : [`${remedyLabelOf({ kind })}: ${advice}`]),
-];
+export const mistakeInWords = ({ kind, title, breach, advice }: Mistake): string[] => {
+  // `breach` is the rule that was broken. The rules of the check `data` are about the application.
+  const isInApplication = breach && checkOf(breach.name) === 'data';
+  return [
+    `${isInApplication ? 'Bug in the application' : MISTAKE_LABELS[kind]}: ${title}`,
+    ...(breach ? proofInWords(breach).map((line) => `  ${line}`) : []),
+    ...(advice === undefined ? [] : [`${remedyLabelOf({ kind })}: ${advice}`]),
+  ];
+};

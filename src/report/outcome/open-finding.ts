@@ -1,16 +1,23 @@
-/** Signs of a bug that an inconclusive run may hold. */
+/**
+ * Finds signs of a bug in a run that did not fail. A run that proves nothing (inconclusive) is
+ * normally retried, and a retry that passes would hide what the first try saw: a lost lock, a
+ * stall, or an overlap, which is two holders at once. Retrying and reporting use these functions to
+ * keep such findings visible.
+ */
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 
 /**
- * The lock was lost, and only luck kept a second holder out. That is a finding: only an overlap
- * says more about it.
+ * Whether the holder lost its lock, and only luck kept a second holder out. That is a finding in
+ * itself, and only a run with an overlap would say more.
  */
 export const isLostLock = ({ verdict, checks }: RunResult): boolean =>
   verdict === 'inconclusive' &&
   checks.some(({ name, values }) => name === 'coverage' && Number(values['lostUnmet'] ?? 0) > 0);
 
-/** The first stall, unless the scenario allows the lock to stop. */
+/**
+ * The first time that nobody could get the lock, unless the scenario expects it to be unavailable.
+ */
 const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
   alternativesIn(expected).includes('unavailable')
     ? undefined
@@ -18,15 +25,10 @@ const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
         .find(({ name, verdict }) => name === 'liveness' && verdict === 'fail')
         ?.findings.find(({ counts }) => counts);
 
-/**
- * The lock stood still, though the faults left its servers. A later run that holds would hide that.
- */
+/** Whether nobody could get the lock, although the faults left its servers usable. */
 export const stoodStill = (result: RunResult): boolean => stallOf(result) !== undefined;
 
-/**
- * What an inconclusive run has found all the same, as a sentence. A later run that holds must not
- * hide it.
- */
+/** What an inconclusive run found nevertheless, as a sentence, or undefined if there is nothing. */
 export const openFindingOf = (result: RunResult): string | undefined =>
   isLostLock(result)
     ? 'The lock was lost, and only luck kept a second holder out.'
@@ -39,16 +41,17 @@ const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
       name === 'mutual-exclusion' && (verdict === 'fail' || verdict === 'inconclusive'),
   )?.findings ?? [];
 
-/** In this run, or in an earlier try. */
+/** Whether two holders overlapped, in this run or in an earlier try of it. */
 export const sawOverlap = (result: RunResult): boolean =>
   overlapsOf(result).length > 0 || result.tries?.some(({ overlapped }) => overlapped) === true;
 
+/** Whether a busy machine stretched a brief fault until it outlasted the lease. */
 const hadOverlongFault = ({ checks }: RunResult): boolean =>
   checks.some(({ values }) => values['overlongFault'] === 1);
 
 /**
- * An overlap that counts, or that only ended too soon for that. Other overlaps have an excuse, such
- * as a busy machine.
+ * Whether an inconclusive run has an overlap that counts against the lock, or that was only too
+ * short to count. Other overlaps have an excuse, such as a busy machine.
  */
 export const hasOpenOverlap = (result: RunResult): boolean =>
   result.verdict === 'inconclusive' &&
@@ -56,7 +59,10 @@ export const hasOpenOverlap = (result: RunResult): boolean =>
     (overlap) => overlap.counts || (overlap.class === undefined && !hadOverlongFault(result)),
   );
 
-/** Why a run that holds does not show that the lock survives, as a clause. */
+/**
+ * If a run passed only by luck, and so does not show that the lock survives, the reason as a
+ * clause.
+ */
 export const luckOf = (result: RunResult): string | undefined => {
   if (result.verdict !== 'holds') return undefined;
   if (sawOverlap(result)) return 'holders overlapped in an earlier try';

@@ -1,16 +1,22 @@
-/** The columns of a breach's proof, which every report shows alike. */
+/**
+ * Lays out the proof of a bug as a table, which the terminal and the text formats share. A breach
+ * is a broken rule of a lock, and its proof is the few requests and events that show it:
+ *
+ *   3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
+ *   3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
+ */
 import type { Breach } from '../../model/duty.ts';
 import type { Nanos } from '../../model/time.ts';
 import { padLeft, padTo, widthOf } from '../text/columns.ts';
 import { escapeControls } from '../text/escape.ts';
 
 export interface ProofRow {
-  /** `3.51 s` */
+  /** Such as `3.51 s`. */
   readonly time: string;
   /** `c1 → redis-1` for a request, `c1` for an event. */
   readonly parties: string;
   readonly text: string;
-  /** Empty if the line has none. */
+  /** The reply or the effect. Empty if the line has none. */
   readonly outcome: string;
 }
 
@@ -18,16 +24,19 @@ export interface ProofRow {
 export const proofTime = (at: Nanos, { zero = 0 }: Breach): string =>
   `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
 
-/** A longer request does not push the outcomes of the other lines aside. */
+/**
+ * A longer request does not widen its column, so that it does not push all other outcomes to the
+ * right.
+ */
 const WIDEST_TEXT = 40;
 
-/** The rows, padded to columns. `escaped` is applied before the widths are measured. */
-export const proofRows = (breach: Breach, escaped: (text: string) => string): ProofRow[] => {
+/** The rows, padded to columns. `escapeCell` is applied before the widths are measured. */
+export const proofRows = (breach: Breach, escapeCell: (text: string) => string): ProofRow[] => {
   const rows = breach.proof.map(({ at, actor, node, text, outcome = '' }) => ({
     time: proofTime(at, breach),
-    parties: escaped(node === undefined ? actor : `${actor} → ${node}`),
-    text: escaped(text),
-    outcome: escaped(outcome),
+    parties: escapeCell(node === undefined ? actor : `${actor} → ${node}`),
+    text: escapeCell(text),
+    outcome: escapeCell(outcome),
   }));
   const widest = (texts: readonly string[]): number => Math.max(0, ...texts.map(widthOf));
   const timeWidth = widest(rows.map(({ time }) => time));

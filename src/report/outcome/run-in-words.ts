@@ -1,4 +1,8 @@
-/** What reports say of one run: its title, its reason and its story. */
+/**
+ * The texts that all report formats use for a single run, which is one scenario (a named plan of
+ * faults) on one lock: its title, the reason for its verdict in one sentence, and the full
+ * narrative. A result with an empty `scenario` comes from judging other programs' logs.
+ */
 
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -9,6 +13,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
+/** Such as `failover on sentinel, trial 2`. CI formats use it as the name of a test. */
 export const titleOf = ({
   scenario,
   lock,
@@ -19,8 +24,9 @@ export const titleOf = ({
     : `${scenario} on ${lock}${trial === undefined ? '' : `, trial ${trial}`}`;
 
 /**
- * `test` names a find after its step, such as `data/pause-at-3-update-stock`. A reader gets its
- * situation, as in the table of answers.
+ * The scenario's name for readers. `test` generates scenarios with names such as
+ * `data/pause-at-3-update-stock`. For those, this describes the situation instead, as the table of
+ * answers does.
  */
 export const runNameOf = ({ scenario, asked }: Pick<RunResult, 'scenario' | 'asked'>): string => {
   if (!scenario.startsWith(SWEEP_PREFIX) && !scenario.startsWith(DATA_PREFIX)) return scenario;
@@ -30,7 +36,7 @@ export const runNameOf = ({ scenario, asked }: Pick<RunResult, 'scenario' | 'ask
     : "a run that probes the lock's requests";
 };
 
-/** For display, where `titleOf` names a test. */
+/** A title for display, with a readable scenario name and a shortened lock name. */
 export const shortTitleOf = (
   run: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>,
 ): string => titleOf({ ...run, scenario: runNameOf(run), lock: shortLockName(run.lock) });
@@ -42,7 +48,10 @@ const ONLY_BEHAVIOUR =
 const ONLY_WORK =
   'The test did not find the lock on the servers. It judged the work, and not the releases and renewals.';
 
-/** Empty unless the test could not see the work of these runs, or their lock. */
+/**
+ * Warns where the test could not observe the work or the lock of an application, and is otherwise
+ * empty. A `witness` is the evidence from which it learned who held the lock, such as a log.
+ */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
   ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
   ...(runs.some(({ lockNotFound, witness }) => lockNotFound && !witness) ? [ONLY_BEHAVIOUR] : []),
@@ -53,8 +62,8 @@ const TITLES_SHOWN = 10;
 
 /** The titles of several runs in one line: the first ten, and how many more there are. */
 export const titlesOf = (runs: readonly Parameters<typeof titleOf>[0][]): string => {
-  const more = runs.length - TITLES_SHOWN;
-  return `${runs.slice(0, TITLES_SHOWN).map(titleOf).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
+  const hiddenCount = runs.length - TITLES_SHOWN;
+  return `${runs.slice(0, TITLES_SHOWN).map(titleOf).join('; ')}${hiddenCount > 0 ? `; and ${hiddenCount} more` : ''}`;
 };
 
 /** Why the run came out as it did, in one sentence. */
@@ -82,7 +91,8 @@ export const reasonOf = ({
 const DOUBTS_SHOWN = 10;
 
 /**
- * What `--replay` needs beside the folder: the address of a server that runs already is not stored.
+ * The options to append to `--replay FOLDER`, with a leading space. They are needed because the
+ * address of a user's own server is not stored.
  */
 export const addedToReplay = (
   { topology, on, infra }: Pick<RunResult, 'topology' | 'on' | 'infra'>,
@@ -94,7 +104,7 @@ export const addedToReplay = (
   return topology === 'other' ? ` ${infra === 'docker' ? '--stack' : '--server'} … --env …` : '';
 };
 
-/** One line for each try of a run that was repeated. `cwd`: paths are relative to it. */
+/** One line for each try of a run that was retried. Paths are relative to `cwd`. */
 export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string[] =>
   tries.map(
     ({ verdict, folder }, index) =>
@@ -104,14 +114,16 @@ export const triesOf = ({ tries = [] }: RunResult, cwd: string): readonly string
 interface NarrativeOptions {
   /** The command that repeats a run. */
   readonly replay?: string;
-  /** Replaces the verdict's word and the expectation, which `test` does not go by. */
+  /**
+   * Replaces the verdict and the expectation, because `test` does not judge runs by their
+   * expectation.
+   */
   readonly label?: string;
   readonly test?: TestFacts | undefined;
 }
 
 /**
- * The whole story for a reader who did not see the run, one line an entry. `cwd`: paths are
- * relative to it.
+ * The lines of a full account, for a reader who did not see the run. Paths are relative to `cwd`.
  */
 export const narrativeOf = (
   run: RunResult,

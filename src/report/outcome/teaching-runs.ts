@@ -1,6 +1,6 @@
 /**
- * Chooses the runs of built-in locks whose reports are worth reading, although they came out as
- * expected.
+ * Chooses which reports to print after `run` on built-in locks, if everything came out as expected.
+ * For each scenario it picks the one run that best shows what the scenario is about.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -9,17 +9,21 @@ import { testStatusOf } from './test-status.ts';
 import { isBrokenOnPurpose } from './verdict-in-words.ts';
 
 /**
- * A correct lock that fails shows what the scenario is about. A lock that is broken on purpose only
- * proves the checks.
+ * Lower is more instructive. A correct lock that fails shows the scenario's point. A lock that is
+ * broken on purpose only proves that our checks work.
  */
-const rankOf = (run: RunResult): number =>
-  isBrokenOnPurpose(run) ? 2 : run.verdict === 'holds' ? 1 : 0;
+const rankOf = (run: RunResult): number => {
+  if (isBrokenOnPurpose(run)) return 2;
+  return run.verdict === 'holds' ? 1 : 0;
+};
 
 /**
- * One for each scenario. A scenario with an unexpected result has none, since that report matters
- * more.
+ * One run for each scenario. A scenario with an unexpected result gets none, because the report of
+ * that result matters more.
  */
 export const teachingRuns = (runs: readonly RunResult[]): RunResult[] =>
   [...grouped(runs, ({ scenario }) => scenario).values()]
-    .filter((same) => same.every((run) => testStatusOf(run) === 'passed'))
-    .flatMap((same) => same.toSorted((one, other) => rankOf(one) - rankOf(other)).slice(0, 1));
+    .filter((scenarioRuns) => scenarioRuns.every((run) => testStatusOf(run) === 'passed'))
+    .flatMap((scenarioRuns) =>
+      scenarioRuns.toSorted((first, second) => rankOf(first) - rankOf(second)).slice(0, 1),
+    );

@@ -1,6 +1,7 @@
 /**
- * How a CI system counts a run. A run passes if it came out as expected; a run that proves nothing
- * is an error.
+ * Maps a run to the three outcomes that CI systems know. It passes if it came out as expected, even
+ * if that was an expected violation. It fails if the lock was unexpectedly unsafe or unavailable.
+ * Anything else, such as a run that proved nothing, is an error.
  */
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';

@@ -1,11 +1,11 @@
-/** Counts the runs of a command by how they came out. */
+/** Counts the runs of a command by verdict, for the `totals` of the JSON report. */
 import type { Verdict } from '../../model/verdict.ts';
 import type { Runs } from '../report.ts';
 import { testStatusOf } from './test-status.ts';
 
 export interface Totals {
   readonly runs: number;
-  /** Only these have passed. */
+  /** Runs that came out as expected. Only these count as passed. */
   readonly asExpected: number;
   /** Runs that proved something: neither inconclusive nor unknown. */
   readonly judged: number;

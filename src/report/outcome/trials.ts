@@ -1,6 +1,7 @@
 /**
- * Sums up all runs of one scenario and lock: how often each verdict came, how many were as
- * expected, and how long they took.
+ * Summarises repeated runs. `--trials 20` runs each scenario 20 times on each lock, and each
+ * repetition is a trial. The summary says how often each verdict occurred, how many trials were as
+ * expected, and how long one took. A single run gives a summary of one trial.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -13,13 +14,13 @@ export interface TrialSummary {
   readonly scenario: string;
   readonly lock: string;
   readonly count: number;
-  /** The most frequent first. */
+  /** Each verdict with its count, the most frequent first. */
   readonly verdicts: readonly (readonly [verdict: Verdict, times: number])[];
   /** How many came out as expected, and without an error. */
   readonly asExpected: number;
   readonly expected: string;
   readonly rate: ViolationRate;
-  /** The median. */
+  /** The median duration of a trial. */
   readonly took: Millis;
 }
 
@@ -48,7 +49,7 @@ export const asTrials = (results: readonly RunResult[]): TrialSummary[] => {
 const countsOf = (runs: readonly RunResult[]): TrialSummary['verdicts'] => {
   const counts = new Map<Verdict, number>();
   for (const { verdict } of runs) counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
-  return [...counts].sort(([, one], [, other]) => other - one);
+  return [...counts].sort(([, first], [, second]) => second - first);
 };
 
 /** The phase `faults` is a part of the phase `workload`, so it is not added. */
@@ -57,7 +58,7 @@ export const durationOf = ({ phases }: RunResult): Millis =>
 
 /** For an even count, the mean of the two in the middle. */
 const median = (times: readonly Millis[]): Millis => {
-  const sorted = times.toSorted((one, other) => one - other);
+  const sorted = times.toSorted((first, second) => first - second);
   const middle = sorted.slice(Math.ceil(sorted.length / 2) - 1, Math.floor(sorted.length / 2) + 1);
   return middle.reduce((sum, time) => sum + time, 0) / middle.length;
 };

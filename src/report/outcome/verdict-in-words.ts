@@ -1,4 +1,12 @@
-/** The words that every report has for how a run came out. docs/verdicts.md explains them. */
+/**
+ * Chooses the word, colour and remark with which every report states a run's verdict, such as
+ * `NOT SAFE: a bug (violated; expected: holds)`. docs/verdicts.md explains the words.
+ *
+ * The wording depends on more than the verdict. Each scenario expects an outcome, which may be a
+ * violation, and a user may accept a failure. The failures of a user's own (custom) lock also have
+ * a class: a bug, a missing precaution (an optional safeguard), a limit that every lock of its kind
+ * has, or an unknown cause. An empty `lock` means that other programs' logs were judged.
+ */
 
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import { type FailureClass, failureClassOf, isTooSlow } from '../../judge/verdict/failure-class.ts';
@@ -43,7 +51,10 @@ export const VERDICT_COLOURS = {
   'NO OVERLAP SEEN': 'green',
 } as const satisfies Readonly<Record<VerdictWord, Colour>>;
 
-/** Some cases have a word of their own, because readers must not mistake them for the usual one. */
+/**
+ * The verdict as readers see it. Some cases have their own word, so that nobody mistakes them for
+ * the usual one.
+ */
 export const verdictWord = (run: RunResult): VerdictWord => {
   if (run.accepted !== undefined) return 'ACCEPTED';
   if (isDataSafe(run)) return 'DATA SAFE';
@@ -56,15 +67,18 @@ export const verdictWord = (run: RunResult): VerdictWord => {
   return VERDICT_WORDS[run.verdict];
 };
 
-/** The judge's class. Reports name it for a custom lock, unless the overlap did no harm. */
+/**
+ * The class of a custom lock's failure. Undefined for a built-in lock, and for an overlap of
+ * holders that did no harm (unless the user accepted it).
+ */
 export const classOf = (run: RunResult): FailureClass | undefined =>
   isCustomLock(run) && (run.accepted !== undefined || !isDataSafe(run))
     ? failureClassOf(run)
     : undefined;
 
 /**
- * The scenario tolerates the failure, since a correct lock may show it too. But here it was no
- * limit, and nobody has accepted it.
+ * Whether the run passed only because its scenario tolerates a failure that a correct lock may show
+ * too, although here the cause was not such a limit, and nobody has accepted it.
  */
 export const isToleratedMistake = (run: RunResult): boolean =>
   run.asExpected &&
@@ -72,7 +86,7 @@ export const isToleratedMistake = (run: RunResult): boolean =>
   alternativesIn(run.expected)[0] === 'holds' &&
   (classOf(run) ?? 'limit') !== 'limit';
 
-/** A custom lock failed, and so does every lock of its kind. */
+/** Whether a custom lock failed unexpectedly, in a way that every lock of its kind does. */
 export const hitsLimit = (run: RunResult): boolean => !run.asExpected && classOf(run) === 'limit';
 
 /** A limit or a missing precaution is never red. */
@@ -92,58 +106,69 @@ const CLASSES_IN_WORDS: Partial<Record<FailureClass, string>> = {
 };
 
 /**
- * A custom lock is expected to hold. What its scenario or a baseline tolerates beside that is a
- * long list of check names.
+ * The expectation for display. For a custom lock, the failures that the scenario or a baseline
+ * tolerates would be a long list of check names, so they are summarised.
  */
 export const expectedInWords = (run: RunResult): string =>
   isCustomLock(run) && alternativesIn(run.expected).length > 1
     ? 'holds, or a tolerated failure'
     : run.expected;
 
-/** The word, and whether that was expected. `remark` is a clause, or stands in parentheses. */
+/** The remark on a run that did not come out as expected. */
+const unexpectedRemark = (run: RunResult, className: string | undefined): string => {
+  const expected = expectedInWords(run);
+  if (run.lock === '' && expected === 'holds') return '';
+  const expectation =
+    run.verdict === 'violated' ? `(violated; expected: ${expected})` : `(expected: ${expected})`;
+  return className ? `${className} ${expectation}` : expectation;
+};
+
+/** The remark on a run that came out as expected. */
+const expectedRemark = (
+  run: RunResult,
+  word: VerdictWord,
+  className: string | undefined,
+): string => {
+  const { verdict, accepted, exitCode } = run;
+  const isFromLogs = run.lock === '';
+  if (className && isToleratedMistake(run)) {
+    return `${className} (${verdict}; this scenario tolerates it: exit ${exitCode})`;
+  }
+  if (accepted !== undefined) return `${accepted} (${verdict})`;
+  if (word === 'DATA SAFE') {
+    return 'two were inside, and no update was lost (violated, as expected)';
+  }
+  if (verdict !== 'violated') {
+    return isFromLogs ? '' : `(as expected of a lock on ${serversInWords([run])})`;
+  }
+  if (isFromLogs) return '(violated, as expected)';
+  const cause = isCustomLock(run) && run.mistakes && className ? className : whyExpected(run);
+  return `${cause} (violated, as expected: exit ${exitCode})`;
+};
+
+/**
+ * The verdict's word, and a remark on whether it was expected. The remark begins with a clause or
+ * with a parenthesis, or is empty.
+ */
 export const verdictInWords = (
   run: RunResult,
 ): { readonly word: VerdictWord; readonly remark: string } => {
-  const { verdict, asExpected, accepted, lock } = run;
-  const expected = expectedInWords(run);
   const word = verdictWord(run);
-  const isForeign = lock === '';
   if (isKnownBroken(run)) {
     return {
       word,
       remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING})`,
     };
   }
-  if (!asExpected && isForeign && expected === 'holds') return { word, remark: '' };
   const failureClass = run.causeUnknown ? 'cause-unknown' : classOf(run);
-  const named = failureClass && CLASSES_IN_WORDS[failureClass];
-  if (named && isToleratedMistake(run)) {
-    return {
-      word,
-      remark: `${named} (${verdict}; this scenario tolerates it: exit ${run.exitCode})`,
-    };
-  }
-  if (!asExpected) {
-    const expectation =
-      verdict === 'violated' ? `(violated; expected: ${expected})` : `(expected: ${expected})`;
-    return { word, remark: named ? `${named} ${expectation}` : expectation };
-  }
-  if (accepted !== undefined) return { word, remark: `${accepted} (${verdict})` };
-  if (word === 'DATA SAFE') {
-    return { word, remark: 'two were inside, and no update was lost (violated, as expected)' };
-  }
-  if (verdict !== 'violated') {
-    return { word, remark: isForeign ? '' : `(as expected of a lock on ${serversInWords([run])})` };
-  }
-  return {
-    word,
-    remark: isForeign
-      ? '(violated, as expected)'
-      : `${(isCustomLock(run) && run.mistakes && named) || whyExpected(run)} (violated, as expected: exit ${run.exitCode})`,
-  };
+  const className = failureClass && CLASSES_IN_WORDS[failureClass];
+  const remark = run.asExpected
+    ? expectedRemark(run, word, className)
+    : unexpectedRemark(run, className);
+  return { word, remark };
 };
 
-/** `NOT SAFE:` before a clause, `SAFE` before parentheses. */
+/** The colon between the word and its remark. Only a remark that begins with a clause needs one. */
 export const colonBefore = (remark: string): string => (/^[^(]/.test(remark) ? ':' : '');
 
 const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
@@ -152,9 +177,10 @@ const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
   );
 
 /**
- * Two were inside, as expected, and no harm was done: the resource refused the late writes by their
- * fencing tokens, or rolled back the transaction. A holder that is notified of its loss leaves, and
- * then there is nothing to refuse.
+ * Whether two processes held the lock, as expected, but no harm was done: the resource refused the
+ * late writes by their fencing tokens, or rolled back the transaction. A holder that is notified of
+ * its loss stops, and then there is nothing to refuse. The ledger is the test's own data, which
+ * holders update.
  */
 const isDataSafe = (result: RunResult): boolean => {
   if (result.verdict !== 'violated' || !result.asExpected) return false;
@@ -162,25 +188,31 @@ const isDataSafe = (result: RunResult): boolean => {
     result.checks.find(({ name, verdict }) => name === check && verdict !== 'fail')?.values;
   const ledger = valuesOf('ledger');
   const fencing = valuesOf('fencing');
-  const lost = valuesOf('lost-signal');
+  const lostSignal = valuesOf('lost-signal');
   if (!ledger || result.checks.some(isTheft)) return false;
   const overlaps = overlapsOf(result);
   const allNotified =
-    fencing?.['checked'] === 1 && Number(lost?.['told'] ?? 0) > 0 && lost?.['never'] === 0;
+    fencing?.['checked'] === 1 &&
+    Number(lostSignal?.['told'] ?? 0) > 0 &&
+    lostSignal?.['never'] === 0;
   if (fencing && (allNotified || Number(ledger['fencedOff'] ?? 0) > 0)) {
     return overlaps.every((finding) => finding.class === 'overrun');
   }
   return overlaps.length > 0 && Number(ledger['rolledBack'] ?? 0) > 0;
 };
 
-/** Removing another's key is a mistake, even if it did no harm this time. */
+/**
+ * Whether a process removed another holder's key. That is a mistake even if it did no harm this
+ * time.
+ */
 const isTheft = ({ name, verdict }: CheckResult): boolean =>
   verdict === 'fail' && (name === 'release' || name === 'continuity');
 
+/** Whether this is one of the built-in locks with a deliberate bug, which our checks must catch. */
 export const isBrokenOnPurpose = ({ lock }: RunResult): boolean =>
   BROKEN_LOCKS.some(({ name }) => name === lock);
 
-/** Gives exit code 0 for a known-broken lock in a scenario that expects nothing of it. */
+/** The option that makes a known-broken lock pass in a scenario that has no expectation for it. */
 export const ACCEPTING = '--expect violated';
 
 /** A known-broken lock failed in a scenario that has no expectation of its own for it. */
@@ -196,21 +228,24 @@ export const expectedOutcomeInWords = (run: RunResult): string => {
   if (run.verdict !== 'violated' && run.verdict !== 'unavailable') return 'the run proved nothing';
   if (isBrokenOnPurpose(run)) return 'broken on purpose, and caught';
   if (run.verdict === 'unavailable') return 'work had to wait, as expected';
-  return `${harmInWords(run)}${isDataSafe(run) ? ', but no update is lost' : isCustomLock(run) ? ', as expected' : `: ${whyExpected(run)}`}`;
+  const harm = harmInWords(run);
+  if (isDataSafe(run)) return `${harm}, but no update is lost`;
+  return isCustomLock(run) ? `${harm}, as expected` : `${harm}: ${whyExpected(run)}`;
 };
 
 /**
- * Why a violation was expected. Every lock that expires can be held for too long, whatever servers
- * it is on.
+ * Why a violation was expected. An overrun (a holder working past the end of its lease) is possible
+ * with every lock that expires, so it is not blamed on the servers.
  */
 const whyExpected = (result: RunResult): string => {
   const { lock } = result;
   if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';
   const overlaps = overlapsOf(result);
-  const outstayed = overlaps.length > 0 && overlaps.every((finding) => finding.class === 'overrun');
-  const ends =
+  const areAllOverruns =
+    overlaps.length > 0 && overlaps.every((finding) => finding.class === 'overrun');
+  const howLocksEnd =
     SOUND_LOCKS.find(({ name }) => name === lock)?.lease === false
       ? 'that end with a connection'
       : 'that expire';
-  return `a limit of locks ${outstayed ? ends : `on ${serversInWords([result])}`}`;
+  return `a limit of locks ${areAllOverruns ? howLocksEnd : `on ${serversInWords([result])}`}`;
 };

@@ -1,4 +1,8 @@
-/** How often the lock was violated, and an upper bound for that rate if it never was. */
+/**
+ * Statistics for a scenario that was repeated with `--trials`: how often the lock was violated. If
+ * it never was, this gives an upper bound for the true rate, because 20 clean runs do not prove
+ * that the rate is zero.
+ */
 import type { RunResult } from '../../model/verdict.ts';
 
 const SIGNIFICANCE = 0.05;
@@ -8,9 +12,9 @@ export interface ViolationRate {
   /** Trials that proved something: neither inconclusive nor unknown. */
   readonly counted: number;
   /**
-   * Where none was violated, the share of runs that are violated is below this, from 0 to 1, with a
-   * confidence of 95 %: the rate at which `counted` runs without a violation have a chance of 5 %
-   * (Clopper and Pearson, one-sided; near 3 / n for a large n).
+   * Only if no trial was violated: an upper bound (0 to 1) for the rate of violations, with 95 %
+   * confidence. It is the rate at which `counted` clean runs would have a chance of 5 % (Clopper
+   * and Pearson, one-sided; about 3 / n for a large n).
    */
   readonly below?: number;
 }
@@ -36,8 +40,13 @@ export const rateInWords = ({ violated, counted, below }: ViolationRate): string
     : `${rate}: a rate below ${percent(below)}, with 95 % confidence`;
 };
 
+const decimalsFor = (share: number): number => {
+  if (share < 0.01) return 2;
+  return share < 0.1 ? 1 : 0;
+};
+
 /** Rounded up, so that the bound stays true. */
 const percent = (share: number): string => {
-  const digits = share < 0.01 ? 2 : share < 0.1 ? 1 : 0;
+  const digits = decimalsFor(share);
   return `${(Math.ceil(share * 100 * 10 ** digits - 1e-9) / 10 ** digits).toFixed(digits)} %`;
 };

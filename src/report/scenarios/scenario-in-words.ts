@@ -1,4 +1,9 @@
-/** Describes a scenario in plain words, for `list` and for docs/scenarios.md. */
+/**
+ * Describes the settings and expectations of a scenario in plain words, for `list` and for
+ * docs/scenarios.md. A scenario is a named plan of faults. It has a story for each topology
+ * (arrangement of servers), which sets up the contenders (the processes that compete for the lock),
+ * lists the steps, and says what is expected.
+ */
 
 import { expectationInWords, violationInWords } from '../../judge/verdict/expectation-in-words.ts';
 import type { Expectation } from '../../model/expectation.ts';
@@ -16,14 +21,15 @@ import { type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { randomInWords, stepInWords } from './step-in-words.ts';
 import { rangeInWords, timeInWords } from './time-in-words.ts';
 
-const settings = (all: Readonly<Record<string, string>>): string =>
+const settingsInWords = (all: Readonly<Record<string, string>>): string =>
   Object.entries(all)
     .map(([name, value]) => `${name} ${value === '' ? '""' : value}`)
     .join(', ');
 
-const extension = ({ every, onRefusal }: Extension): string =>
+const extensionInWords = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
+/** What one contender does differently from the others. Askers are its threads or tasks. */
 const roleInWords = (
   name: string,
   { hold, think, retry, attempts, extend, connects, askers }: Role,
@@ -34,10 +40,14 @@ const roleInWords = (
     ...(think ? [`thinks ${rangeInWords(think)}`] : []),
     ...(retry ? [`retries after ${rangeInWords(retry)}`] : []),
     ...(attempts ? [`makes ${attempts === 1 ? 'one attempt' : `${attempts} attempts`}`] : []),
-    ...(extend ? [extension(extend)] : []),
+    ...(extend ? [extensionInWords(extend)] : []),
     ...(connects ? ['connects only when it is let in'] : []),
   ].join(', ')}`;
 
+/**
+ * Such as `3 contenders, ttl 6 s, hold 80 to 160 ms, …`. `hold` is the time in the critical
+ * section, and `think` the time between a release and the next attempt.
+ */
 export const workloadInWords = ({
   contenders,
   resource,
@@ -51,7 +61,7 @@ export const workloadInWords = ({
 }: ContenderSettings): string =>
   [
     `${plural(contenders, 'contender')}${resource === undefined ? '' : ` for ${resource}`}, ttl ${timeInWords(ttl)}, hold ${rangeInWords(hold)}, think ${rangeInWords(think)}, retry after ${rangeInWords(retry)}`,
-    ...(extend ? [`a holder ${extension(extend)}`] : []),
+    ...(extend ? [`a holder ${extensionInWords(extend)}`] : []),
     ...Object.entries(roles).map(([name, role]) => roleInWords(name, role)),
     ...(waiting.length > 0
       ? [`${list(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} to be let in`]
@@ -66,22 +76,25 @@ export const serverSettingsInWords = ({
 }: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
-    ...(Object.keys(redis).length > 0 ? [`every Redis: ${settings(redis)}`] : []),
-    ...Object.entries(nodes).map(([name, own]) => `${name}: ${settings(own)}`),
+    ...(Object.keys(redis).length > 0 ? [`every Redis: ${settingsInWords(redis)}`] : []),
+    ...Object.entries(nodes).map(([name, config]) => `${name}: ${settingsInWords(config)}`),
     ...(Object.keys(sentinel).length > 0
       ? [
-          `sentinels: ${settings(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,
+          `sentinels: ${settingsInWords(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,
         ]
       : []),
   ].join('; ');
 
+/** What the lock must achieve at the end of the story, such as `2 more grants within 10 s`. */
 export const recoveryInWords = ({
   recovery: { grants, within, unhealed },
   steps,
   random,
 }: Story): string => {
-  const faults = random !== undefined || steps.some((step) => 'inject' in step);
-  const when = unhealed ? ', while the faults last' : faults ? ', after all is healed' : '';
+  const hasFaults = random !== undefined || steps.some((step) => 'inject' in step);
+  let when = '';
+  if (unhealed) when = ', while the faults last';
+  else if (hasFaults) when = ', after all is healed';
   return `${plural(grants, 'more grant')} within ${timeInWords(within)}${when}`;
 };
 
@@ -96,10 +109,12 @@ export const settingInWords = ({
   ...(losesAll
     ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const]
     : []),
-  ...(options ? [['Options', `${settings(options)}, of locks that know them`] as const] : []),
+  ...(options
+    ? [['Options', `${settingsInWords(options)}, of locks that know them`] as const]
+    : []),
 ];
 
-/** The locks that run where none is named. */
+/** The locks that the scenario runs on if the user names none. */
 export const defaultLocksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
 
 /** One line for each step. Random faults share a line. */
@@ -112,7 +127,7 @@ export interface DistinctStory {
   /** Its topologies in words. */
   readonly where: string;
   readonly story: Story;
-  /** A Redis is killed that has no append-only file. */
+  /** Whether the story kills a Redis that has no append-only file, and so loses all keys. */
   readonly losesAll: boolean;
 }
 
@@ -122,8 +137,8 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
   for (const [topology, story] of Object.entries(stories) as [TopologyKind, Story][]) {
     const { expect: _, expectOf: __, coverage: ___, ...actions } = story;
     const words = JSON.stringify(actions);
-    const same = storiesByWords.get(words);
-    if (same) same.topologies.push(topology);
+    const existing = storiesByWords.get(words);
+    if (existing) existing.topologies.push(topology);
     else storiesByWords.set(words, { topologies: [topology], story });
   }
   return [...storiesByWords.values()].map(({ topologies, story }) => ({
@@ -160,9 +175,12 @@ export const expectations = ({
   ...Object.entries(stories).flatMap(([topology, story]) => [
     [`any lock on ${topologyInWords(topology)}`, story.expect] as const,
     ...Object.entries(story.expectOf ?? {}).map(
-      ([kind, own]) => [`a ${kind} lock on ${topologyInWords(topology)}`, own] as const,
+      ([kind, expectation]) =>
+        [`a ${kind} lock on ${topologyInWords(topology)}`, expectation] as const,
     ),
   ]),
   ...Object.entries(expect),
-  ...broken.map(({ lock, expect: own }) => [`${lock} (known to be broken)`, own] as const),
+  ...broken.map(
+    ({ lock, expect: expectation }) => [`${lock} (known to be broken)`, expectation] as const,
+  ),
 ];

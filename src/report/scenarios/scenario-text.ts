@@ -1,4 +1,7 @@
-/** Prints one scenario as plain text: story, expectations, steps and sources. */
+/**
+ * Renders one scenario (a named plan of faults) as plain text, for `redlock-chaos list NAME`: its
+ * description, what is expected of each lock, its steps on each kind of servers, and its sources.
+ */
 import type { Scenario } from '../../model/scenario.ts';
 import { escapeText } from '../text/escape.ts';
 import {
@@ -12,26 +15,27 @@ import {
   stepsInWords,
 } from './scenario-in-words.ts';
 
-const entry = (name: string, words: string): string => `  ${name.padEnd(9)}  ${words}`;
+const labelledLine = (name: string, words: string): string => `  ${name.padEnd(9)}  ${words}`;
 
+/** The settings and numbered steps for one kind of servers. */
 const storyText = (distinct: DistinctStory): string[] => {
   const { where, story } = distinct;
   return [
     `On ${where}`,
-    ...settingInWords(distinct).map(([name, words]) => entry(name, words)),
+    ...settingInWords(distinct).map(([name, words]) => labelledLine(name, words)),
     ...stepsInWords(story).map((line, index) => `  ${String(index + 1).padStart(2)}. ${line}`),
-    entry('Recovery', recoveryInWords(story)),
-    ...(story.thresholds ?? []).map((threshold) => entry('Threshold', threshold)),
+    labelledLine('Recovery', recoveryInWords(story)),
+    ...(story.thresholds ?? []).map((threshold) => labelledLine('Threshold', threshold)),
     '',
   ];
 };
 
 const expectationText = (scenario: Scenario): string[] => {
   const all = expectations(scenario);
-  const width = Math.max(...all.map(([whose]) => whose.length));
+  const width = Math.max(...all.map(([subject]) => subject.length));
   return all.map(
-    ([whose, own]) =>
-      `  ${whose.padEnd(width)}  ${fullExpectationInWords(own)}${own.why ? `, since ${own.why}` : ''}`,
+    ([subject, expectation]) =>
+      `  ${subject.padEnd(width)}  ${fullExpectationInWords(expectation)}${expectation.why ? `, since ${expectation.why}` : ''}`,
   );
 };
 

@@ -1,4 +1,8 @@
-/** Generates docs/scenarios.md from the scenarios. */
+/**
+ * Renders all scenarios (named plans of faults) as one Markdown page, which is docs/scenarios.md
+ * and the output of `list --markdown`. It has an overview table, and for each scenario its
+ * expectations and its steps on each kind of servers.
+ */
 import type { Scenario } from '../../model/scenario.ts';
 import {
   type DistinctStory,
@@ -55,10 +59,10 @@ const section = (scenario: Scenario): string[] => [
   '',
   ...table(
     ['lock', 'expected', 'since'],
-    expectations(scenario).map(([whose, own]) => [
-      whose,
-      `\`${fullExpectationInWords(own)}\``,
-      own.why ?? '',
+    expectations(scenario).map(([subject, expectation]) => [
+      subject,
+      `\`${fullExpectationInWords(expectation)}\``,
+      expectation.why ?? '',
     ]),
   ),
   '',

@@ -1,5 +1,10 @@
 /**
- * Describes a step in plain words: when it happens, what it does, and who is held inside meanwhile.
+ * Describes the steps of a scenario in plain words, for `list`, the docs and the progress display.
+ * A step has a trigger and an action, and may keep the lock's holder in its critical section
+ * meanwhile. An example: `crash: when c1 enters: kill (primary)`.
+ *
+ * Contenders (c1, c2, …) are the processes that compete for the lock, and the ledger is the test
+ * data that they update while they hold it.
  */
 import type { OperationKind } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
@@ -14,9 +19,13 @@ import type {
 import { rangeInWords, timeInWords, ttlOrTime } from './time-in-words.ts';
 import { trialInWords } from './trial-in-words.ts';
 
-type OfOperation = Extract<TriggerEvent, 'invoke' | 'ok' | 'fail' | 'info' | 'done'>;
+type OperationEvent = Extract<TriggerEvent, 'invoke' | 'ok' | 'fail' | 'info' | 'done'>;
 
-const OPERATIONS: Readonly<Record<OfOperation, Readonly<Record<OperationKind, string>>>> = {
+/**
+ * The phrase for each stage of each operation. `info` means that the outcome is unknown, and `done`
+ * stands for any outcome.
+ */
+const OPERATIONS: Readonly<Record<OperationEvent, Readonly<Record<OperationKind, string>>>> = {
   invoke: {
     acquire: 'asks for the lock',
     extend: 'asks for an extension',
@@ -54,7 +63,7 @@ const OPERATIONS: Readonly<Record<OfOperation, Readonly<Record<OperationKind, st
   },
 };
 
-const EVENTS: Readonly<Record<Exclude<TriggerEvent, OfOperation>, string>> = {
+const EVENTS: Readonly<Record<Exclude<TriggerEvent, OperationEvent>, string>> = {
   enter: 'enters',
   exit: 'leaves',
   gap: 'has stood still',
@@ -64,8 +73,9 @@ const EVENTS: Readonly<Record<Exclude<TriggerEvent, OfOperation>, string>> = {
 };
 
 const ordinal = (count: number): string => {
-  const teen = Math.floor(count / 10) % 10 === 1;
-  return `${count}${(!teen && ['th', 'st', 'nd', 'rd'][count % 10]) || 'th'}`;
+  const isTeen = Math.floor(count / 10) % 10 === 1;
+  const suffix = isTeen ? 'th' : (['th', 'st', 'nd', 'rd'][count % 10] ?? 'th');
+  return `${count}${suffix}`;
 };
 
 const eventInWords = ({
@@ -75,16 +85,17 @@ const eventInWords = ({
   by = held ? 'another contender' : 'a contender',
   key,
 }: Extract<Trigger, { on: 'event' }>): string => {
-  const what =
+  const action =
     type in OPERATIONS
-      ? OPERATIONS[type as OfOperation][f]
-      : EVENTS[type as Exclude<TriggerEvent, OfOperation>];
-  return `${by} ${what}${key === undefined ? '' : `, at ${key}`}${held ? ' on the same key' : ''}`;
+      ? OPERATIONS[type as OperationEvent][f]
+      : EVENTS[type as Exclude<TriggerEvent, OperationEvent>];
+  return `${by} ${action}${key === undefined ? '' : `, at ${key}`}${held ? ' on the same key' : ''}`;
 };
 
 const keyInWords = ({ state, nodes }: Extract<Trigger, { on: 'key' }>): string =>
   `the key is ${state === 'present' ? 'on' : 'gone from'} ${list([nodes].flat())}`;
 
+/** When a step begins, such as `2 s later` or `when c1 is granted the lock`. */
 export const momentInWords = (when: Trigger): string => {
   switch (when.on) {
     case 'previous':
@@ -139,8 +150,8 @@ export const progressOfStep = (step: Step): string => {
 };
 
 /**
- * `cut (redis-1, redis-2; from c1; direction upstream)`: targets first, and then the fault's own
- * parameters.
+ * A fault with its targets and then its parameters, such as `cut (redis-1, redis-2; from c1;
+ * direction upstream)`.
  */
 export const faultInWords = ({ kind, nodes, contender, ...parameters }: FaultSpec): string => {
   const values = (value: unknown): string => [value].flat().join(', ');
@@ -160,15 +171,15 @@ export const actionInWords = (step: Step): string => {
   return `${faultInWords(step.inject)}${step.for === undefined ? '' : `, for ${ttlOrTime(step.for)}`}`;
 };
 
-const detainInWords = ({ until, atMost }: Detain): string => {
-  const end =
-    until === 'another-exit'
-      ? 'another has left'
-      : until === 'done'
-        ? 'that is done'
-        : `${until.slice('exit of '.length)} has left`;
-  return `; the holder is kept inside until ${end}, at most ${timeInWords(atMost)}`;
+const detainEndInWords = (until: Detain['until']): string => {
+  if (until === 'another-exit') return 'another has left';
+  if (until === 'done') return 'that is done';
+  return `${until.slice('exit of '.length)} has left`;
 };
+
+/** For how long the step keeps the holder in its critical section. */
+const detainInWords = ({ until, atMost }: Detain): string =>
+  `; the holder is kept inside until ${detainEndInWords(until)}, at most ${timeInWords(atMost)}`;
 
 export const stepInWords = (step: Step): string => {
   const { name, when, atLatest, landsWithin, losesKey, detain } = step;

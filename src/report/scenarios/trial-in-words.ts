@@ -1,6 +1,7 @@
 /**
- * A trial in words, such as `at request 3 while c1 is releasing: late-request for a lease, with the
- * rival inside`.
+ * Describes a trial in words. A trial injects one fault at one request of a process, the victim,
+ * while another process, the rival, competes for the lock. An example: `at request 3 while c1 is
+ * releasing: late-request for a lease, with the rival inside`.
  */
 import { list } from '../../model/phrases.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
@@ -13,33 +14,29 @@ const LENGTHS = {
   timeouts: 'until the call ends',
 } as const;
 
+const dataTrialInWords = ({ fault, at }: NonNullable<Trial['data']>): string =>
+  `a trial of the data: ${fault}${at ? ` at ${at.followedBy ?? at.shape}` : ''}`;
+
+/** Where the fault strikes, such as `at request 3 to redis-1 `. Empty if no request is named. */
+const targetInWords = ({ request, heartbeat, shape, nodes }: Trial): string => {
+  if (shape === undefined && request === undefined) return '';
+  const target = shape ?? `${heartbeat ? 'heartbeat' : 'request'} ${request}`;
+  return `at ${target}${nodes ? ` to ${list(nodes)}` : ''} `;
+};
+
 export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => string): string => {
-  const {
-    phase,
-    request,
-    heartbeat,
-    shape,
-    nodes,
-    fault,
-    lasts = 'moment',
-    rival = 'inside',
-    sibling,
-    next,
-  } = trial;
-  if (trial.data) {
-    return `a trial of the data: ${trial.data.fault}${trial.data.at ? ` at ${trial.data.at.followedBy ?? trial.data.at.shape}` : ''}`;
-  }
+  if (trial.data) return dataTrialInWords(trial.data);
+  const { phase, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) {
     return `${VICTIM} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}`;
   }
-  const which =
-    shape ??
-    (request === undefined ? undefined : `${heartbeat ? 'heartbeat' : 'request'} ${request}`);
+  // A sibling is a rival that shares the victim's client or lock object.
+  const rivalName = sibling ? SIBLING : 'the rival';
   return [
-    `${which === undefined ? '' : `at ${which}${nodes ? ` to ${list(nodes)}` : ''} `}while ${VICTIM} is ${phase}: `,
+    `${targetInWords(trial)}while ${VICTIM} is ${phase}: `,
     `${typeof fault === 'string' ? fault : faultInWords(fault)} ${length}`,
-    phase === 'working' ? '' : `, with ${sibling ? SIBLING : 'the rival'} ${rival}`,
+    phase === 'working' ? '' : `, with ${rivalName} ${rival}`,
     next === undefined ? '' : `, then ${next}`,
   ].join('');
 };

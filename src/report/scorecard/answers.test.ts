@@ -3,7 +3,8 @@ import type { QuestionId } from '../../model/question.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { SkippedRun } from '../report.ts';
 import { check, result } from '../result.fixture.ts';
-import { answersOf, partsInWords } from './answers.ts';
+import { partsInWords } from './answer-parts.ts';
+import { answersOf } from './answers.ts';
 import { scoredRun } from './scored-run.ts';
 
 const LOCK = 'python worker.py';

@@ -1,6 +1,7 @@
 /**
- * What the built-in scenarios ask. Results of earlier releases, and scenarios that were not run,
- * are known only by their names.
+ * Says which question (a situation such as "the holder dies") each built-in scenario tests, on
+ * which kinds of server. A run normally stores its own question. This table is for cases where only
+ * a scenario's name is known: results of earlier releases, and scenarios that were not run.
  */
 import type { Asked } from '../../model/question.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -11,7 +12,10 @@ interface BuiltInQuestion extends Asked {
   readonly on: readonly TopologyKind[];
 }
 
-/** In the order of the catalogue. The test beside this file derives them from the stories. */
+/**
+ * In the order of the built-in scenarios. The test beside this file derives the rows from the
+ * scenarios.
+ */
 export const BUILT_IN_QUESTIONS = rows as readonly BuiltInQuestion[];
 
 export const builtInQuestionsOn = (topologies: readonly string[]): BuiltInQuestion[] =>

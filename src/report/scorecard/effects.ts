@@ -1,4 +1,8 @@
-/** What a fault does to the user's work, in a few words that name no scenario and no check. */
+/**
+ * Says in a few words what a fault does to the user's work, such as "another takes over after 3 s".
+ * These phrases fill the "What if" table of `test`, so they name no scenario and no check. Each row
+ * of that table is a question: a situation such as "the holder dies".
+ */
 
 import { harmOf, isSemaphore, UNPROTECTED } from '../../judge/verdict/mistakes.ts';
 import { CHECKS, type CheckName, type Harm, type Risk } from '../../model/failures.ts';
@@ -7,7 +11,10 @@ import type { QuestionId } from '../../model/question.ts';
 import { caveatsOf, jobCountOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
-/** By the name of a caveat, which each text follows. */
+/**
+ * The harm for each caveat, which is a finding that fails no run but rules out "survives". The text
+ * follows the caveat's label, as in `job overdue: it is lost, or late`.
+ */
 const CAVEAT_HARMS: Readonly<Record<string, Harm>> = {
   limit: { text: 'a job is lost or repeated', risk: 'go wrong' },
   'wrong idempotency key': { text: 'it protects no job', risk: 'go wrong' },
@@ -16,6 +23,7 @@ const CAVEAT_HARMS: Readonly<Record<string, Harm>> = {
   'token repeated': CHECKS.fencing.harm,
 };
 
+/** What this check measured, in each of the runs. */
 const valuesOf = (runs: readonly ScoredRun[], check: CheckName) =>
   runs.flatMap(({ result }) =>
     result.checks.flatMap(({ name, values }) => (name === check ? [values] : [])),
@@ -23,6 +31,7 @@ const valuesOf = (runs: readonly ScoredRun[], check: CheckName) =>
 
 export const harmOfCaveat = (caveat = ''): Harm => CAVEAT_HARMS[caveat] ?? UNPROTECTED;
 
+/** What can happen to the work according to these runs, as words that follow "Work can". */
 export const risksOf = (runs: readonly ScoredRun[]): Risk[] => [
   ...runs.flatMap((run) => (run.failureClass ? harmOf(run.result).risk : [])),
   ...caveatsOf(runs).map(({ caveat }) => harmOfCaveat(caveat).risk),
@@ -50,8 +59,10 @@ const effectOfFailedWork = (runs: readonly ScoredRun[]): string => {
     : 'later work goes on';
 };
 
-/** `runs`: those of the question that passed. */
+/** The effect of a situation that the lock survived. `runs` are the question's runs that passed. */
 export const effectOfPass = (runs: readonly ScoredRun[], question?: QuestionId): string => {
+  // `absorbed` counts repeated or overlapping work that did no harm, for example because of an
+  // idempotency key.
   const overlapped =
     runs.some(({ word }) => word === 'DATA SAFE') ||
     valuesOf(runs, 'mutual-exclusion').some((values) => 'absorbed' in values);
@@ -60,13 +71,14 @@ export const effectOfPass = (runs: readonly ScoredRun[], question?: QuestionId):
   if (jobCountOf(runs, 'repeated') > 0) return 'a job reruns, as --delivery allows';
   if (question === 'holder-dies') return takeoverIn(runs) ?? 'the other workers go on';
   if (question === 'work-fails') return effectOfFailedWork(runs);
+  // result.witness => If only the application's requests were visible, we know who had the key, but
+  // not what work it did.
   if (runs.some(({ result }) => result.witness === 'requests')) {
     return 'the key has one holder at a time';
   }
-  return (
-    (question === 'deploy' && effectOfDeploy(runs)) ||
-    (runs.some(({ result }) => isSemaphore(result))
-      ? 'never more workers than permits'
-      : 'no work runs twice at once')
-  );
+  const deployEffect = question === 'deploy' ? effectOfDeploy(runs) : undefined;
+  if (deployEffect) return deployEffect;
+  return runs.some(({ result }) => isSemaphore(result))
+    ? 'never more workers than permits'
+    : 'no work runs twice at once';
 };

@@ -1,4 +1,8 @@
-/** Sorts the runs of a group by their mistakes, so that each mistake is said once. */
+/**
+ * Groups failed runs by their mistake (a bug, or a missing safeguard), so that a report explains
+ * each mistake once. If five scenarios reveal the same unsafe release, they become one entry with
+ * one proof and one piece of advice.
+ */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
@@ -9,7 +13,7 @@ import type { ScoredRun } from './scored-run.ts';
 export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title'> {
   /** Empty if the cause is not known. */
   readonly advice: readonly string[];
-  /** From the first of the runs. */
+  /** The broken rule with its proof, taken from the first of the runs. */
   readonly breach?: Breach;
   readonly shownBy: readonly ScoredRun[];
 }
@@ -29,24 +33,27 @@ export const scenariosOf = (runs: readonly ScoredRun[]): string[] => [
 export const entriesByMistake = (runs: readonly ScoredRun[]): ScorecardEntry[] => {
   const sightings = runs.flatMap((run) => run.mistakes.map((mistake) => ({ run, mistake })));
   const entries = [...grouped(sightings, ({ mistake }) => mistake.title).values()].flatMap(
-    (same): ScorecardEntry[] => {
-      if (!same[0]) return [];
-      const { kind, name, title, breach } = same[0].mistake;
-      // The advice of a breach goes with its proof.
+    (sameMistake): ScorecardEntry[] => {
+      if (!sameMistake[0]) return [];
+      const { kind, name, title, breach } = sameMistake[0].mistake;
+      // Take only the advice that belongs to the proof that is shown.
       const advice = breach
         ? [breach.advice]
-        : [...new Set(same.flatMap(({ mistake }) => mistake.advice ?? []))];
-      const shownBy = same.map(({ run }) => run);
-      const own = shownBy.filter(({ mistakes }) => mistakes[0]?.title === title);
+        : [...new Set(sameMistake.flatMap(({ mistake }) => mistake.advice ?? []))];
+      const shownBy = sameMistake.map(({ run }) => run);
+      const ownRuns = shownBy.filter(({ mistakes }) => mistakes[0]?.title === title);
       return [
-        { mistake: { kind, name, title, advice, ...(breach && { breach }), shownBy }, runs: own },
+        {
+          mistake: { kind, name, title, advice, ...(breach && { breach }), shownBy },
+          runs: ownRuns,
+        },
       ];
     },
   );
   const unnamed = runs.filter(({ mistakes }) => mistakes.length === 0);
   return [
     ...entries.toSorted(
-      (one, other) => Number(!one.mistake?.breach) - Number(!other.mistake?.breach),
+      (first, second) => Number(!first.mistake?.breach) - Number(!second.mistake?.breach),
     ),
     ...(unnamed.length > 0 ? [{ runs: unnamed }] : []),
   ];

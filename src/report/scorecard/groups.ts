@@ -1,4 +1,10 @@
-/** The groups of a scorecard, as data: every report shows the same groups in the same order. */
+/**
+ * The table of groups into which the scorecard sorts runs, such as "Bugs in your lock" or "Safe".
+ * Every report format shows the same groups in the same order.
+ *
+ * Failures of a user's lock are told apart by cause: a bug, a missing precaution (an optional
+ * safeguard, such as renewal), or a limit, which every correct lock of this kind has.
+ */
 
 import { type FailureClass, hasFailed } from '../../judge/verdict/failure-class.ts';
 import { duration } from '../../model/phrases.ts';
@@ -31,25 +37,27 @@ export type GroupName =
 export interface GroupDefinition {
   readonly name: GroupName;
   readonly title: (runs: readonly ScoredRun[]) => string;
-  /** `test` has its own words for a pass. */
+  /** Replaces the title in the report of the command `test`. */
   readonly titleInTest?: string;
-  /** Follows a count: `2 with a bug`. */
+  /** The words after a count of runs, as in `2 with a bug`. */
   readonly label: string;
   readonly colour: Colour;
   /**
-   * The reader has to act, so short reports explain each run too. They only name the runs of other
-   * groups.
+   * Whether the reader has to act. Short reports explain each run of such a group, and only name
+   * the runs of the others.
    */
   readonly needsAction: boolean;
-  /** Runs that show the same mistake share an entry, with what to change. */
+  /** Whether runs that show the same mistake share one entry, with advice on what to change. */
   readonly listsMistakes?: true;
-  /** Explains a title that readers may mistake. */
+  /** An explanation for a title that readers might misunderstand. */
   readonly meaning?: string;
-  /** What holds for the whole group. */
+  /** A remark or advice on the group as a whole. */
   readonly advice?: (runs: readonly ScoredRun[]) => string | undefined;
+  /** Whether the run belongs here, unless an earlier group has taken it. */
   readonly fits: (run: ScoredRun) => boolean;
 }
 
+/** Matches runs that failed for this cause, even if their scenario tolerates the failure. */
 const failedAs =
   (failureClass: FailureClass) =>
   (run: ScoredRun): boolean =>
@@ -61,11 +69,11 @@ const passedAs =
   (run: ScoredRun): boolean =>
     run.status === 'passed' && run.word === word;
 
-/** A fencing token helps against two holders, and not where no contender gets the lock. */
+/** Only for runs with two holders: a fencing token does not help where nobody gets the lock. */
 const adviceOnLimits = (runs: readonly ScoredRun[]): string | undefined =>
   fencingAdvice(runs.filter(({ word }) => word === 'NOT SAFE').map(({ result }) => result));
 
-/** How near the holds of a service came to the end of their lease, in runs without faults. */
+/** Says how close an application came to outlasting its lease, in the runs without faults. */
 const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
   const figures = runs.flatMap(({ result: { checks } }) => {
     const { longestHoldMillis: hold, leaseMillis: lease } =
@@ -73,7 +81,7 @@ const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
     return typeof hold === 'number' && typeof lease === 'number' ? [{ hold, lease }] : [];
   });
   const [longest] = figures.toSorted(
-    (one, other) => other.hold / other.lease - one.hold / one.lease,
+    (first, second) => second.hold / second.lease - first.hold / first.lease,
   );
   return (
     longest &&

@@ -1,6 +1,11 @@
 /**
- * The answer of a command in one sentence. It never denies a mistake that a result holds, accepted
- * or not.
+ * Writes the headline of `run`: the result of the whole command in one sentence, such as "Your lock
+ * is not safe: a bug shows in 2 of 21 runs". It names the worst thing that was found, and never
+ * denies a mistake, even one that the user has accepted. (`test` has its own headline, in
+ * `test-verdict.ts`.)
+ *
+ * A limit is a failure that every correct lock of its kind has, and a precaution is an optional
+ * safeguard. A question is a situation, such as a paused holder, that the scenarios should cover.
  */
 
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
@@ -9,10 +14,10 @@ import { QUESTION_IDS } from '../../model/question.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Colour } from '../outcome/verdict-in-words.ts';
-import { isSuspect } from './answers.ts';
 import { scenariosOf } from './entries.ts';
 import type { GroupName } from './groups.ts';
 import { caveatsOf } from './job-notes.ts';
+import { isSuspect } from './question-evidence.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export interface Headline {
@@ -39,17 +44,21 @@ export interface HeadlineFacts {
 
 const NAMES_SHOWN = 3;
 
+const runsOfClass = (runs: readonly ScoredRun[], wanted: FailureClass): ScoredRun[] =>
+  runs.filter(({ failureClass }) => failureClass === wanted);
+
 const firstScenarios = (runs: readonly ScoredRun[]): Headline['parts'] => {
   const names = scenariosOf(runs);
-  const more = names.length - NAMES_SHOWN;
+  const hiddenCount = names.length - NAMES_SHOWN;
   return [
     ...names
       .slice(0, NAMES_SHOWN)
       .flatMap((name, index) => (index === 0 ? [{ name }] : [', ', { name }])),
-    ...(more > 0 ? [` and ${more} more`] : []),
+    ...(hiddenCount > 0 ? [` and ${hiddenCount} more`] : []),
   ];
 };
 
+/** Clauses on what keeps the answer from being complete. */
 const gapsIn = ({ inGroup, isIncomplete }: HeadlineFacts): string[] => [
   ...(inGroup('unproved').length > 0
     ? [`${plural(inGroup('unproved').length, 'run')} proved nothing`]
@@ -62,12 +71,13 @@ const clauses = (all: readonly string[]): string =>
   all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`;
 
 /**
- * The failures that make the command fail, and are not known to be harmless. A run without proof
- * decides the exit code too, so it is named.
+ * The headline for failures that fail the command and are not known to be harmless, or undefined if
+ * there are none. It also mentions runs that proved nothing, because they affect the exit code too.
+ * `share` formats a count such as `2 of 21 runs`.
  */
-const ofFailures = (
+const failureHeadline = (
   facts: HeadlineFacts,
-  share: (some: readonly ScoredRun[]) => string,
+  share: (subset: readonly ScoredRun[]) => string,
 ): Headline | undefined => {
   const bugs = facts.inGroup('bugs');
   const unexplained = facts.inGroup('cause-unknown');
@@ -80,7 +90,7 @@ const ofFailures = (
     const harm = bugs.some(({ result }) => result.verdict === 'violated')
       ? 'is not safe'
       : 'can stop working';
-    const isOne =
+    const isOneBug =
       new Set(
         bugs.flatMap(({ mistakes, index }) =>
           mistakes.length > 0 ? mistakes.map(({ title }) => title) : `${index}`,
@@ -90,7 +100,7 @@ const ofFailures = (
       unexplained.length > 0 ? [`${unexplained.length} more failed for an unknown cause`] : [];
     return withGaps(
       'red',
-      `Your lock ${harm}: ${isOne ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`,
+      `Your lock ${harm}: ${isOneBug ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`,
       ...others,
     );
   }
@@ -102,18 +112,18 @@ const ofFailures = (
     : undefined;
 };
 
-const ofCustomLock = (facts: HeadlineFacts): Headline => {
-  const { runs, inGroup, isRepeat, openQuestions } = facts;
-  const share = (some: readonly ScoredRun[]): string =>
-    `${some.length} of ${plural(runs.length, 'run')}`;
-  const ofClass = (wanted: FailureClass): ScoredRun[] =>
-    runs.filter(({ failureClass }) => failureClass === wanted);
-  const failures = ofFailures(facts, share);
-  if (failures) return failures;
-  const excuseOf = (some: readonly ScoredRun[]): string =>
-    some.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
-  const bugs = ofClass('bug');
-  const unexplained = ofClass('cause-unknown');
+/**
+ * The headline if nothing fails the command, but the lock cannot be called bug-free: its failures
+ * were accepted or expected, or the runs were inconclusive. Otherwise undefined.
+ */
+const doubtfulHeadline = (
+  { runs, inGroup }: HeadlineFacts,
+  share: (subset: readonly ScoredRun[]) => string,
+): Headline | undefined => {
+  const excuseOf = (subset: readonly ScoredRun[]): string =>
+    subset.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
+  const bugs = runsOfClass(runs, 'bug');
+  const unexplained = runsOfClass(runs, 'cause-unknown');
   if (bugs.length > 0) {
     return {
       colour: 'yellow',
@@ -149,34 +159,51 @@ const ofCustomLock = (facts: HeadlineFacts): Headline => {
   if (inGroup('unproved').length === runs.length) {
     return { colour: 'yellow', parts: ['No answer: no run proved anything'] };
   }
-  const precautions = new Set(ofClass('precaution').map(({ result }) => result.precaution)).size;
+  return undefined;
+};
+
+/** The headline if no bug was found, with any reservations. */
+const noBugHeadline = (
+  facts: HeadlineFacts,
+  share: (subset: readonly ScoredRun[]) => string,
+): Headline => {
+  const { runs, isRepeat, openQuestions } = facts;
+  const precautions = new Set(
+    runsOfClass(runs, 'precaution').map(({ result }) => result.precaution),
+  ).size;
+  const limits = runsOfClass(runs, 'limit');
   const reservations = [
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
-    ...(ofClass('limit').length > 0
-      ? [`${share(ofClass('limit'))} hit a limit of this kind of lock`]
-      : []),
+    ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of lock`] : []),
     ...(caveatsOf(runs).length > 0 ? ['work may be lost or repeated'] : []),
     ...gapsIn(facts),
   ];
-  const all = QUESTION_IDS.length;
+  const questionCount = QUESTION_IDS.length;
+  const verb = openQuestions === 1 ? 'is' : 'are';
   const open =
-    openQuestions > 0
-      ? [`${openQuestions} of ${all} questions ${openQuestions === 1 ? 'is' : 'are'} open`]
-      : [];
-  const passed = isRepeat
-    ? `${share(runs)} passed`
-    : `Your lock passed ${runs.length === 1 ? 'its only run' : `all ${runs.length} runs`}`;
-  const start =
-    reservations.length > 0 ? `No bug found in ${isRepeat ? 'these runs' : 'your lock'}` : passed;
-  const but = clauses([...reservations, ...open]);
-  const end = open.length === 0 ? `. All ${all} questions were tested` : '';
-  return {
-    colour: but === '' ? 'green' : 'yellow',
-    parts: [`${start}${but && `, but ${but}`}${end}`],
-  };
+    openQuestions > 0 ? [`${openQuestions} of ${questionCount} questions ${verb} open`] : [];
+  const allRuns = runs.length === 1 ? 'its only run' : `all ${runs.length} runs`;
+  const passed = isRepeat ? `${share(runs)} passed` : `Your lock passed ${allRuns}`;
+  const noBug = `No bug found in ${isRepeat ? 'these runs' : 'your lock'}`;
+  const start = reservations.length > 0 ? noBug : passed;
+  const qualification = clauses([...reservations, ...open]);
+  const end = open.length === 0 ? `. All ${questionCount} questions were tested` : '';
+  return qualification === ''
+    ? { colour: 'green', parts: [`${start}${end}`] }
+    : { colour: 'yellow', parts: [`${start}, but ${qualification}${end}`] };
 };
 
-const ofAnyLocks = (facts: HeadlineFacts): Headline => {
+/** The headline if all runs tested the same lock of the user's own. */
+const customLockHeadline = (facts: HeadlineFacts): Headline => {
+  const share = (subset: readonly ScoredRun[]): string =>
+    `${subset.length} of ${plural(facts.runs.length, 'run')}`;
+  return (
+    failureHeadline(facts, share) ?? doubtfulHeadline(facts, share) ?? noBugHeadline(facts, share)
+  );
+};
+
+/** The headline for built-in locks, or for several locks. */
+const mixedLocksHeadline = (facts: HeadlineFacts): Headline => {
   const { runs, inGroup } = facts;
   const all = plural(runs.length, 'run');
   const failed = (
@@ -200,8 +227,8 @@ const ofAnyLocks = (facts: HeadlineFacts): Headline => {
   };
 };
 
-/** A single run has its own word. */
-const ofOneRun = ({ result, word, colour, status }: ScoredRun): Headline => {
+/** The headline of a single run is its verdict. */
+const singleRunHeadline = ({ result, word, colour, status }: ScoredRun): Headline => {
   const parts = [
     result.scenario === '' ? 'Your logs' : { name: shortTitleOf(result) },
     `: ${word}`,
@@ -218,21 +245,21 @@ const ofOneRun = ({ result, word, colour, status }: ScoredRun): Headline => {
   };
 };
 
-const ofRuns = (facts: HeadlineFacts, isAlone: boolean): Headline => {
+const chooseHeadline = (facts: HeadlineFacts, isAlone: boolean): Headline => {
   const { runs } = facts;
   const [first] = runs;
   if (!first) return { colour: 'red', parts: ['No run was made'] };
-  if (isAlone && !facts.isIncomplete) return ofOneRun(first);
+  if (isAlone && !facts.isIncomplete) return singleRunHeadline(first);
   return runs.every(({ result }) => isCustomLock(result) && result.lock === first.result.lock)
-    ? ofCustomLock(facts)
-    : ofAnyLocks(facts);
+    ? customLockHeadline(facts)
+    : mixedLocksHeadline(facts);
 };
 
 const ONLY_REPEATED = '. Only earlier failures were repeated: run everything for the full answer';
 
-/** `isAlone`: the command had one run, and skipped none. */
+/** `isAlone` means that the command made one run, and skipped none. */
 export const headlineOf = (facts: HeadlineFacts, isAlone: boolean): Headline => {
-  const { colour, parts } = ofRuns(facts, isAlone);
+  const { colour, parts } = chooseHeadline(facts, isAlone);
   if (!facts.isRepeat || facts.runs.length === 0) return { colour, parts };
   return { colour: colour === 'green' ? 'yellow' : colour, parts: [...parts, ONLY_REPEATED] };
 };

@@ -1,6 +1,9 @@
 /**
- * What an answer adds about the jobs of its runs, and about the remedies that the work address
- * honoured.
+ * Notes on what happened to an application's jobs, which are appended to a row of the "What if"
+ * table. For example: "2 jobs ran again, as --delivery allows". They come from the check
+ * `delivery`, which counts lost and repeated jobs, and from caveats: findings that fail no run, but
+ * rule out "survives". Repeated work is absorbed if a remedy, such as an idempotency key, made it
+ * harmless.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -15,7 +18,7 @@ const checksOf = (runs: readonly ScoredRun[]): CheckResult[] =>
 export const caveatsOf = (runs: readonly ScoredRun[]): Finding[] =>
   [...grouped(caveatsIn(checksOf(runs)), ({ caveat }) => caveat).values()].map(([first]) => first);
 
-/** Sums a figure of the check `delivery`. */
+/** Adds up one counter of the check `delivery`, such as `retried`, over the runs. */
 export const jobCountOf = (runs: readonly ScoredRun[], figure: string): number =>
   checksOf(runs).reduce(
     (total, { name, values }) => total + (name === 'delivery' ? Number(values[figure]) : 0),
@@ -25,30 +28,30 @@ export const jobCountOf = (runs: readonly ScoredRun[], figure: string): number =
 export const caveatInWords = ({ text, why }: Finding): string =>
   `${text} That does not fail the test: ${why}`;
 
-/** Sentences without their last full stop. */
+/** Returns sentences without their final full stop. */
 export const jobNotesOf = (runs: readonly ScoredRun[]): string[] => {
   const checks = checksOf(runs);
   const sum = (figure: string): number => jobCountOf(runs, figure);
-  const absorption = checks.find(
+  const whyHarmless = checks.find(
     ({ name, verdict, values }) =>
       name === 'mutual-exclusion' && verdict === 'pass' && 'absorbed' in values,
   )?.findings[0]?.why;
   const caveats = caveatsOf(runs).map(caveatInWords);
-  const broken = checks
+  const brokenPromise = checks
     .flatMap(({ findings }) => findings)
     .find(({ check, counts }) => check === 'delivery' && counts);
-  const isAllowed = !checks.some(
+  const areRepeatsAllowed = !checks.some(
     ({ name, findings }) => name === 'delivery' && findings.length > 0,
   );
   return [
-    ...(broken ? [broken.text.replace(/\.$/, '')] : []),
+    ...(brokenPromise ? [brokenPromise.text.replace(/\.$/, '')] : []),
     ...caveats,
-    absorption
-      ? `Holders overlapped, but ${absorption}`
+    whyHarmless
+      ? `Holders overlapped, but ${whyHarmless}`
       : sum('absorbed') > 0 && 'A job ran again, but its Idempotency-Key made it take effect once',
     sum('failed') > 0 &&
       `The test made ${plural(sum('failed'), 'job')} fail, and saw ${sum('retried') || 'none'} tried again`,
-    isAllowed &&
+    areRepeatsAllowed &&
       sum('repeated') > 0 &&
       `${plural(sum('repeated'), 'job')} ran again, as --delivery allows`,
   ].filter((note) => note !== false);

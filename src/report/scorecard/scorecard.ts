@@ -1,6 +1,8 @@
 /**
- * The scorecard: the answer of a command, and its runs in groups. The terminal, the page and
- * Markdown all render this one value.
+ * Computes the scorecard: the summary of a command that the terminal, the HTML page and Markdown
+ * all render. It has a headline, the runs sorted into groups (bugs, limits, passes and so on), and
+ * for a user's own (custom) lock a table of questions, which are situations such as "what if the
+ * holder is paused?". For the command `test`, it also has the verdict and the exit code.
  */
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
@@ -32,7 +34,10 @@ export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour'
 
 export interface Scorecard {
   readonly headline: Headline;
-  /** Sentences below the headline, on what these runs cannot show. */
+  /**
+   * Sentences below the headline, on what these runs cannot show. `witness` is about what the test
+   * could not observe of an application, and `questions` about what was not tested.
+   */
   readonly scope: { readonly witness: readonly string[]; readonly questions: readonly string[] };
   /** The answer to each question. Empty unless all runs test one custom lock. */
   readonly answers: readonly Answer[];
@@ -56,8 +61,8 @@ export interface Scorecard {
 
 const WORST_FIRST: readonly VerdictWord[] = ['UNAVAILABLE', 'NOT SAFE'];
 
-const worstFirst = (one: ScoredRun, other: ScoredRun): number =>
-  WORST_FIRST.indexOf(other.word) - WORST_FIRST.indexOf(one.word);
+const worstFirst = (a: ScoredRun, b: ScoredRun): number =>
+  WORST_FIRST.indexOf(b.word) - WORST_FIRST.indexOf(a.word);
 
 const groupOf = (
   { name, label, colour, needsAction, meaning, ...definition }: GroupDefinition,
@@ -67,7 +72,7 @@ const groupOf = (
   const sorted = members.toSorted(worstFirst);
   const entries = definition.listsMistakes ? entriesByMistake(sorted) : [{ runs: sorted }];
   const runs = entries.flatMap((entry) => entry.runs);
-  // With an invariant, only its failure calls for a remedy.
+  // If the user gave invariants for their data, only a broken invariant calls for a remedy.
   const advice = test?.data && name === 'limits' ? undefined : definition.advice?.(runs);
   const texts = {
     title: (test && definition.titleInTest) ?? definition.title(runs),
@@ -87,6 +92,7 @@ const groupOf = (
   };
 };
 
+/** Warns that a single run answers at most one question. */
 const askedInWords = (answers: readonly Answer[]): string => {
   const asked = answers.find(({ outcome }) => outcome !== 'not-tested');
   const all = QUESTION_IDS.length;
@@ -96,70 +102,78 @@ const askedInWords = (answers: readonly Answer[]): string => {
   return `${open}. Run all scenarios for the full answer.`;
 };
 
-export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
-  const { runs: results, skipped, failure, isRepeat, shard, test: facts } = made;
-  const runs = scoredRunsOf(made);
+/**
+ * The sentences below the headline of `test`: what fails it, what it tried, and what it left out.
+ */
+const notesOfTest = (test: TestVerdict, { data, endedBy }: TestFacts): string[] => {
+  // The sweep tries each fault at each request of the lock, so it needs a lock and a test that went
+  // on.
+  const mentionsSweep = data?.withoutLock === undefined && endedBy !== CALLS_IN_TURN;
+  return [
+    ...test.objections.map(({ text }) => text),
+    ...(mentionsSweep ? [test.sweep] : []),
+    ...(data ? dataInWords(data) : []),
+    ...test.untested,
+  ];
+};
+
+/** The lock that all runs tested. Undefined for several locks, and for logs. */
+const onlyLockOf = (results: readonly RunResult[]): Scorecard['lock'] => {
+  const [first] = results;
+  if (!first || first.lock === '' || results.some(({ lock }) => lock !== first.lock)) {
+    return undefined;
+  }
+  return { name: first.lock, shortName: shortLockName(first.lock), isCustom: isCustomLock(first) };
+};
+
+const tableOf = (
+  { race, answers, others }: ReturnType<typeof answersOf>,
+  isTest: boolean,
+): Answer[] => {
+  // The headline of `test` counts the rows that survive as situations. "Other scenarios" is not a
+  // situation, so there it is shown only if it failed.
+  const showsOthers = others && !(isTest && ['survives', 'not-tested'].includes(others.outcome));
+  return [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])];
+};
+
+export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
+  const { runs: results, skipped, failure, isRepeat = false, shard, test: facts } = commandRuns;
+  const runs = scoredRunsOf(commandRuns);
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
   const inGroup = (name: GroupName): readonly ScoredRun[] => members.get(name) ?? [];
-  const [first] = results;
-  const isOneLock =
-    first !== undefined && first.lock !== '' && results.every(({ lock }) => lock === first.lock);
+  const lock = onlyLockOf(results);
   const isIncomplete = failure !== undefined;
-  const {
-    answers = [],
-    others,
-    race,
-  } = isOneLock && isCustomLock(first)
+  const rows: ReturnType<typeof answersOf> = lock?.isCustom
     ? answersOf({
         runs,
         skipped,
         isIncomplete: isIncomplete || hasEndedEarly(facts),
         data: facts?.data,
       })
-    : {};
+    : { answers: [] };
+  const { answers, race } = rows;
   const openQuestions = answers.filter(({ outcome }) => outcome === 'not-tested').length;
   const isAlone = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
-  const needsScope =
+  const isLonePass =
     answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
+  const notesOfRun = isLonePass ? [askedInWords(answers)] : [];
   const test =
     facts &&
     testVerdictOf({ facts, runs, answers, race, isIncomplete, isPart: shard !== undefined });
-  const ofTest = test && [
-    ...test.objections.map(({ text }) => text),
-    ...(facts.data?.withoutLock === undefined && facts.endedBy !== CALLS_IN_TURN
-      ? [test.sweep]
-      : []),
-    ...(facts.data ? dataInWords(facts.data) : []),
-    ...test.untested,
-  ];
-  // The headline of `test` counts the ticks, and the other scenarios are no situation.
-  const showsOthers = others && !(test && ['survives', 'not-tested'].includes(others.outcome));
   return {
     ...(test && { test }),
     headline:
       test?.headline ??
-      headlineOf(
-        { runs, inGroup, isIncomplete, isRepeat: isRepeat === true, openQuestions },
-        isAlone,
-      ),
+      headlineOf({ runs, inGroup, isIncomplete, isRepeat, openQuestions }, isAlone),
     scope: {
-      // `test` lists what the witness of an application cannot show with its other gaps.
+      // `test` reports what it could not observe of an application in its own notes.
       witness: witnessInWords(facts ? results.filter(({ witness }) => !witness) : results),
-      questions: ofTest ?? (needsScope ? [askedInWords(answers)] : []),
+      questions: test ? notesOfTest(test, facts) : notesOfRun,
     },
     answers,
-    table:
-      isOneScenario && !facts?.data
-        ? []
-        : [...(race ? [race] : []), ...answers, ...(showsOthers ? [others] : [])],
-    ...(isOneLock && {
-      lock: {
-        name: first.lock,
-        shortName: shortLockName(first.lock),
-        isCustom: isCustomLock(first),
-      },
-    }),
+    table: isOneScenario && !facts?.data ? [] : tableOf(rows, test !== undefined),
+    ...(lock && { lock }),
     servers: serversInWords(results),
     groups: GROUPS.filter(({ name }) => members.has(name)).map((definition) =>
       groupOf(definition, inGroup(definition.name), facts),
@@ -169,11 +183,13 @@ export const scorecardOf = (made: Omit<Runs, 'version'>): Scorecard => {
   };
 };
 
-/** `failover`, or `failover on redlock` where the scorecard has several locks. */
+/** A run's name: `failover`, or `failover on redlock` if the scorecard has several locks. */
 export const nameOn = (
   card: Scorecard,
   { lock, trial, ...run }: Pick<RunResult, 'scenario' | 'asked' | 'lock' | 'trial'>,
-): string =>
-  run.scenario === ''
-    ? 'logs'
-    : `${runNameOf(run)}${lock === card.lock?.name ? '' : ` on ${lock}`}${trial === undefined ? '' : `, trial ${trial}`}`;
+): string => {
+  if (run.scenario === '') return 'logs';
+  const lockSuffix = lock === card.lock?.name ? '' : ` on ${lock}`;
+  const trialSuffix = trial === undefined ? '' : `, trial ${trial}`;
+  return `${runNameOf(run)}${lockSuffix}${trialSuffix}`;
+};

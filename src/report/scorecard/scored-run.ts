@@ -1,4 +1,11 @@
-/** One run as a scorecard shows it: its word, its sign, and the reason in a sentence or two. */
+/**
+ * Adds to a run's result what reports need in order to list it: the word for its verdict, a colour,
+ * whether it passes, and the reason in a sentence.
+ *
+ * The two commands judge differently. In `run`, a run passes if it came out as its scenario
+ * expects. In `test`, the class of its failure decides: a bug fails, while a limit (which every
+ * lock of this kind has) and a missing precaution (an optional safeguard) pass.
+ */
 
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
 import { type Mistake, mistakesOf } from '../../judge/verdict/mistakes.ts';
@@ -30,21 +37,23 @@ export const CLASS_LABELS: Readonly<Record<FailureClass, string>> = {
 };
 
 /**
- * The words of `test`. A mild scenario can pass while its question stays open, so only a question
- * "survives".
+ * How `test` labels a run that passed. It does not say that the lock "survives", because a scenario
+ * with a mild fault can pass while its situation remains untested.
  */
 export const PASS_LABELS = { SAFE: 'passed', 'DATA SAFE': 'the data survives' } as const;
 
 export interface ScoredRun {
   readonly result: RunResult;
-  /** Its place among the runs of the command. */
+  /** Its position among the runs of the command. */
   readonly index: number;
   readonly word: VerdictWord;
-  /** What its row shows: its word, or in `test` the class of its failure, as the questions do. */
+  /**
+   * The text in its row: `word`, or in `test` the class of its failure, as in the "What if" table.
+   */
   readonly label: string;
-  /** `--ignore` names all its bugs. */
+  /** Set if `--ignore` names all of its bugs. */
   readonly isIgnored?: true;
-  /** Absent unless a custom lock failed. The failure may be accepted or expected. */
+  /** Absent unless a user's own lock failed. The failure may be accepted or expected. */
   readonly failureClass?: FailureClass;
   /** A limit or a missing precaution is never red. */
   readonly colour: Colour;
@@ -54,6 +63,7 @@ export interface ScoredRun {
   readonly mistakes: readonly Mistake[];
 }
 
+/** For a run that passed: says how much the lock was exercised. */
 const coverageInWords = ({ checks, outcome }: RunResult): string => {
   const coverage = checks.find(({ name }) => name === 'coverage');
   if (!coverage) return outcome[0] ?? '';
@@ -107,8 +117,8 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
 };
 
 /**
- * `test` goes by a run's class, and not by what its scenario tolerates. A required question fails
- * by itself, and not through its runs.
+ * Whether a run passes in `test`, which goes by the class of a failure, and not by what the
+ * scenario tolerates. An unmet `--require` does not fail its runs; it fails the test separately.
  */
 export const statusInTest = (
   { failureClass, mistakes, status, result }: ScoredRun,
@@ -129,7 +139,11 @@ export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
   return word === 'SAFE' || word === 'DATA SAFE' ? PASS_LABELS[word] : word.toLowerCase();
 };
 
-const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
+/**
+ * Scores a run again by the rules of `test`. `test.data` has the results of checking the user's
+ * invariants.
+ */
+const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
   if (isHarmless(result, test.data)) {
     return {
@@ -143,8 +157,8 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
       why: 'Two holders overlapped, and the invariant holds under this fault.',
     };
   }
-  // A steady load may use up the data, and leave the lock nothing to do. The trials of the data
-  // have asked the same.
+  // A run may be inconclusive because a steady load used up the data, and left the lock nothing to
+  // do. It still passes if the invariants were checked under the same fault, and held.
   const isAnswered =
     result.verdict === 'inconclusive' &&
     result.failure === undefined &&
@@ -161,4 +175,4 @@ const inTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
 };
 
 export const scoredRunsOf = ({ runs, test }: Pick<Runs, 'runs' | 'test'>): ScoredRun[] =>
-  runs.map(scoredRun).map((run) => (test ? inTest(run, test) : run));
+  runs.map(scoredRun).map((run) => (test ? rescoreForTest(run, test) : run));

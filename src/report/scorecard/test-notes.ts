@@ -1,6 +1,8 @@
 /**
- * The sentences below the headline of `test`: what to do about the results that are no bugs, and
- * what the table of questions leaves out.
+ * Writes the sentences below the headline of `redlock-chaos test`: what to do about results that
+ * are not bugs, and what was not tested. `rows` are those of the "What if" table, one for each
+ * situation. A limit is a failure that every lock of this kind has, a precaution is an optional
+ * safeguard, and a caveat is a finding that fails no run but rules out "survives".
  */
 
 import { PRECAUTIONS } from '../../model/failures.ts';
@@ -14,15 +16,16 @@ import { risksOf } from './effects.ts';
 import { caveatInWords, caveatsOf } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
-const HARMLESS =
+const IDEMPOTENCY_ADVICE =
   'To make a second run harmless, use an idempotency key, or a fencing token that your database checks.';
 
-/** Its first part is enough to find the job in the history. */
+/** A job's UUID is shortened to its first part, which is enough to find it in the run's events. */
 const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
 
 /**
- * One caveat, with its situation: one that calls for action, else one that labels its row, else a
- * limit. A repeat beside an overlap is no news.
+ * Picks one caveat to mention, with its situation. It prefers one that calls for action, then one
+ * that labels its row, and then a limit. A job that was repeated during an overlap of holders is
+ * not worth a note.
  */
 const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string => {
   const notes = runs.flatMap((run) =>
@@ -39,7 +42,7 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
   return `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`;
 };
 
-/** One paragraph each. */
+/** Advice on the results that pass but are not perfect, one paragraph for each. */
 export const remediesOf = (
   runs: readonly ScoredRun[],
   rows: readonly Answer[],
@@ -58,34 +61,44 @@ export const remediesOf = (
     ({ failureClass, mistakes }) =>
       failureClass === 'bug' && mistakes.every(({ advice }) => !advice),
   );
-  // With an invariant, only its failure calls for a remedy.
+  // If the user gave invariants for their data, only a broken invariant calls for a remedy.
   const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
   return [
     jobNoteOf(runs, rows),
-    [hasLimit && LIMIT_IN_WORDS, runsTwice && HARMLESS].filter(Boolean).join(' '),
+    [hasLimit && LIMIT_IN_WORDS, runsTwice && IDEMPOTENCY_ADVICE].filter(Boolean).join(' '),
     precautions.size > 0 ? `Optional precautions: ${[...precautions].join('; ')}.` : '',
   ].filter(Boolean);
 };
 
-/** The situations that the lock survives, and in which no invariant has given an answer. */
+/**
+ * The situations that the lock survives, but in which the user's invariants were not shown to hold.
+ */
 export const withoutInvariants = (rows: readonly Answer[]): Answer[] =>
   rows.filter(
     ({ outcome, isOfData, runs }) =>
       outcome === 'survives' && !isOfData && !runs.every(({ result }) => keptInvariants(result)),
   );
 
-/** The test knows such a job only if it has submitted it. */
+/**
+ * Whether a job that was lost before it began would have gone unnoticed. The test only knows of
+ * such a job if it submitted the job itself.
+ */
 const missesUnbegunJobs = (runs: readonly RunResult[]): boolean => {
-  const counts = runs.flatMap(({ checks }) => checks.filter(({ name }) => name === 'delivery'));
+  const deliveryChecks = runs.flatMap(({ checks }) =>
+    checks.filter(({ name }) => name === 'delivery'),
+  );
   return (
-    counts.some(({ values }) => Number(values['jobs']) > 1) &&
-    counts.every(({ values }) => values['submitted'] === 0)
+    deliveryChecks.some(({ values }) => Number(values['jobs']) > 1) &&
+    deliveryChecks.every(({ values }) => values['submitted'] === 0)
   );
 };
 
 const SITUATIONS_NAMED = 2;
 
-/** Empty if the questions say it all. */
+/**
+ * One sentence that lists what was not tested, each with a way to include it. Empty if the table
+ * says it all.
+ */
 export const untestedInWords = (
   runs: readonly RunResult[],
   rows: readonly Answer[],

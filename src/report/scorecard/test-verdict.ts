@@ -1,4 +1,12 @@
-/** The answer of `test`: whether the lock has something to fix, and what is left to try. */
+/**
+ * Computes the result of `redlock-chaos test`: the exit code, the headline, and what is left to do.
+ * It uses only stored facts, so `merge` and `report` reach the same verdict later.
+ *
+ * The test has three parts: scenarios, which answer questions such as "what if the holder dies?";
+ * the sweep, which delays or fails each request of the lock in turn; and, if the user gave
+ * invariants, trials that check the application's data. It fails if a run shows a bug, if a
+ * `--require` is not met, or if work was left undone.
+ */
 
 import { basename } from 'node:path';
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
@@ -18,7 +26,7 @@ import type { Headline } from './headline.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { remediesOf, untestedInWords, withoutInvariants } from './test-notes.ts';
 
-/** A reason for a red test that no single run shows. */
+/** A reason for the test to fail that no single run shows, such as an unmet `--require`. */
 export interface TestObjection {
   readonly title: string;
   readonly text: string;
@@ -29,15 +37,18 @@ export interface TestVerdict {
   readonly exitCode: number;
   readonly headline: Headline;
   readonly objections: readonly TestObjection[];
-  /** What to do about limits and missing precautions. */
+  /** Advice on failures that pass: limits of this kind of lock, and missing optional safeguards. */
   readonly remedies: readonly string[];
   /** What was not tested, beside the open questions. */
   readonly untested: readonly string[];
   /** What the sweep has tried, in a sentence. */
   readonly sweep: string;
-  /** The option that pins what the lock survives. Absent if that is required already. */
+  /**
+   * The `--require` option that demands everything that the lock survives. Absent if that is
+   * already required.
+   */
   readonly pin?: string;
-  /** The command that repeats the first find in the data. */
+  /** The command that repeats the first run that broke the data. */
   readonly replay?: string;
 }
 
@@ -51,11 +62,17 @@ interface TestResults {
   readonly race: Answer | undefined;
   /** An error or a signal has ended the command. */
   readonly isIncomplete: boolean;
-  /** Other machines make the other runs. */
+  /** Whether this is one part of `--shard`, so that other machines make the other runs. */
   readonly isPart: boolean;
 }
 
-const EXIT_ORDER = [EXIT.infrastructure, EXIT.violated, EXIT.unavailable, EXIT.inconclusive];
+/** If several exit codes apply, the first of these wins. */
+const EXIT_CODE_PRIORITY = [
+  EXIT.infrastructure,
+  EXIT.violated,
+  EXIT.unavailable,
+  EXIT.inconclusive,
+];
 const MORE_TIME = 'Use a shorter lease, more time (--for), or more machines (--shard).';
 
 const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
@@ -66,14 +83,10 @@ const exitCodeOfFailures = (runs: readonly ScoredRun[]): number =>
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
-    if (
-      !facts.required.includes(id) ||
-      outcome === 'survives' ||
-      hasOnlyCaveats ||
-      (isOpen && isPart)
-    ) {
-      return [];
-    }
+    const isMet = outcome === 'survives' || hasOnlyCaveats;
+    // Another part may have tested the question.
+    const isLeftToOtherParts = isOpen && isPart;
+    if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
     return {
       title: `${id} is required`,
       text: `--require ${id} is not met (${label}: ${effect}).`,
@@ -81,6 +94,19 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjecti
     };
   });
 
+const scenariosLeftInWords = (
+  unfinished: readonly string[],
+  endedBy: string | undefined,
+): string[] => {
+  if (unfinished.includes(ALL_SCENARIOS)) return [ALL_SCENARIOS];
+  const count = unfinished.filter((name) => name !== endedBy).length;
+  return count > 0 ? [plural(count, 'scenario')] : [];
+};
+
+/**
+ * An objection if the test did not finish, with the reason. `endedBy` is a scenario whose failure
+ * stopped it.
+ */
 const workLeft = ({
   unfinished,
   isOutOfTime,
@@ -88,19 +114,17 @@ const workLeft = ({
   data,
   sweep: { requests, trials, tried, doubt, skipped },
 }: TestFacts): TestObjection[] => {
-  const ofSweep =
+  const sweepLeft =
     requests === 0
       ? "delays and errors in the lock's requests"
       : tried < trials && `${trials - tried} of the delays and errors in the lock's requests`;
-  const ofData =
+  const dataLeft =
     dataTrialsLeft(data) > 0 ? [`${plural(dataTrialsLeft(data), 'check')} of the data`] : [];
-  const scenarios = unfinished.filter((name) => name !== endedBy).length;
-  const ofScenarios = unfinished.includes(ALL_SCENARIOS)
-    ? [ALL_SCENARIOS]
-    : scenarios > 0
-      ? [plural(scenarios, 'scenario')]
-      : [];
-  const left = [...ofData, ...ofScenarios, ...(ofSweep && skipped === undefined ? [ofSweep] : [])];
+  const left = [
+    ...dataLeft,
+    ...scenariosLeftInWords(unfinished, endedBy),
+    ...(sweepLeft && skipped === undefined ? [sweepLeft] : []),
+  ];
   if (left.length === 0) return [];
   const objection = (text: string): TestObjection[] => [
     { title: 'the test is complete', text, exitCode: EXIT.inconclusive },
@@ -118,7 +142,7 @@ const workLeft = ({
   return objection(
     isOutOfTime
       ? `The time ran out. Still to do: ${list(left)}. ${MORE_TIME}`
-      : `No answer for ${list(left)}. ${(ofData.length > 0 ? data?.doubt : doubt) ?? ''}`.trim(),
+      : `No answer for ${list(left)}. ${(dataLeft.length > 0 ? data?.doubt : doubt) ?? ''}`.trim(),
   );
 };
 
@@ -130,7 +154,10 @@ const sweepInWords = ({ requests, trials, tried, skipped }: TestFacts['sweep']):
   return `The test tried ${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')} to delay or fail ${plural(requests, 'request')} of the lock.`;
 };
 
-/** A question that the lock has survived by chance would make the pinned test flaky. */
+/**
+ * Suggests a `--require`. It leaves out questions that the lock may have survived by chance, which
+ * would make the test flaky.
+ */
 const pinOf = ({
   facts: { required, occasional },
   answers,
@@ -150,34 +177,34 @@ const pinOf = ({
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
-  const find = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result;
-  if (!find) return {};
+  const failedDataRun = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result;
+  if (!failedDataRun) return {};
   const command = shellWords([
     'npx',
     'redlock-chaos',
     'run',
     '--replay',
-    `.redlock-chaos/${basename(find.folder)}`,
+    `.redlock-chaos/${basename(failedDataRun.folder)}`,
   ]);
-  return { replay: command + addedToReplay(find, facts) };
+  return { replay: command + addedToReplay(failedDataRun, facts) };
 };
 
-/** The data survives only in the rows that say so. */
+/** Claims that the data survives only for the situations in which the invariants were checked. */
 const survivalInWords = (
   tested: readonly Answer[],
   isAll: boolean,
   { data }: TestFacts,
 ): string => {
-  const ofData = tested.filter(({ isOfData }) => isOfData).length;
+  const dataCount = tested.filter(({ isOfData }) => isOfData).length;
   const situations = `${isAll ? 'all' : 'the'} ${plural(tested.length, 'tested situation')}`;
-  if (ofData === tested.length) return `Your data survives ${situations}`;
-  if (ofData > 0) {
-    return `Your data survives ${plural(ofData, 'situation')}, and your lock ${tested.length - ofData} more`;
+  if (dataCount === tested.length) return `Your data survives ${situations}`;
+  if (dataCount > 0) {
+    return `Your data survives ${plural(dataCount, 'situation')}, and your lock ${tested.length - dataCount} more`;
   }
   return `Your lock survives ${situations}${data && withoutInvariants(tested).length === 0 ? ', and your invariants held' : ''}`;
 };
 
-/** What a green test does not promise. Empty if no question was tested. */
+/** For a test that passed: what can still happen to the work. Empty if no question was tested. */
 const risksInWords = ({ answers, race, runs, facts }: TestResults): string[] => {
   const rows = [...(race ? [race] : []), ...answers];
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
@@ -200,9 +227,9 @@ const bugsInWords = (bugs: readonly ScoredRun[], { ignored }: TestFacts): string
   const unnamed = bugs.filter((run) => run.mistakes.length === 0);
   const count = plural(new Set(mistakes.map(({ title }) => title)).size + unnamed.length, 'bug');
   if (mistakes.some(isDataBug)) return `Your data can go wrong: the application has ${count}`;
-  const ofJobs = bugs.find((run) => run.mistakes.some(isJobBug));
-  if (ofJobs) {
-    return `Your jobs can ${harmOf(ofJobs.result).risk}: the application or its queue has ${count}`;
+  const runWithJobBug = bugs.find((run) => run.mistakes.some(isJobBug));
+  if (runWithJobBug) {
+    return `Your jobs can ${harmOf(runWithJobBug.result).risk}: the application or its queue has ${count}`;
   }
   return `Your lock ${exitCodeOfFailures(bugs) === EXIT.violated ? 'is not safe' : 'can stop working'}: it has ${count}`;
 };
@@ -265,7 +292,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     ...objections.map(({ exitCode }) => exitCode),
     ...(isIncomplete ? [EXIT.infrastructure] : []),
   ];
-  const exitCode = EXIT_ORDER.find((code) => codes.includes(code)) ?? EXIT.asExpected;
+  const exitCode = EXIT_CODE_PRIORITY.find((code) => codes.includes(code)) ?? EXIT.asExpected;
   const pin = exitCode === EXIT.asExpected && pinOf(results);
   return {
     exitCode,

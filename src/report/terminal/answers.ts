@@ -1,19 +1,23 @@
-/** The table of questions in the terminal: a row for each, with its answer. */
-import type { Answer, AnswerPart } from '../scorecard/answers.ts';
+/**
+ * Draws the "What if" table in the terminal. Each row is a question, which is a situation such as
+ * "the holder is paused", with a coloured sign and the answer: how the user's lock did in it.
+ */
+import type { AnswerPart } from '../scorecard/answer-parts.ts';
+import type { Answer } from '../scorecard/answers.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 import { padTo } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 /** On a narrower terminal, an answer stands below its question. */
-const LEAST_WIDTH = 76;
+const MIN_WIDTH_FOR_COLUMNS = 76;
 
 const signOf = ({ colour }: AnswerRow, style: Style): string =>
   ({ red: style.fail, yellow: '!', green: style.pass, grey: style.aside })[colour];
 
 export type AnswerRow = Pick<Answer, 'question' | 'label' | 'colour' | 'parts'>;
 
-/** `noteOn`: a remark that follows the name of a run. */
+/** Returns the lines of the table. `noteOn` supplies a remark to put after the name of a run. */
 export const drawAnswers = (
   table: readonly AnswerRow[],
   style: Style,
@@ -21,14 +25,14 @@ export const drawAnswers = (
 ): string[] => {
   if (table.length === 0) return [];
   const questionWidth = Math.max(...table.map(({ question }) => question.length));
-  const isStacked = style.width < LEAST_WIDTH;
+  const isStacked = style.width < MIN_WIDTH_FOR_COLUMNS;
   const indent = ' '.repeat(isStacked ? 5 : 3 + questionWidth + 2);
   const inWords = (part: AnswerPart): string =>
     typeof part === 'string' ? part : `${part.name}${part.run ? noteOn(part.run) : ''}`;
   const rows = table.flatMap((answer) => {
     const { question, label, parts, colour } = answer;
     const paint = colour === 'grey' ? style.bold : style[colour];
-    const [first = '', ...more] = wrap(
+    const [first = '', ...continuation] = wrap(
       style.text(`${label}: ${parts.map(inWords).join('')}`),
       style.width,
       indent,
@@ -39,7 +43,7 @@ export const drawAnswers = (
       ...(isStacked
         ? [start + question, indent + text]
         : [`${start}${padTo(question, questionWidth)}  ${text}`]),
-      ...more,
+      ...continuation,
     ];
   });
   return [...wrap(style.text(title), style.width, ' ').map(style.bold), ...rows];

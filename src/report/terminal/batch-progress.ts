@@ -1,6 +1,7 @@
 /**
- * The progress of all runs of a command: how many are done, the time left, and what has failed so
- * far.
+ * Tracks the progress of all runs of a command, and shows it through `Progress`, as in `7 of 21
+ * runs done, about 40 s left, 1 failed: failover`. The caller adds every planned run first, and
+ * then reports when each starts and finishes.
  */
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { duration, plural } from '../../model/phrases.ts';
@@ -13,11 +14,14 @@ import { verdictWord } from '../outcome/verdict-in-words.ts';
 import type { Progress } from './progress.ts';
 import { type RunTimes, roughly, timeLeft } from './time-left.ts';
 
-/** One run of the batch, with all its tries. */
+/**
+ * The handle of one planned run. A run that proves nothing is retried, so it may have several
+ * tries.
+ */
 export interface CountedRun {
   /** Starts a try, and returns its line of progress. */
   start(title: string): RunProgress;
-  /** `result`: undefined if the run was not needed after all. */
+  /** `result` is undefined if the run was not needed after all. */
   finish(result: RunResult | undefined): void;
 }
 
@@ -45,10 +49,14 @@ export class BatchProgress implements Disposable {
   #finished = 0;
   /** The scenario of each run that failed. */
   readonly #failed: string[] = [];
+  /** How many runs ended with an error or proved nothing. */
   #unanswered = 0;
   #skipped = 0;
 
-  /** `knowsTimeLeft`: the command has no other work than these runs. */
+  /**
+   * Set `knowsTimeLeft` to false if the command has other work than these runs, so that no estimate
+   * is shown.
+   */
   constructor(progress: Progress, { outcomeOf = verdictOf, knowsTimeLeft = true } = {}) {
     this.#knowsTimeLeft = knowsTimeLeft;
     this.#outcomeOf = outcomeOf;
@@ -83,8 +91,8 @@ export class BatchProgress implements Disposable {
   }
 
   /**
-   * The run showed that the scenario does not fit the lock. It leaves the count, as it does in the
-   * reports.
+   * Drops a run which found that its scenario does not fit the lock. The reports do not count it
+   * either.
    */
   #skip(entry: Entry, result: RunResult): void {
     this.#entries.delete(entry);
@@ -106,12 +114,12 @@ export class BatchProgress implements Disposable {
     if (status === 'error') this.#unanswered += 1;
     if (!this.#overall) return;
     const outcome = `${words} in ${duration(took)}`;
-    const rest = [
+    const remarks = [
       ...this.#timeLeft(),
       ...(this.#failed.length > 0 ? [`${this.#failed.length} failed so far`] : []),
     ];
     this.#progress.log(
-      `[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${rest.length > 0 ? ` (${rest.join(', ')})` : ''}`,
+      `[${this.#count()}] ${shortTitleOf(result)}: ${outcome}${remarks.length > 0 ? ` (${remarks.join(', ')})` : ''}`,
     );
   }
 

@@ -1,6 +1,7 @@
 /**
- * Cuts a long timeline to the part that explains an overlap: from the first holder's entry until
- * shortly after the overlap.
+ * Crops a long timeline to the part that explains an overlap (two processes holding the lock at
+ * once). In a terminal, a short overlap in a long run would otherwise vanish in one column. The
+ * close-up runs from the first holder's entry until shortly after the overlap.
  */
 
 import { nanos } from '../../model/time.ts';
@@ -13,43 +14,49 @@ interface DrawnSpan {
 }
 
 /** The margin on each side: a part of the span, and at least half a second. */
-const MARGIN = 0.15;
-const LEAST_MARGIN = nanos(500);
+const MARGIN_SHARE = 0.15;
+const MIN_MARGIN = nanos(500);
 /** An overlap that covers this part of the timeline is readable without a close-up. */
-const READABLE = 0.02;
+const READABLE_SHARE = 0.02;
 /** The whole is drawn unless the close-up is at least this many times as detailed. */
-const LEAST_ZOOM = 2;
+const MIN_ZOOM = 2;
 
 /** Returns the same timeline if a close-up would show little more. */
 export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Finding): Timeline => {
-  const lanes = timeline.keys.find((each) => each.key === key)?.lanes;
-  const all = timeline.to - timeline.from;
-  if (!lanes || from === undefined || to === undefined || to - from >= READABLE * all) {
+  const lanes = timeline.keys.find((keyTimeline) => keyTimeline.key === key)?.lanes;
+  const fullLength = timeline.to - timeline.from;
+  if (
+    !lanes ||
+    from === undefined ||
+    to === undefined ||
+    to - from >= READABLE_SHARE * fullLength
+  ) {
     return timeline;
   }
   const start = firstEntry(
     lanes.filter(({ contender }) => contenders.includes(contender)),
     from,
   );
-  const margin = Math.max(LEAST_MARGIN, MARGIN * (to - start));
+  const margin = Math.max(MIN_MARGIN, MARGIN_SHARE * (to - start));
   const shown = {
     from: Math.max(timeline.from, start - margin),
     to: Math.min(timeline.to, to + margin),
   };
-  if (shown.to <= shown.from || (shown.to - shown.from) * LEAST_ZOOM > all) return timeline;
-  return partOf(timeline, shown);
+  if (shown.to <= shown.from || (shown.to - shown.from) * MIN_ZOOM > fullLength) return timeline;
+  return cropTo(timeline, shown);
 };
 
-/** When the earliest of these holds began. `then`: the start of the overlap. */
-const firstEntry = (lanes: readonly TimelineLane[], then: number): number =>
+/** When the earliest of the overlapping holders entered its critical section. */
+const firstEntry = (lanes: readonly TimelineLane[], overlapStart: number): number =>
   Math.min(
-    then,
+    overlapStart,
     ...lanes.flatMap(
-      ({ segments }) => segments.findLast(({ opens, from }) => opens && from <= then)?.from ?? [],
+      ({ segments }) =>
+        segments.findLast(({ opens, from }) => opens && from <= overlapStart)?.from ?? [],
     ),
   );
 
-const partOf = (timeline: Timeline, shown: DrawnSpan): Timeline => {
+const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
   const within = <Part extends DrawnSpan>(parts: readonly Part[]): Part[] =>
     parts.filter(({ from, to }) => to >= shown.from && from <= shown.to);
   return {
@@ -60,6 +67,8 @@ const partOf = (timeline: Timeline, shown: DrawnSpan): Timeline => {
       lanes: key.lanes.map((lane) => ({
         ...lane,
         segments: within(lane.segments).map((segment) => {
+          // `opens` and `closes` mark where a holder entered and left. Drop those that are cropped
+          // away.
           const { opens, closes, ...rest } = segment;
           return {
             ...rest,

@@ -1,6 +1,8 @@
 /**
- * Several custom locks side by side: a row for each scenario, a column for each lock, and each
- * lock's mistakes below.
+ * Compares several of the user's own locks in the terminal, as for `run --lock ./a.mjs,./b.mjs`. It
+ * draws a table with a row for each scenario and a column for each lock. Below it, each lock gets a
+ * list of its bugs, its missing precautions (optional safeguards), and the situations that were not
+ * tested.
  */
 import { grouped } from '../../model/grouped.ts';
 import { hitsLimit } from '../outcome/verdict-in-words.ts';
@@ -13,7 +15,7 @@ import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const GAP = '  ';
-const KINDS = {
+const MISTAKE_LABELS = {
   bug: 'Bug',
   precaution: 'Missing precaution',
   'cause-unknown': 'Failed, cause unknown',
@@ -37,7 +39,9 @@ export const renderComparison = (
     const run = runsOf(lock).find(({ result }) => result.scenario === scenario);
     if (run) return { text: run.word, paint: style[run.colour] };
     return {
-      text: skipped.some((one) => one.scenario === scenario && one.lock === lock) ? 'skipped' : '-',
+      text: skipped.some((skip) => skip.scenario === scenario && skip.lock === lock)
+        ? 'skipped'
+        : '-',
       paint: style.dim,
     };
   };
@@ -59,7 +63,7 @@ export const renderComparison = (
     ...locks.map((lock, index) => [
       ` ${style.bold(style.text(isNumbered ? `(${index + 1}) ${lock}` : lock))}`,
       ...mistakeLines(runsOf(lock), style),
-      ...openLines(runsOf(lock), style),
+      ...untestedLines(runsOf(lock), style),
     ]),
     [` ${style.dim('Proofs and advice for every run: npx redlock-chaos report --open')}`],
   ];
@@ -80,29 +84,34 @@ const drawTable = (rows: readonly (readonly Cell[])[]): string[] => {
   );
 };
 
-const openLines = (runs: readonly ScoredRun[], style: Style): string[] => {
-  const open = answersOf({ runs, skipped: [], isIncomplete: false }).answers.filter(
+const untestedLines = (runs: readonly ScoredRun[], style: Style): string[] => {
+  const untested = answersOf({ runs, skipped: [], isIncomplete: false }).answers.filter(
     ({ outcome }) => outcome === 'not-tested',
   );
-  return open.length === 0
+  return untested.length === 0
     ? []
-    : wrap(`Not tested: ${open.map(({ question }) => question).join('; ')}.`, style.width, '   ');
+    : wrap(
+        `Not tested: ${untested.map(({ question }) => question).join('; ')}.`,
+        style.width,
+        '   ',
+      );
 };
 
+/** One lock's mistakes, and its limits: the failures that every lock of its kind has. */
 const mistakeLines = (runs: readonly ScoredRun[], style: Style): string[] => {
   const mistakes = entriesByMistake(runs).flatMap(({ mistake }) => mistake ?? []);
   const lines = mistakes.map(
     ({ kind, title, shownBy }) =>
-      `${KINDS[kind]}: ${title.replace(/\.$/, '')} (${scenariosOf(shownBy).join(', ')}).`,
+      `${MISTAKE_LABELS[kind]}: ${title.replace(/\.$/, '')} (${scenariosOf(shownBy).join(', ')}).`,
   );
-  const none =
+  const noMistakeLine =
     runs.length === 0
       ? 'No scenario was run.'
       : 'These runs name no bug and no missing precaution.';
   const limits = scenariosOf(runs.filter(({ result }) => hitsLimit(result)));
   const limitLines =
     limits.length > 0 ? [`Limits of every lock on its servers: ${limits.join(', ')}.`] : [];
-  return [...(lines.length > 0 ? lines : [none]), ...limitLines].flatMap((line) =>
+  return [...(lines.length > 0 ? lines : [noMistakeLine]), ...limitLines].flatMap((line) =>
     wrap(style.text(line), style.width, '   '),
   );
 };

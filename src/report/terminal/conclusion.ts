@@ -1,6 +1,9 @@
 /**
- * The end of a command with several runs: the scorecard of a custom lock, a comparison of several,
- * or else a table with a headline.
+ * Chooses and renders what the terminal shows at the end of a command:
+ * - For `test`: its short answer, or with `--verbose` the full scorecard.
+ * - For one lock of the user's own: the scorecard, which groups its failures by cause.
+ * - For several such locks: a comparison.
+ * - Otherwise, and whenever runs were repeated: a summary table with a headline.
  */
 
 import { isCustomLock } from '../outcome/limits.ts';
@@ -19,25 +22,28 @@ import { renderTestAnswer } from './test-answer.ts';
 const paragraph = (lines: readonly string[]): string =>
   lines.length === 0 ? '' : `${lines.join('\n')}\n\n`;
 
-/** The report of a single run says it all, except how little one run shows. */
+/**
+ * A single run has already had its full report, so its conclusion only says how little one run
+ * shows.
+ */
 export const renderConclusion = (
-  made: Omit<Runs, 'version'>,
+  commandRuns: Omit<Runs, 'version'>,
   scorecardOptions: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
-  const { runs, skipped, isRepeat } = made;
-  const card = scorecardOf(made);
+  const { runs, skipped, isRepeat } = commandRuns;
+  const card = scorecardOf(commandRuns);
   const style = styleOf(options);
   const crash = renderFirstCrash(runs, style);
   if (card.test && !scorecardOptions.verbose) {
-    return crash + renderTestAnswer(card, card.test, made.test?.ignored ?? [], style);
+    return crash + renderTestAnswer(card, card.test, commandRuns.test?.ignored ?? [], style);
   }
   if (card.test) {
     return (
       crash +
       renderScorecard(
         card,
-        { ...scorecardOptions, occasional: new Set(made.test?.occasional) },
+        { ...scorecardOptions, occasional: new Set(commandRuns.test?.occasional) },
         options,
       )
     );
@@ -58,7 +64,7 @@ export const renderConclusion = (
     );
   }
   if (runs.length > 0 && runs.every(isCustomLock) && !hasTrials) {
-    return `${renderComparison(made, options)}${headline}`;
+    return `${renderComparison(commandRuns, options)}${headline}`;
   }
   return `${renderSummary(runs, skipped, options)}${paragraph(drawAnswers(card.table, style))}${headline}`;
 };

@@ -1,6 +1,6 @@
 /**
- * The last lines of a copy that has crashed, for a report that does not show each run. Later
- * crashes usually repeat the first.
+ * Shows the last output of an instance ("copy") of the user's program that crashed, for reports
+ * that do not print each run. Only the first crash is shown, because later ones usually repeat it.
  */
 import type { RunResult } from '../../model/verdict.ts';
 import type { Style } from '../text/style.ts';

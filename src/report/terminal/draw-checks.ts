@@ -1,6 +1,7 @@
 /**
- * Draws the list of checks, one aligned line each. Below a failed or undecided check stand its
- * first findings.
+ * Draws the CHECKS section of a run's terminal report. A check judges one property, such as mutual
+ * exclusion, and gets one aligned line with a sign and what it measured. Below a check that failed
+ * or is undecided stand its first findings: the specific things that went wrong.
  */
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
@@ -11,7 +12,7 @@ import { wrap } from '../text/wrap.ts';
 const FINDINGS_SHOWN = 3;
 const INDENT = '     ';
 
-/** The check had nothing to judge. Only `--verbose` shows it. */
+/** Whether the check had nothing to judge. Only `--verbose` shows such a check. */
 const hasNothingToShow = ({ verdict, findings }: CheckResult): boolean =>
   verdict === 'info' && findings.length === 0;
 
@@ -31,8 +32,8 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     what: style.text(check.measured.what),
     value: style.text(check.measured.value),
   }));
-  const widest = (of: (row: (typeof rows)[number]) => string): number =>
-    Math.max(...rows.map((row) => widthOf(of(row))));
+  const widest = (textOf: (row: (typeof rows)[number]) => string): number =>
+    Math.max(...rows.map((row) => widthOf(textOf(row))));
   const nameWidth = widest(({ name }) => name);
   const whatWidth = widest(({ what }) => what);
   const valueWidth = widest(({ value }) => value);
@@ -66,12 +67,14 @@ const sign = ({ verdict, findings }: CheckResult, style: Style): string => {
 
 const findingLines = ({ verdict, findings: all }: CheckResult, style: Style): string[] => {
   if (verdict === 'pass' || verdict === 'info') return [];
-  const more = all.length - FINDINGS_SHOWN;
+  const hiddenCount = all.length - FINDINGS_SHOWN;
   return [
     ...all
       .slice(0, FINDINGS_SHOWN)
       .flatMap((finding) => wrap(style.text(findingInWords(finding)), style.width, INDENT)),
-    ...(more > 0 ? [`${INDENT}and ${plural(more, 'more finding')} in result.json`] : []),
+    ...(hiddenCount > 0
+      ? [`${INDENT}and ${plural(hiddenCount, 'more finding')} in result.json`]
+      : []),
   ];
 };
 

@@ -1,6 +1,7 @@
 /**
- * The report's figures: how long each contender waited, how often the lock was granted, and how
- * soon again after each healing.
+ * Draws the FIGURES section of a run's terminal report: how long each contender (a process that
+ * competes for the lock) waited, how often the lock was granted, and how soon it was granted again
+ * after each fault was healed. The numbers come from the checks `thresholds` and `liveness`.
  */
 
 import type { CheckName } from '../../model/failures.ts';
@@ -16,12 +17,12 @@ const LONGEST_NAME = 24;
 type Value = number | string | null | undefined;
 
 export const drawFigures = (checks: readonly CheckResult[], style: Style): string[] => {
-  const of = (name: CheckName): Partial<CheckResult> =>
+  const checkNamed = (name: CheckName): Partial<CheckResult> =>
     checks.find((check) => check.name === name) ?? {};
-  const { by: waits = {}, values: attempts = {} } = of('thresholds');
-  const { by: healings = {}, values: grants = {} } = of('liveness');
-  const waited = Object.entries(waits).toSorted(([one], [other]) =>
-    one.localeCompare(other, 'en', { numeric: true }),
+  const { by: waits = {}, values: attempts = {} } = checkNamed('thresholds');
+  const { by: healings = {}, values: grants = {} } = checkNamed('liveness');
+  const waited = Object.entries(waits).toSorted(([first], [second]) =>
+    first.localeCompare(second, 'en', { numeric: true }),
   );
   if (waited.length === 0) return [];
   const hidden = waited.length - CONTENDERS_SHOWN;

@@ -1,4 +1,8 @@
-/** Draws a contender's lane, and below it the pauses that had nothing to do with the lock. */
+/**
+ * Draws one process's row (its lane) in the terminal's timeline, with one character for each slice
+ * of time. For example, `....[====~~]` shows that it waited, held the lock, and went on past the
+ * end of its lease. Pauses, such as a blocked event loop, go on a second row below.
+ */
 import type { ContenderPause } from '../timeline/pauses.ts';
 import type { Segment, SegmentKind } from '../timeline/segments.ts';
 import type { TimelineLane } from '../timeline/timeline.ts';
@@ -11,42 +15,52 @@ const SEGMENT_MARKS: Readonly<Record<SegmentKind, string>> = {
   'past-lease': '~',
   indeterminate: '?',
 };
+/**
+ * `gate`: the test held it back before an attempt. `kept`: the test kept it in its critical
+ * section.
+ */
 const PAUSE_MARKS: Readonly<Record<ContenderPause, string>> = {
   gate: ':',
   kept: ':',
   stopped: 'z',
   blocked: '#',
 };
-/** The order of drawing: later marks cover earlier ones. */
-const LAYERS: readonly SegmentKind[] = ['waiting', 'indeterminate', 'holding', 'past-lease'];
+/**
+ * The segments of a hold (a stay in the critical section). Later kinds are drawn over earlier ones.
+ */
+const HOLD_LAYERS: readonly SegmentKind[] = ['indeterminate', 'holding', 'past-lease'];
 
-/** The whole hold fits into one column. */
+/** Whether the holder entered and left within one column. */
 const isBrief = ({ from, to, opens, closes }: Segment, scale: Scale): boolean =>
   opens === true && closes === true && scale.at(from) === scale.at(to);
 
-/** One row, or two if the contender was paused. */
+const drawSegments = (
+  row: TerminalRow,
+  segments: readonly Segment[],
+  kind: SegmentKind,
+  scale: Scale,
+): void => {
+  for (const segment of segments) {
+    if (segment.kind !== kind) continue;
+    const start = scale.at(segment.from);
+    const end = scale.at(segment.to);
+    row.fill(start, end, SEGMENT_MARKS[kind]);
+    if (segment.closes) row.write(end, ']');
+    if (segment.opens) row.write(start, isBrief(segment, scale) ? '|' : '[');
+  }
+};
+
+/** Returns one row, or two if the process was paused. */
 export const drawLane = ({ segments, pauses }: TimelineLane, scale: Scale): string[] => {
   const row = new TerminalRow(scale.columns);
   const below = new TerminalRow(scale.columns);
-  for (const layer of LAYERS) {
-    for (const segment of segments) {
-      const { kind, from, to, opens, closes } = segment;
-      if (kind !== layer) continue;
-      const start = scale.at(from);
-      const end = scale.at(to);
-      row.fill(start, end, SEGMENT_MARKS[kind]);
-      if (closes) row.write(end, ']');
-      if (opens) row.write(start, isBrief(segment, scale) ? '|' : '[');
-    }
-    if (layer === 'waiting') {
-      for (const { kind, from, to } of pauses) {
-        if (kind === 'gate') row.fill(scale.at(from), scale.at(to), PAUSE_MARKS.gate);
-      }
-    }
-  }
+  drawSegments(row, segments, 'waiting', scale);
   for (const { kind, from, to } of pauses) {
-    if (kind !== 'gate') below.fill(scale.at(from), scale.at(to), PAUSE_MARKS[kind]);
+    // Being held back before an attempt is a kind of waiting, so it goes on the main row.
+    const target = kind === 'gate' ? row : below;
+    target.fill(scale.at(from), scale.at(to), PAUSE_MARKS[kind]);
   }
+  for (const kind of HOLD_LAYERS) drawSegments(row, segments, kind, scale);
   return [row.toString(), below.toString()].filter((text, index) => index === 0 || text !== '');
 };
 

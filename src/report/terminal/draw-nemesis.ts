@@ -1,5 +1,7 @@
 /**
- * Draws the nemesis' lane: each mark with its label, on as few rows as possible without collisions.
+ * Draws the faults in the terminal's timeline. (The nemesis is the part of a run that injects
+ * them.) A lasting fault is an arrow, `<--- cut redis-1 --->`, and a moment is a sign with a label,
+ * `x kill c1`. Marks that would collide go on further rows.
  */
 import { cutTo, widthOf } from '../text/columns.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
@@ -14,11 +16,11 @@ interface PlacedText {
 export const drawNemesis = (
   marks: readonly NemesisMark[],
   scale: Scale,
-  safe: (text: string) => string,
+  escapeLabel: (text: string) => string,
 ): string[] => {
   const rows: TerminalRow[] = [];
   for (const { start, text } of marks.flatMap((mark) =>
-    place(mark, cutTo(safe(mark.label), scale.room - 2), scale),
+    placeMark(mark, cutTo(escapeLabel(mark.label), scale.room - 2), scale),
   )) {
     const end = start + widthOf(text) - 1;
     let row = rows.find((candidate) => candidate.free(start - 1, end + 1));
@@ -33,26 +35,34 @@ export const drawNemesis = (
 
 const SIGNS = { kill: 'x', back: '^', promoted: '^' } as const;
 
-const place = ({ kind, from, to }: NemesisMark, words: string, scale: Scale): PlacedText[] => {
+const placeMark = ({ kind, from, to }: NemesisMark, label: string, scale: Scale): PlacedText[] => {
   const at = scale.at(from);
-  if (kind !== 'span') return beside(at, SIGNS[kind], words, scale);
+  if (kind !== 'span') return placeLabelBeside(at, SIGNS[kind], label, scale);
   const length = scale.at(to) - at + 1;
-  const dashes = length - widthOf(words) - 4;
-  if (dashes < 0) return beside(at, arrow(length), words, scale);
+  const dashes = length - widthOf(label) - 4;
+  if (dashes < 0) return placeLabelBeside(at, arrow(length), label, scale);
   const left = Math.floor(dashes / 2);
-  return [{ start: at, text: `<${'-'.repeat(left)} ${words} ${'-'.repeat(dashes - left)}>` }];
+  return [{ start: at, text: `<${'-'.repeat(left)} ${label} ${'-'.repeat(dashes - left)}>` }];
 };
 
-/** As long as the fault lasted, never longer. */
+/** An arrow of exactly this many columns, so that it never suggests a longer fault. */
 const arrow = (length: number): string => (length === 1 ? '|' : `<${'-'.repeat(length - 2)}>`);
 
-/** The label stands behind its sign. Without room there, it stands before the sign, else below. */
-const beside = (at: number, sign: string, words: string, { room }: Scale): PlacedText[] => {
-  const width = widthOf(words);
-  if (at + sign.length + 1 + width <= room) return [{ start: at, text: `${sign} ${words}` }];
-  if (at >= width + 1) return [{ start: at - width - 1, text: `${words} ${sign}` }];
+/**
+ * Puts the label after its sign. If there is no room, it goes before the sign, and otherwise on
+ * another row.
+ */
+const placeLabelBeside = (
+  at: number,
+  sign: string,
+  label: string,
+  { room }: Scale,
+): PlacedText[] => {
+  const width = widthOf(label);
+  if (at + sign.length + 1 + width <= room) return [{ start: at, text: `${sign} ${label}` }];
+  if (at >= width + 1) return [{ start: at - width - 1, text: `${label} ${sign}` }];
   return [
     { start: at, text: sign },
-    { start: Math.max(0, Math.min(at, room - width)), text: words },
+    { start: Math.max(0, Math.min(at, room - width)), text: label },
   ];
 };

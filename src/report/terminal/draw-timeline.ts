@@ -1,5 +1,11 @@
 /**
- * Draws a timeline in characters: one row for each contender, then the faults, then the overlaps.
+ * Draws the TIMELINE section of a run's terminal report. Each key of the lock gets a time axis, a
+ * row (lane) for each contender (a process that competes for the lock), the faults, and a row that
+ * marks the overlaps, where two held the lock at once:
+ *
+ *   c1       ..[=======~~~]
+ *   c2       ...........[=====]
+ *   overlap             !!!
  */
 import { duration, keyInProse, plural } from '../../model/phrases.ts';
 import { cutTo, padTo, widthOf } from '../text/columns.ts';
@@ -16,10 +22,11 @@ const KEYS_SHOWN = 4;
 const LONGEST_NAME = 20;
 
 export const drawTimeline = (timeline: Timeline, style: Style): string[] => {
+  // Keys with an overlap come first, because only a few keys are shown.
   const keys = timeline.keys.toSorted(
-    (one, other) => Number(other.overlaps.length > 0) - Number(one.overlaps.length > 0),
+    (first, second) => Number(second.overlaps.length > 0) - Number(first.overlaps.length > 0),
   );
-  const shown = keys.slice(0, KEYS_SHOWN).map((key) => ({ ...key, lanes: inOrder(key) }));
+  const shown = keys.slice(0, KEYS_SHOWN).map((key) => ({ ...key, lanes: lanesByRelevance(key) }));
   const drawn = shown.flatMap(({ lanes }) => lanes.slice(0, LANES_SHOWN));
   const margin =
     Math.max(
@@ -33,13 +40,14 @@ export const drawTimeline = (timeline: Timeline, style: Style): string[] => {
       ...(index > 0 ? [''] : []),
       ...drawKey(key, timeline, { scale, margin, style }),
     ]),
-    ...(hidden > 0 ? [label('', `and ${plural(hidden, 'more key')}`, margin)] : []),
-    ...legend.map((row) => label('', style.dim(row), margin)),
+    ...(hidden > 0 ? [labelledRow('', `and ${plural(hidden, 'more key')}`, margin)] : []),
+    ...legend.map((row) => labelledRow('', style.dim(row), margin)),
   ];
 };
 
 interface Canvas {
   readonly scale: Scale;
+  /** The width of the column of names. */
   readonly margin: number;
   readonly style: Style;
 }
@@ -50,7 +58,7 @@ const drawKey = (
   { scale, margin, style }: Canvas,
 ): string[] => {
   const rows = (name: string, cells: readonly string[], paint = (text: string) => text): string[] =>
-    cells.map((row, index) => label(index === 0 ? name : '', paint(row), margin));
+    cells.map((row, index) => labelledRow(index === 0 ? name : '', paint(row), margin));
   return [
     title(key, { scale, margin, style }),
     ...rows('', axisRows(scale), style.dim),
@@ -77,36 +85,34 @@ const title = (key: string, { scale, margin, style }: Canvas): string => {
 const nameOf = (contender: string, style: Style): string =>
   cutTo(style.text(contender), LONGEST_NAME);
 
-const label = (name: string, row: string, margin: number): string =>
+const labelledRow = (name: string, row: string, margin: number): string =>
   ` ${padTo(name, margin)}${row}`.trimEnd();
 
 const paintLane = (row: string, style: Style): string =>
   row.replace(/[.:z#]+/g, style.dim).replace(/[~?]+/g, style.yellow);
 
 /** If there are too many contenders to draw, those in an overlap come first. */
-const inOrder = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLane[] => {
+const lanesByRelevance = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLane[] => {
   if (lanes.length <= LANES_SHOWN) return lanes;
   const involved = involvedIn(overlaps);
   return lanes.toSorted(
-    (one, other) => Number(involved.has(other.contender)) - Number(involved.has(one.contender)),
+    (first, second) =>
+      Number(involved.has(second.contender)) - Number(involved.has(first.contender)),
   );
 };
 
 const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> =>
   new Set(overlaps.flatMap(({ contenders }) => contenders));
 
+/** A note on the contenders that are not drawn, or an empty string. */
 const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['overlaps']): string => {
   const hidden = lanes.slice(LANES_SHOWN);
   if (hidden.length === 0) return '';
   const involved = involvedIn(overlaps);
-  const missed = hidden.filter(({ contender }) => involved.has(contender)).length;
-  const which =
-    involved.size === 0
-      ? ''
-      : missed === 0
-        ? ', none of them in an overlap'
-        : `, ${missed} of them in an overlap`;
-  return `and ${plural(hidden.length, 'more contender')}${which}`;
+  const summary = `and ${plural(hidden.length, 'more contender')}`;
+  if (involved.size === 0) return summary;
+  const hiddenInOverlap = hidden.filter(({ contender }) => involved.has(contender)).length;
+  return `${summary}, ${hiddenInOverlap === 0 ? 'none' : hiddenInOverlap} of them in an overlap`;
 };
 
 /** `!`: two were certainly inside. `?`: one of them may have been dead. */
@@ -120,7 +126,7 @@ const drawOverlaps = (overlaps: KeyTimeline['overlaps'], scale: Scale): string =
   return row.toString();
 };
 
-/** Items are three spaces apart, and never broken. */
+/** Wraps the items of the legend into lines. They are three spaces apart, and never broken. */
 const wrapItems = (items: readonly string[], width: number): string[] => {
   const lines: string[] = [];
   for (const item of items) {

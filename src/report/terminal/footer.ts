@@ -1,4 +1,7 @@
-/** The last lines of a report: the verdict, whether it was expected, and where the history is. */
+/**
+ * Draws the last lines of a run's terminal report: any error of the run, the verdict with whether
+ * it was expected, and the path of the history, which is the file with all events of the run.
+ */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import {
@@ -17,7 +20,7 @@ const MARGIN = ' '.repeat(12);
 export const paintVerdict = (word: VerdictWord, style: Style, text: string = word): string =>
   style[VERDICT_COLOURS[word]](text);
 
-/** `history`: the file's path, as it can be typed. */
+/** `history` is the file's path, in a form that the user can copy. */
 export const drawFooter = (result: RunResult, style: Style, history: string): string[] => [
   ...(result.failure === undefined
     ? []

@@ -1,4 +1,8 @@
-/** Draws one group of a scorecard in the terminal: its mistakes, or else its runs. */
+/**
+ * Draws one group of the scorecard in the terminal. The scorecard sorts the runs of a user's lock
+ * into groups such as bugs, limits and passes. An entry of a group is either a mistake (a bug or a
+ * missing safeguard) with its proof and advice, or plain runs, which get one row each.
+ */
 
 import type { TestStatus } from '../outcome/test-status.ts';
 import { type ScorecardEntry, scenariosOf } from '../scorecard/entries.ts';
@@ -10,7 +14,9 @@ import { wrap } from '../text/wrap.ts';
 import { drawMistake } from './mistake.ts';
 
 /**
- * A mistake of the lock itself is not down to chance, and a run without an answer shows nothing.
+ * Whether this run could have gone either way, because its scenario is one of the `occasional` ones
+ * that a correct lock fails only sometimes. That does not apply to a mistake of the lock itself, or
+ * to a run that proved nothing.
  */
 export const isByChance = (
   { result: { scenario, verdict, mistakes = [] } }: ScoredRun,
@@ -50,32 +56,35 @@ export const drawGroup = (
     const why = isByChance(run, occasional)
       ? `${run.why} A lock of this kind fails here only in some runs.`
       : run.why;
-    const [first = '', ...more] = wrap(
+    const [first = '', ...continuation] = wrap(
       style.text(why),
       style.width,
       ' '.repeat(3 + scenarioWidth + 2 + wordWidth + 2),
     );
     const columns = `${padTo(style.text(result.scenario), scenarioWidth)}  ${style[colour](padTo(label, wordWidth))}`;
-    return [` ${sign} ${columns}  ${first.trimStart()}`, ...more];
+    return [` ${sign} ${columns}  ${first.trimStart()}`, ...continuation];
   };
   const entryLines = ({ mistake, runs: members }: ScorecardEntry): string[] => {
     if (!mistake) {
       return members.flatMap((run) => row(run, style[run.colour](style[SIGNS[run.status]])));
     }
-    // A proof or a precaution says what happened. Otherwise each run does.
-    const isNamed = mistake.breach !== undefined || mistake.kind === 'precaution';
+    // A proof (`breach`) or a named precaution already says what happened. Otherwise each run's own
+    // explanation is shown.
+    const explainsItself = mistake.breach !== undefined || mistake.kind === 'precaution';
     if (!namesScenarios) {
       return drawMistake(
         {
           ...mistake,
-          seen: isNamed ? [] : wrap(style.text(mistake.shownBy[0]?.why ?? ''), style.width, '   '),
+          seen: explainsItself
+            ? []
+            : wrap(style.text(mistake.shownBy[0]?.why ?? ''), style.width, '   '),
         },
         style,
       );
     }
-    const seen = verbose || !isNamed ? members.flatMap((run) => row(run, ' ')) : [];
+    const seen = verbose || !explainsItself ? members.flatMap((run) => row(run, ' ')) : [];
     return drawMistake(
-      { ...mistake, seen, ...(isNamed && { scenarios: scenariosOf(mistake.shownBy) }) },
+      { ...mistake, seen, ...(explainsItself && { scenarios: scenariosOf(mistake.shownBy) }) },
       style,
     );
   };

@@ -1,6 +1,7 @@
 /**
- * The terminal report on the logs of other programs: what was read, who was inside together, and
- * the lines that show it.
+ * The terminal report of `redlock-chaos check` on other programs' logs. It says what was read, and
+ * which workers held a lock at the same time, with the log lines that show it. If the logs could
+ * not be understood, it shows the `question`: a list of their messages, and commands to try.
  */
 
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
@@ -23,8 +24,9 @@ export interface LogReport {
   readonly result: RunResult;
   readonly overview: LogOverview;
   readonly question: Question;
+  /** Whether the logs came from standard input. */
   readonly isPiped: boolean;
-  /** The user's command with these options. */
+  /** Returns the user's command with these options added. */
   readonly commandOf: (answer: SuggestedOptions) => string;
 }
 
@@ -36,8 +38,8 @@ export const renderLogReport = (
   const { parts, readings } = report.overview;
   const style = styleOf(options);
   const findings = result.checks.flatMap((check) => check.findings);
-  const counted = findings.filter(({ counts }) => counts);
-  const uncounted = findings.filter(({ counts }) => !counts);
+  const violations = findings.filter(({ counts }) => counts);
+  const excused = findings.filter(({ counts }) => !counts);
   const sections = [
     [
       ...wrap(style.text(parts.join(' · ')), style.width, ' '),
@@ -45,15 +47,21 @@ export const renderLogReport = (
         .flatMap((reading) => wrap(style.text(reading), style.width, INDENT))
         .map(style.dim),
     ],
-    ...findingLines(counted, style.red(style.fail), style, options.verbose, violationCount(result)),
     ...findingLines(
-      counted.length > 0 && !options.verbose ? [] : uncounted,
+      violations,
+      style.red(style.fail),
+      style,
+      options.verbose,
+      violationCount(result),
+    ),
+    ...findingLines(
+      violations.length > 0 && !options.verbose ? [] : excused,
       style.yellow(style.unsure),
       style,
       options.verbose,
     ),
     ...(findings.length === 0 && result.doubts.length > 0
-      ? [signed(result.doubts.join('. '), style.yellow(style.unsure), style)]
+      ? [linesWithSign(result.doubts.join('. '), style.yellow(style.unsure), style)]
       : []),
     ...(result.verdict === 'holds' ? [passLines(result, style)] : []),
     ...(question.messages.length > 0
@@ -78,7 +86,10 @@ const READ_AS: Readonly<Record<string, string>> = {
   inside: 'still at work',
 };
 
-/** A numbered list. Each message stands as `--enter` takes it, so it is not wrapped. */
+/**
+ * Lists the messages of the logs by number. Each is written as `--enter` takes it, so it is not
+ * wrapped.
+ */
 export const messageLines = ({ messages, moreMessages }: Question, style: Style): string[] => {
   const width = Math.max(...messages.map(({ count }) => plural(count, 'line').length));
   const more = Number.isFinite(moreMessages)
@@ -108,7 +119,10 @@ const suggestionLines = ({ question, commandOf, isPiped }: LogReport, style: Sty
     `${INDENT}  ${style.bold(escapeText(commandOf(answer)))}`,
   ]);
 
-/** Only the first violations are kept as findings. */
+/**
+ * The total number of violations. It comes from the checks' counters, because only the first ones
+ * are kept as findings. Findings that do not count are subtracted.
+ */
 const violationCount = ({ checks }: RunResult): number =>
   checks
     .filter(({ verdict }) => verdict === 'fail')
@@ -120,12 +134,12 @@ const violationCount = ({ checks }: RunResult): number =>
     ])
     .reduce<number>((sum, count) => sum + Number(count ?? 0), 0);
 
-const signed = (text: string, sign: string, style: Style): string[] => {
+const linesWithSign = (text: string, sign: string, style: Style): string[] => {
   const [first = '', ...rest] = wrap(style.text(text), style.width, INDENT);
   return [` ${sign} ${first.trimStart()}`, ...rest];
 };
 
-/** A section for each finding, with its lines as they stand in the logs. */
+/** A section for each finding, with the log lines that it quotes. */
 const findingLines = (
   findings: readonly Finding[],
   sign: string,
@@ -147,7 +161,11 @@ const findingLines = (
           `     ${padTo(places[index] ?? '', width)}  ${style.dim(style.text(quote.text.replaceAll('\t', '  ')))}`,
       );
       return [
-        ...signed(`${text}${why === undefined ? '' : ` It does not count: ${why}.`}`, sign, style),
+        ...linesWithSign(
+          `${text}${why === undefined ? '' : ` It does not count: ${why}.`}`,
+          sign,
+          style,
+        ),
         ...lines,
       ];
     }),
@@ -158,7 +176,7 @@ const findingLines = (
 const passLines = ({ outcome, checks }: RunResult, style: Style): string[] => {
   const [first = '', ...rest] = outcome;
   return [
-    ...signed(first, style.green(style.pass), style),
+    ...linesWithSign(first, style.green(style.pass), style),
     ...rest.flatMap((sentence) => wrap(style.text(sentence), style.width, INDENT)),
     ...(checks.length === 1
       ? [`${INDENT}To find a job that ran twice without an overlap: --once-per 1d`]

@@ -1,6 +1,7 @@
 /**
- * Draws a bug or a missing precaution in the terminal: its title, the scenarios that show it, its
- * proof, and the advice.
+ * Draws a mistake in the terminal. A mistake is a bug in the lock or a missing precaution (an
+ * optional safeguard, such as renewal). It is shown with its title, the scenarios that revealed it,
+ * the requests that prove it, and advice.
  */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
@@ -12,10 +13,11 @@ import { wrap } from '../text/wrap.ts';
 import { drawProof } from './proof.ts';
 
 export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title'> {
+  /** The broken rule with its proof, if there is one. */
   readonly breach?: Breach | undefined;
   readonly advice: readonly string[];
   readonly scenarios?: readonly string[];
-  /** Finished lines on what was seen, which stand above the advice. */
+  /** Already formatted lines on what was observed, which go above the advice. */
   readonly seen?: readonly string[];
 }
 

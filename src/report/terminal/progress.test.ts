@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Clock, type Millis, nanos } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
@@ -35,11 +36,8 @@ const stage = ({
     written,
     text: () => written.join(''),
     /** Without colours and cursor movements. */
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what is taken away
     frames: () =>
-      written
-        .map((text) => text.replace(/\u001b\[[?\d;]*[a-z]/gi, ''))
-        .filter((text) => text !== ''),
+      written.map((text) => stripVTControlCharacters(text)).filter((text) => text !== ''),
     goOn: (duration: Millis) => {
       for (const end = now + duration; now < end; ) {
         now += 100;

@@ -1,7 +1,10 @@
 /**
- * Shows progress on standard error. A terminal has a line for each run under way, redrawn in place.
- * A log gets a line for each finished run, and one that names the wait after a silence. Standard
- * output is only for reports.
+ * Shows the progress of a command on standard error. Standard output is only for reports. There are
+ * three modes:
+ * - A terminal gets a line for each run in progress, which is redrawn in place.
+ * - A log, as in CI, gets a line for each finished run, and after a silence one that says what is
+ *   being waited for.
+ * - A brief log gets only a line of dots.
  */
 import ora, { type Ora } from 'ora';
 import { duration, plural, span } from '../../model/phrases.ts';
@@ -35,15 +38,18 @@ export interface ProgressOptions {
 }
 
 /**
- * A terminal without a size (`docker -t`, `script`) says 0 columns; ora then counts endless lines
- * to clear, and never comes back.
+ * A terminal without a size (`docker -t`, `script`) reports 0 columns. The spinner library, ora,
+ * would then try to clear infinitely many lines, and hang.
  */
 const hasSize = ({ columns }: NodeJS.WriteStream): boolean => columns > 0;
 
 const canDrawOver = (stream: NodeJS.WriteStream): boolean =>
   stream.isTTY === true && hasSize(stream) && !process.env['CI'] && process.env['TERM'] !== 'dumb';
 
-/** A run, a preflight or a hunt that is under way. */
+/**
+ * Something in progress that has its own line: a run, the first inspection of a user's lock, or a
+ * search for bugs.
+ */
 interface Activity {
   readonly title: string;
   step: string;
@@ -51,6 +57,7 @@ interface Activity {
   since: Nanos;
   /** Whether the log has named this step as a long wait. */
   isLogged: boolean;
+  /** How often the lock has been acquired so far. */
   grants: number;
   lastFault?: { readonly words: string; readonly at: Nanos };
 }
@@ -61,6 +68,7 @@ export class Progress implements Disposable {
   readonly #live: boolean;
   readonly #logsSteps: boolean;
   readonly #isBrief: boolean;
+  /** Whether a line of dots has been begun, and still lacks its newline. */
   #hasOpenLine = false;
   #spinner: Ora | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -83,7 +91,10 @@ export class Progress implements Disposable {
     this.#lastOutput = clock.now();
   }
 
-  /** The progress of one run, with the number of its grants. Each run has a line of its own. */
+  /**
+   * Returns the handle through which one run reports its steps, faults and grants. Each run has its
+   * own line.
+   */
   ofRun(title = ''): RunProgress {
     const activity: Activity = {
       title,
@@ -133,7 +144,7 @@ export class Progress implements Disposable {
     };
   }
 
-  /** Prints a line that stays. Several runs may report the same: it is printed once. */
+  /** Prints a permanent line. If several runs report the same line, it is printed once. */
   say(line: string): void {
     if (this.#printed.has(line)) return;
     this.#printed.add(line);
@@ -152,7 +163,9 @@ export class Progress implements Disposable {
     }
   }
 
-  /** Writes something permanent above the spinner. */
+  /**
+   * Clears the progress lines, lets `write` print something permanent, and redraws them below it.
+   */
   aside(write: () => void): void {
     this.#spinner?.clear();
     this.#endLine();
@@ -167,13 +180,13 @@ export class Progress implements Disposable {
     this.#update();
   }
 
-  #since(moment: Nanos): Millis {
+  #elapsedSince(moment: Nanos): Millis {
     return millis(this.clock.now() - moment);
   }
 
   /** The step comes first, because a narrow terminal cuts off the end. */
   #inWords({ title, step, since, grants, lastFault }: Activity): string {
-    const age = this.#since(since);
+    const age = this.#elapsedSince(since);
     const facts = [
       age < LONG_WAIT ? step : `${step}, ${duration(age)} so far`,
       ...(grants > 0 ? [plural(grants, 'grant')] : []),
@@ -201,9 +214,11 @@ export class Progress implements Disposable {
     else this.#breakSilence();
   }
 
-  /** Some CI servers end a job that prints nothing. */
+  /** Prints a dot now and then, because some CI servers end a job that prints nothing. */
   #addDot(): void {
-    if (this.#since(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)) {
+    if (
+      this.#elapsedSince(this.#lastOutput) < (this.#hasOpenLine ? LONGEST_SILENCE : BRIEF_SILENCE)
+    ) {
       return;
     }
     this.#stream.write(this.#hasOpenLine ? '.' : 'Still testing (--verbose logs each run) .');
@@ -243,11 +258,13 @@ export class Progress implements Disposable {
    * Names each long wait once. When there is no new one, repeats the oldest step as a sign of life.
    */
   #breakSilence(): void {
-    const silence = this.#since(this.#lastOutput);
+    const silence = this.#elapsedSince(this.#lastOutput);
     if (silence < LONG_WAIT) return;
-    const oldestFirst = [...this.#activities].toSorted((one, other) => one.since - other.since);
+    const oldestFirst = [...this.#activities].toSorted(
+      (first, second) => first.since - second.since,
+    );
     const longWaits = oldestFirst.filter(
-      ({ since, isLogged }) => !isLogged && this.#since(since) >= LONG_WAIT,
+      ({ since, isLogged }) => !isLogged && this.#elapsedSince(since) >= LONG_WAIT,
     );
     for (const activity of longWaits) {
       activity.isLogged = true;

@@ -1,12 +1,16 @@
-/** Draws the proof of a breach in the terminal: one line for each request or event. */
+/**
+ * Draws the proof of a bug in the terminal. A breach is a broken rule of a lock, and its proof is
+ * the few requests and events that show it. Each gets a line with the time, the parties, the
+ * request and its outcome, wrapped to the terminal's width.
+ */
 import type { Breach } from '../../model/duty.ts';
 import { type ProofRow, proofRows } from '../outcome/proof-in-words.ts';
 import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
-/** With less room beside its request, an outcome stands below it. */
-const LEAST_ROOM = 24;
+/** If fewer columns than this are left beside a request, a longer outcome goes on the next line. */
+const MIN_OUTCOME_WIDTH = 24;
 
 const rowLines = (
   { time, parties, text, outcome }: ProofRow,
@@ -14,16 +18,19 @@ const rowLines = (
   indent: string,
 ): string[] => {
   const head = `${indent}${style.dim(time)}  ${parties}  `;
-  const textAt = widthOf(`${indent}${time}  ${parties}  `);
-  const outcomeAt = textAt + widthOf(text) + 2;
+  const textColumn = widthOf(`${indent}${time}  ${parties}  `);
+  const outcomeColumn = textColumn + widthOf(text) + 2;
   const wrapAt = (column: number, words: string): string[] =>
     wrap(words, style.width, ' '.repeat(column));
-  if (outcome !== '' && style.width - outcomeAt >= Math.min(LEAST_ROOM, widthOf(outcome))) {
-    const [first = '', ...more] = wrapAt(outcomeAt, outcome);
-    return [`${head}${text}  ${first.trimStart()}`, ...more];
+  if (
+    outcome !== '' &&
+    style.width - outcomeColumn >= Math.min(MIN_OUTCOME_WIDTH, widthOf(outcome))
+  ) {
+    const [first = '', ...continuation] = wrapAt(outcomeColumn, outcome);
+    return [`${head}${text}  ${first.trimStart()}`, ...continuation];
   }
-  const [first = '', ...more] = wrapAt(textAt, text);
-  return [`${head}${first.trimStart()}`, ...more, ...wrapAt(textAt + 2, outcome)];
+  const [first = '', ...continuation] = wrapAt(textColumn, text);
+  return [`${head}${first.trimStart()}`, ...continuation, ...wrapAt(textColumn + 2, outcome)];
 };
 
 /** Escaped, and wrapped to the style's width. The title and the advice are not included. */

@@ -1,4 +1,7 @@
-/** A row of terminal cells. Text beyond its ends is cut off. */
+/**
+ * A fixed-width line of text that the terminal's timeline draws into, column by column. Text beyond
+ * either end is cut off.
+ */
 import { columnsOf } from '../text/columns.ts';
 
 export class TerminalRow {
@@ -8,7 +11,7 @@ export class TerminalRow {
     this.#cells = Array.from({ length: columns }, () => ' ');
   }
 
-  /** Both ends included. */
+  /** Fills the columns `from` to `to`, inclusive, with one character. */
   fill(from: number, to: number, mark: string): void {
     for (
       let column = Math.max(0, from);
@@ -19,6 +22,10 @@ export class TerminalRow {
     }
   }
 
+  /**
+   * Writes text from this column on. A wide character takes two cells, and a combining mark joins
+   * the cell before it.
+   */
   write(from: number, text: string): void {
     let column = from;
     for (const character of text) {
@@ -32,6 +39,7 @@ export class TerminalRow {
     }
   }
 
+  /** Whether the columns `from` to `to`, inclusive, are all blank. */
   free(from: number, to: number): boolean {
     return this.#cells.slice(Math.max(0, from), to + 1).every((cell) => cell === ' ');
   }

@@ -1,6 +1,8 @@
 /**
- * The scorecard of a custom lock in the terminal: the answer, its bugs with what to change, and the
- * table of questions.
+ * Renders the scorecard of a user's own lock in the terminal: the headline, the failures grouped by
+ * cause with what to change, the "What if" table, and what to do next. A failure is a bug, a
+ * missing precaution (an optional safeguard), or a limit, which every correct lock of this kind
+ * has. `run` prints this, and so does `test --verbose`.
  */
 
 import { basename } from 'node:path';
@@ -43,7 +45,7 @@ export const renderScorecard = (
   const { groups, skipped, test } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
-  const first = groups
+  const exampleRun = groups
     .flatMap(({ runs }) => runs)
     .find(({ status }) => !keepsOnlyFailed || status !== 'passed');
   const sections = [
@@ -64,10 +66,10 @@ export const renderScorecard = (
       ...helpFor(groups, !hasAccepted && !isPartial && !test, style).flatMap((text) =>
         wrap(text, style.width, ' '),
       ),
-      ...(first
+      ...(exampleRun
         ? [
-            ` ${style.dim(style.text(`The full report of ${first.result.scenario}:`))}`,
-            ` ${style.dim(style.text(`npx redlock-chaos check .redlock-chaos/${basename(first.result.folder)}`))}`,
+            ` ${style.dim(style.text(`The full report of ${exampleRun.result.scenario}:`))}`,
+            ` ${style.dim(style.text(`npx redlock-chaos check .redlock-chaos/${basename(exampleRun.result.folder)}`))}`,
             ` ${style.dim('All runs on one page: npx redlock-chaos report --open')}`,
           ]
         : []),
@@ -77,7 +79,7 @@ export const renderScorecard = (
   return `\n${sections.flatMap((lines) => (lines.length > 0 ? [lines.join('\n')] : [])).join('\n\n')}\n\n`;
 };
 
-/** It stands last, where the terminal still shows it. */
+/** The verdict of `test`. It is printed last, so that it is still on the screen. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
   [
     ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
@@ -114,7 +116,10 @@ const footnotes = ({ groups, skipped }: Scorecard): string[] => [
     : []),
 ];
 
-/** A baseline would accept the lock's own failures too, so it is offered only when none is left. */
+/**
+ * Whether limits are the only failures. Only then do we suggest a baseline (a file of accepted
+ * failures), because it would accept the lock's own mistakes too.
+ */
 const hasOnlyLimits = (groups: readonly Group[]): boolean =>
   groups.some(({ name }) => name === 'limits') &&
   !groups.some(({ name }) => ['bugs', 'cause-unknown', 'precautions', 'slow'].includes(name));
@@ -123,8 +128,9 @@ const RUN_ALL_FIRST =
   'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
 
 /**
- * A baseline from a partial run would fail the next full run. The options are never wrapped, so
- * that they can be copied.
+ * Explains how to accept the limits. After a partial run it asks for a full run first, because a
+ * baseline from a partial run would fail the next full one. The options are never wrapped, so that
+ * they can be copied.
  */
 const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): string[] => {
   if (!hasOnlyLimits(groups)) return [];
@@ -147,18 +153,18 @@ const helpFor = (groups: readonly Group[], offersBaseline: boolean, style: Style
       name === 'bugs' && entries.some(({ mistake }) => !mistake?.advice.length),
   );
   const hasNoRemedy = has('limits') || hasUnexplainedBug;
+  const hasAcceptableFailure = hasNoRemedy || has('precautions') || has('cause-unknown');
+  const suggestsAccept = offersBaseline && hasAcceptableFailure && !hasOnlyLimits(groups);
   return [
     ...groups.flatMap(({ advice }) => advice ?? []),
     ...(hasNoRemedy ? [`Which lock to use: ${style.page('which-lock.md')}`] : []),
-    ...(offersBaseline &&
-    (hasNoRemedy || has('precautions') || has('cause-unknown')) &&
-    !hasOnlyLimits(groups)
+    ...(suggestsAccept
       ? ["To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'."]
       : []),
   ];
 };
 
-/** Most reasons begin with the scenario's name. */
+/** Names the scenario only if the reason does not already begin with it, as most do. */
 const skippedInWords = ({ scenario, reason }: SkippedRun, style: Style): string[] =>
   wrap(
     style.text(`Skipped: ${reason.startsWith(scenario) ? '' : `${scenario}, `}${reason}.`),

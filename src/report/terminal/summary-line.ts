@@ -1,4 +1,8 @@
-/** One row of the summary: the trials of a scenario and lock, or why they were skipped. */
+/**
+ * Builds the cells of one row in the terminal's summary table, which `summary.ts` lays out. A row
+ * stands for one scenario on one lock. It sums up the trials (the repetitions of that run), or says
+ * why it was skipped.
+ */
 import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { TrialSummary } from '../outcome/trials.ts';
@@ -26,6 +30,7 @@ export interface SummaryRow {
   readonly scenario: string;
   readonly lock: string;
   readonly verdict: TableCell;
+  /** How many trials came out as expected, such as `9 of 10`. */
   readonly trials: string;
   readonly time: string;
   /** The last column. It may be wrapped. */
@@ -33,18 +38,18 @@ export interface SummaryRow {
 }
 
 /** Room for `INCONCLUSIVE 1000`. */
-const LEAST_VERDICTS = 17;
+const MIN_VERDICT_WIDTH = 17;
 
-/** `runs`: the runs that `trials` sums up. */
+/** The row for a scenario that was run. `runs` are the runs that `trials` sums up. */
 export const trialsRow = (
   trials: TrialSummary,
   runs: readonly RunResult[],
   style: Style,
 ): SummaryRow => {
   const { scenario, lock, count, asExpected, rate, took } = trials;
-  const all = asExpected === count;
+  const allAsExpected = asExpected === count;
   return {
-    sign: all ? style[tickColour(runs)](style.pass) : style.red(style.fail),
+    sign: allAsExpected ? style[tickColour(runs)](style.pass) : style.red(style.fail),
     scenario: style.text(scenario),
     lock: style.text(lock),
     verdict: verdictsOf(runs, style),
@@ -81,18 +86,20 @@ const expectedInWords = (
 const verdictsOf = (runs: readonly RunResult[], style: Style): TableCell => {
   const counts = new Map<VerdictWord, number>();
   for (const word of runs.map(verdictWord)) counts.set(word, (counts.get(word) ?? 0) + 1);
-  const words = [...counts].toSorted(([, one], [, other]) => other - one).map(([word]) => word);
-  // `NOT SAFE` before `SAFE`, which is a part of it.
-  const painted = new RegExp(
-    words.toSorted((one, other) => other.length - one.length).join('|'),
+  const words = [...counts]
+    .toSorted(([, first], [, second]) => second - first)
+    .map(([word]) => word);
+  // Match longer words first, because `SAFE` is a part of `NOT SAFE`.
+  const verdictPattern = new RegExp(
+    words.toSorted((first, second) => second.length - first.length).join('|'),
     'g',
   );
   const paint = (text: string): string =>
-    text.replaceAll(painted, (word) => paintVerdict(word as VerdictWord, style));
+    text.replaceAll(verdictPattern, (word) => paintVerdict(word as VerdictWord, style));
   if (words.length === 1) return { lines: words, paint };
   const lines = words.map((word) => `${word} ${counts.get(word)}`);
   const line = lines.join(', ');
-  const fits = line.length <= Math.max(LEAST_VERDICTS, Math.floor(style.width / 4));
+  const fits = line.length <= Math.max(MIN_VERDICT_WIDTH, Math.floor(style.width / 4));
   return { lines: fits ? [line] : lines, paint };
 };
 

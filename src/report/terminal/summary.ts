@@ -1,4 +1,8 @@
-/** The table at the end of several runs. All trials of a scenario and lock share a row. */
+/**
+ * Lays out the SUMMARY table that the terminal shows after several runs. Each scenario and lock has
+ * one row, with its verdict, its time and what happened. Repetitions of a run (trials) share a row.
+ * `summary-line.ts` supplies the cells, and this file fits them into the terminal's width.
+ */
 import type { RunResult } from '../../model/verdict.ts';
 import { asTrials, byScenarioAndLock } from '../outcome/trials.ts';
 import type { SkippedRun } from '../report.ts';
@@ -15,13 +19,13 @@ interface Column {
 
 /** Long enough for `failover-min-replicas-late`: similar names differ at the end. */
 const LONGEST_NAME = 28;
-const LEAST_REMARK = 12;
+const MIN_REMARK_WIDTH = 12;
 /**
  * Words of this length are not broken to fit the last column:
  * `(violated:mutual-exclusion:expired-grant)`.
  */
 const LONGEST_WORD = 41;
-const SIGN = 3;
+const SIGN_WIDTH = 3;
 const GAP = 2;
 
 export const renderSummary = (
@@ -30,36 +34,38 @@ export const renderSummary = (
   options: TerminalOptions,
 ): string => {
   const style = styleOf(options);
-  const all = asTrials(results);
+  const summaries = asTrials(results);
   const runs = [...byScenarioAndLock(results).values()];
   const lines = [
-    ...all.map((trials, index) => trialsRow(trials, runs[index] ?? [], style)),
+    ...summaries.map((trials, index) => trialsRow(trials, runs[index] ?? [], style)),
     ...groupSkipped(skipped).map((run) => skippedRow(run, style)),
   ];
-  const repeated = all.some(({ count }) => count > 1);
-  const columns = columnsOf(lines, repeated, style);
+  const hasRepeats = summaries.some(({ count }) => count > 1);
+  const columns = columnsOf(lines, hasRepeats, style);
   const widths = columns.map((column) => widthIn(column, lines));
-  const margin = SIGN + widths.reduce((sum, width) => sum + width + GAP, 0);
+  const margin = SIGN_WIDTH + widths.reduce((sum, width) => sum + width + GAP, 0);
   // If long names leave no room for the last column, its text stands below each row.
   const words = lines.flatMap(({ remark }) => remark.split(' ')).map(widthOf);
-  const below = margin + Math.min(LONGEST_WORD, Math.max(LEAST_REMARK, ...words)) > style.width;
-  const row = (cells: readonly string[]): string => cells.join(' '.repeat(GAP));
+  const isRemarkBelow =
+    margin + Math.min(LONGEST_WORD, Math.max(MIN_REMARK_WIDTH, ...words)) > style.width;
+  const joinCells = (cells: readonly string[]): string => cells.join(' '.repeat(GAP));
+  // One row of the table may take several lines of text, if its verdicts or its remark wrap.
   const table = lines.flatMap((line) => {
     const cells = columns.map(({ cell, pad }, index) => {
       const { lines: texts, paint = (text) => text } = cell(line);
-      return (at: number): string => paint(pad(texts[at] ?? '', widths[index] ?? 0));
+      return (lineIndex: number): string => paint(pad(texts[lineIndex] ?? '', widths[index] ?? 0));
     });
-    const remark = below ? [] : wrap(line.remark, style.width - margin, '');
+    const remark = isRemarkBelow ? [] : wrap(line.remark, style.width - margin, '');
     const rows = Array.from(
       { length: Math.max(1, line.verdict.lines.length, remark.length) },
-      (_, at) =>
-        `${at === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN)}${row([...cells.map((cell) => cell(at)), remark[at] ?? ''])}`.trimEnd(),
+      (_, lineIndex) =>
+        `${lineIndex === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN_WIDTH)}${joinCells([...cells.map((cell) => cell(lineIndex)), remark[lineIndex] ?? ''])}`.trimEnd(),
     );
-    return below ? [...rows, ...wrap(line.remark, style.width, '     ')] : rows;
+    return isRemarkBelow ? [...rows, ...wrap(line.remark, style.width, '     ')] : rows;
   });
-  const headings = row([
+  const headings = joinCells([
     ...columns.map(({ heading, pad }, index) => pad(heading, widths[index] ?? 0)),
-    ...(below ? [] : ['what happened']),
+    ...(isRemarkBelow ? [] : ['what happened']),
   ]);
   return `\n ${style.bold('SUMMARY')}\n   ${style.dim(headings)}\n${table.join('\n')}\n\n`;
 };
@@ -78,16 +84,16 @@ const groupSkipped = (skipped: readonly SkippedRun[]): SkippedRun[] => {
 const plain = (text: string): TableCell => ({ lines: [text] });
 
 /** The two columns of names share the width that the other columns leave. */
-const columnsOf = (lines: readonly SummaryRow[], repeated: boolean, style: Style): Column[] => {
+const columnsOf = (lines: readonly SummaryRow[], hasRepeats: boolean, style: Style): Column[] => {
   const fixedColumns: Column[] = [
     { heading: 'verdict', cell: ({ verdict }) => verdict, pad: padTo },
-    ...(repeated
+    ...(hasRepeats
       ? [{ heading: 'expected', cell: ({ trials }: SummaryRow) => plain(trials), pad: padTo }]
       : []),
-    { heading: repeated ? 'median' : 'time', cell: ({ time }) => plain(time), pad: padLeft },
+    { heading: hasRepeats ? 'median' : 'time', cell: ({ time }) => plain(time), pad: padLeft },
   ];
   const fixedWidth =
-    SIGN + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;
+    SIGN_WIDTH + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;
   const longest = Math.min(LONGEST_NAME, Math.floor((style.width - fixedWidth) / 2));
   return [
     { heading: 'scenario', cell: ({ scenario }) => plain(cutTo(scenario, longest)), pad: padTo },

@@ -1,6 +1,8 @@
 /**
- * The terminal report of one run: phases, timeline, checks with their measured values, why, and the
- * verdict.
+ * The terminal report of a single run, which is one scenario (a named plan of faults) on one lock.
+ * This file assembles its sections in order: the header, the phases of the run, TIMELINE, CHECKS,
+ * FIGURES, WHY (the explanation), the bugs found, DOUBTS (why the run may prove nothing), earlier
+ * tries, and the verdict. Empty sections are left out.
  */
 
 import { relative } from 'node:path';
@@ -34,8 +36,8 @@ import { drawFooter } from './footer.ts';
 import { drawMistake } from './mistake.ts';
 
 /**
- * `timeline`: undefined if there is nothing to draw. `history`: the file's name, if it is not in
- * the run's folder.
+ * `timeline` is undefined if there is nothing to draw. `history` names the run's event file, if
+ * that is not in the run's folder.
  */
 export const renderTerminal = (
   result: RunResult,
@@ -84,7 +86,10 @@ export const renderTerminal = (
     .join('\n\n')}\n`;
 };
 
-/** Draws the time around the overlap that WHY explains. `--verbose` draws everything. */
+/**
+ * Draws only the time around the overlap of two holders that WHY explains. `--verbose` draws
+ * everything.
+ */
 const timelineLines = (
   timeline: Timeline,
   { checks }: RunResult,
@@ -126,23 +131,19 @@ const firstDoubts = (doubts: readonly string[]): readonly string[] =>
         `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`,
       ];
 
-const classLines = (result: RunResult): string[] =>
-  result.causeUnknown && isCustomLock(result)
-    ? [CAUSE_UNKNOWN_IN_WORDS]
-    : hitsLimit(result)
-      ? [LIMIT_IN_WORDS]
-      : [];
+/** Says so if the cause is unknown, or is a limit that every lock of this kind has. */
+const classLines = (result: RunResult): string[] => {
+  if (result.causeUnknown && isCustomLock(result)) return [CAUSE_UNKNOWN_IN_WORDS];
+  return hitsLimit(result) ? [LIMIT_IN_WORDS] : [];
+};
 
-/** Empty for a history from another tool: its lock is not known. */
+/**
+ * Suggests a safer lock after an unsafe run that has no more specific advice. Empty for a history
+ * from another tool, whose lock is unknown.
+ */
 const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
-  if (
-    !['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result)) ||
-    result.lock === '' ||
-    isKnownBroken(result) ||
-    result.causeUnknown
-  ) {
-    return [];
-  }
+  const isUnsafe = ['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result));
+  if (!isUnsafe || result.lock === '' || isKnownBroken(result) || result.causeUnknown) return [];
   const hasAdvice =
     isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
   if (hasAdvice) return [];
@@ -175,11 +176,11 @@ const paragraphs = (sentences: readonly string[], style: Style): string[] =>
 
 /** The seed stands at the right edge, or below if it does not fit. */
 const header = ({ scenario, lock, seed, infra }: RunResult, style: Style): string[] => {
-  const story =
+  const subject =
     lock === ''
       ? 'check'
       : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
-  const left = cutTo(`redlock-chaos  ${story}`, style.width - 1);
+  const left = cutTo(`redlock-chaos  ${subject}`, style.width - 1);
   const right = lock === '' ? '' : cutTo(style.text(`${infra}  seed ${seed}`), style.width - 1);
   const gap = style.width - 1 - widthOf(left) - widthOf(right);
   return gap >= 2

@@ -1,6 +1,7 @@
 /**
- * The answer of `test` on one screen: the bugs, what each fault does to the work, and the headline.
- * `--verbose` prints the scorecard instead.
+ * Renders the result of `redlock-chaos test` on one screen: the bugs with their proofs, a table of
+ * what each fault does to the user's work, and the headline with what to do next. `--verbose`
+ * prints the longer scorecard instead.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -16,14 +17,18 @@ import { drawGroup } from './group.ts';
 
 const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
 
-/** `typed` is never wrapped, so that it can be copied. */
-export const offerLines = (text: string, typed: string, style: Style): string[] => {
-  const shown = style.bold(style.text(typed));
-  return widthOf(` ${text} ${typed}`) <= style.width
+/**
+ * A suggestion, followed by the command or option to type. That is never wrapped, so that it can be
+ * copied.
+ */
+export const offerLines = (text: string, toType: string, style: Style): string[] => {
+  const shown = style.bold(style.text(toType));
+  return widthOf(` ${text} ${toType}`) <= style.width
     ? [` ${text} ${shown}`]
     : [...wrap(text, style.width, ' '), `   ${shown}`];
 };
 
+/** If there are bugs, suggests how to check a fix, and how to ignore them until then. */
 export const offersOnBugs = (
   { groups }: Scorecard,
   { replay }: TestVerdict,
@@ -32,7 +37,8 @@ export const offersOnBugs = (
   const bugs = groups.find(({ name, needsAction }) => name === 'bugs' && needsAction);
   if (!bugs) return [];
   const names = new Set(bugs.runs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
-  // No other answer can follow this one.
+  // This bug breaks the data even when calls are made one after another. Ignoring it would not
+  // help, because nothing else can be tested then.
   names.delete('data:in-turn');
   return [
     ...(replay === undefined ? [] : offerLines('To check a fix quickly:', replay, style)),
@@ -43,19 +49,19 @@ export const offersOnBugs = (
 };
 
 /**
- * A failed test needs its room for the proof, so questions that are open for one reason share a
- * row.
+ * The rows of the table. A failed test needs the screen for its proof, so situations that went
+ * untested for the same reason share a row.
  */
 const rowsOf = ({ table, headline }: Scorecard): AnswerRow[] => {
-  const sets = grouped(table, ({ outcome, effect, question }) =>
+  const rowGroups = grouped(table, ({ outcome, effect, question }) =>
     headline.colour === 'red' && outcome === 'not-tested' ? effect : question,
   );
-  return [...sets.values()]
-    .toSorted((one, other) => one.length - other.length)
-    .map((same) => ({
-      ...same[0],
-      parts: [same[0].effect],
-      ...(same.length > 1 && { question: `${same.length} more situations` }),
+  return [...rowGroups.values()]
+    .toSorted((first, second) => first.length - second.length)
+    .map((answers) => ({
+      ...answers[0],
+      parts: [answers[0].effect],
+      ...(answers.length > 1 && { question: `${answers.length} more situations` }),
     }));
 };
 
@@ -63,15 +69,16 @@ const failureLines = (group: Group, ignored: readonly string[], style: Style): s
   const entries = group.entries.filter(
     ({ mistake }) => mistake?.kind !== 'bug' || !ignored.includes(mistake.name),
   );
+  // A name such as `c1/2` is a thread or task in the process `c1`. Explain one, if a proof has any.
   const task = entries
     .flatMap(({ mistake }) => mistake?.breach?.proof ?? [])
     .find(({ actor }) => actor !== processOf(actor))?.actor;
-  const ofTask = task === undefined ? '' : `; ${task} is a task in ${processOf(task)}`;
+  const taskNote = task === undefined ? '' : `; ${task} is a task in ${processOf(task)}`;
   return drawGroup(
     {
       ...group,
       entries,
-      title: `${group.title} (c1, c2, ... are copies of your program${ofTask})`,
+      title: `${group.title} (c1, c2, ... are copies of your program${taskNote})`,
     },
     { namesScenarios: false },
     style,

@@ -1,27 +1,28 @@
 /**
- * Estimates how long the remaining runs of a command take, from their usual times and the pace so
- * far.
+ * Estimates how long the remaining runs of a command will take, for the progress display. Each
+ * scenario has a usual duration, which is scaled by this machine's pace: how much slower or faster
+ * the finished runs were.
  */
 import type { Millis } from '../../model/time.ts';
 
 /** Times count from any common origin. */
 export interface RunTimes {
   readonly usual: Millis;
-  /** No other run goes on beside it. */
+  /** Whether the run needs the machine to itself. */
   readonly alone: boolean;
   readonly began?: Millis;
   readonly ended?: Millis;
 }
 
 /** A run that is overdue still needs a moment. */
-const LEAST_LEFT: Millis = 1_000;
-const LEAST_SAMPLES = 2;
+const MIN_TIME_LEFT: Millis = 1_000;
+const MIN_SAMPLES = 2;
 
 const sum = (values: readonly number[]): number =>
   values.reduce((total, value) => total + value, 0);
 
 const median = (values: readonly number[]): number => {
-  const sorted = values.toSorted((one, other) => one - other);
+  const sorted = values.toSorted((a, b) => a - b);
   const middle = (sorted.length - 1) / 2;
   return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2;
 };
@@ -30,26 +31,27 @@ const median = (values: readonly number[]): number => {
 export const timeLeft = (runs: readonly RunTimes[], now: Millis): Millis | undefined => {
   const spent = ({ began = now, ended = now }: RunTimes): Millis => ended - began;
   const finished = runs.filter(({ ended }) => ended !== undefined);
-  if (finished.length < LEAST_SAMPLES) return undefined;
-  // The usual pace has a vote too, so that one run, which may have been repeated or have started
-  // cold, never decides.
+  if (finished.length < MIN_SAMPLES) return undefined;
+  // Include the usual pace (1) as a sample, so that no single run decides. It may have been
+  // retried, or have started cold.
   const pace = median([1, ...finished.map((run) => spent(run) / Math.max(1, run.usual))]);
-  const leftOf = (run: RunTimes): Millis => Math.max(LEAST_LEFT, run.usual * pace - spent(run));
-  const open = runs.filter(({ ended }) => ended === undefined);
-  const shared = open.filter(({ alone }) => !alone);
-  const atOnce = Math.max(
+  const timeLeftOf = (run: RunTimes): Millis =>
+    Math.max(MIN_TIME_LEFT, run.usual * pace - spent(run));
+  const unfinished = runs.filter(({ ended }) => ended === undefined);
+  const parallelRuns = unfinished.filter(({ alone }) => !alone);
+  const concurrency = Math.max(
     1,
-    shared.filter(({ began }) => began !== undefined).length,
-    averageAtOnce(runs, now, spent),
+    parallelRuns.filter(({ began }) => began !== undefined).length,
+    averageConcurrency(runs, now, spent),
   );
-  const longest = shared.reduce((most, run) => Math.max(most, leftOf(run)), 0);
+  const longest = parallelRuns.reduce((most, run) => Math.max(most, timeLeftOf(run)), 0);
   return (
-    Math.max(longest, sum(shared.map(leftOf)) / atOnce) +
-    sum(open.filter(({ alone }) => alone).map(leftOf))
+    Math.max(longest, sum(parallelRuns.map(timeLeftOf)) / concurrency) +
+    sum(unfinished.filter(({ alone }) => alone).map(timeLeftOf))
   );
 };
 
-const averageAtOnce = (
+const averageConcurrency = (
   runs: readonly RunTimes[],
   now: Millis,
   spent: (run: RunTimes) => Millis,

@@ -1,6 +1,6 @@
 /**
- * Escapes control characters in text from locks, nodes and scenarios, so that it cannot control the
- * terminal.
+ * Escapes text that comes from users or servers, such as names and keys, before a report prints it.
+ * Otherwise such text could control the terminal, or issue commands in the log of a CI job.
  */
 
 /**
@@ -11,7 +11,7 @@ const UNSAFE = /[\p{C}\p{Zl}\p{Zp}\p{Variation_Selector}]/gu;
 const NOT_ASCII = /[^\n\x20-\x7e]/gu;
 
 /** ASCII for the special characters that our own texts use. */
-const PLAIN: Readonly<Record<string, string>> = {
+const ASCII_FALLBACKS: Readonly<Record<string, string>> = {
   '×': 'x',
   '→': '->',
   '–': '-',
@@ -23,7 +23,7 @@ const PLAIN: Readonly<Record<string, string>> = {
   '”': '"',
 };
 
-const codeOf = (character: string): string => {
+const escapeSequenceOf = (character: string): string => {
   const code = character.codePointAt(0) ?? 0;
   return code < 0x100 ? `\\x${code.toString(16).padStart(2, '0')}` : `\\u{${code.toString(16)}}`;
 };
@@ -32,14 +32,18 @@ const codeOf = (character: string): string => {
  * Commands in the log of a CI job: `::error::` at the beginning of a line, and `##[error]`.
  * Wrapping can move any word to the beginning of a line.
  */
-const COMMAND = /(?<=^|\s):(?=:)|(?<=#)#(?=\[)/g;
+const CI_COMMAND = /(?<=^|\s):(?=:)|(?<=#)#(?=\[)/g;
 
 /** Makes control characters visible: an escape becomes `\x1b`. */
-export const escapeControls = (text: string): string => text.replace(UNSAFE, codeOf);
+export const escapeControls = (text: string): string => text.replace(UNSAFE, escapeSequenceOf);
 
 /** Also escapes commands in the log of a CI job. */
-export const escapeText = (text: string): string => escapeControls(text).replace(COMMAND, codeOf);
+export const escapeText = (text: string): string =>
+  escapeControls(text).replace(CI_COMMAND, escapeSequenceOf);
 
 /** For a terminal that shows nothing but ASCII. */
 export const escapeToAscii = (text: string): string =>
-  escapeText(text).replace(NOT_ASCII, (character) => PLAIN[character] ?? codeOf(character));
+  escapeText(text).replace(
+    NOT_ASCII,
+    (character) => ASCII_FALLBACKS[character] ?? escapeSequenceOf(character),
+  );

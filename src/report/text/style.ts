@@ -1,4 +1,7 @@
-/** Colours and signs that the terminal can show. */
+/**
+ * The `Style` that all terminal reports draw with: the line width, the signs and the colours. It
+ * adapts to the terminal, falling back to plain text without colour, and to ASCII without Unicode.
+ */
 import { escapeText, escapeToAscii } from './escape.ts';
 
 export interface TerminalOptions {
@@ -16,13 +19,17 @@ const MAX_WIDTH = 110;
 export interface Style {
   /** The longest line, in columns. */
   readonly width: number;
+  /** The sign for a completed phase of a run. */
   readonly done: string;
   readonly pass: string;
   readonly fail: string;
+  /** The sign for an inconclusive result. */
   readonly unsure: string;
+  /** The sign for something that was skipped, or had nothing to judge. */
   readonly aside: string;
   /** For information that is neither good nor bad. */
   readonly note: string;
+  /** The sign between a scenario and a lock, as in `failover × sentinel`. */
   readonly times: string;
   /** The path of a page of our documentation. */
   page(name: string): string;

@@ -1,13 +1,17 @@
-/** Wraps text to a width and indents each line. A number stays with its unit. */
+/** Wraps text to the width of the terminal, and indents each line. */
 import { headOf, widthOf } from './columns.ts';
 
+/**
+ * A word, which stays on one line if it fits. A number with its unit, such as `1.5 s`, counts as
+ * one.
+ */
 const WORD = /\d[\d.]* (?:ms|s|%)(?![\w])\S*|\S+/g;
 
 export const wrap = (text: string, width: number, indent: string): string[] => {
   const room = Math.max(1, width - widthOf(indent));
   const lines: string[] = [];
   let line = '';
-  for (const word of (text.match(WORD) ?? []).flatMap((each) => pieces(each, room))) {
+  for (const word of (text.match(WORD) ?? []).flatMap((whole) => breakLongWord(whole, room))) {
     if (line !== '' && widthOf(line) + 1 + widthOf(word) > room) {
       lines.push(indent + line);
       line = word;
@@ -18,6 +22,7 @@ export const wrap = (text: string, width: number, indent: string): string[] => {
   return line === '' ? lines : [...lines, indent + line];
 };
 
+/** The indent of a sentence that goes below its name. */
 const BELOW = ' '.repeat(6);
 
 /** Wraps lines of a name and a sentence: the sentence continues below its own beginning. */
@@ -25,6 +30,8 @@ export const wrapUnderColumns = (text: string, width: number): string =>
   text
     .split('\n')
     .flatMap((line) => {
+      // The column where the sentence begins: after the indent, and after a number (`1. `) or a
+      // name that two spaces follow.
       const start = /^ *(?:\d+\. |\S(?:.*?\S)?? {2,})?/.exec(line)?.[0].length ?? 0;
       // A single word is a URL, and stays whole, so that it can be copied.
       if (widthOf(line) <= width || !line.trim().includes(' ')) return [line];
@@ -37,18 +44,18 @@ export const wrapUnderColumns = (text: string, width: number): string =>
     })
     .join('\n');
 
-/** A longer word is cut off. Its rest is in result.json. */
-const LINES_SHOWN = 6;
+/** A word that would fill more lines than this is cut off. result.json has all of it. */
+const MAX_LINES_PER_WORD = 6;
 
 /** Breaks a word that is longer than a line. */
-const pieces = (word: string, room: number): string[] => {
-  const cut: string[] = [];
+const breakLongWord = (word: string, room: number): string[] => {
+  const fragments: string[] = [];
   let rest = word;
   while (widthOf(rest) > room) {
-    if (cut.length === LINES_SHOWN) return [...cut, '...'];
+    if (fragments.length === MAX_LINES_PER_WORD) return [...fragments, '...'];
     const head = headOf(rest, room) || ([...rest][0] ?? '');
-    cut.push(head);
+    fragments.push(head);
     rest = rest.slice(head.length);
   }
-  return rest === '' ? cut : [...cut, rest];
+  return rest === '' ? fragments : [...fragments, rest];
 };

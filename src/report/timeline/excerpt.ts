@@ -1,6 +1,9 @@
 /**
- * Reads the part of a history that a report draws: all of a short history, and of a long one the
- * lines around the overlap.
+ * Builds the timeline of a run from its history (the file with one event on each line), without
+ * holding a huge file in memory. A short history is drawn whole. Of a long one, only an excerpt is
+ * drawn: the lines around the overlap, where two processes held the lock at once.
+ *
+ * The tap is the proxy that records every request. Its lines are normally left out.
  */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
@@ -11,56 +14,60 @@ import type { RunResult } from '../../model/verdict.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 
 /** The terminal report draws at most this many lines. */
-const MOST_LINES = 50_000;
+const MAX_LINES = 50_000;
 /** A limit on memory, for histories with very long lines. */
-const MOST_BYTES = 32 << 20;
+const MAX_BYTES = 32 << 20;
 /** Lines before and after the overlap: some seconds of a run. */
-const AROUND = 500;
+const CONTEXT_LINES = 500;
 
 type Bytes = AsyncIterable<Uint8Array>;
 
-/** Keeps lines until they exceed a limit, and then none. */
+/** Collects lines. Once they exceed a limit, it drops them all, and `lines` stays undefined. */
 class KeptLines {
-  readonly #most: number;
-  #length = 0;
+  readonly #maxLines: number;
+  #bytes = 0;
   lines: Buffer[] | undefined = [];
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(maxLines: number) {
+    this.#maxLines = maxLines;
   }
 
   add(text: Buffer): void {
-    this.#length += text.length;
-    if (this.#length > MOST_BYTES || this.lines?.length === this.#most) this.lines = undefined;
+    this.#bytes += text.length;
+    if (this.#bytes > MAX_BYTES || this.lines?.length === this.#maxLines) this.lines = undefined;
     this.lines?.push(Buffer.from(text));
   }
 }
 
 /**
- * Keeps only lines that may be drawn in memory. `bytes`: the whole history. `most`: a limit on the
- * drawn lines. The tap's lines do not count.
+ * `bytes` is the whole history, and `maxLines` limits the drawn lines, not counting those of the
+ * tap.
+ * @returns undefined if the history is too long, and has no overlap or one whose excerpt is too
+ *   long as well
  */
 export const timelineOf = async (
   { checks }: RunResult,
   bytes: Bytes,
-  most = MOST_LINES,
+  maxLines = MAX_LINES,
 ): Promise<Timeline | undefined> => {
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
-  const whole = new KeptLines(most);
-  const before = new KeptLines(most);
-  const excerpt = new KeptLines(most);
+  // The file is read once, so lines are collected for both cases: drawing it whole, or an excerpt.
+  const whole = new KeptLines(maxLines);
+  const before = new KeptLines(maxLines);
+  const excerpt = new KeptLines(maxLines);
   // Only the tap's lines show renewals that change the key's value.
-  const withTap = new KeptLines(most);
+  const withTap = new KeptLines(maxLines);
   let needsTap = false;
+  // The most recent lines before the overlap, which will open the excerpt.
   const leadIn: Buffer[] = [];
   let line = 0;
-  let after = 0;
-  let begun = false;
+  let linesAfter = 0;
+  let hasWorkloadBegun = false;
   // Before the excerpt, only the beginning and the faults matter: a fault may still last.
-  const skip = (text: Buffer): void => {
-    if (!begun || text.includes('"type":"fault"')) before.add(text);
-    begun ||=
+  const keepIfStillRelevant = (text: Buffer): void => {
+    if (!hasWorkloadBegun || text.includes('"type":"fault"')) before.add(text);
+    hasWorkloadBegun ||=
       before.lines?.length === 1
         ? !text.includes('"type":"begin"')
         : text.includes('"type":"invoke"');
@@ -72,12 +79,12 @@ export const timelineOf = async (
     needsTap ||= withTap.lines !== undefined && text.includes('"what":"overwritten"');
     if (isTapLine(text.toString('latin1', 0, 20))) return;
     whole.add(text);
-    if (line > last) after += 1;
-    if (!overlap || after > AROUND) return;
+    if (line > last) linesAfter += 1;
+    if (!overlap || linesAfter > CONTEXT_LINES) return;
     if (line >= first) {
       for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
-    } else if (leadIn.push(Buffer.from(text)) > AROUND) {
-      skip(leadIn.shift() as Buffer);
+    } else if (leadIn.push(Buffer.from(text)) > CONTEXT_LINES) {
+      keepIfStillRelevant(leadIn.shift() as Buffer);
     }
   });
   if (whole.lines) return buildTimeline(await eventsIn((needsTap && withTap.lines) || whole.lines));

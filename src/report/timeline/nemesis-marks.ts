@@ -1,6 +1,7 @@
 /**
- * Marks on the nemesis' lane: a span from injection to healing for each fault, and moments such as
- * a kill.
+ * Collects the marks for the row of faults in a run's timeline. (The nemesis is the part of a run
+ * that injects faults.) Most faults become a span from injection to healing. A kill, a restart and
+ * the promotion of a replica are moments. Feed every event to `observe`, and then call `conclude`.
  */
 
 import { type FaultSpan, FaultSpans } from '../../history/fault-spans.ts';
@@ -20,32 +21,36 @@ export interface NemesisMark {
 export class NemesisMarks {
   readonly #marks: NemesisMark[] = [];
   readonly #faults = new FaultSpans();
-  /** Each node's first grant. */
-  readonly #granted = new Map<string, Nanos>();
-  /** Nodes that were the primary before. They may still grant. */
-  readonly #former = new Set<string>();
+  /** When each server first granted the lock. */
+  readonly #firstGrantAt = new Map<string, Nanos>();
+  /**
+   * Servers that were the primary before. They may still grant, so their grants do not date a
+   * promotion.
+   */
+  readonly #formerPrimaries = new Set<string>();
 
   observe(event: HistoryEvent, line: number): void {
     if (event.type === 'fault') this.#fault(event, line);
-    if (event.type === 'ok' && event.f === 'acquire') this.#grants(event);
+    if (event.type === 'ok' && event.f === 'acquire') this.#noteGrants(event);
     if (event.type === 'milestone' && event.what === 'promoted') this.#promoted(event);
+    // A kill that belongs to an active fault is drawn by that fault.
     if (
       event.type === 'kill' &&
       !this.#faults.lasting.some(({ targets }) => targets.includes(processOf(event.contender)))
     ) {
-      this.#moment('kill', `kill ${event.contender}`, event.at);
+      this.#addMoment('kill', `kill ${event.contender}`, event.at);
     }
   }
 
   /** All marks in order of time. Faults without healing last until `end`. */
   conclude(end: Nanos): readonly NemesisMark[] {
-    for (const fault of this.#faults.lasting) this.#ended(fault, end);
-    return this.#marks.toSorted((one, other) => one.from - other.from);
+    for (const fault of this.#faults.lasting) this.#addMark(fault, end);
+    return this.#marks.toSorted((one, primary) => one.from - primary.from);
   }
 
-  #grants({ at, answers = [] }: EventOf<'ok'>): void {
+  #noteGrants({ at, answers = [] }: EventOf<'ok'>): void {
     for (const { node, said } of answers) {
-      if (said === 'granted' && !this.#granted.has(node)) this.#granted.set(node, at);
+      if (said === 'granted' && !this.#firstGrantAt.has(node)) this.#firstGrantAt.set(node, at);
     }
   }
 
@@ -54,26 +59,28 @@ export class NemesisMarks {
    * promotion.
    */
   #promoted({ node = '', at }: EventOf<'milestone'>): void {
-    const by = this.#former.has(node) ? at : Math.min(at, this.#granted.get(node) ?? at);
-    this.#moment('promoted', `promoted ${node}`.trim(), by);
-    for (const other of [node, ...this.#granted.keys()]) this.#former.add(other);
+    const promotedAt = this.#formerPrimaries.has(node)
+      ? at
+      : Math.min(at, this.#firstGrantAt.get(node) ?? at);
+    this.#addMoment('promoted', `promoted ${node}`.trim(), promotedAt);
+    for (const primary of [node, ...this.#firstGrantAt.keys()]) this.#formerPrimaries.add(primary);
   }
 
   #fault(event: EventOf<'fault'>, line: number): void {
     const fault = this.#faults.see(event, line);
     if (!fault || event.phase !== 'healed') return;
-    this.#ended(fault, event.at);
-    if (isKill(fault)) this.#moment('back', `${fault.targets.join(', ')} back`, event.at);
+    this.#addMark(fault, event.at);
+    if (isKill(fault)) this.#addMoment('back', `${fault.targets.join(', ')} back`, event.at);
   }
 
-  #ended(fault: FaultSpan, at: Nanos): void {
+  #addMark(fault: FaultSpan, at: Nanos): void {
     const { words, judged, provedAt, injectAt: from } = fault;
     const label = judged && !Number.isFinite(provedAt) ? `${words} (not proved)` : words;
-    if (isKill(fault)) this.#moment('kill', label, from);
+    if (isKill(fault)) this.#addMoment('kill', label, from);
     else this.#marks.push({ kind: 'span', label, from, to: Math.max(from, at) });
   }
 
-  #moment(kind: NemesisMark['kind'], label: string, at: Nanos): void {
+  #addMoment(kind: NemesisMark['kind'], label: string, at: Nanos): void {
     this.#marks.push({ kind, label, from: at, to: at });
   }
 }

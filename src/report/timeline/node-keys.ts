@@ -1,6 +1,7 @@
 /**
- * Which contender's key each node had. Between two equal observations, the key is assumed to have
- * stayed.
+ * Works out, for the HTML timeline, whose lock key each server (node) stored, and when. The test
+ * samples the key on every server, and logs `observed` events. If two successive samples have the
+ * same value, the key is assumed to have stayed in between.
  */
 import type { Grant } from '../../history/holds.ts';
 import { isStored } from '../../history/snapshots.ts';
@@ -10,7 +11,7 @@ import type { Nanos } from '../../model/time.ts';
 export interface NodeKey {
   readonly node: string;
   readonly key: string;
-  /** Absent if no grant had this value. */
+  /** The process whose successful acquire wrote this value. Absent if none did. */
   readonly contender?: string;
   readonly from: Nanos;
   readonly to: Nanos;
@@ -21,15 +22,15 @@ export const nodeKeysIn = (
   grants: readonly Grant[],
 ): NodeKey[] => {
   const owners = new Map(grants.map(({ token, contender }) => [token, contender]));
-  const seen: {
+  const sightings: {
     readonly node: string;
     readonly key: string;
     readonly value: string;
     readonly from: Nanos;
     to: Nanos;
   }[] = [];
-  /** By node and key. */
-  const latest = new Map<string, (typeof seen)[number]>();
+  /** The current sighting for each server and key. */
+  const latest = new Map<string, (typeof sightings)[number]>();
   for (const { key, from, at, nodes } of events.filter((event) => event.type === 'observed')) {
     for (const [node, stored] of Object.entries(nodes)) {
       const id = `${node} ${key}`;
@@ -40,12 +41,12 @@ export const nodeKeysIn = (
         last.to = at;
       } else {
         const sighting = { node, key, value: stored.value, from, to: at };
-        seen.push(sighting);
+        sightings.push(sighting);
         latest.set(id, sighting);
       }
     }
   }
-  return seen.map(({ value, ...sighting }) => {
+  return sightings.map(({ value, ...sighting }) => {
     const contender = owners.get(value);
     return { ...sighting, ...(contender !== undefined && { contender }) };
   });

@@ -1,6 +1,7 @@
 /**
- * Where two holds are drawn as overlapping. The order of their lines decides whether they did, and
- * timestamps only where to draw it.
+ * Computes the time span to draw for an overlap of two holds. A hold is one process's stay in the
+ * critical section. Whether two holds overlapped is decided by the order of their lines in the
+ * history (the run's event file). Their timestamps only decide where the overlap is drawn.
  */
 import type { Hold } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -20,8 +21,9 @@ export interface OverlapSpan {
 }
 
 /**
- * `second` entered while `first` was open. Only after the last line is it known how long each was
- * certainly inside.
+ * `second` entered while `first` had not ended. Call this after the whole history is read, because
+ * only then is it known up to which line and time (`certainLine`, `certainAt`) each holder was
+ * certainly inside. `end` is the end of the timeline.
  */
 export const overlapSpanOf = (first: Hold, second: Hold, end: Nanos): OverlapSpan => {
   const certain = first.certainLine > second.enterLine;

@@ -1,14 +1,17 @@
 /**
- * Finds the times in which a contender was paused: held at a gate, or its event loop did not run.
+ * Finds, for the timeline, the times in which a contender (a process that competes for the lock)
+ * was paused. Either the test made it wait at a gate, which is a checkpoint before an acquire or
+ * before leaving the critical section, or its event loop did not run, which it logs as a `gap`.
  */
 import { isIdle } from '../../history/pauses.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * gate: held by the test before an attempt. kept: held by the test inside the critical section.
- * blocked: the process ran, but its event loop did not. stopped: the process hardly ran. On a busy
- * machine, the two cannot be distinguished.
+ * - `gate`: the test held it back before an attempt.
+ * - `kept`: the test kept it in the critical section.
+ * - `blocked`: the process ran, but its event loop did not.
+ * - `stopped`: the process hardly ran. On a busy machine, this cannot be told from `blocked`.
  */
 export type ContenderPause = 'gate' | 'kept' | 'stopped' | 'blocked';
 

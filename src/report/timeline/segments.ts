@@ -1,4 +1,8 @@
-/** Divides a hold into segments: with a lease, past the lease, and perhaps still inside. */
+/**
+ * Divides a hold (one process's stay in the critical section) into the segments that a timeline
+ * draws differently: `holding` while its lease is valid, `past-lease` after the lease has expired,
+ * and `indeterminate` while we cannot know whether the holder was still alive.
+ */
 import type { Hold } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
 
@@ -17,32 +21,37 @@ export interface Segment {
 }
 
 /**
- * A dead holder was certainly inside until its last line, or until it was killed. From then to its
- * recorded death it is indeterminate.
+ * The segments of the time in which the holder was certainly inside, split where its lease ends.
  */
-export const segmentsOf = (hold: Hold, end: Nanos): Segment[] => {
+const certainSegmentsOf = (hold: Hold): Segment[] => {
   const { enterAt, certainAt, grant } = hold;
   const leaseEnd = Math.max(enterAt, grant?.leaseEnd ?? Number.POSITIVE_INFINITY);
   const closes = hold.end === 'exit' ? { closes: true as const } : {};
-  const opens = { opens: true as const };
+  const whole = { from: enterAt, to: certainAt, opens: true as const, ...closes };
+  if (leaseEnd >= certainAt) return [{ kind: 'holding', ...whole }];
+  if (leaseEnd === enterAt) return [{ kind: 'past-lease', ...whole }];
+  return [
+    { kind: 'holding', from: enterAt, to: leaseEnd, opens: true },
+    { kind: 'past-lease', from: leaseEnd, to: certainAt, ...closes },
+  ];
+};
+
+/**
+ * A holder that died was certainly inside until its last event, or until it was killed
+ * (`certainAt`). From then until its recorded death, it is indeterminate.
+ */
+export const segmentsOf = (hold: Hold, end: Nanos): Segment[] => {
+  const { certainAt } = hold;
+  const certain = certainSegmentsOf(hold);
   const possibleEnd = latestEnd(hold, end);
-  const certain: Segment[] =
-    leaseEnd >= certainAt
-      ? [{ kind: 'holding', from: enterAt, to: certainAt, ...opens, ...closes }]
-      : leaseEnd === enterAt
-        ? [{ kind: 'past-lease', from: enterAt, to: certainAt, ...opens, ...closes }]
-        : [
-            { kind: 'holding', from: enterAt, to: leaseEnd, ...opens },
-            { kind: 'past-lease', from: leaseEnd, to: certainAt, ...closes },
-          ];
   return possibleEnd > certainAt
     ? [...certain, { kind: 'indeterminate', from: certainAt, to: possibleEnd }]
     : certain;
 };
 
 /**
- * The last moment at which the holder may have been inside. `end`: used if the history does not end
- * the hold.
+ * The last moment at which the holder may have been inside. If the hold never ends in the history,
+ * that is `end`.
  */
 export const latestEnd = (hold: Hold, end: Nanos): Nanos =>
   Math.max(hold.certainAt, hold.end === 'open' ? end : hold.endAt);

@@ -1,4 +1,9 @@
-/** Builds the timeline of a report: waits, holds, faults and overlaps. Pure. */
+/**
+ * Builds the timeline of a run from its events. Both the terminal and the HTML report draw it. For
+ * each key of the lock, it has a lane for every contender (a process that competes for the lock)
+ * with its waits and its holds (stays in the critical section), and the overlaps between holds. The
+ * faults have a lane of their own. Building it needs no clock and no I/O.
+ */
 
 import type { Hold } from '../../history/holds.ts';
 import { RunState } from '../../history/run-state.ts';
@@ -22,9 +27,9 @@ export interface TimelineLane {
 
 export interface KeyTimeline {
   readonly key: string;
-  /** In the order of the `begin` line. */
+  /** In the order in which the history's first event lists the contenders. */
   readonly lanes: readonly TimelineLane[];
-  /** Found by the order of lines, never by timestamps. */
+  /** The times with two holders. They are found by the order of events, never by timestamps. */
   readonly overlaps: readonly OverlapSpan[];
   /** The owner of the key on each node. */
   readonly nodes: readonly NodeKey[];
@@ -39,6 +44,7 @@ export interface Timeline {
   readonly to: Nanos;
   /** The keys that contenders asked for. Empty if the workload never began. */
   readonly keys: readonly KeyTimeline[];
+  /** The faults. The nemesis is the part of a run that injects them. */
   readonly nemesis: readonly NemesisMark[];
 }
 
@@ -57,14 +63,21 @@ export const workloadStart = (events: Iterable<HistoryEvent>): Nanos => {
  * Each new hold is compared with at most this many open ones. Comparing all pairs would take
  * quadratic time.
  */
-const COMPARED = 50;
+const MAX_COMPARED_HOLDS = 50;
 
+/**
+ * Whether the event counts for the timeline's extent. Bookkeeping does not: the events of the run's
+ * conductor and of the recording proxy (the tap), and the start and stop of processes.
+ */
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   type === 'death' ||
   type === 'kill' ||
   (writer !== 'conductor' && writer !== TAP && type !== 'started' && type !== 'stopped');
 
-/** `before`: for an excerpt, the beginning of the history, and the faults before the excerpt. */
+/**
+ * If `events` are only an excerpt, `before` holds the beginning of the history and the earlier
+ * faults.
+ */
 export const buildTimeline = (
   events: Iterable<HistoryEvent>,
   before: readonly HistoryEvent[] = [],
@@ -86,14 +99,14 @@ export const buildTimeline = (
   lines.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
-      for (const rival of run.holds.rivalsOf(opened).slice(-COMPARED)) {
+      for (const rival of run.holds.rivalsOf(opened).slice(-MAX_COMPARED_HOLDS)) {
         overlapping.push([rival, opened]);
       }
     }
     waiting.observe(event, granted);
   });
 
-  const shown = [
+  const activities = [
     ...waiting.conclude(to).map(({ contender, key, ...wait }) => ({
       contender,
       key,
@@ -105,23 +118,26 @@ export const buildTimeline = (
       segments: segmentsOf(hold, to),
     })),
   ];
-  const byKey = grouped(shown, ({ key }) => key);
+  const byKey = grouped(activities, ({ key }) => key);
   const paused = grouped(pausesIn(lines, to), ({ contender }) => contender);
   const overlapSpans = overlapping.map((pair) => overlapSpanOf(...pair, to));
   const overlaps = grouped(overlapSpans, ({ key }) => key);
   const nodes = grouped(nodeKeysIn(lines, run.holds.grants), ({ key }) => key);
-  // A program with its own work has a new name for each job, so no name is known before.
+  // A program that does its own work gets a new contender name for each job, so its names are not
+  // known in advance.
   const expectedNames = begin?.work ? [] : (begin?.contenders ?? []);
-  const contenders = [...new Set([...expectedNames, ...shown.map(({ contender }) => contender)])];
-  const places = new Map(contenders.map((contender, place) => [contender, place]));
-  const lanesOf = (all: typeof shown): TimelineLane[] => {
+  const contenders = [
+    ...new Set([...expectedNames, ...activities.map(({ contender }) => contender)]),
+  ];
+  const positions = new Map(contenders.map((contender, position) => [contender, position]));
+  const lanesOf = (all: typeof activities): TimelineLane[] => {
     const byContender = grouped(all, ({ contender }) => contender);
     // If there is only one key, every contender should want it: an empty lane is worth showing.
     const names =
       byKey.size === 1
         ? contenders
         : [...byContender.keys()].toSorted(
-            (one, other) => (places.get(one) ?? 0) - (places.get(other) ?? 0),
+            (first, second) => (positions.get(first) ?? 0) - (positions.get(second) ?? 0),
           );
     return names.map((contender) => ({
       contender,

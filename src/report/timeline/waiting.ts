@@ -1,6 +1,7 @@
 /**
- * Finds the times in which contenders waited: from the first attempt to the grant, or to the
- * contender's end.
+ * Finds, for the timeline, the times in which a contender (a process that competes for the lock)
+ * waited: from its first attempt until it got the lock, stopped or died. Feed every event to
+ * `observe`, and then call `conclude`.
  */
 import type { Grant } from '../../history/holds.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -20,6 +21,7 @@ export class WaitSpans {
   readonly #since = new Map<string, Map<string, Nanos>>();
   readonly #waits: WaitSpan[] = [];
 
+  /** `granted` is the successful acquire that this event completes, if any. */
   observe(event: HistoryEvent, granted: Grant | undefined): void {
     if (event.type === 'invoke' && event.f === 'acquire') {
       const keys = this.#since.get(event.writer) ?? new Map<string, Nanos>();

@@ -1,10 +1,15 @@
-/** What the charts of a run share: the time axis, the width, and the visible time span. */
+/**
+ * Browser code of the HTML report: creates a uPlot chart with the common time axis. Each run has up
+ * to three charts above each other (timeline, waiting times, grants per second), which must line up
+ * and zoom together.
+ */
 
 import uPlot from 'uplot';
 import type { Picture } from '../picture.ts';
 import { colorOf } from './colors.ts';
 
 export interface ChartContext {
+  /** The element that the charts are appended to. */
   readonly place: HTMLElement;
   /** From the beginning to the end of the run, in milliseconds. */
   readonly all: readonly [from: number, to: number];
@@ -20,7 +25,10 @@ const FONT = `12px ${getComputedStyle(document.body).fontFamily}`;
 export const CHARACTER = 7;
 export const LABEL_GAP = 12;
 
-/** Room for the longest name of a lane, up to a quarter of the width. */
+/**
+ * The width of the labels on the left: room for the longest row name, but at most a quarter of the
+ * chart (or 90 pixels, if that is more).
+ */
 export const marginFor = ({ lanes }: Picture, place: HTMLElement): number => {
   const longest = lanes.reduce(
     (length, { name }) => Math.max(length, name.length),
@@ -29,20 +37,23 @@ export const marginFor = ({ lanes }: Picture, place: HTMLElement): number => {
   return Math.min(longest * CHARACTER + LABEL_GAP, Math.max(90, place.clientWidth / 4));
 };
 
-/** As many digits as the labels need: 0.25 s must not become 0.3 s. */
-const seconds = (_: uPlot, splits: readonly number[]): string[] => {
-  const digits = [0, 1, 2, 3, 4, 5].find((some) =>
-    splits.every((at) => Math.abs(at / 1_000 - Number((at / 1_000).toFixed(some))) < 1e-9),
+/**
+ * Formats the ticks of the time axis, with as many digits as they need: 0.25 s must not become 0.3
+ * s.
+ */
+const tickLabels = (_: uPlot, splits: readonly number[]): string[] => {
+  const digits = [0, 1, 2, 3, 4, 5].find((decimals) =>
+    splits.every((at) => Math.abs(at / 1_000 - Number((at / 1_000).toFixed(decimals))) < 1e-9),
   );
   return splits.map((at) => `${(at / 1_000).toFixed(digits ?? 6)} s`);
 };
 
-export const axis = (more: uPlot.Axis): uPlot.Axis => ({
+export const axis = (overrides: uPlot.Axis): uPlot.Axis => ({
   font: FONT,
   stroke: () => colorOf('quiet'),
   grid: { stroke: () => colorOf('grid'), width: 1 },
   ticks: { show: false },
-  ...more,
+  ...overrides,
 });
 
 type ChartOptions = Pick<uPlot.Options, 'height' | 'series' | 'axes' | 'scales' | 'hooks'>;
@@ -57,7 +68,7 @@ export const makeChart = (
       width: place.clientWidth,
       ...options,
       scales: { x: { time: false }, ...options.scales },
-      axes: [axis({ values: seconds, size: 28, space: 64 }), ...(options.axes ?? [])],
+      axes: [axis({ values: tickLabels, size: 28, space: 64 }), ...(options.axes ?? [])],
       padding: [10, 16, 0, 0],
       legend: { show: false },
       cursor: { drag: { x: true, y: false }, points: { show: false } },

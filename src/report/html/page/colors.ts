@@ -1,19 +1,26 @@
-/** The page's colours, as its style has them: they follow the reader's choice of light or dark. */
+/**
+ * Browser code of the HTML report: the colours of the timeline, and what they mean. They are read
+ * from the page's CSS variables, so they follow the reader's light or dark theme.
+ */
 import type { BarKind } from '../picture.ts';
 
 export const colorOf = (name: string): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
 
-const MARKS: Readonly<Record<string, string>> = {
+/**
+ * The CSS variable for each mark on the row of faults. Other bars use the variable of their own
+ * name.
+ */
+const FAULT_MARK_COLORS: Readonly<Record<string, string>> = {
   span: 'fault',
   kill: 'moment',
   back: 'moment',
   promoted: 'moment',
 };
 
-export const colorOfBar = (kind: BarKind): string => colorOf(MARKS[kind] ?? kind);
+export const colorOfBar = (kind: BarKind): string => colorOf(FAULT_MARK_COLORS[kind] ?? kind);
 
-/** What the colours mean, in the order of the legend. */
+/** The legend, in order. "Inside" means in the critical section. */
 export const MEANING: readonly (readonly [kind: BarKind | 'overlap', meaning: string])[] = [
   ['overlap', 'two inside at once'],
   ['waiting', 'waits for the lock'],

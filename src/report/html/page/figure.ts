@@ -1,6 +1,8 @@
 /**
- * The pictures of one run: who was inside when, and how long they waited. All show the same stretch
- * of time.
+ * Browser code of the HTML report: the interactive figure of one run. It stacks the timeline (who
+ * held the lock when) above the charts of waiting times and grants, keeps all of them on the same
+ * time range, and handles the keyboard, the filter and resizing. Its data is a `Picture`, which the
+ * report embeds as JSON.
  */
 
 import type uPlot from 'uplot';
@@ -10,7 +12,7 @@ import { MEANING } from './colors.ts';
 import { Lanes, seconds } from './lanes.ts';
 import { grantsChart, waitsChart } from './rates.ts';
 
-const KEYS =
+const USAGE_HINT =
   'Point at a bar for details. Drag to zoom in, double-click to zoom out. Keys: ← → + − 0.';
 /** A key scrolls or zooms by this part of the visible time. */
 const STEP = 0.2;
@@ -39,71 +41,72 @@ const legendOf = ({ lanes, overlaps }: Picture): HTMLElement => {
 };
 
 export class RunFigure {
-  readonly #place: HTMLElement;
-  readonly #all: readonly [from: number, to: number];
+  readonly #container: HTMLElement;
+  readonly #fullRange: readonly [from: number, to: number];
   readonly #lanes: Lanes;
   readonly #charts: readonly uPlot[];
   readonly #caption: HTMLElement;
-  #moving = false;
+  #isSettingRange = false;
 
-  constructor(place: HTMLElement, picture: Picture) {
-    this.#place = place;
-    this.#all = [picture.from, Math.max(picture.to, picture.from + 1)];
+  constructor(container: HTMLElement, picture: Picture) {
+    this.#container = container;
+    this.#fullRange = [picture.from, Math.max(picture.to, picture.from + 1)];
     this.#caption = document.createElement('output');
     this.#caption.className = 'caption';
-    place.append(legendOf(picture));
-    const common = {
-      place,
-      all: this.#all,
-      margin: marginFor(picture, place),
-      moved: (from: number, to: number) => this.#move(from, to),
+    container.append(legendOf(picture));
+    const context = {
+      place: container,
+      all: this.#fullRange,
+      margin: marginFor(picture, container),
+      moved: (from: number, to: number) => this.#setRange(from, to),
     };
-    this.#lanes = new Lanes(common, picture, (words) => {
+    this.#lanes = new Lanes(context, picture, (words) => {
       this.#caption.textContent = words;
     });
-    place.append(this.#caption, this.#tools());
+    container.append(this.#caption, this.#tools());
     this.#charts = [
       this.#lanes.chart,
       ...(picture.waits.length > 0
-        ? [waitsChart(common, picture), grantsChart(common, picture)]
+        ? [waitsChart(context, picture), grantsChart(context, picture)]
         : []),
     ];
-    place.tabIndex = 0;
-    place.setAttribute(
+    container.tabIndex = 0;
+    container.setAttribute(
       'aria-label',
       `Timeline of ${picture.lanes.length} lanes. The text beside it says what happened.`,
     );
-    place.addEventListener('keydown', (event) => this.#pressed(event));
-    new ResizeObserver(() => this.#resize()).observe(place);
+    container.addEventListener('keydown', (event) => this.#onKeyDown(event));
+    new ResizeObserver(() => this.#resize()).observe(container);
     matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.#redraw());
   }
 
   /** Zooms in on a time span, with a margin on both sides. */
   show(from: number, to: number): void {
-    const around = Math.max(20, (to - from) / 2);
-    this.#move(from - around, to + around);
-    this.#place.scrollIntoView({ block: 'nearest' });
-    this.#place.focus({ preventScroll: true });
+    const padding = Math.max(20, (to - from) / 2);
+    this.#setRange(from - padding, to + padding);
+    this.#container.scrollIntoView({ block: 'nearest' });
+    this.#container.focus({ preventScroll: true });
   }
 
-  #move(from: number, to: number): void {
-    // Each chart reports its own move, which must not start another.
-    if (this.#moving) return;
-    this.#moving = true;
-    const [first, last] = this.#all;
+  #setRange(from: number, to: number): void {
+    // Setting a chart's scale calls back into this method, which must not recurse.
+    if (this.#isSettingRange) return;
+    this.#isSettingRange = true;
+    const [first, last] = this.#fullRange;
     const min = Math.max(first, from);
     const max = Math.min(last, to);
     if (max > min) {
       for (const chart of this.#charts) chart.setScale('x', { min, max });
       this.#caption.textContent = `${seconds(min)} to ${seconds(max)}`;
     }
-    this.#moving = false;
+    this.#isSettingRange = false;
   }
 
-  #pressed(event: KeyboardEvent): void {
-    if (event.target !== this.#place || event.ctrlKey || event.metaKey || event.altKey) return;
+  #onKeyDown(event: KeyboardEvent): void {
+    if (event.target !== this.#container || event.ctrlKey || event.metaKey || event.altKey) return;
     const { min = 0, max = 0 } = this.#lanes.chart.scales['x'] ?? {};
     const step = (max - min) * STEP;
+    // How far each key moves the left and the right edge. `0` zooms all the way out.
     const moves: Readonly<Record<string, readonly [number, number]>> = {
       ArrowLeft: [-step, -step],
       ArrowRight: [step, step],
@@ -114,10 +117,10 @@ export class RunFigure {
     const [left, right] = moves[event.key] ?? [];
     if (left === undefined || right === undefined) return;
     event.preventDefault();
-    const [first, last] = this.#all;
+    const [first, last] = this.#fullRange;
     // Scrolling stops at an end, and keeps the zoom.
     const scroll = left === right ? Math.min(Math.max(left, first - min), last - max) : undefined;
-    this.#move(min + (scroll ?? left), max + (scroll ?? right));
+    this.#setRange(min + (scroll ?? left), max + (scroll ?? right));
   }
 
   #tools(): HTMLElement {
@@ -126,11 +129,11 @@ export class RunFigure {
     filter.placeholder = 'Filter lanes';
     filter.setAttribute('aria-label', 'Show only lanes with this name or key');
     filter.addEventListener('input', () => this.#lanes.filter(filter.value));
-    return toolLine(KEYS, filter);
+    return toolLine(USAGE_HINT, filter);
   }
 
   #resize(): void {
-    const width = this.#place.clientWidth;
+    const width = this.#container.clientWidth;
     // A hidden run has no width.
     for (const chart of this.#charts) {
       if (width > 0 && width !== chart.width) chart.setSize({ width, height: chart.height });

@@ -1,22 +1,27 @@
 /**
- * A lane for each contender and node, and for the faults: who was inside, who waited, who had the
- * key.
+ * Browser code of the HTML report: draws the timeline of a run on a canvas. Each row (lane) is a
+ * process that competes for the lock, a server, or the faults. Its bars show when the process
+ * waited or held the lock, whose key the server stored, or how long a fault lasted. uPlot provides
+ * only the axes, zooming and the cursor.
  */
 import type uPlot from 'uplot';
 import type { Bar, Picture, PictureLane } from '../picture.ts';
 import { axis, CHARACTER, type ChartContext, LABEL_GAP, makeChart } from './chart.ts';
 import { colorOf, colorOfBar, MEANING } from './colors.ts';
 
-const LANE = 24;
-/** Time below, and a little above. */
-const AROUND = 38;
+const LANE_HEIGHT = 24;
+/** Pixels for the time axis below the lanes, and a little padding above them. */
+const AXIS_HEIGHT = 38;
 /** Bars are at least one pixel wide. Of several bars of a kind within one pixel, one is drawn. */
-const THIN = 1;
+const MIN_BAR_WIDTH = 1;
 /** These kinds are drawn first, below the others. */
-const LOW = ['gate', 'waiting', 'key', 'span'];
+const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
 
 /** A label that would be cut to fewer characters is left out. */
 const SHORTEST_LABEL = 8;
+
+/** These kinds are pauses, which are drawn as a thin line through the middle of a holder's bar. */
+const PAUSE_KINDS = ['kept', 'stopped', 'blocked'];
 
 const MEANINGS = new Map<string, string>(MEANING);
 
@@ -25,17 +30,24 @@ export const seconds = (at: number): string => `${(at / 1_000).toFixed(3)} s`;
 const span = (from: number, to: number): string =>
   `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
 
-/** Similar names differ at the end, such as those of pods. */
+/**
+ * Cuts off the beginning, because similar names, such as those of Kubernetes pods, differ at the
+ * end.
+ */
 const shortened = (name: string, room: number): string =>
   name.length > room ? `…${name.slice(1 - Math.floor(room))}` : name;
 
+/** The caption for the bar under the pointer. */
 const barInWords = (lane: PictureLane, [kind, from, to, label]: Bar): string => {
-  const of = lane.key === undefined ? '' : ` (${lane.key})`;
+  const keySuffix = lane.key === undefined ? '' : ` (${lane.key})`;
   if (kind === 'key') {
-    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${of}`;
+    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${keySuffix}`;
   }
   if (label !== undefined) return `${label}, from ${span(from, to)}`;
-  return `${lane.name} ${MEANINGS.get(kind) ?? (kind === 'gate' ? 'is held back by the test' : 'is busy, and its event loop blocked')} from ${span(from, to)}${of}`;
+  const meaning =
+    MEANINGS.get(kind) ??
+    (kind === 'gate' ? 'is held back by the test' : 'is busy, and its event loop blocked');
+  return `${lane.name} ${meaning} from ${span(from, to)}${keySuffix}`;
 };
 
 export class Lanes {
@@ -43,11 +55,11 @@ export class Lanes {
   readonly #picture: Picture;
   #lanes: readonly PictureLane[];
 
-  constructor(common: ChartContext, picture: Picture, showCaption: (words: string) => void) {
+  constructor(context: ChartContext, picture: Picture, showCaption: (words: string) => void) {
     this.#picture = picture;
     this.#lanes = picture.lanes;
     this.chart = makeChart(
-      common,
+      context,
       {
         height: this.#height(),
         scales: { lane: { range: () => [0, Math.max(1, this.#lanes.length)], dir: -1 } },
@@ -55,25 +67,25 @@ export class Lanes {
         axes: [
           axis({
             scale: 'lane',
-            size: common.margin,
+            size: context.margin,
             grid: { show: false },
             splits: () => this.#lanes.map((_, index) => index + 0.5),
             values: () =>
               this.#lanes.map(({ name }) =>
-                shortened(name, (common.margin - LABEL_GAP) / CHARACTER),
+                shortened(name, (context.margin - LABEL_GAP) / CHARACTER),
               ),
           }),
         ],
         hooks: {
           draw: [(chart) => this.#draw(chart)],
-          setCursor: [(chart) => showCaption(this.#under(chart))],
+          setCursor: [(chart) => showCaption(this.#describePointed(chart))],
         },
       },
-      [[...common.all], [0, 1]],
+      [[...context.all], [0, 1]],
     );
   }
 
-  /** Only lanes whose name or key has this in it, and the faults. */
+  /** Shows only the lanes whose name or key contains this text, and the faults. */
   filter(wanted: string): void {
     const { lanes } = this.#picture;
     const shown = lanes.filter(
@@ -85,7 +97,7 @@ export class Lanes {
   }
 
   #height(): number {
-    return Math.max(1, this.#lanes.length) * LANE + AROUND;
+    return Math.max(1, this.#lanes.length) * LANE_HEIGHT + AXIS_HEIGHT;
   }
 
   #draw(chart: uPlot): void {
@@ -100,32 +112,50 @@ export class Lanes {
   }
 
   #drawLane(chart: uPlot, { bars }: PictureLane, index: number): void {
+    const top = chart.valToPos(index + 0.15, 'lane', true);
+    const bottom = chart.valToPos(index + 0.85, 'lane', true);
+    this.#drawLayer(chart, bars, { top, bottom, isBackground: true });
+    this.#drawLayer(chart, bars, { top, bottom, isBackground: false });
+  }
+
+  /** Draws the visible bars of one layer of a lane, between these pixel rows. */
+  #drawLayer(
+    chart: uPlot,
+    bars: readonly Bar[],
+    { top, bottom, isBackground }: { top: number; bottom: number; isBackground: boolean },
+  ): void {
     const { ctx } = chart;
-    const [top, bottom] = [index + 0.15, index + 0.85].map((place) =>
-      chart.valToPos(place, 'lane', true),
-    ) as [number, number];
-    const { min = 0, max = 0 } = chart.scales['x'] ?? {};
-    for (const low of [true, false]) {
-      /** By kind: the pixel up to which it is drawn. */
-      const drawn = new Map<string, number>();
-      for (const [kind, from, to, label] of bars) {
-        if (LOW.includes(kind) !== low || to < (min ?? 0) || from > (max ?? 0)) continue;
-        const left = chart.valToPos(from, 'x', true);
-        const right = Math.max(chart.valToPos(to, 'x', true), left + THIN);
-        if (right <= (drawn.get(kind) ?? Number.NEGATIVE_INFINITY)) continue;
-        drawn.set(kind, Math.ceil(right));
-        ctx.fillStyle = colorOfBar(kind);
-        // A pause is drawn inside the bar of a hold: a thin line in the middle.
-        const thin = kind === 'kept' || kind === 'stopped' || kind === 'blocked';
-        const inset = thin ? (bottom - top) * 0.38 : 0;
-        ctx.fillRect(left, top + inset, Math.max(THIN, right - left), bottom - top - 2 * inset);
-        if (label) this.#write(chart, label, left, right, (top + bottom) / 2, kind);
+    const scale = chart.scales['x'];
+    const visibleFrom = scale?.min ?? 0;
+    const visibleTo = scale?.max ?? 0;
+    /** For each kind of bar, the pixel up to which it has been drawn. */
+    const drawnUpTo = new Map<string, number>();
+    for (const [kind, from, to, label] of bars) {
+      if (
+        BACKGROUND_KINDS.includes(kind) !== isBackground ||
+        to < visibleFrom ||
+        from > visibleTo
+      ) {
+        continue;
       }
+      const left = chart.valToPos(from, 'x', true);
+      const right = Math.max(chart.valToPos(to, 'x', true), left + MIN_BAR_WIDTH);
+      if (right <= (drawnUpTo.get(kind) ?? Number.NEGATIVE_INFINITY)) continue;
+      drawnUpTo.set(kind, Math.ceil(right));
+      ctx.fillStyle = colorOfBar(kind);
+      const inset = PAUSE_KINDS.includes(kind) ? (bottom - top) * 0.38 : 0;
+      ctx.fillRect(
+        left,
+        top + inset,
+        Math.max(MIN_BAR_WIDTH, right - left),
+        bottom - top - 2 * inset,
+      );
+      if (label) this.#drawLabel(chart, label, left, right, (top + bottom) / 2, kind);
     }
   }
 
-  /** Beside a moment; into a stretch, as far as there is room. */
-  #write(
+  /** Writes the label beside a bar that is only a line, and into a wider bar as far as it fits. */
+  #drawLabel(
     { ctx, bbox }: uPlot,
     fullLabel: string,
     left: number,
@@ -147,7 +177,7 @@ export class Lanes {
     ctx.fillText(label, fits ? left + 4 : left - 4, middle);
   }
 
-  /** Across the lanes of their key. */
+  /** Shades each time in which two processes held the lock, across all lanes of that lock's key. */
   #drawOverlaps(chart: uPlot): void {
     const { ctx } = chart;
     ctx.strokeStyle = colorOf('overlap');
@@ -162,22 +192,23 @@ export class Lanes {
       const top = chart.valToPos(first, 'lane', true);
       const bottom = chart.valToPos(last + 1, 'lane', true);
       ctx.globalAlpha = certain ? 0.22 : 0.08;
-      ctx.fillRect(left, top, Math.max(THIN, right - left), bottom - top);
+      ctx.fillRect(left, top, Math.max(MIN_BAR_WIDTH, right - left), bottom - top);
       ctx.globalAlpha = 1;
-      if (certain) ctx.strokeRect(left, top, Math.max(THIN, right - left), bottom - top);
+      if (certain) ctx.strokeRect(left, top, Math.max(MIN_BAR_WIDTH, right - left), bottom - top);
     }
   }
 
   /** Describes the bar under the pointer. */
-  #under(chart: uPlot): string {
+  #describePointed(chart: uPlot): string {
     const { left = -1, top = -1 } = chart.cursor;
     if (left < 0 || top < 0) return '';
     const at = chart.posToVal(left, 'x');
     const lane = this.#lanes[Math.floor(chart.posToVal(top, 'lane'))];
-    const near = chart.posToVal(left + 3, 'x') - at;
+    const tolerance = chart.posToVal(left + 3, 'x') - at;
     // The bar that was drawn last is on top.
-    const bars = lane?.bars.filter(([, from, to]) => from - near <= at && at <= to + near) ?? [];
-    const bar = bars.findLast(([kind]) => !LOW.includes(kind)) ?? bars.at(-1);
+    const bars =
+      lane?.bars.filter(([, from, to]) => from - tolerance <= at && at <= to + tolerance) ?? [];
+    const bar = bars.findLast(([kind]) => !BACKGROUND_KINDS.includes(kind)) ?? bars.at(-1);
     return lane && bar ? barInWords(lane, bar) : seconds(at);
   }
 }

@@ -1,14 +1,18 @@
-/** How long the lock was waited for, and how often it was granted, with the faults behind. */
+/**
+ * Browser code of the HTML report: two small charts below a run's timeline. One shows how long each
+ * successful acquire (a grant) waited, and the other the grants per second. The times of faults are
+ * shaded behind both.
+ */
 import type uPlot from 'uplot';
 import type { Picture } from '../picture.ts';
 import { axis, type ChartContext, makeChart } from './chart.ts';
 import { colorOf } from './colors.ts';
 
 const HEIGHT = 112;
-/** The run is divided into this many columns, and grants are counted in each. */
-const COLUMNS = 80;
+/** The run is divided into this many time buckets, and grants are counted in each. */
+const BUCKETS = 80;
 
-/** Behind the data. */
+/** Shades the times of faults behind the data. The lanes without a key are those of the faults. */
 const drawFaults =
   ({ lanes }: Picture) =>
   (chart: uPlot): void => {
@@ -39,58 +43,58 @@ const rateOptions = (
   hooks: { drawClear: [drawFaults(picture)] },
 });
 
-const headline = ({ place }: ChartContext, words: string): void => {
+const addTitle = ({ place }: ChartContext, words: string): void => {
   const line = document.createElement('div');
   line.className = 'chart-title';
   line.textContent = words;
   place.append(line);
 };
 
-/** A point for each grant. */
-export const waitsChart = (common: ChartContext, picture: Picture): uPlot => {
-  headline(common, 'Wait for each grant, in milliseconds');
-  const [from, to] = common.all;
+/** A scatter chart with a point for each grant. */
+export const waitsChart = (context: ChartContext, picture: Picture): uPlot => {
+  addTitle(context, 'Wait for each grant, in milliseconds');
+  const [from, to] = context.all;
   const points = {
     show: true,
     size: 5,
     fill: () => colorOf('holding'),
     stroke: () => colorOf('holding'),
   };
-  return makeChart(common, rateOptions(common, picture, { paths: () => null, points }), [
+  return makeChart(context, rateOptions(context, picture, { paths: () => null, points }), [
     [from, ...picture.waits.map(([at]) => at), to],
     [null, ...picture.waits.map(([, waited]) => waited), null],
   ]);
 };
 
-export const grantsChart = (common: ChartContext, picture: Picture): uPlot => {
-  headline(common, 'Grants per second');
-  const [from, to] = common.all;
-  const width = (to - from) / COLUMNS;
-  const counts = Array.from({ length: COLUMNS }, () => 0);
+export const grantsChart = (context: ChartContext, picture: Picture): uPlot => {
+  addTitle(context, 'Grants per second');
+  const [from, to] = context.all;
+  const bucketWidth = (to - from) / BUCKETS;
+  const counts = Array.from({ length: BUCKETS }, () => 0);
   for (const [at] of picture.waits) {
-    const column = Math.min(COLUMNS - 1, Math.max(0, Math.floor((at - from) / width)));
-    counts[column] = (counts[column] ?? 0) + 1;
+    const bucket = Math.min(BUCKETS - 1, Math.max(0, Math.floor((at - from) / bucketWidth)));
+    counts[bucket] = (counts[bucket] ?? 0) + 1;
   }
-  const rates = counts.map((count) => (count / width) * 1_000);
+  const rates = counts.map((count) => (count / bucketWidth) * 1_000);
   const steps = {
     stroke: () => colorOf('holding'),
     fill: () => `color-mix(in srgb, ${colorOf('holding')} 30%, transparent)`,
     width: 1,
   };
-  // A step chart: each column keeps its height up to the next one.
+  // A step chart: each bucket keeps its height up to the next one.
   const data: uPlot.AlignedData = [
     [
       ...counts.flatMap((_, index) => [
-        from + index * width,
-        from + (index + 1) * width - width / 1_000,
+        from + index * bucketWidth,
+        from + (index + 1) * bucketWidth - bucketWidth / 1_000,
       ]),
       to,
     ],
     [...rates.flatMap((rate) => [rate, rate]), rates.at(-1) ?? 0],
   ];
   return makeChart(
-    common,
-    rateOptions(common, picture, { ...steps, points: { show: false } }),
+    context,
+    rateOptions(context, picture, { ...steps, points: { show: false } }),
     data,
   );
 };

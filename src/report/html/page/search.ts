@@ -1,6 +1,6 @@
 /**
- * A search field above a list of runs. It hides the runs whose row lacks a typed word, and the
- * groups that are then empty.
+ * Browser code of the HTML report: adds a search field above the list of runs. It hides every run
+ * whose row lacks one of the typed words, and the groups that are then empty.
  */
 
 const hideUnless = (selector: string, isShown: (element: HTMLElement) => boolean): void => {
@@ -16,7 +16,7 @@ export const addSearch = (): void => {
     placeholder: 'Find a run',
     ariaLabel: 'Find a run',
   });
-  const nothing = Object.assign(document.createElement('p'), {
+  const noMatchNote = Object.assign(document.createElement('p'), {
     className: 'about',
     textContent: 'No run matches.',
     hidden: true,
@@ -33,8 +33,8 @@ export const addSearch = (): void => {
       (parent) => parent.querySelector('.run:not([hidden])') !== null,
     );
     hideUnless('#questions', () => field.value.trim() === '');
-    nothing.hidden = document.querySelector(':is(.group, #skipped):not([hidden])') !== null;
+    noMatchNote.hidden = document.querySelector(':is(.group, #skipped):not([hidden])') !== null;
   });
   document.querySelector('.top')?.append(field);
-  document.querySelector('main')?.append(nothing);
+  document.querySelector('main')?.append(noMatchNote);
 };

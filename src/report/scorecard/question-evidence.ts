@@ -1,0 +1,153 @@
+/**
+ * Decides whether the runs of a lock are enough evidence that it survives a situation. The report
+ * calls each situation a question, such as "what if the holder is paused?", and several scenarios
+ * (named plans of faults) may ask the same one.
+ *
+ * Passing one of them is not always enough. A mild scenario has only a weak form of the fault, such
+ * as a cut that is shorter than the lease, so its pass proves nothing. A deciding scenario must
+ * have passed, because no other built-in one can stand in for it.
+ */
+
+import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
+import type { Asked, QuestionId } from '../../model/question.ts';
+import { luckOf, openFindingOf, sawOverlap } from '../outcome/open-finding.ts';
+import type { SkippedRun } from '../report.ts';
+import { BUILT_IN_QUESTIONS, builtInQuestionsOn } from './built-in-questions.ts';
+import type { ScoredRun } from './scored-run.ts';
+
+/** The scenarios of one question. */
+export interface QuestionRuns {
+  readonly runs: readonly ScoredRun[];
+  readonly skipped: readonly SkippedRun[];
+  /** Built-in scenarios that ask it on these servers, and were neither run nor skipped. */
+  readonly notRun: readonly string[];
+}
+
+/** The runs and skips of one lock, looked up by question. */
+export interface EvidenceIndex {
+  /** With `undefined`, returns the scenarios that ask no question. */
+  evidenceOf(id: QuestionId | undefined): QuestionRuns;
+  /** The question that a skipped scenario would have asked. */
+  askedInSkip(skip: SkippedRun): Asked | undefined;
+  /** Whether this is a deciding scenario that exists for the lock's servers. */
+  decides(scenario: string): boolean;
+}
+
+/**
+ * The other scenarios of their questions have a milder fault, or servers that are configured to
+ * bear it.
+ */
+const DECIDING_SCENARIOS: readonly string[] = [
+  'kill-holder',
+  'pause-holder',
+  'cut-off-holder',
+  'crash-restart',
+  'failover',
+  'clock-jump',
+  'clock-skew',
+  'deploy',
+];
+
+/** The question that a run asked. Results of earlier releases do not store it. */
+const askedIn = ({ result: { asked, scenario, topology } }: ScoredRun): Asked | undefined =>
+  asked ?? builtInQuestionsOn([topology]).find((row) => row.scenario === scenario);
+
+/**
+ * Whether two holders overlapped before the scenario's fault came. That can happen in an
+ * application (a run with a `witness`), which starts to work by itself. It is a bug, but says
+ * nothing about the fault. `long-work` is exempt, because it has no fault.
+ */
+export const failedBeforeFault = (run: ScoredRun): boolean =>
+  run.failureClass === 'bug' &&
+  run.result.witness !== undefined &&
+  askedIn(run)?.question !== 'long-work' &&
+  run.mistakes.every(({ breach }) => !breach) &&
+  decisiveOverlap(run.result.checks)?.withoutFault === true;
+
+/** Whether the run passed with a real verdict, and not merely by luck. */
+export const hasPassed = ({ failureClass, status, result }: ScoredRun): boolean =>
+  failureClass === undefined &&
+  status === 'passed' &&
+  !luckOf(result) &&
+  result.verdict !== 'inconclusive' &&
+  result.verdict !== 'unknown';
+
+/** Whether the run neither failed nor passed. */
+export const isUnproved = (run: ScoredRun): boolean =>
+  run.failureClass === undefined && !hasPassed(run);
+
+/**
+ * Whether the run proved nothing, but saw something that a pass of another scenario must not hide.
+ */
+export const isSuspect = (run: ScoredRun): boolean =>
+  isUnproved(run) &&
+  (run.result.verdict === 'unavailable' ||
+    (run.result.verdict === 'inconclusive' && openFindingOf(run.result) !== undefined));
+
+/** A lock that nobody could acquire has not survived, even if no lock could do better. */
+export const provesSurvival = (run: ScoredRun): boolean =>
+  hasPassed(run) && run.result.verdict !== 'unavailable' && !askedIn(run)?.mild;
+
+/** Whether the run's scenario must pass before its question counts as survived. */
+export const mustPass = (run: ScoredRun, { decides }: EvidenceIndex): boolean =>
+  !askedIn(run)?.mild || decides(run.result.scenario);
+
+const isBuiltIn = ({ result }: ScoredRun): boolean =>
+  BUILT_IN_QUESTIONS.some(({ scenario }) => scenario === result.scenario);
+
+export const indexEvidence = (
+  runs: readonly ScoredRun[],
+  skipped: readonly SkippedRun[],
+): EvidenceIndex => {
+  // A user's lock also runs on a single server of its kind, where a scenario needs that.
+  const topologies = [...new Set(runs.map(({ result }) => result.topology))];
+  const builtIn = builtInQuestionsOn([
+    ...topologies,
+    ...topologies.map((topology) => `${topology}-single`),
+  ]);
+  const runOrSkipped = new Set(
+    [...runs.map(({ result }) => result), ...skipped].map(({ scenario }) => scenario),
+  );
+  const askedInSkip = ({ scenario, asked }: SkippedRun): Asked | undefined =>
+    builtIn.find((row) => row.scenario === scenario) ??
+    asked ??
+    BUILT_IN_QUESTIONS.find((row) => row.scenario === scenario);
+  const missing = builtIn.filter(
+    ({ scenario, mild }) =>
+      (!mild || DECIDING_SCENARIOS.includes(scenario)) && !runOrSkipped.has(scenario),
+  );
+  return {
+    askedInSkip,
+    decides: (name) =>
+      DECIDING_SCENARIOS.includes(name) && builtIn.some(({ scenario }) => scenario === name),
+    evidenceOf: (id) => ({
+      runs: runs.filter((run) => askedIn(run)?.question === id),
+      skipped: skipped.filter((run) => askedInSkip(run)?.question === id),
+      notRun: [
+        ...new Set(
+          missing.filter(({ question }) => question === id).map(({ scenario }) => scenario),
+        ),
+      ],
+    }),
+  };
+};
+
+/** For a question without a failed run: whether its passes show that the lock survives. */
+export const survives = (
+  { runs, skipped, notRun }: QuestionRuns,
+  index: EvidenceIndex,
+): boolean => {
+  const proofs = runs.filter(provesSurvival);
+  const passedScenarios = runs.filter(hasPassed).map(({ result }) => result.scenario);
+  const leavesDoubt = (run: ScoredRun): boolean => {
+    if (isSuspect(run)) return true;
+    if (!mustPass(run, index)) return false;
+    return (
+      !passedScenarios.includes(run.result.scenario) || (isUnproved(run) && sawOverlap(run.result))
+    );
+  };
+  const absentScenarios = [...skipped.map(({ scenario }) => scenario), ...notRun];
+  // A scenario of the user's own may stand in for a deciding one.
+  const lacksDeciding = absentScenarios.some(index.decides) && proofs.every(isBuiltIn);
+  return proofs.length > 0 && !runs.some(leavesDoubt) && !lacksDeciding;
+};

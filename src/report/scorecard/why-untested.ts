@@ -1,0 +1,124 @@
+import type { QuestionId } from '../../model/question.ts';
+import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import { serversInWords } from '../outcome/limits.ts';
+import { luckOf } from '../outcome/open-finding.ts';
+import type { SkippedRun } from '../report.ts';
+import { shortLockName } from '../text/lock-name.ts';
+import {
+  type AnswerPart,
+  type Explanation,
+  joined,
+  namesOf,
+  saying,
+  titled,
+} from './answer-parts.ts';
+import { builtInQuestionsOn } from './built-in-questions.ts';
+import {
+  type EvidenceIndex,
+  hasPassed,
+  isSuspect,
+  isUnproved,
+  mustPass,
+  provesSurvival,
+  type QuestionRuns,
+} from './question-evidence.ts';
+import type { ScoredRun } from './scored-run.ts';
+
+/** The scenarios that gave no answer, in up to three titled lists. */
+export const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): AnswerPart[][] => [
+  titled('No proof', runs.filter(isUnproved)),
+  titled('Skipped', skipped),
+  titled('Not run', notRun),
+];
+
+/**
+ * For a question that no built-in scenario asks on these servers: says on which servers one does.
+ */
+const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): Explanation => {
+  const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
+  const askedOn = (kind: string) =>
+    builtInQuestionsOn([kind]).find(({ question, mild }) => question === id && !mild);
+  const suitable = TOPOLOGY_KINDS.find(
+    (kind) => askedOn(kind) && used.some((usedKind) => isSameKindOfServer(kind, usedKind)),
+  );
+  // With `--on etcd` the selected scenarios may all have run on one etcd, so the option alone may
+  // not be what is missing.
+  if (suitable && used.some((usedKind) => usedKind === `${suitable}-single`)) {
+    return {
+      effect: `needs --on ${suitable}`,
+      parts: [`needs the scenario ${askedOn(suitable)?.scenario} with --on ${suitable}`],
+    };
+  }
+  if (suitable) return saying(`needs --on ${suitable}`);
+  if (id === 'clock-jump') return saying("no server's clock jumped");
+  return saying(
+    `no built-in scenario asks this on ${serversInWords(runs.map(({ result }) => result))}, but a scenario file of yours can`,
+  );
+};
+
+const skipInWords = ({ scenario, lock, reason, hint }: SkippedRun): string => {
+  const prefix = reason.includes(scenario) ? '' : `${scenario}: `;
+  const sentences = [reason, hint ?? []].flat().map((text) => text.replace(/\.$/, ''));
+  return `${prefix}${sentences.join('. ')}`.replaceAll(lock, () => shortLockName(lock));
+};
+
+const skipInShort = ({ lock, reason, inShort = reason }: SkippedRun): string =>
+  inShort.replaceAll(lock, () => shortLockName(lock));
+
+const explainUnproved = (unproved: readonly ScoredRun[]): Explanation => {
+  const [first] = unproved;
+  const luck = first && unproved.length === 1 ? luckOf(first.result) : undefined;
+  return {
+    effect: luck ?? 'a run proved nothing',
+    parts: [...namesOf(unproved), luck ? ` passed, but ${luck}` : ' proved nothing'],
+  };
+};
+
+const explainNotRun = (name: string, isIncomplete: boolean): Explanation =>
+  isIncomplete
+    ? { effect: 'the test ended early', parts: [{ name }, ' was not run'] }
+    : { effect: 'this command left it out', parts: [{ name }, ' was not selected'] };
+
+interface UntestedContext {
+  readonly index: EvidenceIndex;
+  /** All runs of the lock, for every question. */
+  readonly allRuns: readonly ScoredRun[];
+  /** Whether the command ended before it had made all runs. */
+  readonly isIncomplete: boolean;
+}
+
+/** Gives the main reason, and then lists the question's other scenarios. */
+export const whyUntested = (
+  id: QuestionId,
+  evidence: QuestionRuns,
+  { index, allRuns, isIncomplete }: UntestedContext,
+): Explanation => {
+  const unproved = evidence.runs.filter(
+    (run) => isUnproved(run) && (mustPass(run, index) || isSuspect(run)),
+  );
+  // Prefer to name the scenario that would decide the question, and else one whose fault is not
+  // mild.
+  const notRun = evidence.notRun.find(index.decides) ?? evidence.notRun[0];
+  const mainSkip =
+    evidence.skipped.find(({ scenario }) => index.decides(scenario)) ??
+    evidence.skipped.find((run) => !index.askedInSkip(run)?.mild);
+  let reason: Explanation;
+  let otherSkips = evidence.skipped;
+  if (unproved.length > 0) {
+    reason = explainUnproved(unproved);
+  } else if (notRun !== undefined) {
+    reason = explainNotRun(notRun, isIncomplete);
+  } else if (mainSkip) {
+    reason = { effect: skipInShort(mainSkip), parts: [skipInWords(mainSkip)] };
+    otherSkips = otherSkips.filter((skip) => skip !== mainSkip);
+  } else {
+    reason = otherServersFor(id, allRuns);
+  }
+  const otherRuns = evidence.runs.filter((run) => !unproved.includes(run));
+  const passed = titled(
+    otherRuns.some(provesSurvival) ? 'Passed' : 'Passed, but too mild to tell',
+    otherRuns.filter(hasPassed),
+  );
+  const gaps = gapsIn({ runs: otherRuns, skipped: otherSkips, notRun: [] });
+  return { effect: reason.effect, parts: joined([reason.parts, passed, ...gaps], '. ') };
+};
