@@ -1,39 +1,59 @@
 /**
- * What the command `test` knows beside its runs. Its exit code follows from both, so `merge` and
- * `report` come to the same answer.
+ * What the command `test` knows beside the results of its runs: the user's rules, and how much of
+ * the planned work has an answer. These facts are stored in the JSON report. The exit code follows
+ * from them and the runs alone, so `merge` and `report` come to the same answer later.
+ *
+ * A trial is one fault at one request. The sweep makes the trials of the lock. Those of the data
+ * check the user's invariants, the conditions that the data must always meet.
  */
 
 /**
- * `testFactsSchema` describes each field. The type is not derived from it, since the package's
+ * `testFactsSchema` must have the same fields. The type is not derived from it, since the package's
  * declarations must not import zod.
  */
 export interface TestFacts {
+  /** The questions of `--require`, such as `holder-paused`, which the lock must survive. */
   readonly required: readonly string[];
+  /** The bugs of `--ignore`, which do not fail the test. */
   readonly ignored: readonly string[];
+  /** The scenarios that a correct lock of this kind fails only in some runs. */
   readonly occasional: readonly string[];
+  /** The scenarios that have no result, since the test ended early. */
   readonly unfinished: readonly string[];
   readonly isOutOfTime: boolean;
+  /** The scenario that showed a bug without a fault, which ended the test. */
   readonly endedBy?: string;
+  /** Present if the command has an invariant. */
   readonly data?: DataFacts;
   readonly sweep: {
     readonly requests: number;
+    /** Further requests of the lock, which got no faults. */
     readonly leftOut?: number;
     readonly trials: number;
+    /** How many of the planned trials have an answer. */
     readonly tried: number;
+    /** Why the sweep did not begin, or why its last trial without an answer has none. */
     readonly doubt?: string;
+    /** Why the sweep does not apply to this lock. */
     readonly skipped?: string;
   };
 }
 
 export interface DataFaultFacts {
   readonly trials: number;
+  /** The trials after which every invariant held. */
   readonly held: number;
+  /** A trial has broken an invariant, also on fresh servers. */
   readonly isBroken?: true;
   /**
    * The number of trials without an answer. It is stored only after an ignored bug, where it does
    * not follow from the other fields. Read it through `trialsLeftIn`.
    */
   readonly left?: number;
+  /**
+   * Why this fault was not tried. `trials` is then 0, unless the test itself is to blame, in which
+   * case they count as left.
+   */
   readonly skipped?: string;
 }
 
@@ -42,12 +62,21 @@ export const trialsLeftIn = ({ trials, held, isBroken, left }: DataFaultFacts): 
   left ?? (isBroken ? 0 : trials - held);
 
 export interface DataFacts {
+  /** The requests of one call. It is 0 if the invariants were only checked after each scenario. */
   readonly requests: number;
+  /** By the name of the fault, such as `race` or `pause`. */
   readonly faults: Readonly<Record<string, DataFaultFacts>>;
+  /** Why trials have no answer. */
   readonly doubt?: string;
+  /**
+   * The milliseconds for which no other instance took over the work that a killed one had claimed.
+   */
   readonly claimKeptFor?: number;
+  /** Why the lock itself was not tested. */
   readonly withoutLock?: string;
+  /** Why the test could not follow the lock. */
   readonly lockError?: string;
+  /** The options that `run --replay` needs to repeat a finding. */
   readonly replayOptions?: readonly string[];
 }
 
@@ -57,7 +86,10 @@ export const ALL_SCENARIOS = 'the scenarios';
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
   facts?.isOutOfTime === true || facts?.endedBy !== undefined;
 
-/** A find of the sweep is a run whose scenario has this prefix, and then the name of its trial. */
+/**
+ * A finding of the sweep is a run whose scenario is named with this prefix and the name of its
+ * trial.
+ */
 export const SWEEP_PREFIX = 'sweep/';
-/** The same for the runs of the data. */
+/** The same for a finding in the data. */
 export const DATA_PREFIX = 'data/';

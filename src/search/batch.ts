@@ -1,6 +1,10 @@
 /**
- * The trials of one run. Its story lists the compatible trials, and the run skips a trial if
- * another run has taken it.
+ * A batch is the set of trials that one run plays, one after the other, on the same servers and
+ * processes. A trial is one experiment, such as one fault at one request.
+ *
+ * The steps of a run are fixed when it starts, but several runs work on the same queue. So each run
+ * lists every trial that it could play, and claims a trial only when it reaches that step. For
+ * example, two runs both list t2. The first to get there claims it, and the other skips it.
  */
 
 import type { Millis } from '../model/time.ts';
@@ -10,18 +14,23 @@ interface BatchOptions<Trial> {
   /** The trials that no run has taken. All batches share this set. */
   readonly waiting: Set<Trial>;
   readonly timeOf: (trial: Trial) => Millis;
-  /** It takes no further trial once its trials last this long. */
+  /** The batch takes no further trial once the estimated times of its trials add up to this. */
   readonly longest: Millis;
   readonly onClose: () => void;
 }
 
 export class Batch<Trial extends PlannedTrial = PlannedTrial> {
+  /** The trials that the run lists as its steps, in order. */
   readonly planned: readonly Trial[];
-  /** The first trial is taken at once, so a run that fails to start counts against it. */
+  /**
+   * The trials that it has claimed. The first is taken at once, so that a run which fails to start
+   * uses up a try of that trial.
+   */
   readonly taken: Trial[] = [];
   readonly #options: BatchOptions<Trial>;
+  /** The planned trials that the run has not passed yet. */
   #ahead: readonly Trial[];
-  #length: Millis = 0;
+  #estimatedTime: Millis = 0;
 
   constructor(planned: readonly [Trial, ...Trial[]], options: BatchOptions<Trial>) {
     this.planned = planned;
@@ -35,8 +44,9 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
   }
 
   /**
-   * Call it when the story reaches a step.
-   * @returns whether to run the step. The warm-up always runs.
+   * Call it when the run reaches a step.
+   * @returns whether to play the step. A step that is no trial, such as the warm-up, is always
+   *   played.
    */
   claim(step: string): boolean {
     const trial = this.planned.find(({ name }) => name === step);
@@ -44,7 +54,7 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
     return !trial || this.taken.includes(trial);
   }
 
-  /** It takes no further trial. */
+  /** Makes the batch take no further trial, so that its run ends after the current one. */
   close(): void {
     this.#ahead = [];
     this.#options.onClose();
@@ -54,8 +64,8 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
     const { waiting, timeOf, longest } = this.#options;
     waiting.delete(trial);
     this.taken.push(trial);
-    this.#length += timeOf(trial);
+    this.#estimatedTime += timeOf(trial);
     this.#ahead = this.#ahead.slice(this.#ahead.indexOf(trial) + 1);
-    if (this.#length >= longest) this.close();
+    if (this.#estimatedTime >= longest) this.close();
   }
 }

@@ -1,4 +1,9 @@
-/** Repeats a failure to confirm it, and keeps the score of each story that is tried for it. */
+/**
+ * Runs a story again to see whether a failure repeats, and counts how often it does. A story is the
+ * list of steps that a run plays. The sweeps use this to confirm a suspected bug, and `hunt` also
+ * to compare smaller versions of a failing story.
+ */
+
 import type { Story } from '../model/scenario.ts';
 import type { RunResult } from '../model/verdict.ts';
 import type { StoryRunner } from './story-runner.ts';
@@ -15,6 +20,7 @@ export interface Score {
 
 interface RepeatsOptions {
   readonly runner: Pick<StoryRunner, 'discard'>;
+  /** How many repeats may run at once. */
   readonly jobs: number;
   readonly signal: AbortSignal;
   /** Resolves to undefined if the run was cut short. */
@@ -28,7 +34,9 @@ export class Repeats {
   readonly #options: RepeatsOptions;
   readonly #scores = new Map<Story, Score>();
 
-  /** `first`: the run that failed. It counts for each of `stories`. */
+  /**
+   * `first` is the run that showed the failure. It counts as one failed run of each of `stories`.
+   */
   constructor(first: RunResult, stories: readonly Story[], options: RepeatsOptions) {
     this.#first = first;
     this.#options = options;
@@ -50,10 +58,15 @@ export class Repeats {
   }
 
   /**
-   * Whether the story fails in at least `least` of `runs` runs. It stops when that is out of reach,
-   * or after `enough` failures.
+   * Runs the story up to `runs` times, and tells whether it failed at least `minFailures` times. It
+   * stops early when that is out of reach, or after `enoughFailures`.
    */
-  async fails(story: Story, runs: number, least = runs, enough = runs): Promise<boolean> {
+  async fails(
+    story: Story,
+    runs: number,
+    minFailures = runs,
+    enoughFailures = runs,
+  ): Promise<boolean> {
     const { runner, jobs, run, shows } = this.#options;
     let left = runs;
     let failed = 0;
@@ -63,22 +76,30 @@ export class Repeats {
       left -= 1;
       const result = await run(story, signal);
       if (!result && signal.aborted) return false;
-      const hit = result && (await shows(result, story)) ? result : undefined;
-      const score = this.scoreOf(story);
-      // A run that was cut short makes a poorer proof than an earlier one.
-      const proof = hit && (hit.failure === undefined || score.count === 0) ? hit : score.result;
-      this.#scores.set(story, {
-        story,
-        result: proof,
-        count: score.count + (hit ? 1 : 0),
-        runs: score.runs + 1,
-      });
-      if (result && !hit) runner.discard(result);
-      if (hit) failed += 1;
-      else passed += 1;
-      if (runs - passed < least || failed >= enough) stop();
+      if (result && (await shows(result, story))) {
+        this.#count(story, result);
+        failed += 1;
+      } else {
+        this.#count(story, undefined);
+        if (result) runner.discard(result);
+        passed += 1;
+      }
+      if (runs - passed < minFailures || failed >= enoughFailures) stop();
       return true;
     });
-    return failed >= least;
+    return failed >= minFailures;
+  }
+
+  /** Adds one run to the story's score. `failedRun` is undefined if the failure did not show. */
+  #count(story: Story, failedRun: RunResult | undefined): void {
+    const { result, count, runs } = this.scoreOf(story);
+    // A run that was cut short makes a poorer proof than an earlier one.
+    const isBetterProof = failedRun && (failedRun.failure === undefined || count === 0);
+    this.#scores.set(story, {
+      story,
+      result: isBetterProof ? failedRun : result,
+      count: count + (failedRun ? 1 : 0),
+      runs: runs + 1,
+    });
   }
 }

@@ -1,7 +1,9 @@
 /**
- * Starts a batch of trials whenever the queue needs one and the machine has room. A batch may give
- * trials back.
+ * The loop that works off a queue of trials. It starts a batch, which is one run with several
+ * trials, whenever the queue needs one and the command's scheduler has a free place. It ends when
+ * the queue is empty and no batch is running, since a running batch may still give trials back.
  */
+
 import { type OnInternalError, reportingTo } from '../model/errors.ts';
 import type { Batch } from './batch.ts';
 import type { PlannedTrial } from './planned-trial.ts';
@@ -14,7 +16,10 @@ interface RunOptions<Trial extends PlannedTrial> {
   readonly admit: Admit;
   readonly signal: AbortSignal;
   readonly onInternalError: OnInternalError;
-  /** Resolves to `overloaded` if the lock did not bear so many runs at once. */
+  /**
+   * Runs one batch. Resolves to `overloaded` if the program under test could not bear so many runs
+   * at once.
+   */
   readonly run: (batch: Batch<Trial>, runsAtOnce: () => number) => Promise<'done' | 'overloaded'>;
 }
 
@@ -25,6 +30,7 @@ export const runBatches = async <Trial extends PlannedTrial>(
 ): Promise<void> => {
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
+  // The most runs at once. It drops after an overloaded run, and slowly grows back after others.
   let limit = Number.POSITIVE_INFINITY;
   const goesOn = (): boolean => !signal.aborted && errors.length === 0;
   const runNext = async (place: Disposable): Promise<void> => {
@@ -34,8 +40,8 @@ export const runBatches = async <Trial extends PlannedTrial>(
     if (!batch) return;
     const outcome = await run(batch, () => running.size).catch(reportingTo(onInternalError));
     batch.close();
-    // Each trial gets a run of its own, so that an internal error costs only the one that causes
-    // it.
+    // There is no outcome after an internal error. Each trial then gets a run of its own, so that
+    // the error costs only the trial that causes it.
     if (!outcome && batch.planned.length > 1) queue.separate(batch.taken);
     limit = outcome === 'overloaded' ? Math.max(1, Math.min(limit, running.size) - 1) : limit + 0.5;
   };

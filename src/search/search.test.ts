@@ -1,20 +1,24 @@
 /** The rules of the search, with a made-up workload whose runs are handmade. */
 
 import { setImmediate } from 'node:timers/promises';
-import { expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { result } from '../report/result.fixture.ts';
 import { Slots } from '../testbed/slots.ts';
-import type { Batch } from './batch.ts';
 import type { PlannedTrial } from './planned-trial.ts';
 import { Search, type SearchRules, type Suspicion } from './search.ts';
+import * as untilFind from './until-find.ts';
 
 // The real function reads the history every few seconds. This one asks for a find at every step.
-vi.mock('./until-find.ts', () => ({
-  claimUntilFind: (batch: Batch, hasFind: () => boolean) => async (step: string) => {
-    if (batch.taken[0]?.name !== step && hasFind()) batch.close();
+beforeEach(() => {
+  vi.spyOn(untilFind, 'claimUntilFind').mockImplementation((batch, hasFind) => async (step) => {
+    if (batch.taken[0]?.name !== step && hasFind(result())) batch.close();
     return batch.claim(step);
-  },
-}));
+  });
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+});
 
 /** A trial that shows `bug` in every run, or else passes. */
 type FakeTrial = PlannedTrial & { readonly bug?: string };

@@ -1,5 +1,7 @@
 /**
- * Runs the stories of a hunt, and removes the folders of all runs that are not kept as evidence.
+ * Runs the stories that a search makes up as it goes. A story is the list of steps of one run, such
+ * as faults or trials. Every run leaves a folder with its history. A search makes hundreds of runs,
+ * so the runner removes those folders unless they are kept as the evidence of a bug.
  */
 
 import { rmSync } from 'node:fs';
@@ -31,8 +33,8 @@ const scenarioOf = (story: Story, topology: TopologyKind, name = 'hunt'): Scenar
 });
 
 /**
- * The plan that `run` would make from a file with this story.
- * @throws UsageError if the story does not fit
+ * The plan that `redlock-chaos run` would make from a scenario file with this story.
+ * @throws UsageError if the story does not fit the workload
  */
 export const planStory = (
   story: Story,
@@ -66,7 +68,7 @@ export interface StoryRun extends Pick<ExecuteOptions, 'isWanted'> {
   readonly onStep?: (step: string) => void;
   /** The result is wanted even if the signal cuts the run short. */
   readonly mayBePartial?: true;
-  /** Other runs, or the answer, wait for this one. */
+  /** Other runs, or the command's answer, wait for this run, so it starts before them. */
   readonly isUrgent?: true;
 }
 
@@ -80,7 +82,7 @@ export class StoryRunner<Tested extends Workload = Workload> implements Disposab
     this.#options = options;
   }
 
-  /** Whether a file with this story would be accepted. */
+  /** Whether a scenario file with this story would be accepted. */
   canRun(story: Story, workload: Workload = this.subject.workload): boolean {
     try {
       planStory(story, { ...this.subject, workload }, '');
@@ -100,7 +102,12 @@ export class StoryRunner<Tested extends Workload = Workload> implements Disposab
       ...this.#options,
       isWanted,
       ...(slot && { slot }),
-      progress: { ...SILENT, doing: (_, step) => void (step !== undefined && onStep?.(step)) },
+      progress: {
+        ...SILENT,
+        doing(_, step) {
+          if (step !== undefined) onStep?.(step);
+        },
+      },
       seed,
       signal,
     });
@@ -110,11 +117,12 @@ export class StoryRunner<Tested extends Workload = Workload> implements Disposab
     return undefined;
   }
 
+  /** Lets the folder of this run outlive the runner. */
   keep({ folder }: RunResult): void {
     this.#folders.delete(folder);
   }
 
-  /** Folders that were kept, or that another command made, stay. */
+  /** Removes the folder of a run, unless it was kept or another command made it. */
   discard({ folder }: Pick<RunResult, 'folder'>): void {
     if (this.#folders.delete(folder)) rmSync(folder, { recursive: true, force: true });
   }

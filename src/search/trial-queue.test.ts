@@ -106,9 +106,10 @@ it('counts the runs that series will bring, and the warm-up of another one', () 
 });
 
 it('starts plain trials and lone ones in turn, and then also gives a long series more runs', () => {
-  const trials = trialsOf(400, (index) =>
-    index < 200 ? {} : index < 390 ? { series: 'long' } : { isAlone: true },
-  );
+  const trials = trialsOf(400, (index) => {
+    if (index < 200) return {};
+    return index < 390 ? { series: 'long' } : { isAlone: true };
+  });
   const firsts = openAll(queueOf(trials)).map(
     ({ taken: [first] }) => first?.series ?? (first?.isAlone ? 'alone' : 'plain'),
   );

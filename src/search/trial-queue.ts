@@ -1,6 +1,10 @@
 /**
- * Deals trials to runs. A run keeps its servers and processes, and takes the next trial whenever it
- * is free. Another starts only if that pays.
+ * Deals trials, which are single experiments, to runs. Starting the servers and processes of a run
+ * takes seconds, so a run keeps them and takes the next trial whenever it is free. The trials of
+ * one run are its batch. The queue asks for another run only if that saves more time than it costs.
+ *
+ * Trials can share a run if they need the same lease, and are either all plain or all of one
+ * series. A series is a sequence that must come first in its run; see planned-trial.ts.
  */
 
 import { availableParallelism } from 'node:os';
@@ -21,10 +25,10 @@ interface QueueOptions<Trial> extends TimeEstimates<Trial> {
   readonly processors?: number;
 }
 
-/** Limits on the size of a story and of its history. */
+/** These two limit the size of a run's story and of its history. */
 const MOST_STEPS = 200;
 const LONGEST_BATCH = 120_000;
-/** How often a trial is run until it has an answer. */
+/** How often a trial is run at most, if it gets no answer. */
 const TRIES = 3;
 /**
  * A run starts its servers and its programs side by side, and so keeps about this many processors
@@ -32,32 +36,35 @@ const TRIES = 3;
  */
 const STARTING_PROCESSORS = 2;
 
-/** So many runs begin with plain trials, in turn with the others. */
+/**
+ * This many of the first runs begin with plain trials. They alternate with runs for the other
+ * trials.
+ */
 const EARLY_RUNS = 5;
 
 /** Waiting trials that can share a run. */
 interface Group<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
-  /** The runs that work on them, now or after a series. */
+  /** How many runs work on them, now or after finishing a series. */
   readonly runs: number;
-  /** How much sooner they would be done with one more. */
+  /** How much sooner they would be done with one more run. */
   readonly gain: Millis;
 }
 
 const isPlain = ({ isAlone, series }: PlannedTrial): boolean => !isAlone && series === undefined;
 
-const canShare = (one: PlannedTrial, other: PlannedTrial): boolean =>
-  !one.isAlone && !other.isAlone && one.ttl === other.ttl && one.series === other.series;
-
+const canShare = (first: PlannedTrial, second: PlannedTrial): boolean =>
+  !first.isAlone && !second.isAlone && first.ttl === second.ttl && first.series === second.series;
 /** A run that has finished a series goes on with plain trials. */
 const canFollow = (first: PlannedTrial, later: PlannedTrial): boolean =>
   first.series !== undefined && !first.isAlone && isPlain(later) && first.ttl === later.ttl;
 
 export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   readonly #options: QueueOptions<Trial>;
-  /** All trials, the most telling first. */
+  /** All trials, beginning with those that are most likely to find a bug. */
   #trials: readonly Trial[];
   readonly #waiting: Set<Trial>;
+  /** How many tries of each trial have ended without an answer. */
   readonly #failures = new Map<Trial, number>();
   readonly #batches: Batch<Trial>[] = [];
   #onClose = (): void => {};
@@ -77,7 +84,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#groupsInNeed().length > 0;
   }
 
-  /** Resolves when a batch takes no more trials. Its run may go on for long, to confirm a find. */
+  /** Resolves when a batch takes no more trials. Its run may go on for long, to confirm a bug. */
   nextClose(): Promise<void> {
     return new Promise((resolve) => {
       this.#onClose = resolve;
@@ -86,7 +93,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
 
   /** The batch of another run, if one is needed. Close it when that run ends. */
   open(): Batch<Trial> | undefined {
-    const groups = this.#groupsInNeed().toSorted((one, other) => other.gain - one.gain);
+    const groups = this.#groupsInNeed().toSorted((first, second) => second.gain - first.gain);
     // Every second start is for trials that have no run. The others go to plain trials, which find
     // most bugs, and later where they gain most.
     const starts = this.#batches.length;
@@ -137,6 +144,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     this.giveBack(alone, []);
   }
 
+  /** Removes waiting trials for good. */
   drop(isNeedless: (trial: Trial) => boolean): void {
     for (const trial of this.#waiting) {
       if (isNeedless(trial)) this.#waiting.delete(trial);
@@ -147,11 +155,14 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#timeOf([...this.#waiting]) / Math.max(1, runsAtOnce) + this.#options.startTime;
   }
 
-  /** A start delays everything else, so it must gain more than that. */
+  /**
+   * The groups that have no run, or would gain enough from another. A start takes processor time
+   * from all other runs, so the gain must be larger than that cost.
+   */
   #groupsInNeed(): Group<Trial>[] {
     const { startTime, warmUp = 0, processors = availableParallelism() } = this.#options;
     const groups: [Trial, ...Trial[]][] = [];
-    for (const trial of this.#trials.filter((one) => this.#waiting.has(one))) {
+    for (const trial of this.#trials.filter((candidate) => this.#waiting.has(candidate))) {
       const group = groups.find(([first]) => canShare(first, trial));
       if (group) group.push(trial);
       else groups.push([trial]);

@@ -33,6 +33,7 @@ it.each([
     { name: 'plain' },
   ] as PlannedTrial[];
   const queue = new TrialQueue(trials, { timeOf: () => 1, startTime: 1_000 });
-  const [, batch] = [queue.open(), queue.open() as Batch];
+  queue.open();
+  const batch = queue.open() as Batch;
   expect(await claimUntilFind(batch, () => false)('plain', history)).toBe(follows);
 });

@@ -1,6 +1,7 @@
 /**
- * Ends a batch when its history shows a new bug, so that the user learns of it soon, and time is
- * left to confirm it.
+ * Ends a batch, which is a run with several trials, as soon as it has found a bug. The user then
+ * learns of the bug early, and time is left to confirm it. A run is normally judged only at its
+ * end, so this judges its unfinished history every few seconds, between two trials.
  */
 
 import { checkHistory } from '../judge/check-history.ts';
@@ -16,9 +17,14 @@ export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'f
 
 const SHORTEST_INTERVAL: Nanos = nanos(4_000);
 
+/** A breach is a broken rule that the history proves, such as deleting another holder's key. */
 const hasBreach = ({ checks }: RunFindings): boolean =>
   checks.some(({ findings }) => findings.some(({ breach }) => breach));
 
+/**
+ * Makes the function that a run asks before each step whether to play it. It claims the step's
+ * trial for the batch, unless `hasFind` says that the findings so far should end the batch.
+ */
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
   hasFind: (soFar: RunFindings) => boolean,
@@ -29,11 +35,12 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
     const next = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
     const endsSeries = next !== undefined && next.series !== batch.taken.at(-1)?.series;
     if (endsSeries || (next && now() >= nextCheck)) {
-      // Each check reads the whole history.
+      // Each check reads the whole history, so checks get rarer as that grows.
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       const soFar = judgedOutcome(await checkHistory(history));
-      // The judge lets the breach of a probe stand for all others of its run, even if it is known
-      // or ignored.
+      // A series may consist of probes, which test a lock by its behaviour. The judge lets a
+      // probe's breach stand for all others of its run, even if that bug is known or ignored. So no
+      // plain trials may follow it.
       if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);

@@ -1,4 +1,7 @@
-/** Repeats a task on several workers. */
+/**
+ * Runs a task over and over in several concurrent loops, called workers. `hunt` runs its random
+ * schedules this way, and `Repeats` the repeats of a failure.
+ */
 
 /**
  * Each worker calls `task` until that resolves to false. `stop` aborts the tasks of the others, and
@@ -11,11 +14,12 @@ export const onWorkers = async (
 ): Promise<void> => {
   const stopping = new AbortController();
   const stop = (): void => stopping.abort(new Error('this run is no longer needed'));
-  const either = AbortSignal.any([signal, stopping.signal]);
+  const workerSignal = AbortSignal.any([signal, stopping.signal]);
   const errors: unknown[] = [];
   const work = async (): Promise<void> => {
     try {
-      while (!either.aborted && (await task(either, stop)));
+      let goesOn = true;
+      while (goesOn && !workerSignal.aborted) goesOn = await task(workerSignal, stop);
     } catch (error) {
       errors.push(error);
       stop();

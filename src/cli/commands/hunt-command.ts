@@ -1,4 +1,9 @@
-/** `redlock-chaos hunt`: looks for a mistake of a lock for which nobody has written a scenario. */
+/**
+ * `redlock-chaos hunt` looks for bugs of a lock for which nobody has written a scenario. It first
+ * makes a sweep, which tries each fault at each request of the lock: single faults, and then
+ * further ones such as pairs. It then runs randomly drawn schedules of faults until the time is
+ * over. Each find, which is a confirmed failure, is written as a scenario file.
+ */
 
 import type { Command } from 'commander';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -84,7 +89,7 @@ const lockFor = async (
 };
 
 /**
- * A hunt makes its stories as it goes. One sample stands in for them here: planning it refuses
+ * A hunt makes up its runs as it goes. One sample stands in for them here: planning it refuses
  * wrong options, and shows which servers to prepare.
  */
 const selectSample = async (
@@ -119,6 +124,7 @@ const selectSample = async (
   };
 };
 
+/** Runs the parts of the hunt, and prints its summary. Resolves to the exit code. */
 const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<number> => {
   const { workload, topology } = sample.plan;
   if (!workload.lock) throw new Error('a hunt needs a workload with a lock');
@@ -129,9 +135,10 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
   const seed = stored?.seed ?? sample.seed;
   let tally = stored?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
+  // The progress display ends with this block, before the summary is printed.
   {
-    let swept: SweepProgress | undefined;
-    using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds, swept));
+    let sweepProgress: SweepProgress | undefined;
+    using _ = bed.progress.showOverall(() => overallInWords(bed.timeLeft(), finds, sweepProgress));
     using line = bed.progress.ofRun(`hunt ${seed}`);
     const options = {
       ...bed,
@@ -147,15 +154,18 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
         writeHunt({ lock: lock.name, topology, seed, tally });
       },
     } as const;
-    const onFind = async (find: Find): Promise<void> => void finds.push(await handBack(find, bed));
+    const onFind = async (find: Find): Promise<void> => {
+      finds.push(await handBack(find, bed));
+    };
     const parts: readonly string[] = flags.only ? [flags.only] : PARTS;
     const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
     const onProgress = (progress: SweepProgress): void => {
-      swept = progress;
+      sweepProgress = progress;
       line.doing(STAGE_IN_WORDS[progress.stage]);
     };
     if (stages.length > 0) await new Sweep({ ...options, tally, stages, onFind, onProgress }).run();
-    swept = undefined;
+    sweepProgress = undefined;
+    // A violation ends the hunt. After a lock that only stands still, it goes on to look for one.
     if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
       const onTally = (latest: HuntTally): void => {
         options.onTally(latest);
@@ -178,8 +188,8 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: HuntFlags): Promise<num
 };
 
 /**
- * `command`: a lock's program, as it stood behind `--`. `run`: the command whose options a
- * configuration has.
+ * @param run the command `run`, whose options are those of the configuration file
+ * @param command the user's program, which is everything after `--`
  */
 export const addHuntCommand = (
   program: Command,

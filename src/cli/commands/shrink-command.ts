@@ -1,5 +1,7 @@
 /**
- * `redlock-chaos shrink`: writes the smallest scenario in which a lock fails as it did in a run.
+ * `redlock-chaos shrink` takes the folder of a failed run, and writes the smallest scenario in
+ * which the lock still fails for the same cause. It removes steps from the run's story, the list of
+ * its steps, for as long as the failure repeats.
  */
 
 import { resolve } from 'node:path';
@@ -28,8 +30,8 @@ import { selectReplay, serverOptionOf, storedRunFolder } from '../selection/repl
 import { storedRun } from '../stored-runs/stored-run.ts';
 
 /**
- * The story of a run, for any lock. What our own lock does in it may happen in a smaller story, but
- * need not.
+ * The story of a run, made fit for any lock. The violations that the built-in lock must show in the
+ * whole story become optional, since a smaller story need not produce them.
  */
 const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunPlan): Story => {
   const usual = reference?.expectation ?? story.expect;
@@ -40,10 +42,15 @@ const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunP
   return withLockOptions({ ...story, expect }, lockOptions);
 };
 
+/**
+ * `scope` is `own` for a failure that the built-in lock of the same kind avoids, and else `any`.
+ * Resolves to the exit code.
+ */
 const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<number> => {
   using line = bed.progress.ofRun(`shrink ${failure.result.scenario}`);
   const find = await investigate(failure, { ...bed, scope, doing: line.doing });
   line[Symbol.dispose]();
+  // The built-in lock fails in the same way, but the user has asked to shrink this failure.
   if (find === 'shared') return shrinkOn(bed, failure, 'any');
   const finds = find.isRepeatable ? [await handBack(find, bed)] : [];
   if (bed.flags.json) {
@@ -58,7 +65,7 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   return find.isRepeatable ? exitCodeOf(find) : EXIT.inconclusive;
 };
 
-/** `run`: the command whose options a configuration has. */
+/** @param run the command `run`, whose options are those of the configuration file */
 export const addShrinkCommand = (
   program: Command,
   run: Command,

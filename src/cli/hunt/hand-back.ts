@@ -1,4 +1,8 @@
-/** Writes a find as a scenario that stands by itself, and prints it with the report of its run. */
+/**
+ * Hands a find of `hunt` or `shrink` to the user. A find is a confirmed failure of the lock, with
+ * the steps that cause it. This writes those steps as a scenario file in the working folder, with
+ * the command that runs it in a comment at the top, and prints the proof.
+ */
 
 import { createReadStream, existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -60,7 +64,7 @@ export const handBack = async (
   };
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
-  // The proof of a breach says more than the report of its run.
+  // A breach is a broken rule with a proof of its own, which says more than the report of its run.
   const report = cause.breach
     ? ''
     : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
@@ -68,7 +72,7 @@ export const handBack = async (
   return written;
 };
 
-/** The user may have edited an earlier find. */
+/** Never overwrites a file, since the user may have edited an earlier find. */
 const unusedFile = (name: string): string => {
   for (let number = 1; ; number += 1) {
     const file = `${name}${number === 1 ? '' : `.${number}`}.yaml`;
@@ -76,12 +80,13 @@ const unusedFile = (name: string): string => {
   }
 };
 
-/** A value with nothing but placeholders is no secret. */
+/** A value with nothing but placeholders, such as `{host}:{port}`, is no secret. */
 export const isNoSecret = (value: string): boolean => /^(\{[\w.-]+\}[:,]?)+$/.test(value);
 
 /**
- * A variable that is passed by its name alone is not filled in, so the user must type this value
- * again.
+ * Whether the printed command must leave a blank for this variable's value. Values may be secret,
+ * so a variable is normally passed by its name alone, from the user's environment. But placeholders
+ * and `@file` are not filled in that way, so the user must type such a value again.
  */
 const isBlank = ([name, value]: readonly [string, string], on: string): boolean =>
   on === 'other' ||
@@ -89,6 +94,12 @@ const isBlank = ([name, value]: readonly [string, string], on: string): boolean 
     process.env[name] !== value &&
     (value.startsWith('@') || placeholderNamesIn([value]).length > 0));
 
+const envArgumentOf = (name: string, value: string, on: string): string => {
+  if (isBlank([name, value], on)) return `${name}=…`;
+  return isNoSecret(value) ? `${name}=${value}` : name;
+};
+
+/** The options that say what the lock promises beyond a plain mutex. */
 const promiseOptions = ({
   permits,
   readWrite,
@@ -116,22 +127,19 @@ const optionsFor = (
   const { source } = program;
   return [
     ...compose,
-    ...(on === 'other' ? server.flatMap((one) => ['--server', one]) : ['--on', on]),
+    ...(on === 'other' ? server.flatMap((address) => ['--server', address]) : ['--on', on]),
     ...(source.data === undefined ? [] : ['--data', source.data]),
     ...promiseOptions(lock?.contract),
     ...(setup === undefined ? [] : ['--setup', setup]),
     ...servers.flatMap((file) => ['--stack', file]),
     ...Object.entries(env).flatMap(([variable, value]) => [
       '--env',
-      isBlank([variable, value], on)
-        ? `${variable}=…`
-        : isNoSecret(value)
-          ? `${variable}=${value}`
-          : variable,
+      envArgumentOf(variable, value, on),
     ]),
     ...(source.kind === 'program' ? wordsOfService(source.service ?? {}) : []),
     ...(source.kind === 'program'
       ? ['--', ...source.command]
-      : ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
+      : // A module's path must begin with ./ or ../
+        ['--lock', relative('.', source.file).replace(/^(?!\.\.\/)/, './')]),
   ];
 };

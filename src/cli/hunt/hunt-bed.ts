@@ -1,4 +1,8 @@
-/** What `hunt` and `shrink` share: their options, their time, and a place to run stories. */
+/**
+ * What the commands `hunt` and `shrink` share. Both make up their runs as they go, instead of
+ * taking scenarios from the catalogue. So both need the same options, a time limit, and a runner on
+ * prepared servers. `HuntBed` bundles those, and `onHuntBed` sets them up and cleans up afterwards.
+ */
 
 import type { Command } from 'commander';
 import { RedlockChaosError, UsageError } from '../../model/errors.ts';
@@ -53,7 +57,10 @@ export const addBedOptions = (command: Command): Command => {
 
 export type TimedFlags = RunFlags & { readonly for?: Millis };
 
-/** @throws UsageError */
+/**
+ * The value of `--for`, which `test` has too.
+ * @throws UsageError
+ */
 export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis => {
   if (time > LONGEST_TIME) {
     throw new UsageError('--for: a command lasts a week at most', {
@@ -66,18 +73,22 @@ export const timeLimitOf = ({ for: time = DEFAULT_TIME }: TimedFlags): Millis =>
 export interface HuntBed
   extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
   readonly runner: StoryRunner;
+  /** How many random schedules, or repeats of a failure, run at once. */
   readonly jobs: number;
-  /** For trials, which mostly wait. */
+  /**
+   * Waits for a place of the scheduler. The sweep uses it: its runs mostly wait, so more of them
+   * fit.
+   */
   readonly admit: Admit;
   /** Aborts when time is over, or the user interrupts. */
   readonly signal: AbortSignal;
-  /** Until `--for` is over. */
+  /** The time until `--for` is over. */
   readonly timeLeft: () => Millis;
 }
 
 /**
- * `select`: one run that is typical of all. `work` resolves to the exit code, which a signal
- * overrides.
+ * @param select chooses one run that is typical of all, from which the servers are prepared
+ * @param work resolves to the exit code. Ctrl-C or another signal overrides that.
  */
 export const onHuntBed = async (
   flags: TimedFlags,
@@ -102,7 +113,7 @@ export const onHuntBed = async (
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);
-  // Drawn schedules have short leases, so no further ones start while the machine has room.
+  // Random schedules have short leases, so they keep to the lowest limit even on an idle machine.
   const exitCode = await work(
     {
       flags,

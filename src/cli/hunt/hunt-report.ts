@@ -1,4 +1,11 @@
-/** What a hunt says: its progress, each find, a summary, and its exit code. */
+/**
+ * Everything that `hunt` prints: its progress, each find, a summary, the same as JSON, and its exit
+ * code.
+ *
+ * A hunt first makes a sweep, which tries each fault at each request of the lock, and then runs
+ * random schedules. Each schedule covers some combinations of a moment, a fault and a duration. A
+ * find is a confirmed failure of the lock, and the tally is the record of what has been tried.
+ */
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { harmInWords } from '../../judge/verdict/mistakes.ts';
@@ -32,7 +39,7 @@ export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = {
   further: 'trying further faults',
 };
 
-/** `timeLeft`: of the whole hunt. */
+/** The status line of the whole hunt. `timeLeft` is the time until `--for` is over. */
 export const overallInWords = (
   timeLeft: Millis,
   finds: readonly Find[],
@@ -71,7 +78,7 @@ export const blanksInWords = (blanks: readonly string[]): string[] =>
         `Replace … with what you gave to --env for ${list(blanks)}. Values may be secret, and are not stored.`,
       ];
 
-/** The sentence of a cause blames the lock. */
+/** The sentence of a cause blames the lock, so it is not used where the history proves no bug. */
 const sentenceOf = ({ cause, result }: Pick<Find, 'cause' | 'result'>): string =>
   result.causeUnknown ? `Failed, cause unknown: ${harmInWords(result)}.` : cause.sentence;
 
@@ -79,13 +86,16 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   const { cause, story, result, file, command, folder, blanks, isCutShort, isShrunk } = find;
   const style = styleOf(options);
   const size = `${plural(story.steps.length, 'step')}, ${plural(story.workload.contenders, 'contender')}`;
+  const whyNotShrunk = isCutShort
+    ? 'The time ran out while reducing it to fewer steps.'
+    : 'That is too rare to reduce it to fewer steps.';
   const breach = cause.breach && firstFindingOf(cause, result)?.breach;
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
     ...(breach
       ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')]
       : []),
-    `   ${frequencyInWords(find)}${isShrunk ? '' : isCutShort ? ' The time ran out while reducing it to fewer steps.' : ' That is too rare to reduce it to fewer steps.'}`,
+    `   ${frequencyInWords(find)}${isShrunk ? '' : ` ${whyNotShrunk}`}`,
     ...(idOf(cause) === 'standstill'
       ? [
           `   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`,
@@ -104,10 +114,12 @@ export interface HuntSummary {
   readonly failure?: string | undefined;
   readonly seed: string;
   readonly tally: HuntTally;
+  /** How many combinations a hunt can draw for this lock. */
   readonly known: number;
   readonly finds: readonly WrittenFind[];
 }
 
+/** Of the planned `trials` of one stage of the sweep, `tried` have an answer. */
 interface Share {
   readonly trials: number;
   readonly tried: number;
@@ -142,9 +154,17 @@ export const sweepInWords = ({
 export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): string =>
   sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and nothing found so far' : 'Nothing found';
 
-/** Trials and drawn runs that proved something. */
+/** The number of trials and random runs that proved something. */
 const provedIn = ({ judged, sweep }: HuntTally): number =>
   judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
+
+const hasAnswer = (tally: HuntTally): boolean =>
+  provedIn(tally) > 0 && tally.undecided.length === 0;
+
+const outcomeInWords = (finds: readonly Find[], tally: HuntTally): string => {
+  if (finds.length > 0) return plural(finds.length, 'find');
+  return hasAnswer(tally) ? noFindInWords(tally.sweep) : 'No answer';
+};
 
 export const summaryInWords = (
   { failure, seed, tally, known, finds }: HuntSummary,
@@ -152,13 +172,7 @@ export const summaryInWords = (
 ): string => {
   const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
   const style = styleOf(options);
-  const hasAnswer = provedIn(tally) > 0 && undecided.length === 0;
-  const outcome =
-    finds.length > 0
-      ? plural(finds.length, 'find')
-      : hasAnswer
-        ? noFindInWords(sweep)
-        : 'No answer';
+  const outcome = outcomeInWords(finds, tally);
   const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
   const isSweepOpen = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
   const sentences = [
@@ -183,7 +197,7 @@ export const summaryInWords = (
     failure !== undefined && `Failed: ${failure}`,
     runs === 0 && !sweep && doubt === undefined && 'The hunt ended before its first run finished.',
     finds.length === 0 &&
-      hasAnswer &&
+      hasAnswer(tally) &&
       'A hunt cannot prove that a lock is safe. It does not look for missing precautions, or erase disks: `run` does. To go on, add --resume.',
   ];
   return `${sentences.flatMap((sentence) => (sentence ? wrap(style.text(sentence), style.width, ' ') : [])).join('\n')}\n`;
@@ -192,7 +206,10 @@ export const summaryInWords = (
 export const exitCodeOf = ({ cause }: Find): number =>
   cause.isStandstill ? EXIT.unavailable : EXIT.violated;
 
-/** `before`: the tally with which the hunt was resumed. */
+/**
+ * `before` is the tally with which the hunt was resumed. A hunt that adds nothing to it does not
+ * pass.
+ */
 export const exitCodeOfHunt = (
   { tally, finds, failure }: HuntSummary,
   before: HuntTally,

@@ -1,4 +1,8 @@
-/** `.redlock-chaos/hunt.json`: where a hunt has ended, so that the next can go on from there. */
+/**
+ * Reads and writes `.redlock-chaos/hunt.json`. That file has the seed of the latest hunt and its
+ * tally, the record of what it has tried, so that `hunt --resume` can go on from there.
+ */
+
 import { existsSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -17,7 +21,7 @@ const schema = z.object({
 export type StoredHunt = z.output<typeof schema>;
 
 const FILE = join(RUNS, 'hunt.json');
-const ANEW = 'Begin a new one without --resume.';
+const START_ANEW_HINT = 'Begin a new one without --resume.';
 
 /** Replaces the file in one step, so that a hunt that is killed leaves a whole one. */
 export const writeHunt = (hunt: StoredHunt): void => {
@@ -26,6 +30,7 @@ export const writeHunt = (hunt: StoredHunt): void => {
   renameSync(join(RUNS, draft), FILE);
 };
 
+/** Undefined if the file cannot be read, or is not JSON. */
 const contentOf = (file: string): unknown => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
@@ -35,22 +40,25 @@ const contentOf = (file: string): unknown => {
 };
 
 /**
- * @throws UsageError if there is none for this lock, or it has another seed than the requested one
+ * @throws UsageError if no hunt of this lock is stored, or it had another seed than the requested
+ *   one
  */
 export const readHunt = (lock: string, topology: string, seed: string | undefined): StoredHunt => {
   if (!existsSync(FILE)) {
-    throw new UsageError('--resume: this folder has no hunt to resume', { hint: ANEW });
+    throw new UsageError('--resume: this folder has no hunt to resume', { hint: START_ANEW_HINT });
   }
   const { data: stored } = schema.safeParse(contentOf(FILE));
-  if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: ANEW });
+  if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: START_ANEW_HINT });
   if (stored.lock !== lock || stored.topology !== topology) {
     throw new UsageError(
       `--resume: the last hunt here tested ${stored.lock} on ${topologyInWords(stored.topology)}`,
-      { hint: ANEW },
+      { hint: START_ANEW_HINT },
     );
   }
   if (seed !== undefined && seed !== stored.seed) {
-    throw new UsageError(`--resume: the last hunt here had seed ${stored.seed}`, { hint: ANEW });
+    throw new UsageError(`--resume: the last hunt here had seed ${stored.seed}`, {
+      hint: START_ANEW_HINT,
+    });
   }
   return stored;
 };

@@ -1,4 +1,9 @@
-/** Joins the documents of `hunt --shard i/n --json` into one answer, with each bug once. */
+/**
+ * Joins the documents of `hunt --shard i/n --json` into one answer, for the command `merge`. Each
+ * document is the part of one machine. Their figures are added up, and a bug that several parts
+ * have found is listed once.
+ */
+
 import { z } from 'zod';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT, UsageError } from '../../model/errors.ts';
@@ -49,11 +54,10 @@ const partsIn = (documents: ReadonlyMap<string, unknown>): HuntPart[] => {
       });
     }
     const [first = data] = parts.values();
-    if (
-      (['total', 'lock', 'topology'] as const).some(
-        (field) => first.huntPart[field] !== data.huntPart[field],
-      )
-    ) {
+    const isOfAnotherHunt = (['total', 'lock', 'topology'] as const).some(
+      (field) => first.huntPart[field] !== data.huntPart[field],
+    );
+    if (isOfAnotherHunt) {
       throw new UsageError(`${file}: a part of another hunt`, {
         hint: 'All parts need the same lock, servers and number of parts.',
       });
@@ -63,10 +67,12 @@ const partsIn = (documents: ReadonlyMap<string, unknown>): HuntPart[] => {
     }
     parts.set(data.huntPart.index, data);
   }
-  return [...parts.values()].toSorted((one, other) => one.huntPart.index - other.huntPart.index);
+  return [...parts.values()].toSorted(
+    (first, second) => first.huntPart.index - second.huntPart.index,
+  );
 };
 
-/** `documents`: by their files. */
+/** @param documents the parsed JSON of each part, by the name of its file */
 export const mergeHunts = (
   documents: ReadonlyMap<string, unknown>,
   options: TerminalOptions,
@@ -98,21 +104,15 @@ export const mergeHunts = (
       tried: sum(({ sweep }) => sweep?.further.tried),
     },
   };
-  const outcome =
-    finds.size > 0
-      ? plural(finds.size, 'find')
-      : exitCode === EXIT.asExpected
-        ? noFindInWords(sweep)
-        : 'No answer';
+  const withoutFind = exitCode === EXIT.asExpected ? noFindInWords(sweep) : 'No answer';
+  const outcome = finds.size > 0 ? plural(finds.size, 'find') : withoutFind;
+  const randomRuns = sum(({ runs }) => runs);
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,
     missing.length > 0
       ? `Missing: part ${list(missing.map(String))} of ${numbers.length}.`
       : sweepInWords(sweep),
-    `The parts made ${plural(
-      sum(({ runs }) => runs),
-      'random run',
-    )}.`,
+    `The parts made ${plural(randomRuns, 'random run')}.`,
   ];
   const lines = [...finds].flatMap(([name, [{ sentence, file, command, part }]]) => [
     ` ${style.red(style.fail)} ${style.text(`${name}: ${sentence}`)}`,

@@ -1,4 +1,8 @@
-/** Chooses the runs of a command line. The preflights of custom locks run here. */
+/**
+ * Turns the options of `run` into the list of runs to make: each chosen scenario with each chosen
+ * lock, which is called a cell. Which scenarios fit a user's own lock depends on its traits. So its
+ * preflight, a first run without faults that finds its key, lease and abilities, is made here too.
+ */
 
 import { rmSync } from 'node:fs';
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
@@ -16,11 +20,19 @@ import type { Selection } from '../selection/selection.ts';
 import { preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
 import type { CommandContext } from './run-context.ts';
 
-/** The preflight, and the first runs. */
+/**
+ * The number of runs to start spare processes for: the preflight, and those that begin right after
+ * it.
+ */
 const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
   1 +
   Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
+/**
+ * Runs the preflight of a user's program or module. Meanwhile it starts the Node.js processes that
+ * the first runs will need.
+ * @param onForecast may get the likely result early, before a long wait
+ */
 export const preflightOf = async (
   source: Source,
   chosen: readonly Scenario[],
@@ -32,9 +44,10 @@ export const preflightOf = async (
   const loading = { scenarios: chosen, say, signal, doing: run.doing };
   // Contenders on external servers need another environment than spare ones have.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
-  const [processes, eachRun] =
-    source.kind === 'program' ? [pool.supervisors, 1] : [pool.contenders, 2];
-  using _ = processes.startSpares(newProject(), eachRun * firstRunsOf(chosen, flags));
+  const isProgram = source.kind === 'program';
+  const processes = isProgram ? pool.supervisors : pool.contenders;
+  const processesPerRun = isProgram ? 1 : 2;
+  using _ = processes.startSpares(newProject(), processesPerRun * firstRunsOf(chosen, flags));
   return await observeCustomLock(source, flags, { ...loading, pool, onForecast });
 };
 

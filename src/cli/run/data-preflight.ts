@@ -1,6 +1,8 @@
 /**
- * The first run of a command with an invariant: calls in turn, before anything is known of the
- * lock.
+ * The first run of a command with an invariant, a condition that the user's data must always meet.
+ * It calls the user's service a few times, one call after the other and without faults. That shows
+ * which requests a call sends to the servers, and that the invariant holds when nothing goes wrong.
+ * Nothing needs to be known of the service's lock for this.
  */
 
 import { join, relative } from 'node:path';
@@ -32,6 +34,7 @@ export interface LearnedData {
   readonly service: DataService;
   readonly calls: CallProfile;
   readonly result: RunResult;
+  /** The servers and variables with which later runs of the data must be made. */
   readonly execution: Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment };
 }
 
@@ -90,7 +93,10 @@ export const preflightOfData = async (
     : new CrashError(result.failure, result.lastLines ?? []);
 };
 
-/** The lock, so that the invariants are asked after each of its scenarios. */
+/**
+ * Adds the profile of a call to the lock's traits, which makes each scenario end by checking the
+ * invariants.
+ */
 export const verifiedAfterRuns = (
   lock: LockDefinition,
   calls: CallProfile | undefined,

@@ -1,4 +1,8 @@
-/** Stops a run cleanly after a signal or an internal error. */
+/**
+ * Turns Ctrl-C, SIGTERM and a closed terminal into an AbortSignal, so that a command can heal its
+ * faults and remove its servers before it exits.
+ */
+
 import { InternalError, InterruptedError } from '../../model/errors.ts';
 
 const SIGNALS = ['SIGHUP', 'SIGINT', 'SIGTERM'] as const;
@@ -8,9 +12,9 @@ export interface Interrupt extends Disposable {
 }
 
 /**
- * Ctrl-C, SIGTERM and a closed terminal: the first signal ends the run and cleans up; later ones
- * only print a message. `catchesErrors`: an uncaught error does the same. Otherwise Node would end
- * the process at once, with the exit code of a violation.
+ * The first signal aborts, and later ones only print a message. With `catchesErrors`, an uncaught
+ * error aborts too. Otherwise Node would end the process at once with exit code 1, which here means
+ * that the lock is not safe.
  */
 export const listenForInterrupt = (
   say: (line: string) => void,

@@ -1,7 +1,9 @@
 /**
- * Runs all cells, and passes each result to the output. Stops early for `--budget` and
- * `--until-violation`.
+ * Makes the runs of `redlock-chaos run` on a scheduler, and passes each result to the output. A
+ * cell is one scenario with one lock, and with `--trials` each cell is run several times.
+ * `--budget` and `--until-violation` can make the remaining runs needless.
  */
+
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { UsageError } from '../../model/errors.ts';
 import { millis } from '../../model/time.ts';
@@ -48,12 +50,12 @@ export const makeRuns = async (
   const signal = AbortSignal.any([context.signal, failure.signal]);
   const hasTime = (): boolean => !budget || millis(clock.now()) <= budget;
   const printing = new Slots(1);
-  const unrun = new Set(allCells);
+  const cellsWithoutResult = new Set(allCells);
   const needed = new Set(cells);
   const unfit = new Map<Cell, UnfitPair>();
 
   const onResult: TrialOptions['onResult'] = async (cell, trial, result) => {
-    unrun.delete(cell);
+    cellsWithoutResult.delete(cell);
     if (isUnfit(result)) {
       unfit.set(cell, unfitPairOf(cell, result));
       needed.delete(cell);
@@ -100,7 +102,7 @@ export const makeRuns = async (
   record.skip(unfit.values());
   const error = new UsageError('there was no time for it within --budget');
   if (budget && !signal.aborted) {
-    record.skip([...unrun].map((cell) => ({ ...pairOf(cell), error })));
+    record.skip([...cellsWithoutResult].map((cell) => ({ ...pairOf(cell), error })));
   }
   return [...unfit.values()];
 };

@@ -1,6 +1,8 @@
 /**
- * Deploys, failing work, slow copies and a queue's outage were added to commands that users already
- * run in CI. Unless they are named, only a proved bug fails them.
+ * Makes some scenarios more lenient when they run only as a part of `run all`: deploys, failing
+ * work, slow instances and the outage of a queue. Users have `run all` in their CI, and a release
+ * that adds such scenarios must not turn it red without good reason. So only a proved bug fails
+ * them, unless the user has named the scenario.
  */
 
 import { failureClassOf } from '../../judge/verdict/failure-class.ts';
@@ -14,12 +16,14 @@ const isOutageOfQueue = ({ workload, story }: Cell['plan']): boolean =>
   applicationOf(workload.lock?.customLock?.traits) !== undefined &&
   story.coverage.faultsMeetLiveLock === false;
 
+/** Whether this pair of a scenario and a lock gets the lenient verdict. */
 export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean =>
   overrides.chosen === 'with-all' && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
 
 /**
- * A missing precaution or a limit is tolerated. A run without an answer becomes a skip, with its
- * reason.
+ * The lenient verdict. A missing precaution or a limit of the lock's kind is tolerated. A run
+ * without an answer gets the exit code of a scenario that does not fit, and so is reported as
+ * skipped.
  */
 export const unlessProvedBug = (result: RunResult): RunResult => {
   const failureClass = failureClassOf(result);

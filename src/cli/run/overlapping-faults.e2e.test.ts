@@ -58,6 +58,22 @@ const untouched = async (cluster: Cluster): Promise<void> => {
   await cluster.node('redis-1').server.answered(5_000);
 };
 
+const injectAndHeal = async (
+  cluster: Parameters<typeof untouched>[0],
+  pair: readonly FaultSpec[],
+  healsBackward: boolean,
+): Promise<void> => {
+  const field = faultContextOn(cluster);
+  const faults: AimedFault[] = [];
+  for (const spec of pair) {
+    const fault = await checkFault(on1(spec)).aim(field);
+    await inject(fault);
+    faults.push(fault);
+  }
+  for (const fault of healsBackward ? faults.reverse() : faults) await heal(fault);
+  await untouched(cluster);
+};
+
 describe.each(MODES)('in %s mode', (mode) => {
   it('two on one node are both proved, and healed in the order of their injection or the other way round', async () => {
     await withCluster(
@@ -65,17 +81,7 @@ describe.each(MODES)('in %s mode', (mode) => {
       { topologies: ['independent'], apart: [], processControls: true },
       async (cluster) => {
         for (const pair of PAIRS) {
-          for (const backward of [false, true]) {
-            const field = faultContextOn(cluster);
-            const faults: AimedFault[] = [];
-            for (const spec of pair) {
-              const fault = await checkFault(on1(spec)).aim(field);
-              await inject(fault);
-              faults.push(fault);
-            }
-            for (const fault of backward ? faults.reverse() : faults) await heal(fault);
-            await untouched(cluster);
-          }
+          for (const backward of [false, true]) await injectAndHeal(cluster, pair, backward);
         }
       },
     );

@@ -1,6 +1,8 @@
 /**
- * Chooses where the servers run, and checks which runs this machine can make. Nothing is started
- * yet.
+ * The step between choosing runs and making them. It decides where the servers will run (the
+ * deployment: in Docker, as local processes, or the user's own), and checks each cell, which is one
+ * scenario with one lock, against that. A cell that cannot run here is called unfit, and is skipped
+ * if the selection allows that. No server is started yet.
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
@@ -73,7 +75,10 @@ export const prepareRuns = async (
   return { cells: remaining(), compose, deployment };
 };
 
-/** How long the lease of a custom lock takes, and whether `--ttl` and `--work` change it. */
+/**
+ * Tells the user how long the runs will wait for their lock's lease, and whether `--ttl` and
+ * `--work` change that.
+ */
 const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Context): void => {
   const plans = cells.map(({ plan }) => plan);
   for (const line of [
@@ -85,6 +90,7 @@ const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Contex
   }
 };
 
+/** Chooses Docker or local processes. It may ask the user before their own servers are used. */
 export const deploymentOf = async (
   { infra, usersServers, composeFile }: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
   { flags: { yes, publishAddress }, say, signal }: Omit<Context, 'record'>,
@@ -100,7 +106,10 @@ export const deploymentOf = async (
   publishAddress,
 });
 
-/** Works beside the first runs, and does not affect their results. */
+/**
+ * Removes what killed commands have left behind. It works beside the first runs, and cannot fail
+ * them.
+ */
 const removeLeftovers = async (
   mode: Deployment['mode'],
   say: (line: string) => void,

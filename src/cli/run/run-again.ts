@@ -1,4 +1,9 @@
-/** Repeats a run that proved nothing until it has an answer. All repetitions make one result. */
+/**
+ * Repeats a run that proved nothing, for example because its fault came while nobody held the lock.
+ * It stops at the first answer, or when `--retries` is used up. All tries are combined into one
+ * result, in which a later pass cannot hide what an earlier try has seen. An overlap means two
+ * holders of the lock at once.
+ */
 
 import { list, plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -60,6 +65,11 @@ export const repeatUntilAnswered = async (
   return runs.length === 1 ? latest : combineRuns(runs);
 };
 
+const openFindingInWords = (run: RunResult): string | undefined => {
+  if (hasOpenOverlap(run)) return 'no run confirmed the overlap';
+  return isLostLock(run) ? 'two never met' : undefined;
+};
+
 const combineRuns = (runs: Runs): RunResult => {
   const decisive = decisiveRun(runs);
   const tries = runs.map((run) => ({
@@ -71,9 +81,7 @@ const combineRuns = (runs: Runs): RunResult => {
   if (decisive.verdict !== 'inconclusive') {
     return { ...decisive, tries, outcome: [...decisive.outcome, earlierRunsInWords(runs)] };
   }
-  const doubt = hasOpenOverlap(decisive)
-    ? 'no run confirmed the overlap'
-    : isLostLock(decisive) && 'two never met';
+  const doubt = openFindingInWords(decisive);
   const result = doubt
     ? `${doubt}: ${list(runs.map(({ verdict }) => verdict))}`
     : 'no run proved anything';

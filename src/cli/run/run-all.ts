@@ -1,4 +1,9 @@
-/** `redlock-chaos run`, step by step: chooses the runs, prepares and makes them, and reports. */
+/**
+ * `redlock-chaos run`, step by step. It chooses the runs (each scenario with each lock), checks
+ * that they can be made here, makes them, and writes the reports. A baseline is the user's file of
+ * accepted outcomes, which changes what counts as a failure. A scenario that does not fit its lock
+ * is called unfit.
+ */
 
 import { rmSync } from 'node:fs';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
@@ -10,7 +15,7 @@ import { StoppedWorkError } from '../../workloads/application/preflight/stopped-
 import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import { type Baseline, openBaseline } from '../baseline/known-outcomes.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
-import { outputOf, type RunOutput } from '../output/run-output.ts';
+import { type CommandRuns, outputOf, type RunOutput } from '../output/run-output.ts';
 import { concurrencyOf, type RunFlags, retriesOf, trialsOf } from '../run-flags.ts';
 import { fatalError, pairOf } from '../selection/unfit-pairs.ts';
 import { earlierRuns } from '../selection/within-budget.ts';
@@ -63,6 +68,7 @@ export const runAll = async (
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
+    // That error carries a result: the application has failed in its preflight, without a fault.
     if (!(error instanceof StoppedWorkError)) {
       await output.failed(record.runs, error);
       throw error;
@@ -80,11 +86,23 @@ export const runAll = async (
 /** `--folders failed`: removes the folders of the runs that passed. */
 export const removeFolders = (runs: readonly RunResult[]): void => {
   for (const { folder, tries = [] } of runs.filter((run) => testStatusOf(run) === 'passed')) {
-    for (const one of [folder, ...tries.map((other) => other.folder)]) {
-      rmSync(one, { recursive: true, force: true });
+    for (const path of [folder, ...tries.map((earlier) => earlier.folder)]) {
+      rmSync(path, { recursive: true, force: true });
     }
   }
 };
+
+/** The exit codes of a command that was not stopped: by the baseline, and by `--threshold`. */
+const exitCodesOfFinished = (
+  commandRuns: CommandRuns,
+  baseline: Baseline,
+  { threshold = [] }: RunFlags,
+  say: (line: string) => void,
+): number[] => [
+  ...baseline.exitCodes(commandRuns, say),
+  // With `--shard`, another part may measure what this one could not.
+  ...(commandRuns.shard ? [] : unmeasuredLimits(threshold, commandRuns.runs, say)),
+];
 
 /**
  * Writes the reports, and then removes the unwanted run folders. Resolves to the command's exit
@@ -97,14 +115,12 @@ const conclude = async (
   unfitError: RedlockChaosError | undefined,
 ): Promise<number> => {
   const commandRuns = record.runs;
-  const { runs, shard } = commandRuns;
+  const { runs } = commandRuns;
   // The command may have been stopped between two runs, or before the first.
   const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
   const codes = stopped
     ? runs.map(({ exitCode }) => exitCode)
-    : baseline.exitCodes(commandRuns, say);
-  // With `--shard`, another part may measure what this one could not.
-  if (!stopped && !shard) codes.push(...unmeasuredLimits(flags.threshold ?? [], runs, say));
+    : exitCodesOfFinished(commandRuns, baseline, flags, say);
   const failure = stopped ?? unfitError;
   if (failure) codes.push(failure.exitCode);
   if (commandRuns.failure !== undefined) codes.push(EXIT.infrastructure);

@@ -1,4 +1,8 @@
-/** The context that all steps of `run`, `hunt` and `shrink` share. */
+/**
+ * What all steps of one command share: its options, its clock, the progress display, the signal of
+ * Ctrl-C, a pool of spare processes, and the results so far. `run`, `test`, `hunt` and `shrink`
+ * each open one context.
+ */
 
 import { availableParallelism } from 'node:os';
 import type { OnInternalError } from '../../model/errors.ts';
@@ -30,6 +34,7 @@ export class CommandContext implements AsyncDisposable {
     this.record = new RunRecord(flags.lastFailed !== undefined);
   }
 
+  /** Prints an error in redlock-chaos itself, once. It spoils one run, and the command goes on. */
   readonly onInternalError: OnInternalError = ({ sentence, cause }) => {
     if (this.record.internalErrors.has(sentence)) return;
     this.record.internalErrors.add(sentence);
@@ -40,8 +45,9 @@ export class CommandContext implements AsyncDisposable {
   };
 
   async [Symbol.asyncDispose](): Promise<void> {
-    using _ = this.progress;
-    using __ = this.#interrupt;
+    // These two end after the pool, even if that throws.
+    using _progress = this.progress;
+    using _interrupt = this.#interrupt;
     await this.pool[Symbol.asyncDispose]();
   }
 }
@@ -50,8 +56,11 @@ export class CommandContext implements AsyncDisposable {
 class RunRecord {
   readonly #results: RunResult[] = [];
   readonly #skipped: SkippedRun[] = [];
+  /** The command repeats the failed runs of an earlier one (`--last-failed`). */
   readonly #isRepeat: boolean;
-  /** In words. Each has spoiled one run or more, and reports name the first. */
+  /**
+   * The messages of internal errors. Each has spoiled one run or more, and reports name the first.
+   */
   readonly internalErrors = new Set<string>();
   shard: Shard | undefined;
   /** The seed of the command, which each trial extends. */
@@ -70,7 +79,10 @@ class RunRecord {
     this.#skipped.push(...[...pairs].map(skippedRunOf));
   }
 
-  /** @returns a function that forgets the runs that were planned since */
+  /**
+   * Call it before planning runs on a forecast that may turn out wrong.
+   * @returns a function that forgets what has been planned since
+   */
   beforePlan(): () => void {
     const { seed, shard } = this;
     const skipped = this.#skipped.length;
@@ -83,6 +95,7 @@ class RunRecord {
   get runs(): Omit<Runs, 'version'> {
     const [failure] = this.internalErrors;
     return {
+      // `flat` drops the gaps that runs without a result have left in the array.
       runs: this.#results.flat(),
       skipped: this.#skipped,
       ...(failure !== undefined && { failure }),

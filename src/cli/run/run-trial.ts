@@ -1,4 +1,8 @@
-/** One trial of a cell as a task for the scheduler. A run that proved nothing is repeated. */
+/**
+ * Wraps one run of a cell as a task for the scheduler. A cell is one scenario with one lock, and a
+ * trial here is one of the repetitions that `--trials` asks for. The task also shows the run's
+ * progress, and retries a run that proved nothing, the last time with nothing else beside it.
+ */
 
 import { rmSync } from 'node:fs';
 import { messageOf, reportingTo } from '../../model/errors.ts';
@@ -31,6 +35,7 @@ export interface TrialOptions {
   readonly retries: number;
   /** The command has several locks, so progress must say which one a run tests. */
   readonly namesLock: boolean;
+  /** Shows the progress of all runs of the command. */
   readonly batch: BatchProgress;
   readonly say: (line: string) => void;
   /** Asked before each run of the cell. */
@@ -59,7 +64,9 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     onResult,
   } = options;
   const { scenario, workload } = cell.plan;
-  const title = `${scenario.name}${namesLock ? ` × ${workload.name}` : ''}${trials > 1 ? ` (${trial} of ${trials})` : ''}`;
+  const lockInTitle = namesLock ? ` × ${workload.name}` : '';
+  const trialInTitle = trials > 1 ? ` (${trial} of ${trials})` : '';
+  const title = `${scenario.name}${lockInTitle}${trialInTitle}`;
   const trialSeed = seedOf(cell.seed, trial, trials);
   // Random faults are drawn from the seed, so each run has a plan of its own.
   const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
@@ -68,23 +75,24 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     alone: runsAlone(firstPlan.story),
     usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
   };
-  const counted = batch.add(load);
+  const taskProgress = batch.add(load);
 
   const work: Task['work'] = async (goOnAlone) => {
+    // Starting servers needs the processors, so only a few runs may do that at once.
     using slot = await execution.pool.testbedStarts.take();
-    if (!isNeeded(cell)) return counted.finish(undefined);
+    if (!isNeeded(cell)) return taskProgress.finish(undefined);
     let keptServers: Runtime | undefined;
     const onKept = (servers: Runtime): void => {
       keptServers = servers;
     };
     const run = async (
       plan: typeof firstPlan,
-      own: Pick<ExecuteOptions, 'seed' | 'slot'>,
+      ofThisTry: Pick<ExecuteOptions, 'seed' | 'slot'>,
     ): Promise<RunResult> => {
-      using progress = counted.start(title);
+      using progress = taskProgress.start(title);
       const result = await execute(plan, {
         ...execution,
-        ...own,
+        ...ofThisTry,
         ...(trials > 1 && { trial }),
         progress,
         onKept,
@@ -109,12 +117,14 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
-    if (!answered || !(await forecastConfirmed)) return counted.finish(undefined);
+    if (!answered || !(await forecastConfirmed)) return taskProgress.finish(undefined);
     if (answered.tries) writeResult(answered);
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));
-    // The end of the command has cut it short, so its verdict is no news.
-    counted.finish(execution.signal.aborted && result.failure !== undefined ? undefined : result);
+    // The progress display shows no verdict for a run that the end of the command has cut short.
+    taskProgress.finish(
+      execution.signal.aborted && result.failure !== undefined ? undefined : result,
+    );
     await onResult(cell, trial, result).catch(reportingTo(execution.onInternalError));
   };
   return { ...load, work };

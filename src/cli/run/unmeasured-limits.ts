@@ -1,11 +1,19 @@
-/** A `--threshold` that no run could measure must not look as if it was met. */
+/**
+ * `--threshold` sets a limit on a measurement, such as the longest wait for the lock. If no run of
+ * the command could measure that, the limit must not look as if it was met. `run` and `merge` check
+ * this at their end.
+ */
+
 import { measuredBy } from '../../judge/checkers/availability/thresholds.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { Shard } from '../../model/shard.ts';
 import { parseThreshold } from '../../model/threshold.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
-/** Reports each limit that no run could measure. Returns exit codes. */
+/**
+ * Prints each limit that no run could measure.
+ * @returns the exit code for that, or an empty list if all were measured
+ */
 export const unmeasuredLimits = (
   limits: readonly string[],
   runs: readonly RunResult[],

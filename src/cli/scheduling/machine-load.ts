@@ -1,4 +1,9 @@
-/** Measures whether this machine has room for another run. */
+/**
+ * Measures whether this machine has room for another run, so that the scheduler can start as many
+ * as it bears. The measurement sets a few short timers and sees how late they fire. It also looks
+ * at the idle time of the processors, and at the free memory.
+ */
+
 import { cpus, freemem } from 'node:os';
 import { pause } from '../../model/deadline.ts';
 import { clockFrom, type Millis, millis } from '../../model/time.ts';
@@ -15,8 +20,8 @@ const TIMERS = 10;
 const TIMER: Millis = 20;
 /** On an idle machine a timer is late by less than a millisecond. */
 const TOLERATED_DELAY: Millis = 2;
-const LEAST_IDLE_SHARE = 0.15;
-/** Enough for the runs that are still starting, even with JVMs. */
+const MIN_IDLE_SHARE = 0.15;
+/** 3 GiB, which is enough for the runs that are still starting, even with JVMs. */
 const SPARE_MEMORY = 3 * 2 ** 30;
 
 const processorTimes = (): { idle: number; all: number } =>
@@ -42,8 +47,6 @@ export const measureLoad = async (signal: AbortSignal): Promise<MachineLoad> => 
   for (let timer = 0; timer < TIMERS; timer += 1) await pause(TIMER, signal);
   if (millis(now() - began) >= TIMERS * (TIMER + TOLERATED_DELAY)) return 'busy';
   const { idle, all } = processorTimes();
-  return idle - before.idle > LEAST_IDLE_SHARE * (all - before.all) &&
-    availableMemory() > SPARE_MEMORY
-    ? 'idle'
-    : 'responsive';
+  const hasIdleTime = idle - before.idle > MIN_IDLE_SHARE * (all - before.all);
+  return hasIdleTime && availableMemory() > SPARE_MEMORY ? 'idle' : 'responsive';
 };

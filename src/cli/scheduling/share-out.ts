@@ -1,4 +1,8 @@
-/** Distributes runs over several machines, so that all take about the same time. */
+/**
+ * Distributes the runs of a command over the machines of `--shard`, so that all take about the same
+ * time. A load is the cost of one run, and a part is one machine's share.
+ */
+
 import type { Millis } from '../../model/time.ts';
 
 export interface Load {
@@ -17,11 +21,13 @@ export const shareOut = (loads: readonly Load[], total: number): number[] => {
   const parts = loads.map(() => 0);
   const order = loads
     .map((load, place) => ({ ...load, place }))
-    .toSorted((one, other) => Number(other.alone) - Number(one.alone) || other.time - one.time);
+    .toSorted(
+      (first, second) => Number(second.alone) - Number(first.alone) || second.time - first.time,
+    );
   for (const { time, place } of order) {
-    const least = workOfPart.indexOf(Math.min(...workOfPart));
-    workOfPart[least] = (workOfPart[least] ?? 0) + time;
-    parts[place] = least + 1;
+    const emptiest = workOfPart.indexOf(Math.min(...workOfPart));
+    workOfPart[emptiest] = (workOfPart[emptiest] ?? 0) + time;
+    parts[place] = emptiest + 1;
   }
   return parts;
 };

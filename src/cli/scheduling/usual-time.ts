@@ -1,8 +1,12 @@
 /**
- * How long a scenario usually takes, as measured: precise enough to distribute runs evenly. To
- * measure again, from the JSON of `run all`: jq '.trials | group_by(.scenario) |
- * map({(.[0].scenario): (map(.took) | add / length / 1000 | ceil)}) | add' runs.json
+ * How long each built-in scenario usually takes. The figures are measured, and precise enough to
+ * order runs and to distribute them evenly over machines. To measure them again, give the JSON of
+ * `run all` to this command:
+ *
+ * jq '.trials | group_by(.scenario) | map({(.[0].scenario): (map(.took) | add / length / 1000 |
+ * ceil)}) | add' runs.json
  */
+
 import type { Millis } from '../../model/time.ts';
 import usualSeconds from './usual-seconds.json' with { type: 'json' };
 

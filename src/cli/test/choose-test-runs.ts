@@ -1,4 +1,9 @@
-/** Chooses the scenarios of `test`, each on the form of the servers that it needs. */
+/**
+ * Chooses the scenarios that `test` runs on a user's lock, once the preflight has found the lock's
+ * traits. A scenario is a named plan of faults. Paired with a lock and a form of the servers, such
+ * as one Redis or Sentinel, it is called a cell. Scenarios that only measure speed are left out,
+ * and so are those whose question the trials of the data already answer.
+ */
 
 import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
@@ -28,13 +33,17 @@ import type { Selection } from '../selection/selection.ts';
 import type { TestContext } from './test-context.ts';
 import { whyNoSweep } from './why-no-sweep.ts';
 
-/** A client that waits for a Sentinel or a cluster may never give up. */
+/**
+ * The time limit for trying a lock on one Redis. A client that waits for a Sentinel or a cluster
+ * may never give up.
+ */
 const FIT_LIMIT: Millis = 30_000;
 
 /**
- * Restarts, cuts and clock jumps are asked on one Redis. A lock for Sentinel or a cluster gets them
- * if it also works there, which a run without faults shows. An application has stories for every
- * form.
+ * The scenarios with restarts, network cuts and clock jumps are written for one Redis. A lock for
+ * Sentinel or a cluster gets them too if it also works there, which a run without faults shows. An
+ * application needs no such run, since its scenarios exist for every form of the servers.
+ * @returns the lock, with one Redis among its possible servers if it works there
  */
 const withOneRedis = async (
   lock: LockDefinition,
@@ -44,13 +53,8 @@ const withOneRedis = async (
 ): Promise<LockDefinition> => {
   const { on = 'other', traits } = lock.customLock ?? {};
   const story = findByName('scenario', 'baseline', catalogue).stories.single;
-  if (
-    !story ||
-    !can(on, 'redis') ||
-    !can(on, 'succession') ||
-    traits?.waitsForReplicas ||
-    applicationOf(traits)
-  ) {
+  const isOnRedisWithFailover = can(on, 'redis') && can(on, 'succession');
+  if (!story || !isOnRedisWithFailover || traits?.waitsForReplicas || applicationOf(traits)) {
     return lock;
   }
   const { infra, publishAddress, composeFile, env: environment = {} } = flags;
@@ -81,13 +85,15 @@ const withOneRedis = async (
 
 /** What the test of the data means for the scenarios. */
 export interface DataShare {
-  /** Each scenario ends with the invariants. */
+  /**
+   * What a call to the service sends. If it is set, each scenario ends by checking the invariants.
+   */
   readonly calls?: CallProfile;
-  /** Its trials answer these questions. */
+  /** The questions of the report, such as `holder-paused`, that the trials of the data answer. */
   readonly asked?: readonly QuestionId[];
 }
 
-/** The sweep judges the duties under these faults, and the outcome the rest. */
+/** Whether the trials of the data already answer this scenario's question. */
 const isAskedOfData = (
   { scenario, story, topology }: RunPlan,
   asked: readonly QuestionId[],
@@ -96,7 +102,10 @@ const isAskedOfData = (
   return question !== undefined && asked.includes(question);
 };
 
-/** `signal`: also aborts at the time limit. */
+/**
+ * @param catalogue the built-in scenarios
+ * @param signal also aborts at the time limit
+ */
 export const chooseTestRuns = async (
   customLock: CustomLock,
   catalogue: readonly Scenario[],
@@ -116,13 +125,12 @@ export const chooseTestRuns = async (
     [async () => lock],
   );
   const isSwept = whyNoSweep(lock, flags) === undefined;
-  // A built-in threshold measures the machine as much as the lock, and a missed one is no bug.
-  const cells = all.cells.filter(
-    ({ plan }) =>
-      !(
-        catalogue.includes(plan.scenario) &&
-        (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)))
-      ),
-  );
+  // A built-in threshold measures the machine as much as the lock, and missing it is no bug. The
+  // trials of the data replace a scenario only together with the lock's sweep, which checks the
+  // lock's own rules under the same faults.
+  const isLeftOut = (plan: RunPlan): boolean =>
+    catalogue.includes(plan.scenario) &&
+    (dependsOnTiming(plan.story) || (isSwept && isAskedOfData(plan, asked)));
+  const cells = all.cells.filter(({ plan }) => !isLeftOut(plan));
   return { lock, selection: recordSelection({ ...all, cells }, context) };
 };

@@ -1,29 +1,38 @@
 /**
- * A bug that needs no fault shows in most runs, and says nothing about their faults. So it ends
- * `test`, and one run tells it.
+ * Decides when `test` ends early. If a lock fails even without a fault, it will fail in most runs,
+ * and those failures say nothing about their faults. So the test stops at such a bug, and the
+ * report leaves out the runs that only repeat it.
+ *
+ * A story is the list of steps of one run. A breach is a broken rule that the run's history proves,
+ * such as deleting another holder's key.
  */
+
 import { faultsOf, hasTrials, isLongWork, type Story } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
-/** Long work and the probes of a trial provoke a failure, as a fault does. */
-const provokes = (story: Story): boolean => isLongWork(story) || hasTrials(story);
+/**
+ * Work that outlasts the lease, and the trials of a sweep, can provoke a failure just as a fault
+ * does.
+ */
+const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
 const isFaultless = (story: Story): boolean =>
-  !provokes(story) && !story.random && faultsOf(story).length === 0;
+  !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
 
+/** The bugs that a run shows. A limit of the lock's kind, or a missing precaution, is not one. */
 export const bugsOf = (result: RunResult) => {
   const { failureClass, mistakes } = scoredRun(result, 0);
   return failureClass === 'bug' ? mistakes : [];
 };
 
 /**
- * Whether the run shows a bug that is not ignored: in a story without faults, or as a breach before
- * the first one.
+ * Whether the run shows a bug that needs no fault and is not ignored: in a story without faults, or
+ * as a breach before the first fault.
  */
 export const endsTest = (result: RunResult, story: Story, ignored: readonly string[]): boolean => {
-  if (provokes(story) || result.accepted !== undefined) return false;
+  if (provokesFailure(story) || result.accepted !== undefined) return false;
   const earlyBreaches = result.checks.flatMap(({ findings }) =>
     findings.map(({ breach, withoutFault }) => withoutFault && breach?.name),
   );
@@ -48,7 +57,7 @@ export const redundantRuns = (
     bugsOf(run).flatMap(({ breach }) => breach?.name ?? []);
   const breaches = new Set(breachesOf(ending));
   const redundant = new Set<RunResult>();
-  for (const run of runs.filter((one) => one !== ending)) {
+  for (const run of runs.filter((candidate) => candidate !== ending)) {
     const { failureClass } = scoredRun(run, 0);
     const isAffected =
       failureClass === 'bug' ||

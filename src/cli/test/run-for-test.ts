@@ -1,5 +1,7 @@
 /**
- * Makes the runs of a `testLock` as `redlock-chaos run` or `test` does, and returns their results.
+ * The engine behind `testLock`, the function that users call from their own test suites. It does
+ * what the command `test` does, or `run` if the caller has named scenarios. Instead of printing a
+ * report, it returns the runs and the message with which the user's test should fail.
  */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -25,12 +27,14 @@ export const runForTest = async (
   scenarios: readonly Scenario[],
 ): Promise<LockTestAnswer> => {
   const { lock, scenarios: scenario = [ALL], accept = {}, ...options } = request;
-  const [module, command] = typeof lock === 'string' ? [[lock], []] : [undefined, lock];
-  let made: CommandRuns = { runs: [], skipped: [] };
+  // A string is the path of a module, and a list is the command of a program.
+  const module = typeof lock === 'string' ? [lock] : undefined;
+  const command = typeof lock === 'string' ? [] : lock;
+  let report: CommandRuns = { runs: [], skipped: [] };
   const output = {
     async ran() {},
     async finish(all: CommandRuns) {
-      made = all;
+      report = all;
       return [];
     },
     async failed() {},
@@ -57,29 +61,29 @@ export const runForTest = async (
       require: (flags.require ?? []).map(questionNamed),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
-    return answerOfTest(await testAll({ ...flags, ...rules }, scenarios, command, quietly), made);
+    return answerOfTest(await testAll({ ...flags, ...rules }, scenarios, command, quietly), report);
   }
   await runAll(flags, scenarios, command, quietly);
   // The folder of a run does not keep the values of variables: they may be secret.
   const variables = Object.keys(options.env ?? {}).map((name) => `--env ${name} `);
-  return answerOf(made, `npx redlock-chaos run ${variables.join('')}--replay`);
+  return answerOf(report, `npx redlock-chaos run ${variables.join('')}--replay`);
 };
 
 /** @throws InfrastructureError if a run failed */
-const answerOfTest = (exitCode: number, made: CommandRuns): LockTestAnswer => {
-  const { runs } = made;
-  const message = renderConclusion(made, {}, { width: 100, color: false, unicode: true });
+const answerOfTest = (exitCode: number, report: CommandRuns): LockTestAnswer => {
+  const { runs } = report;
+  const message = renderConclusion(report, {}, { width: 100, color: false, unicode: true });
   if (exitCode === EXIT.asExpected) return { runs };
   if (exitCode === EXIT.violated || exitCode === EXIT.unavailable) {
     return { runs, failure: { kind: 'lock failed', message } };
   }
   if (exitCode === EXIT.inconclusive) return { runs, failure: { kind: 'proved nothing', message } };
-  throw new InfrastructureError(made.failure ?? message);
+  throw new InfrastructureError(report.failure ?? message);
 };
 
 /**
- * A violation counts even if the run failed later. An inconclusive run may have found something
- * too.
+ * Whether a run that did not pass speaks against the lock. A violation does even if the run broke
+ * down later, and an inconclusive run may have seen something too.
  */
 const isFinding = (run: RunResult): boolean =>
   run.verdict === 'violated' ||

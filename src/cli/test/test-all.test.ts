@@ -3,36 +3,23 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import { UsageError } from '../../model/errors.ts';
-import { execute } from '../../run/conductor/execute.ts';
+import * as execution from '../../run/conductor/execute.ts';
 import {
   CALLS,
   HOLDS,
   PREFLIGHT,
   playStory,
   SERVICE,
+  useHandmadeRuns,
 } from '../../workloads/data/data-runs.fixture.ts';
-import { observeCustomLock } from '../custom-lock/load-lock.ts';
-import { type LearnedData, preflightOfData } from '../run/data-preflight.ts';
+import * as lockPreflight from '../run/choose-runs.ts';
+import * as dataPreflight from '../run/data-preflight.ts';
 import { withDefaults } from '../run-flags.ts';
+import * as scenarioChoice from '../selection/choose-scenarios.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { testAll } from './test-all.ts';
 
-vi.mock('../../run/conductor/execute.ts', { spy: true });
-vi.mock('../custom-lock/load-lock.ts', { spy: true });
-vi.mock('../run/data-preflight.ts', { spy: true });
-vi.mock('../selection/choose-scenarios.ts', () => ({
-  chooseScenarios: async () => ({ scenarios: [] }),
-}));
-vi.mock('../../workloads/data/case-outcomes.ts', () => ({
-  outcomesIn: async (run: unknown) => run,
-}));
-vi.mock('../../testbed/node-processes.ts', () => ({
-  NodeProcesses: class {
-    startSpares() {}
-    async [Symbol.asyncDispose]() {}
-  },
-}));
-
+useHandmadeRuns();
 useWorkingFolder();
 
 it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jobs) => {
@@ -46,21 +33,22 @@ it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jo
     beds -= 1;
     return result;
   };
-  vi.mocked(preflightOfData).mockResolvedValue({
+  vi.spyOn(scenarioChoice, 'chooseScenarios').mockResolvedValue({ scenarios: [] } as never);
+  vi.spyOn(dataPreflight, 'preflightOfData').mockResolvedValue({
     service: SERVICE,
     calls: CALLS,
     result: PREFLIGHT,
     execution: { deployment: { mode: 'local' } },
-  } satisfies LearnedData);
+  });
   // The second call meets a claim at the first request and a lock at the others, so the sweep
   // times two takeovers.
   const claimed = { ...HOLDS, race: HOLDS.race && { ...HOLDS.race, foundDone: true as const } };
-  vi.mocked(execute).mockImplementation(({ story }, { isWanted }) =>
+  vi.spyOn(execution, 'execute').mockImplementation(({ story }, { isWanted }) =>
     onTestbed(() =>
       playStory(story, isWanted, ({ at }) => (at?.shape === 'first' ? claimed : HOLDS)),
     ),
   );
-  vi.mocked(observeCustomLock).mockImplementation(async () => {
+  vi.spyOn(lockPreflight, 'preflightOf').mockImplementation(async () => {
     await onTestbed(() => setImmediate());
     throw new UsageError('it has no lock');
   });
@@ -70,6 +58,6 @@ it.each([1, 2])('has no more test beds at once than --jobs %i allows', async (jo
     outputOf: async () => output,
     isRemembered: false,
   });
-  expect(observeCustomLock).toHaveBeenCalled();
+  expect(lockPreflight.preflightOf).toHaveBeenCalled();
   expect({ exitCode, mostBeds }).toEqual({ exitCode: 0, mostBeds: jobs });
 });

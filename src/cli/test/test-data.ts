@@ -1,6 +1,8 @@
 /**
- * `test` with an invariant: the races first, and then the other trials of the data beside the test
- * of the lock.
+ * The part of `test` for a command with an invariant, a condition that the user's data must always
+ * meet. It first tries races, in which two calls to the service overlap. Their outcome decides
+ * whether the service's lock is worth testing too. The remaining trials of the data, which inject
+ * faults, then run beside that test of the lock.
  */
 
 import { RACE_FIRST } from '../../model/data.ts';
@@ -22,20 +24,20 @@ import type { TestContext } from './test-context.ts';
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
-  /** Runs the scenarios and the sweep. */
+  /** Tests the lock, with its scenarios and its own sweep of faults. */
   readonly testLock: (signal: AbortSignal, data: DataShare) => Promise<void>;
 }
 
 /**
- * A run folder stores neither the user's servers nor the variables. A value that may be secret is
- * left to be typed again.
+ * The options that `run --replay` needs to repeat a finding, since a run's folder stores neither
+ * the user's servers nor the variables. A value that may be secret is left to be typed again.
  */
 const replayOptions = ({ env = {}, server = [], servers = [] }: RunFlags): string[] => {
   const isMysql = server.join() === MYSQL;
   const implied = isMysql ? databaseVariables(MYSQL, '{host}', '{port}') : {};
   const variables = Object.entries(env).filter(([name, value]) => implied[name] !== value);
   return [
-    ...(isMysql ? ['--on', MYSQL] : server.flatMap((one) => ['--server', one])),
+    ...(isMysql ? ['--on', MYSQL] : server.flatMap((address) => ['--server', address])),
     ...servers.flatMap((file) => ['--stack', file]),
     ...variables.flatMap(([name, value]) => [
       '--env',
@@ -55,6 +57,7 @@ export const testData = async (
   const signal = AbortSignal.any([settings.signal, failure.signal]);
   scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
   record.beginData(result, replayOptions(flags));
+  // The test cannot tell one call from the next, so it checks the data only after each scenario.
   if (calls.requests.length === 0) return await testLock(signal, { calls });
 
   using runner = new StoryRunner(
@@ -76,6 +79,7 @@ export const testData = async (
     doing: line.doing,
     onFind: (found, name) => record.addDataFind(found, name),
   });
+  // The report needs what was tried, also after an error or at the time limit.
   using _ = { [Symbol.dispose]: () => record.setData(sweep.facts) };
   await sweep.race();
   const asked = await sweep.planFaults();
@@ -84,9 +88,9 @@ export const testData = async (
     record.skipLock(reason, lockError);
     if (flags.shard) context.record.shard = partWithoutRuns({ ...flags, shard: flags.shard });
   };
-  const ofLock = async (): Promise<void> => {
+  const testLockIfUseful = async (): Promise<void> => {
     if (sweep.hasRace) return skipLock(RACE_FIRST);
-    // Only scenarios count the jobs.
+    // `--delivery` asks whether each job of a queue is done, and only scenarios check that.
     if (flags.delivery) return await testLock(signal, {});
     if (sweep.isLeaseTooLong) {
       return skipLock(`its lease of ${duration(calls.lease ?? 0)} is too long to wait for`);
@@ -101,7 +105,7 @@ export const testData = async (
     });
   };
   await Promise.all(
-    [sweep.injectFaults(), ofLock()].map((part) =>
+    [sweep.injectFaults(), testLockIfUseful()].map((part) =>
       part.catch((error: unknown) => failure.abort(error)),
     ),
   );

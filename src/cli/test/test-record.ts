@@ -1,4 +1,11 @@
-/** Collects the runs and finds of `test`, and announces each bug when it first shows. */
+/**
+ * Collects the results of `test` as they come in, and announces each bug when it first shows. At
+ * the end, `conclude` hands everything to the report.
+ *
+ * Results come from three sources: the scenarios, each of which is planned as a cell; the lock's
+ * sweep, which tries each fault at each request; and the trials of the data. The last two pass on
+ * only their finds, which are the runs that prove a bug.
+ */
 
 import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
@@ -32,20 +39,23 @@ const isSpoiled = (result: RunResult): boolean =>
   result.failure !== undefined && scoredRun(result, 0).failureClass !== 'bug';
 
 export class TestRecord {
+  /** The values of `--require` and `--ignore`. */
   readonly rules: Pick<TestFacts, 'required' | 'ignored'>;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
-  /** Undefined until the preflight is over. */
+  /** The planned scenarios. Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
   readonly #earlyEnd = new AbortController();
   /** Aborts when a run shows a bug that needs no fault. */
   readonly signal = this.#earlyEnd.signal;
   #endingRun: RunResult | undefined;
-  /** By their folders: one run may show several bugs. */
+  /** By their folders, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
-  /** Their trials count as left. */
+  /**
+   * The number of finds that the end of the command has cut short. Their trials count as not tried.
+   */
   #spoiledFinds = 0;
   #data: DataFacts | undefined;
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
@@ -58,10 +68,12 @@ export class TestRecord {
     this.#context = context;
   }
 
+  /** Notes the scenarios that are to run, so that the report can name those that did not. */
   expect(cells: readonly Cell[]): void {
     this.#cells = cells;
   }
 
+  /** How the progress display labels a finished run. */
   readonly outcomeOf = (result: RunResult): RunOutcome => {
     const run = scoredRun(result, 0);
     return { status: statusInTest(run, this.rules), words: labelInTest(run) };
@@ -91,7 +103,10 @@ export class TestRecord {
     this.#endingRun = result;
   }
 
-  /** A find becomes a run like the others, under the question that its fault asks. */
+  /**
+   * A find of the lock's sweep becomes a run like the others, under the question that its fault
+   * asks.
+   */
   addFind({ story, result, blamed, isCutShort }: Find): void {
     if (isCutShort && isSpoiled(result)) {
       this.#spoiledFinds += 1;
@@ -108,7 +123,7 @@ export class TestRecord {
     this.#announce(run);
   }
 
-  /** `inTurn`: the run in which the invariant held for calls in turn. */
+  /** @param inTurn the first run, in which the invariants held for one call after the other */
   beginData(inTurn: RunResult, replayOptions: readonly string[]): void {
     this.#context.record.seed = inTurn.seed;
     this.#finds.set(inTurn.folder, inTurn);
@@ -127,7 +142,7 @@ export class TestRecord {
     return this.#cells !== undefined;
   }
 
-  /** Only the data is tested. */
+  /** Notes why only the data is tested. */
   skipLock(reason: string, lockError?: string): void {
     this.expect([]);
     this.skipSweep(reason);
@@ -153,25 +168,29 @@ export class TestRecord {
     this.#sweep = { ...this.#sweep, skipped: reason };
   }
 
+  /**
+   * Everything that the report needs. Runs that only repeat the bug that ended the test are left
+   * out.
+   */
   conclude(isOutOfTime: boolean): CommandRuns {
-    const { runs, ...made } = this.#context.record.runs;
+    const { runs, ...rest } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
     const redundant =
       this.#endingRun && redundantRuns(this.#endingRun, allRuns, this.rules.ignored);
-    const counts = (run: RunResult | undefined): boolean =>
+    const isShown = (run: RunResult | undefined): boolean =>
       run !== undefined && !redundant?.has(run);
     const namesOf = (fits: (cell: Cell) => boolean) =>
       this.#cells?.filter(fits).map(({ plan }) => plan.scenario.name);
     const test = {
       ...this.rules,
       occasional: namesOf(({ plan }) => failsOccasionally(plan.reference?.expectation)) ?? [],
-      unfinished: namesOf((cell) => !counts(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
+      unfinished: namesOf((cell) => !isShown(this.#finished.get(cell))) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#data && { data: this.#data }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
       sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
     };
-    return { ...made, runs: allRuns.filter(counts), test };
+    return { ...rest, runs: allRuns.filter(isShown), test };
   }
 
   #announce(result: RunResult): void {

@@ -1,14 +1,16 @@
 /**
- * Decides whether `test` can sweep a lock. Each trial needs links of its own, and several holds in
- * a row.
+ * Decides whether `test` can sweep a lock, that is, try each fault at each of its requests. For
+ * that, each competing process needs network links of its own, and must take the lock several times
+ * within seconds.
  */
+
 import { startsWithStory } from '../../model/application.ts';
 import { applicationOf } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { RunFlags } from '../run-flags.ts';
 
-/** Undefined if it can. */
+/** The reason for the report, in which "it" is the sweep. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
   { nodes }: Pick<RunFlags, 'nodes'>,

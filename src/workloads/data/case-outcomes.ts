@@ -1,54 +1,70 @@
-/** Reads from a run of the data what each of its trials has shown. */
+/**
+ * Reads from the history of a finished run what each trial of the data has shown. Such a trial,
+ * here called a case, holds back one request while a second instance makes the same call, and then
+ * checks the user's invariants. The first run of a test makes no such trials. Its history has the
+ * profile of a call instead: the requests that it sends.
+ */
 
 import { join } from 'node:path';
 import { HistoryReader } from '../../history/read-history.ts';
-import type { CallProfile, RaceLine } from '../../model/data.ts';
+import type { CallProfile, RaceLine, VerifyLine } from '../../model/data.ts';
 import type { Breach } from '../../model/duty.ts';
+import type { Milestone } from '../../model/event.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
 export interface CaseOutcome {
-  /** `absent`: its request did not come. `open`: it has no answer. */
+  /**
+   * - `holds`: every invariant was true afterwards.
+   * - `broken`: an invariant was false.
+   * - `absent`: the request that the trial waited for did not come.
+   * - `open`: there is no answer, for example because an invariant could not be checked.
+   */
   readonly result: 'holds' | 'broken' | 'absent' | 'open';
+  /** What the two calls did. Undefined if they did not both end. */
   readonly race?: RaceLine | undefined;
-  /** Absent if the invariant failed for another reason than the trial. */
+  /**
+   * The bug, with its proof. Undefined if no invariant failed, or if the trial was not the cause.
+   */
   readonly breach?: Breach | undefined;
 }
 
 export interface RunOutcomes {
-  /** By name. A trial that was not reached is missing. */
+  /** By the name of the trial. A trial that the run did not reach is missing. */
   readonly cases: ReadonlyMap<string, CaseOutcome>;
+  /** Undefined unless this run has learned the requests of a call. */
   readonly profile: CallProfile | undefined;
 }
+
+/** The milestones with which a trial ends. Any other leaves it open. */
+const RESULT_OF_MILESTONE: Partial<Record<Milestone['what'], CaseOutcome['result']>> = {
+  settled: 'holds',
+  missed: 'absent',
+};
 
 export const outcomesIn = async ({ folder, checks }: RunResult): Promise<RunOutcomes> => {
   const cases = new Map<string, CaseOutcome>();
   const findings = checks.flatMap((check) => check.findings);
-  const failed = new Set<string>();
+  // A trial also settles after a failed check, and that must not count as a pass.
+  const stepsWithFailedCheck = new Set<string>();
   let profile: CallProfile | undefined;
   const note = (step: string, more: Partial<CaseOutcome>) =>
     cases.set(step, { result: 'open', ...cases.get(step), ...more });
+  const noteCheck = ({ step, result }: VerifyLine, line: number): void => {
+    if (result === 'holds') return;
+    stepsWithFailedCheck.add(step);
+    if (result !== 'broken') return;
+    // The proof of a finding ends with the line of the check that failed.
+    note(step, { result, breach: findings.find(({ lines }) => lines.at(-1) === line)?.breach });
+  };
+  const noteMilestone = ({ step, what }: Milestone): void => {
+    if (what === 'triggered' || stepsWithFailedCheck.has(step)) return;
+    note(step, { result: RESULT_OF_MILESTONE[what] ?? 'open' });
+  };
   await new HistoryReader(join(folder, 'history.jsonl')).read((event, line) => {
-    if (event.type === 'call-profile') {
-      profile = event.profile;
-    } else if (event.type === 'race') {
-      note(event.step, { race: event });
-    } else if (event.type === 'verify' && event.result !== 'holds') {
-      failed.add(event.step);
-      if (event.result === 'broken') {
-        note(event.step, {
-          result: 'broken',
-          breach: findings.find(({ lines }) => lines.at(-1) === line)?.breach,
-        });
-      }
-    } else if (
-      event.type === 'milestone' &&
-      event.what !== 'triggered' &&
-      !failed.has(event.step)
-    ) {
-      note(event.step, {
-        result: event.what === 'settled' ? 'holds' : event.what === 'missed' ? 'absent' : 'open',
-      });
-    }
+    if (event.type === 'call-profile') profile = event.profile;
+    else if (event.type === 'race') note(event.step, { race: event });
+    else if (event.type === 'verify') noteCheck(event, line);
+    else if (event.type === 'milestone') noteMilestone(event);
   });
   return { cases, profile };
 };

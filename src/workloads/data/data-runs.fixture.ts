@@ -1,6 +1,7 @@
 /** A small service and handmade runs of it, so that the sweep of the data needs no servers. */
 
 import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, vi } from 'vitest';
 import type { CallProfile, DataTrial, RaceLine } from '../../model/data.ts';
 import type { Breach } from '../../model/duty.ts';
 import type { Story } from '../../model/scenario.ts';
@@ -8,6 +9,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { result } from '../../report/result.fixture.ts';
 import type { StoryRun } from '../../search/story-runner.ts';
 import type { CaseOutcome, RunOutcomes } from './case-outcomes.ts';
+import * as caseOutcomes from './case-outcomes.ts';
 import type { DataService } from './data-service.ts';
 
 export const SERVICE: DataService = {
@@ -51,6 +53,16 @@ export const breaking = (name: Breach['name']): CaseOutcome => ({
 export type Play = (trial: DataTrial) => CaseOutcome | undefined;
 
 type HandmadeRun = RunResult & RunOutcomes;
+
+/** Call it once in a test file. A handmade run has no history, and carries its outcomes instead. */
+export const useHandmadeRuns = (): void => {
+  beforeEach(() => {
+    vi.spyOn(caseOutcomes, 'outcomesIn').mockImplementation(async (run) => run as HandmadeRun);
+  });
+  afterEach(() => {
+    vi.restoreAllMocks();
+  });
+};
 
 export const playStory = async (
   { steps }: Story,

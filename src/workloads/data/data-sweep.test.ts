@@ -1,6 +1,6 @@
 /** What the sweep of the data makes of handmade results, and what `test` then answers. */
 
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { CallProfile, DataTrial, RaceLine } from '../../model/data.ts';
 import type { DataFacts } from '../../model/test-facts.ts';
 import { mergeParts } from '../../report/outcome/merge-parts.ts';
@@ -15,11 +15,11 @@ import {
   PREFLIGHT,
   playStory,
   SERVICE,
+  useHandmadeRuns,
 } from './data-runs.fixture.ts';
 import { DataSweep } from './data-sweep.ts';
 
-// A handmade run carries its outcomes, and has no history.
-vi.mock('./case-outcomes.ts', () => ({ outcomesIn: async (run: unknown) => run }));
+useHandmadeRuns();
 
 const sweepWith = async (play: Play, ignored: string[] = [], calls: CallProfile = CALLS) => {
   const finds: string[] = [];

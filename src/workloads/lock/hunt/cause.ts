@@ -1,4 +1,12 @@
-/** Names the cause of a failed run. */
+/**
+ * Names the cause of a failed run of a lock, so that `hunt` and the sweep report each bug only
+ * once.
+ *
+ * A cause is either a breach or a symptom. A breach is a broken rule that the history proves, such
+ * as `release:foreign-delete`. A symptom, such as `split-brain` or `standstill`, is a failure for
+ * which no broken rule was found. Each breach belongs to the group of one symptom, here
+ * `stolen-key`.
+ */
 
 import { violationInWords } from '../../../judge/verdict/expectation-in-words.ts';
 import {
@@ -13,16 +21,21 @@ import {
 import type { Finding, RunResult } from '../../../model/verdict.ts';
 import type { RunFindings } from '../../../search/until-find.ts';
 
-/** A breach, or a cause of model/failures.ts that no breach has proved. */
+/** One entry of `CAUSES`. Causes are compared by identity. */
 export interface HuntCause {
+  /** The symptom, or the group of the breach. */
   readonly name: HuntCauseName;
+  /** Describes the cause to the user. */
   readonly sentence: string;
+  /** Undefined for a symptom. */
   readonly breach?: BreachName;
+  /** The lock stays safe, but keeps contenders waiting. */
   readonly isStandstill: boolean;
+  /** A busy machine can produce it, so it counts only if it happens again. */
   readonly dependsOnTime: boolean;
 }
 
-/** By rank. */
+/** If a run shows several causes, the earliest in this list names it. Breaches come first. */
 export const CAUSES: readonly HuntCause[] = [
   ...BREACH_NAMES.map((breach) => {
     const { duty, title } = BREACHES[breach];
@@ -54,7 +67,7 @@ const failuresIn = (
   return [...mistakes, ...counting.map(violationInWords)];
 };
 
-/** Undefined if the lock did not fail. */
+/** The main cause of a run's failure. Undefined if the lock did not fail. */
 export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | undefined => {
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
@@ -67,12 +80,13 @@ export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | unde
 /** The name that tells one bug from another. */
 export const idOf = ({ breach, name }: HuntCause): string => breach ?? name;
 
-/** `names`: of single causes, or of their groups. */
+/** Whether `names` has the cause itself, or its group. */
 export const isAmong = (cause: HuntCause, names: ReadonlySet<string>): boolean =>
   names.has(cause.name) || names.has(idOf(cause));
 
 /**
- * Whether a breach can lead to a failure that names no duty: to a blocked lock, or to two holders.
+ * Whether the first cause is a breach that can lead to `effect`: to a blocked lock, or to two
+ * holders.
  */
 const explains = ({ breach, name, isStandstill }: HuntCause, effect: HuntCause): boolean =>
   breach !== undefined &&

@@ -1,7 +1,12 @@
 /**
- * The faults that a hunt draws from. One contender, the victim, is in trouble, and the others go
- * on.
+ * The kinds of fault, called hazards, from which `hunt` draws its random schedules. Each says on
+ * which servers a correct lock can survive it, and draws its own parameters.
+ *
+ * A contender is a process that competes for the lock. Most hazards hit only one of them, the
+ * victim, while the others go on. Voters are independent servers of which a majority must grant the
+ * lock, as in Redlock.
  */
+
 import { draw, drawOne, shuffled } from '../../../model/random.ts';
 import type { FaultSpec, NodeSelector } from '../../../model/scenario.ts';
 import { can } from '../../../model/topology.ts';
@@ -25,6 +30,7 @@ export interface Hazard {
   readonly target: Target;
   /** No server grants the lock while it lasts. */
   readonly isOutage?: true;
+  /** Whether it can be injected on these servers, and a correct lock survives it there. */
   readonly fits: (profile: HuntProfile) => boolean;
   readonly draw: (profile: HuntProfile, random: Random) => FaultSpec;
 }
@@ -43,6 +49,7 @@ const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
   return count < 1 || count === voters.length ? 'all' : someOf(voters, count, random);
 };
 
+/** A network fault between the victim and some or all servers. */
 const onLinks = (name: string, fits: Hazard['fits'], fault: FaultSpec): Hazard => ({
   name,
   target: 'links',
@@ -50,6 +57,7 @@ const onLinks = (name: string, fits: Hazard['fits'], fault: FaultSpec): Hazard =
   draw: (profile, random) => ({ ...fault, nodes: drawNodes(profile, random), from: VICTIM }),
 });
 
+/** Kills or pauses so few servers that the others can still grant the lock. */
 const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
   name: `${kind}-minority`,
   target: 'servers',
@@ -63,6 +71,7 @@ const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
   }),
 });
 
+/** Moves the victim's clock by this many leases. */
 const onClock = (name: string, leases: number): Hazard => ({
   name,
   target: 'clock',

@@ -1,6 +1,11 @@
 /**
- * Runs schedule after schedule, and investigates each failure. A violation that can be repeated
- * ends the hunt. After a standstill it goes on, since a violation would matter more.
+ * The random part of `hunt`. It runs one randomly drawn schedule of faults after another, and
+ * investigates each failure of the lock: it repeats the failure, and shrinks its story, the list of
+ * its steps. The outcome of that is called a find.
+ *
+ * A violation, such as two holders at once, ends the hunt if it can be repeated. After a
+ * standstill, in which the lock only keeps contenders waiting, the hunt goes on, since a violation
+ * would matter more.
  */
 
 import { join } from 'node:path';
@@ -27,9 +32,9 @@ export interface HuntOptions extends InvestigationOptions {
   readonly seed: string;
   /** Options of the lock. They replace drawn ones. */
   readonly lockOptions: Readonly<Record<string, string>>;
-  /** Names of causes that are no find. */
+  /** The causes of `hunt --ignore`, which are neither investigated nor reported. */
   readonly ignored: readonly string[];
-  /** What an earlier hunt has done. */
+  /** What an earlier hunt has done, if this one resumes it. */
   readonly tally: HuntTally;
   /** The part of the hunt that this machine makes. Default: all of it. */
   readonly shard?: ShardPart | undefined;
@@ -38,15 +43,36 @@ export interface HuntOptions extends InvestigationOptions {
 }
 
 /** A hunt gives up after this many runs without a single verdict. */
-const HOPELESS = 20;
+const MAX_RUNS_WITHOUT_VERDICT = 20;
 
-/** After so many shrunk stories of one cause, the best will do. */
-const STORIES = 3;
+/** After this many shrunk stories of one cause, the best is reported even if it is not reliable. */
+const MAX_SHRUNK_STORIES = 3;
 
 /** A shrunk find ranks first, then the higher rate. The extra run puts 3 of 4 above 1 of 1. */
 const rankOf = ({ count, runs, isShrunk }: Find): number => Number(isShrunk) + count / (runs + 1);
 const bestOf = (finds: readonly Find[]): Find =>
   finds.reduce((best, find) => (rankOf(find) > rankOf(best) ? find : best));
+
+/** Whether it is no use to look for a better story of the same cause. */
+const isGoodEnough = (latest: Find, finds: readonly Find[]): boolean =>
+  latest.count >= RELIABLE || finds.filter(({ isShrunk }) => isShrunk).length >= MAX_SHRUNK_STORIES;
+
+/** Investigates a failure. If that yields no find, it notes the reason in the tally. */
+const findIn = async (
+  failure: DrawnFailure,
+  search: RandomSearch,
+  options: HuntOptions,
+): Promise<Find | undefined> => {
+  const find = await investigate(failure, options).catch(reportingTo(options.onInternalError));
+  if (find === 'shared') {
+    search.dismiss('shared');
+    return undefined;
+  }
+  if (!find || find.isRepeatable || !failure.cause.dependsOnTime) return find;
+  if (find.isCutShort) search.postpone(failure);
+  else search.dismiss('unconfirmed');
+  return undefined;
+};
 
 /**
  * Yields a find as soon as its story fails reliably, and all others at the end: a violation is real
@@ -57,19 +83,11 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
-    const find = await investigate(failure, options).catch(reportingTo(options.onInternalError));
+    const find = await findIn(failure, search, options);
     if (!find) continue;
-    if (find === 'shared' || (cause.dependsOnTime && !find.isRepeatable)) {
-      if (find === 'shared') search.dismiss('shared');
-      else if (find.isCutShort) search.postpone(failure);
-      else search.dismiss('unconfirmed');
-      continue;
-    }
     const finds = [...(pending.get(cause) ?? []), find];
     pending.set(cause, finds);
-    if (find.count < RELIABLE && finds.filter(({ isShrunk }) => isShrunk).length < STORIES) {
-      continue;
-    }
+    if (!isGoodEnough(find, finds)) continue;
     pending.delete(cause);
     search.ignore(cause);
     yield bestOf(finds);
@@ -109,24 +127,28 @@ class RandomSearch {
     if (this.#failures.length > 0) return this.#failures.shift();
     const unfinished = [...this.#tally.unfinished];
     await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
-      await this.#run(unfinished.shift() ?? this.#deal(), signal).catch(
+      await this.#run(unfinished.shift() ?? this.#takeNextIndex(), signal).catch(
         reportingTo((error) => {
           this.#options.onInternalError(error);
           this.#update({ ...this.#tally, runs: this.#tally.runs + 1, doubt: error.sentence });
         }),
       );
       if (this.#failures.length > 0) stop();
-      return this.#tally.judged > 0 || this.#tally.runs - this.#options.tally.runs < HOPELESS;
+      return (
+        this.#tally.judged > 0 ||
+        this.#tally.runs - this.#options.tally.runs < MAX_RUNS_WITHOUT_VERDICT
+      );
     });
     return this.#failures.shift();
   }
 
+  /** Call it when a cause has been reported. Further failures of that cause are passed over. */
   ignore(cause: HuntCause): void {
     this.#reported.add(idOf(cause));
     this.#failures = this.#failures.filter((failure) => failure.cause !== cause);
   }
 
-  /** Counts a failure that is no find. */
+  /** Counts a failure that is no find: the built-in lock shares it, or it did not repeat. */
   dismiss(reason: 'shared' | 'unconfirmed'): void {
     this.#update({ ...this.#tally, [reason]: this.#tally[reason] + 1 });
   }
@@ -141,7 +163,7 @@ class RandomSearch {
     });
   }
 
-  #deal(): number {
+  #takeNextIndex(): number {
     const { next, unfinished } = this.#tally;
     this.#tally = { ...this.#tally, next: next + 1, unfinished: [...unfinished, next] };
     return next;
@@ -163,7 +185,7 @@ class RandomSearch {
     const nearest =
       result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);
-    const isOther = (one: number): boolean => one !== index;
+    const isOther = (number: number): boolean => number !== index;
     this.#update({
       ...tally,
       unfinished: tally.unfinished.filter(isOther),

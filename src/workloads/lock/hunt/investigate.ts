@@ -1,6 +1,13 @@
 /**
- * Makes a find of a failed run: repeats it, compares it with the built-in lock, shrinks its story,
- * and counts how often the smallest one fails.
+ * Turns a failed run into a find, which is a failure that is ready to be reported with a small
+ * scenario. `hunt` and `shrink` both use it. It takes four steps:
+ *
+ * 1. Run the story, the list of the run's steps, again. Also try whether contention alone is
+ * enough.
+ * 2. Run the built-in lock of the same kind as a control. If that fails too, the lock is not to
+ * blame.
+ * 3. Shrink the story, for as long as it still fails for the same cause.
+ * 4. Count how often the smallest story fails.
  */
 
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
@@ -22,9 +29,11 @@ import { shrink } from './shrink.ts';
 export interface InvestigationOptions {
   readonly runner: Pick<StoryRunner, 'subject' | 'canRun' | 'run' | 'discard'>;
   readonly scope: Scope;
+  /** How many runs may go on at once. */
   readonly jobs: number;
   /** Aborts when time is over, or the user interrupts. What is known by then is the result. */
   readonly signal: AbortSignal;
+  /** Shows a line of progress. */
   readonly doing: (text: string) => void;
 }
 
@@ -38,9 +47,11 @@ export interface Failure {
 export interface Find extends Failure, Score {
   /** The name of its scenario. */
   readonly name: string;
+  /** It has failed often enough to rule out chance. */
   readonly isRepeatable: boolean;
+  /** Its story has been reduced to the steps that it needs. */
   readonly isShrunk: boolean;
-  /** Time was over before the investigation was. */
+  /** The time ran out before the investigation was finished. */
   readonly isCutShort: boolean;
   /** The step that caused it, if the story has several that may have. */
   readonly blamed?: string | undefined;
@@ -53,7 +64,11 @@ export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
     .replace(/[^a-z\d]+/g, '-')
     .replace(/-$/, '');
 
+/** A story must fail this many times in a row before it is shrunk. */
 const REPEATS = 3;
+/**
+ * The smallest story is run this often, and is reliable if it fails in `RELIABLE` of those runs.
+ */
 const COUNTED = 10;
 export const RELIABLE = 9;
 /**
@@ -95,19 +110,10 @@ export const investigate = async (
     return reference && result?.asExpected ? { survivor: reference.name } : {};
   };
   doing(`${cause.name}: running it again`);
-  const race = contentionAlone(failure.story);
-  const racing = failure.story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
-  // The repeats may need every job.
-  if (jobs <= REPEATS) await racing;
-  const [mayBeRace, failsEachTime] = await Promise.all([
-    racing,
-    repeats.fails(failure.story, REPEATS),
-  ]);
-  const isRace = mayBeRace && (await repeats.fails(race, REPEATS - 1));
-  const start = isRace ? race : failure.story;
-  if (!isRace && !failsEachTime) {
-    const find = findOf(start);
-    // If no repeat passed, time was over.
+  const start = await repeatableStoryOf(failure.story, repeats, options);
+  if (!start) {
+    const find = findOf(failure.story);
+    // If no repeat passed, the time ran out.
     return { ...find, isCutShort: find.count === find.runs };
   }
   if ((await controlOf(start)) === 'fails') return 'shared';
@@ -135,6 +141,24 @@ export const investigate = async (
     if (control !== 'fails') return { ...findOf(story), isShrunk: true, ...control };
   }
   return 'shared';
+};
+
+/**
+ * The story from which shrinking starts: contention without any fault if that fails each time, or
+ * else the original story if that does. Undefined if neither does.
+ */
+const repeatableStoryOf = async (
+  story: Story,
+  repeats: Repeats,
+  { runner, jobs }: InvestigationOptions,
+): Promise<Story | undefined> => {
+  const race = contentionAlone(story);
+  const racing = story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
+  // The repeats may need every job.
+  if (jobs <= REPEATS) await racing;
+  const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(story, REPEATS)]);
+  if (mayBeRace && (await repeats.fails(race, REPEATS - 1))) return race;
+  return failsEachTime ? story : undefined;
 };
 
 /**

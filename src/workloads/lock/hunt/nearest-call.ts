@@ -1,4 +1,8 @@
-/** Measures how close a run without an overlap came to one. */
+/**
+ * Measures how close a safe run came to having two holders of the lock at once. `hunt` shows the
+ * result as its "closest call", so that a user can see how hard the lock was pressed. A hold is one
+ * stay of a contender in the critical section.
+ */
 
 import type { Hold } from '../../../history/holds.ts';
 import { HistoryReader, type HistorySource } from '../../../history/read-history.ts';
@@ -7,7 +11,10 @@ import type { EventOf } from '../../../model/event.ts';
 import { type Millis, millis } from '../../../model/time.ts';
 
 export interface NearestCall {
-  /** The shortest time between two holders of which the first had not got its release through. */
+  /**
+   * The shortest time from one holder's exit to the next one's entry, where the first had not got
+   * its release through.
+   */
   readonly apart?: Millis | undefined;
   /**
    * The fewest running servers that had the key of a holder, where some had it and others did not.
@@ -15,32 +22,37 @@ export interface NearestCall {
   readonly servers?: number | undefined;
 }
 
-const least = (one: number | undefined, other: number | undefined): number | undefined =>
-  one === undefined || other === undefined ? (one ?? other) : Math.min(one, other);
+const smallerOf = (first: number | undefined, second: number | undefined): number | undefined =>
+  first === undefined || second === undefined ? (first ?? second) : Math.min(first, second);
 
-export const nearerOf = (one: NearestCall, other: NearestCall): NearestCall => ({
-  apart: least(one.apart, other.apart),
-  servers: least(one.servers, other.servers),
+export const nearerOf = (first: NearestCall, second: NearestCall): NearestCall => ({
+  apart: smallerOf(first.apart, second.apart),
+  servers: smallerOf(first.servers, second.servers),
 });
 
 /** The confirmation of an orderly release may be recorded this long after the next `enter`. */
 const CONFIRMATION: Millis = 100;
 
+/** Undefined for an orderly handover, in which the first holder's release was confirmed in time. */
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
   first.grant && millis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
     ? millis(second.enterAt - first.endAt)
     : undefined;
 
+/**
+ * How many servers had the holder's key in one look at all of them. Undefined if all or none had
+ * it, or if the look was not within the holder's lease.
+ */
 const serversWithKey = (
   { grant }: Hold,
   { nodes, from, at }: EventOf<'observed'>,
 ): number | undefined => {
-  const looks = Object.values(nodes);
+  const observations = Object.values(nodes);
   if (!grant || from < grant.okAt || at > grant.leaseEnd) return undefined;
-  const count = looks.filter(
-    (look) => look !== null && 'value' in look && look.value === grant.token,
+  const count = observations.filter(
+    (seen) => seen !== null && 'value' in seen && seen.value === grant.token,
   ).length;
-  return count > 0 && count < looks.length ? count : undefined;
+  return count > 0 && count < observations.length ? count : undefined;
 };
 
 export const nearestCallIn = async (history: HistorySource): Promise<NearestCall> => {
@@ -58,9 +70,9 @@ export const nearestCallIn = async (history: HistorySource): Promise<NearestCall
     }
     if (event.type === 'observed') {
       for (const hold of run.holds.open(event.key)) {
-        servers = least(servers, serversWithKey(hold, event));
+        servers = smallerOf(servers, serversWithKey(hold, event));
       }
     }
   });
-  return { apart: handovers.map(timeApart).reduce(least, undefined), servers };
+  return { apart: handovers.map(timeApart).reduce(smallerOf, undefined), servers };
 };

@@ -1,6 +1,10 @@
 /**
- * What a hunt knows of a lock and its servers. It decides which faults are tried: only those that a
- * correct lock survives.
+ * Gathers what `hunt` and the sweep must know of a lock and its servers before they plan any
+ * faults. They try only faults that a correct lock survives, so this profile decides which ones
+ * apply. For a user's lock, most of it comes from the preflight, a first run without faults.
+ *
+ * A contender is a process that competes for the lock. An application is a program that decides for
+ * itself when to lock.
  */
 
 import type { Contract } from '../../../model/contract.ts';
@@ -14,8 +18,8 @@ import { ARRANGEMENTS, can, type TopologyKind } from '../../../model/topology.ts
 export interface HuntProfile {
   readonly topology: TopologyKind;
   /**
-   * Where the tap's faults are tried. They touch no server, so one server will do if the lock runs
-   * on one, and starts sooner.
+   * The servers for faults of the tap, the proxy that delays or fails single requests. Those faults
+   * touch no server, so one server will do if the lock runs on one, and it starts sooner.
    */
   readonly tapTopology: TopologyKind;
   /** The lease that contenders ask for. */
@@ -29,7 +33,7 @@ export interface HuntProfile {
   readonly voters: readonly string[];
   /** A minority of the servers may be down, since the others decide without it. */
   readonly canSpareMinority: boolean;
-  /** All servers may stand still: none will be replaced for it. */
+  /** All servers may be paused, since no failover will replace any of them meanwhile. */
   readonly canPauseAll: boolean;
   /** All servers may be killed: they get their keys back from an append-only file. */
   readonly canRestartAll: boolean;
@@ -39,12 +43,13 @@ export interface HuntProfile {
   readonly isInProcess: boolean;
   /** Waiters stand in a queue on the servers. */
   readonly queues: boolean;
+  /** What the lock promises beyond a plain mutex, such as several permits. */
   readonly contract?: Contract | undefined;
   /** It enters only when replicas have its key. */
   readonly waitsForReplicas?: boolean;
-  /** A rival stayed blocked after its release. */
+  /** In the preflight, a second contender stayed blocked after the first had released the lock. */
   readonly keepsLock?: boolean;
-  /** Several askers of one process share the lock's client or its object. */
+  /** Several threads or jobs of one process, called siblings, share the lock's client or object. */
   readonly hasSiblings?: boolean;
   /** An acquire or a release can be cancelled. */
   readonly cancels?: boolean;
@@ -52,14 +57,14 @@ export interface HuntProfile {
   readonly ownWork: Millis | undefined;
   /** A trial can choose whether its victim acquires, waits, holds or releases. */
   readonly hasPhases: boolean;
-  /** It calls the work address. */
+  /** Its work calls WORK_URL, through which the test sees and prolongs each hold. */
   readonly isApplication?: boolean;
   /**
-   * The record has the lock of this application, so no third copy is needed to show that a holder
-   * has lost it.
+   * The test has recognised this application's lock in its requests, so no third instance is needed
+   * to show that a holder has lost it.
    */
   readonly isLockFound?: boolean;
-  /** No copy took over from a killed holder, and another run of this command shows that. */
+  /** No instance took over from a killed holder, and another run of this command shows that. */
   readonly lacksTakeover?: boolean;
 }
 
@@ -69,7 +74,22 @@ const REDIS_TTL: Millis = 1_000;
 const OTHER_TTL: Millis = 3_000;
 const VOTERS = 5;
 
-/** `requested`: the lease of `--ttl`. */
+const tapTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
+  if (!lock.customLock && !can(topology, 'consensus')) return topology;
+  return lock.topologies.find((kind) => kind.endsWith('single')) ?? topology;
+};
+
+/** The lease that the lock itself has fixed. Undefined if the test may choose one. */
+const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
+  if (!customLock) return undefined;
+  // A lease in the key's value may be fixed too, and no server shows that.
+  return fixedLease(customLock.traits) ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
+};
+
+/**
+ * @param requested the lease of `--ttl`
+ * @throws UsageError if the contenders cannot have network links of their own
+ */
 export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks) {
@@ -81,16 +101,11 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
   const topology = on ?? (lock.topologies[0] as TopologyKind);
   const { grants, needs } = ARRANGEMENTS[topology];
   const servers = traits?.servers ?? VOTERS;
-  // A lease in the key's value may be fixed too, and no server shows that.
-  const hiddenTtl = lock.customLock && hasHiddenLease(lock.customLock) ? PREFLIGHT_TTL : undefined;
-  const fixedTtl = (traits && fixedLease(traits)) ?? hiddenTtl ?? requested;
+  const fixedTtl = ownTtlOf(lock) ?? requested;
   const canPauseAll = can(topology, 'protocol') && !can(topology, 'succession');
   return {
     topology,
-    tapTopology:
-      (lock.customLock || can(topology, 'consensus')
-        ? lock.topologies.find((kind) => kind.endsWith('single'))
-        : undefined) ?? topology,
+    tapTopology: tapTopologyOf(lock, topology),
     ttl: fixedTtl ?? (can(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters:

@@ -1,7 +1,13 @@
 /**
- * Smaller versions of a story, the most promising first. What belongs together goes together: a
- * fault with its healing, a contender with its gates.
+ * Lists smaller versions of a story, which is the list of steps that a run plays. shrink.ts tries
+ * them in this order, to find the smallest story in which a lock still fails. A version has fewer
+ * steps, fewer contenders (the processes that compete for the lock), or shorter times.
+ *
+ * What belongs together is removed together: a fault with the step that heals it, and a contender
+ * with its gates. A gate is a step that lets a contender ask for the lock (`let`), or keeps it from
+ * asking (`keep`).
  */
+
 import type { Role, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasFault } from '../../../run/planning/story-steps.ts';
@@ -12,6 +18,7 @@ export interface Reduction {
   readonly story: Story;
 }
 
+/** The most promising versions come first, and none appears twice. */
 export const reductionsOf = (story: Story): Reduction[] => {
   const seen = new Set([JSON.stringify(story)]);
   return [
@@ -56,6 +63,7 @@ function* fewerSteps(story: Story): Generator<Reduction> {
     story: withoutSteps(story, removed),
   });
   const faults = steps.filter((step) => 'inject' in step);
+  // First each half of the faults, then each quarter, and so on down to single faults.
   for (
     let size = Math.ceil(faults.length / 2);
     size >= 1;
@@ -75,24 +83,23 @@ function* fewerSteps(story: Story): Generator<Reduction> {
 const followsAtOnce = ({ when }: Step): boolean =>
   when.on === 'previous' && when.plus === undefined;
 
-/** A step that followed a removed one at once takes over its moment. */
+/** The fields that say when a step begins. */
+type Moment = Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>>;
+
+const momentOf = ({ when, detain, atLatest, limit }: Step): Moment =>
+  when.on === 'gate'
+    ? {}
+    : { when, ...(detain && { detain }), ...(atLatest && { atLatest }), ...(limit && { limit }) };
+
+/** A step that directly followed a removed one takes over that step's moment. */
 const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
   const isLeft = (name: string): boolean => !removed.some((step) => step.name === name);
   const steps: Step[] = [];
-  let moment: Partial<Pick<Step, 'when' | 'detain' | 'atLatest' | 'limit'>> = {};
+  let inheritedMoment: Moment = {};
   for (const original of story.steps) {
-    const step: Step = followsAtOnce(original) ? { ...original, ...moment } : original;
-    const { when, detain, atLatest, limit } = step;
+    const step: Step = followsAtOnce(original) ? { ...original, ...inheritedMoment } : original;
     const stays = isLeft(step.name) && (!('heal' in step) || step.heal.some(isLeft));
-    moment =
-      stays || when.on === 'gate'
-        ? {}
-        : {
-            when,
-            ...(detain && { detain }),
-            ...(atLatest && { atLatest }),
-            ...(limit && { limit }),
-          };
+    inheritedMoment = stays ? {} : momentOf(step);
     if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(isLeft) } : step);
   }
   const { faultsMeetLiveLock: demanded } = story.coverage;
@@ -106,15 +113,20 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
 /** A contender waits from the start if the first step about it lets it in. */
 const withWaiting = (story: Story): Story => {
   const { waiting: _, ...workload } = story.workload;
-  const gated = (step: Step): readonly string[] =>
-    'let' in step ? step.let : 'keep' in step ? step.keep : [];
+  const gated = (step: Step): readonly string[] => {
+    if ('let' in step) return step.let;
+    return 'keep' in step ? step.keep : [];
+  };
   const waits = (name: string): boolean =>
     'let' in (story.steps.find((step) => gated(step).includes(name)) ?? {});
   const waiting = [...new Set(story.steps.flatMap(gated))].filter(waits).sort();
   return { ...story, workload: { ...workload, ...(waiting.length > 0 && { waiting }) } };
 };
 
-/** The append-only file goes with the last kill. Without it, a kill would make any lock fail. */
+/**
+ * Turns off Redis's append-only file once no kill is left. While one is, any lock would fail
+ * without that file.
+ */
 const withoutUnusedDisk = (story: Story, before: Story): Story => {
   const { servers: { redis = {}, ...servers } = {}, ...rest } = story;
   if (
@@ -144,20 +156,17 @@ function* fewerContenders(story: Story): Generator<Reduction> {
     const needless = story.steps.filter(
       (step) => 'let' in step && step.let.length > 0 && !step.let.some(isLeft),
     );
-    const steps = story.steps.map(
-      (step): Step =>
-        'let' in step
-          ? { ...step, let: step.let.filter(isLeft) }
-          : 'keep' in step
-            ? { ...step, keep: step.keep.filter(isLeft) }
-            : step,
-    );
+    const steps = story.steps.map((step): Step => {
+      if ('let' in step) return { ...step, let: step.let.filter(isLeft) };
+      return 'keep' in step ? { ...step, keep: step.keep.filter(isLeft) } : step;
+    });
     const fewer = withoutSteps(
       { ...story, steps, workload: { ...workload, contenders } },
       needless,
     );
     const roles = Object.entries(workload.roles ?? {}).filter(([name]) => isLeft(name));
-    // A step may be all that needs a contender, so this is tried again after a step has gone.
+    // One step may be all that needs a contender. The name has the number of steps, so that this
+    // version is tried again after a step has gone.
     yield {
       name: `${contenders} contenders for ${steps.length} steps`,
       story: withRoles(fewer, Object.fromEntries(roles)),
@@ -166,51 +175,54 @@ function* fewerContenders(story: Story): Generator<Reduction> {
 }
 
 /** Shorter times are lost in the noise of a machine. */
-const LEAST: Millis = 100;
+const SHORTEST_TIME: Millis = 100;
 
-const canHalve = (time: unknown): time is Millis => typeof time === 'number' && time >= 2 * LEAST;
+const canHalve = (time: unknown): time is Millis =>
+  typeof time === 'number' && time >= 2 * SHORTEST_TIME;
 const half = (time: Millis): Millis => Math.round(time / 2);
 
 function* simplerRoles(story: Story): Generator<Reduction> {
   const { roles = {} } = story.workload;
   for (const [name, role] of Object.entries(roles)) {
-    const as = (change: string, simpler: Role): Reduction => ({
+    const reduction = (change: string, simpler: Role): Reduction => ({
       name: `${name} ${change}`,
       story: withRoles(story, { ...roles, [name]: simpler }),
     });
-    yield as('like the others', {});
+    yield reduction('like the others', {});
     if (role.hold && role.hold[0] > story.workload.ttl / 2) {
-      yield as('holds half as long', { ...role, hold: [half(role.hold[0]), half(role.hold[1])] });
+      yield reduction('holds half as long', {
+        ...role,
+        hold: [half(role.hold[0]), half(role.hold[1])],
+      });
     }
   }
 }
 
+/** The trigger with half its wait. Undefined if it cannot come any sooner. */
+const soonerThan = (when: Step['when']): Step['when'] | undefined => {
+  if (when.on === 'previous' && canHalve(when.plus)) return { ...when, plus: half(when.plus) };
+  if (when.on === 'time' && canHalve(when.at)) return { ...when, at: half(when.at) };
+  if (when.on === 'event' && when.count !== undefined && when.count > 1) {
+    return { ...when, count: Math.floor(when.count / 2) };
+  }
+  return undefined;
+};
+
 function* simplerSteps(story: Story): Generator<Reduction> {
   for (const [index, step] of story.steps.entries()) {
-    const as = (change: string, simpler: Step): Reduction => ({
+    const reduction = (change: string, simpler: Step): Reduction => ({
       name: `${step.name} ${change}`,
       story: { ...story, steps: story.steps.with(index, simpler) },
     });
-    const { when } = step;
-    if (when.on === 'previous' && canHalve(when.plus)) {
-      yield as('sooner', { ...step, when: { ...when, plus: half(when.plus) } });
-    }
-    if (when.on === 'time' && canHalve(when.at)) {
-      yield as('sooner', { ...step, when: { ...when, at: half(when.at) } });
-    }
-    if (when.on === 'event' && when.count !== undefined && when.count > 1) {
-      yield as('sooner', { ...step, when: { ...when, count: Math.floor(when.count / 2) } });
-    }
+    const when = soonerThan(step.when);
+    if (when) yield reduction('sooner', { ...step, when });
     if (!('inject' in step)) continue;
-    if (canHalve(step.for)) yield as('shorter', { ...step, for: half(step.for) });
+    if (canHalve(step.for)) yield reduction('shorter', { ...step, for: half(step.for) });
     const { nodes } = step.inject;
-    if (Array.isArray(nodes) && nodes.length > 1) {
-      for (const node of nodes) {
-        yield as(`spares ${node}`, {
-          ...step,
-          inject: { ...step.inject, nodes: nodes.filter((one) => one !== node) },
-        });
-      }
+    if (!Array.isArray(nodes) || nodes.length <= 1) continue;
+    for (const spared of nodes) {
+      const inject = { ...step.inject, nodes: nodes.filter((node) => node !== spared) };
+      yield reduction(`spares ${spared}`, { ...step, inject });
     }
   }
 }

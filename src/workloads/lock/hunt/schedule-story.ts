@@ -1,8 +1,12 @@
 /**
- * Turns a schedule into a story. The victim gets to its moment alone, the faults begin, and then
- * the others ask for the lock. So a late answer says "granted", and a late request meets the next
+ * Turns a random schedule of `hunt` into a story, the settings and steps that a run plays.
+ *
+ * One contender, the victim, gets to the schedule's moment alone, such as acquiring or releasing.
+ * Then the faults begin, and only then do the other contenders ask for the lock. With this order, a
+ * delayed reply to the victim says "granted", and a delayed request of the victim meets the next
  * holder.
  */
+
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import {
@@ -21,12 +25,13 @@ import { can } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { CRASH, STOP } from './hazards.ts';
 import type { HuntProfile } from './profile.ts';
-import type { DrawnFault, DrawnSchedule } from './schedule.ts';
+import type { DrawnFault, DrawnSchedule, FaultMoment } from './schedule.ts';
 
 const NEXT_HOLDER = 'c2';
-/** It has the lock that the victim waits for. */
+/** Holds the lock while the victim waits for it. */
 const FIRST_HOLDER = 'c3';
 
+/** The timeouts of a built-in lock's requests, in milliseconds. */
 const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
 /** Long enough for a request to be on its way. */
 const SENT: Millis = millis(ROUND_TRIP);
@@ -53,7 +58,7 @@ export const storyOf = (schedule: DrawnSchedule, profile: HuntProfile): Story =>
   };
 };
 
-/** No lock survives a Redis that comes back empty. */
+/** No lock survives a Redis that comes back empty, so a kill gets an append-only file. */
 const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntProfile): Servers => ({
   ...(voters.length > 0 && { independent: voters.length }),
   ...(canRestartAll &&
@@ -62,11 +67,12 @@ const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntPro
     }),
 });
 
+/** The overlaps that any lock may have when its holder is held up beyond its lease. */
 const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
 
 /**
- * What our own lock on these servers does. Only Redlock promises to check the time that is left at
- * a grant.
+ * The failures to tolerate, since the built-in lock on these servers has them too. Only Redlock
+ * promises to check the time that is left at a grant.
  */
 const expectationOf = (
   { moment, faults, worksBriefly }: DrawnSchedule,
@@ -89,9 +95,12 @@ const expectationOf = (
 
 const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
 
+/** How long the victim holds the lock, at the moments that need more than a short hold. */
+const HOLD_IN_LEASES: Partial<Record<FaultMoment, number>> = { extending: 2, holding: 0.6 };
+
 const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
   const { ttl } = profile;
-  const leases = moment === 'extending' ? 2 : moment === 'holding' ? 0.6 : 0.25;
+  const leases = HOLD_IN_LEASES[moment] ?? 0.25;
   return {
     ...(!worksBriefly && { hold: exactly(leases * ttl) }),
     ...(moment === 'extending' &&
@@ -101,15 +110,20 @@ const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: Hun
   };
 };
 
+/** The contenders that ask for the lock from the start. The others wait until a step lets them. */
+const startersOf = ({ moment, isWarm }: DrawnSchedule): string[] => {
+  if (isWarm && moment !== 'extending') return [VICTIM, NEXT_HOLDER];
+  if (moment === 'waiting') return [FIRST_HOLDER];
+  return moment === 'connecting' || moment === 'acquiring' ? [] : [VICTIM];
+};
+
 const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSettings => {
-  const { moment, faults, contenders, isWarm, hasLongLease } = schedule;
+  const { moment, faults, contenders, hasLongLease } = schedule;
   const { ttl } = profile;
-  const isGated = moment === 'connecting' || moment === 'acquiring' || moment === 'waiting';
-  const starter = !isGated ? VICTIM : moment === 'waiting' ? FIRST_HOLDER : undefined;
-  const starters = isWarm && moment !== 'extending' ? [VICTIM, NEXT_HOLDER] : [starter];
+  const starters = startersOf(schedule);
   const roles: Record<string, Role> = {
     [VICTIM]: victimOf(schedule, profile),
-    // What was delayed finds the lock free after `next-exit`, and else taken.
+    // A delayed request finds the lock free if the fault lasts until `next-exit`, and else taken.
     [NEXT_HOLDER]: {
       [faults.some(({ duration }) => duration === 'next-exit') ? 'think' : 'hold']: exactly(
         0.3 * ttl,
@@ -159,10 +173,10 @@ const openingOf = (
   { moment, faults, contenders, isWarm }: DrawnSchedule,
   { ttl }: HuntProfile,
 ): Step[] => {
-  const late = contenderNames(contenders).filter(
+  const latecomers = contenderNames(contenders).filter(
     (name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER),
   );
-  const others: Step = { name: 'others-ask', ...AT_ONCE, let: late };
+  const others: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
   const warmUp = (keep: readonly string[]): Step[] =>
     isWarm
@@ -230,7 +244,7 @@ const openingOf = (
 const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile): Step[] => {
   const lasting = faults.filter(({ length }) => length === undefined);
   if (lasting.length === 0) return [];
-  // A killed victim takes too long to start for the next holder to wait, and has nothing to say.
+  // A killed victim takes too long to start for the next holder to wait, and has no late requests.
   const entered = lasting.some(({ hazard }) => hazard === CRASH)
     ? onEnter(NEXT_HOLDER)
     : whileInside(NEXT_HOLDER, ttl);

@@ -1,8 +1,15 @@
 /**
- * Draws schedules: faults × a moment × a duration. Pairs of a moment and a fault are dealt like
- * cards, so that each has its turn before any comes again. Everything else is drawn, further faults
- * too: a correct lock survives any mix, and shrinking removes what a find does not need.
+ * Draws the random schedules of `hunt`. A schedule says which faults hit one contender, the victim,
+ * at which moment of its use of the lock, and for how long. An example: "delay its replies while it
+ * is acquiring, until the next holder enters". schedule-story.ts turns that into the steps of a
+ * run.
+ *
+ * The pairs of a moment and a kind of fault (a hazard) are shuffled like a deck of cards, so that
+ * each has its turn before any comes again. Everything else is drawn freely, including further
+ * faults: a correct lock survives any mix, and shrinking later removes what a failure does not
+ * need.
  */
+
 import { draw, drawOne, randomFrom, shuffled } from '../../../model/random.ts';
 import type { FaultSpec, Range } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -24,8 +31,10 @@ const MOMENTS = [
 export type FaultMoment = (typeof MOMENTS)[number];
 
 /**
- * Until the next holder enters, so that what was delayed meets it; until it has left again; or for
- * a time, in leases.
+ * How long a fault lasts.
+ * - `next-enter`: until the next holder enters, so that whatever was delayed meets that holder.
+ * - `next-exit`: until the next holder has left again.
+ * - `brief` and `lease`: for a time, which `LEASES` gives in multiples of the lease.
  */
 export type Duration = 'next-enter' | 'next-exit' | keyof typeof LEASES;
 const LEASES = { brief: [0.1, 0.5], lease: [0.9, 1.6] } as const satisfies Record<string, Range>;
@@ -40,12 +49,12 @@ export interface DrawnFault {
 
 export interface DrawnSchedule {
   readonly moment: FaultMoment;
-  /** At most one for each target, in their order. */
+  /** At most one for each of `TARGETS` (links, servers, clock, process), in that order. */
   readonly faults: readonly DrawnFault[];
   readonly contenders: number;
   /**
-   * The lock was used before: its connections stand, its scripts are loaded, and a standstill is
-   * known to be new.
+   * The lock is used before the faults begin. So its connections are open and its scripts are
+   * loaded, and if it stops working, that is known to come from the faults.
    */
   readonly isWarm: boolean;
   /** The victim asks again after its first attempt. */
@@ -106,6 +115,7 @@ export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
 /** The chance of a further fault, for each target. */
 const FURTHER_FAULT = 0.15;
 
+/** The hazard from the deck, and perhaps further ones on other targets. */
 const drawHazards = (
   moment: FaultMoment,
   dealt: Hazard,
@@ -131,10 +141,10 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
   const deck = shuffled(randomFrom(seed, 'deck', Math.floor(index / pairs.length)), pairs);
   const [moment, dealt] = deck[index % deck.length] as (typeof deck)[number];
   const random = randomFrom(seed, 'schedule', index);
-  const shared = drawOne(random, durationsOf(moment, dealt));
+  const commonDuration = drawOne(random, durationsOf(moment, dealt));
   const faults = drawHazards(moment, dealt, profile, random).map((hazard): DrawnFault => {
     const possible = durationsOf(moment, hazard);
-    const duration = possible.includes(shared) ? shared : drawOne(random, possible);
+    const duration = possible.includes(commonDuration) ? commonDuration : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';
     const length = isTimed
       ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10)
@@ -146,13 +156,13 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
     profile.voters.length > 0 &&
     faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
   const hasLongLease =
-    canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && shared !== 'next-enter';
+    canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && commonDuration !== 'next-enter';
   const isWarm =
     moment !== 'connecting' && profile.ownWork === undefined && (hasLongLease || random() < 0.5);
   return {
     moment,
     faults,
-    contenders: moment === 'waiting' || (shared !== 'next-exit' && random() < 0.6) ? 3 : 2,
+    contenders: moment === 'waiting' || (commonDuration !== 'next-exit' && random() < 0.6) ? 3 : 2,
     isWarm,
     retries: moment !== 'extending' && (isWarm || moment === 'waiting' || random() < 0.3),
     worksBriefly: moment === 'releasing' || (moment === 'acquiring' && random() < 0.6),

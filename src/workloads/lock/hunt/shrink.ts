@@ -1,6 +1,12 @@
-/** Finds the smallest story in which a lock still fails three times out of three. */
+/**
+ * Finds the smallest story in which a lock still fails three times out of three. A story is the
+ * list of steps that a run plays, and a reduction is one way to make it smaller, such as leaving
+ * out a fault (see reductions.ts). The search is greedy: it keeps each reduction that still fails,
+ * and goes on from there.
+ */
+
 import type { Story } from '../../../model/scenario.ts';
-import { reductionsOf } from './reductions.ts';
+import { type Reduction, reductionsOf } from './reductions.ts';
 
 export interface ShrinkOptions {
   /** Whether the lock fails for the same cause in each of so many runs. */
@@ -30,24 +36,33 @@ export const shrink = async (
       .slice(0, jobs);
     if (candidates.length === 0) break;
     const screened = await Promise.all(candidates.map((candidate) => fails(candidate.story, 1)));
-    for (const [index, { name }] of candidates.entries()) {
-      // An earlier candidate may have changed the story, and made this one needless.
-      const current = smaller.at(-1) ?? story;
-      const candidate =
-        current === smallest
-          ? candidates[index]
-          : reductionsOf(current).find((one) => one.name === name);
-      if (screened[index] && !candidate) continue;
-      if (
-        screened[index] &&
-        candidate &&
-        (await fails(candidate.story, current === smallest ? 2 : 3))
-      ) {
-        smaller.push(candidate.story);
-      } else {
-        rejected.add(name);
-      }
+    const promising = candidates.filter((_, index) => screened[index]);
+    for (const { name } of candidates.filter((_, index) => !screened[index])) rejected.add(name);
+    for (const candidate of promising) {
+      const outcome = await confirm(candidate, smallest, smaller.at(-1) ?? story, fails);
+      if (outcome === 'rejected') rejected.add(candidate.name);
+      else if (outcome !== 'needless') smaller.push(outcome);
     }
   }
   return smaller;
+};
+
+/**
+ * Makes the remaining runs of a reduction that has failed once on the story `screenedOn`. If
+ * another reduction was accepted meanwhile, this one is applied to the `current` story, and needs
+ * all three runs there. It may also have become needless.
+ * @returns the smaller story, if it failed each time
+ */
+const confirm = async (
+  candidate: Reduction,
+  screenedOn: Story,
+  current: Story,
+  fails: ShrinkOptions['fails'],
+): Promise<Story | 'rejected' | 'needless'> => {
+  const isUnchanged = current === screenedOn;
+  const reduction = isUnchanged
+    ? candidate
+    : reductionsOf(current).find(({ name }) => name === candidate.name);
+  if (!reduction) return 'needless';
+  return (await fails(reduction.story, isUnchanged ? 2 : 3)) ? reduction.story : 'rejected';
 };

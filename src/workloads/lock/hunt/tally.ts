@@ -1,4 +1,11 @@
-/** What a hunt has done so far. It is stored, so that the hunt can be resumed. */
+/**
+ * The tally counts what a hunt has done so far. It is stored after every change, so that `hunt
+ * --resume` can go on from there, and the final summary is made from it.
+ *
+ * A hunt has two parts. The sweep tries each fault at each request of the lock, and each such
+ * experiment is a trial. After that come runs of random schedules of faults, which are numbered.
+ */
+
 import { z } from 'zod';
 import type { RunResult } from '../../../model/verdict.ts';
 import { huntCauseOf } from './cause.ts';
@@ -8,6 +15,7 @@ import { combinationsIn, type DrawnSchedule } from './schedule.ts';
 const count = z.number().int().nonnegative().default(0);
 const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
 
+/** How many trials were planned, how many have an answer, and the milliseconds spent on them. */
 const stageSchema = z.object({ trials: count, tried: count, took: count });
 
 const sweepSchema = z.object({
@@ -43,8 +51,9 @@ export const tallySchema = z.object({
   unconfirmed: count,
   /** Schedules with such a failure that there was no time to repeat. They are `unfinished` too. */
   undecided: scheduleNumbers,
-  /** The combinations of judged runs. */
+  /** The combinations of moment, fault and duration that the judged runs had. */
   tried: z.array(z.string()).default([]),
+  /** How close a safe run came to two holders at once. See nearest-call.ts. */
   nearest: z.object({ apart: z.number().optional(), servers: z.number().optional() }).default({}),
   /** Why the latest run without a verdict has none. */
   doubt: z.string().optional(),
@@ -53,6 +62,7 @@ export type HuntTally = Readonly<z.output<typeof tallySchema>>;
 
 export const NOTHING_TRIED: HuntTally = tallySchema.parse({});
 
+/** The tally after one more run of a random schedule. */
 export const withRun = (
   tally: HuntTally,
   schedule: DrawnSchedule,

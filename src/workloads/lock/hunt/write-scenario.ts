@@ -1,13 +1,19 @@
 /**
- * Writes a scenario as people write theirs: short values on one line, and no field that only
+ * Writes the YAML of a scenario file, with which a user can repeat a bug that `hunt` has found. The
+ * file should read as if a person had written it: short values are on one line, and no field only
  * repeats a default.
  */
+
 import { Document, isCollection, isScalar, visit } from 'yaml';
 import type { Scenario, Story } from '../../../model/scenario.ts';
 
 /** Collections that have a line for each entry. */
-const LONG = ['stories', 'workload', 'roles', 'steps', 'expect'];
+const MULTILINE_KEYS = ['stories', 'workload', 'roles', 'steps', 'expect'];
 
+/**
+ * Leaves out the trigger of a step that simply follows the one before, and puts the fields in
+ * reading order.
+ */
 const withoutDefaults = ({ steps, ...story }: Story): object => {
   const { recovery, coverage, expect, ...setting } = story;
   const written = steps.map(({ name, when, atLatest, detain, ...action }, index) => {
@@ -17,7 +23,7 @@ const withoutDefaults = ({ steps, ...story }: Story): object => {
   return { ...setting, steps: written, recovery, coverage, expect };
 };
 
-/** `comment`: lines above the scenario. */
+/** `comment` has the lines to put above the scenario. */
 export const writeScenario = (
   scenario: Pick<Scenario, 'name' | 'sentence' | 'story' | 'stories'>,
   comment: readonly string[],
@@ -31,7 +37,7 @@ export const writeScenario = (
       if (isScalar(key) && isCollection(value)) {
         value.flow =
           value.items.length === 0 ||
-          ![...LONG, ...Object.keys(stories)].includes(String(key.value));
+          ![...MULTILINE_KEYS, ...Object.keys(stories)].includes(String(key.value));
       }
     },
   });

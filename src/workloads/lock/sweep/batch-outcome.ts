@@ -1,4 +1,12 @@
-/** Reads from the run of several trials which of them were judged, and which broke the lock. */
+/**
+ * Reads from the history of a finished run what became of each of its trials, and which trial is to
+ * blame for each failure of the lock. A trial is one fault at one request, and the trials of one
+ * run are its batch.
+ *
+ * Each trial writes milestones into the history. It is `triggered`, enters its phase (such as
+ * acquiring), and ends as `settled` if the lock works again, as `stuck` if it does not, or as
+ * `missed` if its request never came.
+ */
 
 import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
@@ -22,8 +30,10 @@ interface LockBatchOutcome extends BatchOutcome<PlannedTrial, LockSuspicion> {
 }
 
 /**
- * Every breach. Where no server shows the lock's keys, a failure that no fault of a trial can
- * explain.
+ * The causes of failure that count as suspected bugs. Every breach does, since the history proves
+ * that broken rule. Where no server shows the lock's keys there may be none, and then a failure
+ * counts if no fault of these trials can explain it.
+ * @param isStuck a trial has ended with a lock that did not work again
  */
 export const causesIn = (
   result: RunFindings,
@@ -31,9 +41,10 @@ export const causesIn = (
   isStuck: boolean,
 ): HuntCause[] => {
   const breaches = CAUSES.filter((cause) => cause.breach && firstFindingOf(cause, result));
-  const other = huntCauseOf(result, 'own');
-  if (breaches.length > 0 || !other || trials.some(hitsServers)) return breaches;
-  return (other.dependsOnTime ? other.isStandstill && isStuck : true) ? [other] : [];
+  const symptom = huntCauseOf(result, 'own');
+  if (breaches.length > 0 || !symptom || trials.some(hitsServers)) return breaches;
+  const isCredible = !symptom.dependsOnTime || (symptom.isStandstill && isStuck);
+  return isCredible ? [symptom] : [];
 };
 
 export const outcomeOfBatch = async (
@@ -41,6 +52,7 @@ export const outcomeOfBatch = async (
   trials: readonly PlannedTrial[],
 ): Promise<LockBatchOutcome> => {
   const firstLines = new Map<string, number>();
+  /** The latest milestone of each trial. */
   const ends = new Map<string, Milestone['what']>();
   /**
    * How often each trial began its phase. It begins again, at an earlier request, if its own does

@@ -1,4 +1,13 @@
-/** Reads from a run without faults which requests a lock sends in each of its phases. */
+/**
+ * Reads from a run without faults which requests a lock sends, so that the sweep can plan a fault
+ * at each of them. That run takes one contender, the victim, through each phase of using the lock:
+ * starting, acquiring, waiting, waking, holding and releasing. A program that decides for itself
+ * when to lock has only the phase `working`.
+ *
+ * The requests come from the tap, the proxy that records them. A request's shape is its text
+ * without the values, such as `SET NX`. A burst is traffic in a protocol that the tap cannot read.
+ * Later trials set a trap in the tap, which finds a request again by its shape or its number.
+ */
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import type { ChangeKind } from '../../../model/conversation.ts';
@@ -60,7 +69,7 @@ export interface LearnedLock {
   readonly warmUp: Millis;
 }
 
-/** A waiter that polls has no last request. */
+/** The most requests of one phase that get faults. A waiter that polls would have no last one. */
 const MOST_IN_PHASE = 8;
 
 type Request = EventOf<'request'>;
@@ -74,7 +83,7 @@ interface LearningStep {
 /**
  * Redis runs a transaction as a whole, so two requests stand for it: its first command, which tells
  * it from other transactions, and its EXEC.
- * @returns the others
+ * @returns the other requests of the transactions, which get no faults
  */
 const restOfTransactions = (
   events: readonly HistoryEvent[],
@@ -92,7 +101,7 @@ const restOfTransactions = (
   ].filter((all) => all.some(isStart));
   return new Set(
     connections.flatMap((all) =>
-      all.filter((one, at) => isStart(one) || (isQueued(one) && isQueued(all[at - 1]))),
+      all.filter((request, at) => isStart(request) || (isQueued(request) && isQueued(all[at - 1]))),
     ),
   );
 };
@@ -141,34 +150,38 @@ const requestsIn = (
     );
   // A queue with a backlog may take each job with the end of the last one, and sent its plain
   // acquire only at the start.
-  for (const shape of begin?.foundLock?.isQueue && begin.witness === 'work'
-    ? begin.foundLock.acquires
-    : []) {
+  const queueAcquires =
+    begin?.foundLock?.isQueue && begin.witness === 'work' ? begin.foundLock.acquires : [];
+  for (const shape of queueAcquires) {
     const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
     if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) {
       sent.push({ ...acquire, topic: 'lock' });
     }
   }
   // In the other phases a trap finds its request by counting, so none can be left out.
-  const rest = new Set(
+  const leftOut = new Set(
     phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
   );
   const isToFirstServer = ({ node }: Request): boolean =>
     begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
-  return sent.filter((request) => isToFirstServer(request) && !rest.has(request));
+  return sent.filter((request) => isToFirstServer(request) && !leftOut.has(request));
 };
 
+interface NumberedRequest {
+  readonly request: Request;
+  /** Its position in its phase, from 1. */
+  readonly number: number;
+}
+
 /**
- * A request that follows the same request as before is a repetition. Bursts all look alike, so each
- * counts.
+ * Leaves out repetitions. While acquiring, waiting, waking or releasing, that is a shape which
+ * again follows the same shape. In the other phases it is any shape that came before. Bursts all
+ * look alike, so each of the first few is kept.
  */
-const distinct = (
-  requests: readonly Request[],
-  phase: LockPhase,
-): (readonly [Request, number])[] => {
+const distinct = (requests: readonly Request[], phase: LockPhase): NumberedRequest[] => {
   const seen = new Set<string>();
-  const numbered = requests.map((request, index) => [request, index + 1] as const);
-  const isNew = ([{ shape, topic }, number]: readonly [Request, number]): boolean => {
+  const numbered = requests.map((request, index) => ({ request, number: index + 1 }));
+  const isNew = ({ request: { shape, topic }, number }: NumberedRequest): boolean => {
     const context =
       phase === 'working' || phase === 'holding' || phase === 'starting'
         ? shape
@@ -181,6 +194,7 @@ const distinct = (
   return numbered.filter(isNew);
 };
 
+/** What the requests of each shape did to the lock's key, such as creating or deleting it. */
 const effectsByShape = (
   events: readonly HistoryEvent[],
 ): ReadonlyMap<string, ReadonlySet<ChangeKind>> => {
@@ -197,7 +211,10 @@ const effectsByShape = (
   return effects;
 };
 
-/** `steps`: the phases of one victim. */
+/**
+ * Learns the requests of one victim from the steps of its phases. A read-write lock has two
+ * victims: a reader and a writer.
+ */
 const learnRole = (
   events: readonly HistoryEvent[],
   steps: readonly LearningStep[],
@@ -231,13 +248,13 @@ const learnRole = (
     sent.delete('waking');
   }
   // A request that changes the lock, such as its release, is never left out for one that does not.
-  const weightOf = ([{ shape, topic }]: readonly [Request, number]): number =>
+  const weightOf = ({ request: { shape, topic } }: NumberedRequest): number =>
     Number(effects.has(shape)) +
     Number(topic !== 'other') +
     Number(roles?.get(shape)?.length !== 0);
-  const byWeight = (kinds: ReturnType<typeof distinct>) =>
+  const byWeight = (kinds: NumberedRequest[]) =>
     kinds.length > MOST_IN_PHASE
-      ? kinds.toSorted((one, other) => weightOf(other) - weightOf(one))
+      ? kinds.toSorted((first, second) => weightOf(second) - weightOf(first))
       : kinds;
   let leftOut = 0;
   const requests = [...sent].flatMap(([phase, all]) => {
@@ -252,8 +269,8 @@ const learnRole = (
     const kept =
       phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
     leftOut += kinds.length - kept.length;
-    return [...kept, ...(heartbeat ? [[heartbeat, 1] as const] : [])].map(
-      ([{ topic, shape }, number]) => ({
+    return [...kept, ...(heartbeat ? [{ request: heartbeat, number: 1 }] : [])].map(
+      ({ request: { topic, shape }, number }) => ({
         phase,
         ...(victim !== undefined && { victim }),
         ...(topic === 'other' && { isSetup: true as const }),
@@ -271,7 +288,8 @@ const learnRole = (
 };
 
 /**
- * The copies of an application then wait for their turns, which keeps no other run from starting.
+ * The time until the first trial. For an application it ends with the first hold: its instances
+ * then only wait for their turns, which keeps no other run from starting.
  */
 const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
   millis(
@@ -286,7 +304,10 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
   return from === undefined || to === undefined ? 0 : millis(to - from);
 };
 
-/** Only the contender of a service records a discovery. */
+/**
+ * A discovery is a question to a sentinel. It is recorded only for a service or an application,
+ * which `witness` marks, so nothing is known of other locks.
+ */
 const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
   begin?.topology === 'sentinel' &&
   begin.witness !== undefined &&
@@ -295,7 +316,10 @@ const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined)
       event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')),
   );
 
-/** `ttl`: the lease that was asked for. */
+/**
+ * @param steps the trials of the learning run
+ * @param ttl the lease that was asked for
+ */
 export const learnFrom = async (
   history: HistorySource,
   steps: readonly LearningStep[],

@@ -203,8 +203,10 @@ const batchesOf = (profile = huntProfileOf(lockOf('etcd'), undefined)) => {
 };
 
 it('lets no probe of health follow a kill, and no probe a fault', () => {
-  const letterOf = ({ trial: { probe, fault } }: PlannedTrial) =>
-    probe ? (fault ? 'F' : probe[0]) : '.';
+  const letterOf = ({ trial: { probe, fault } }: PlannedTrial) => {
+    if (!probe) return '.';
+    return fault ? 'F' : probe[0];
+  };
   const orders = batchesOf().map((trials) => trials.map(letterOf).join(''));
   expect(orders.filter((order) => !/^(?:n|(?:h*t*|F)\.*)$/.test(order))).toEqual([]);
   expect(orders).toContainEqual(expect.stringMatching(/^hhttt\.+$/));

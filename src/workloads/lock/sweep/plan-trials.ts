@@ -1,19 +1,22 @@
-/** Lists the trials of a sweep: every request with every fault, the most telling faults first. */
+/**
+ * Lists the trials of a lock's sweep, beginning with those that are most likely to find a bug. A
+ * trial is one experiment: a contender, the victim, meets a fault in one phase of using the lock,
+ * while another, the rival, competes with it.
+ *
+ * Most trials are a fault at one request, and come from trials-at-requests.ts. This file adds those
+ * that need no particular request, such as long waits, outages of servers, and probes. A probe
+ * judges the lock only by its behaviour, for example by how long a takeover lasts.
+ */
 
-import { isServerError } from '../../../faults/at-request.ts';
 import { isPostgres } from '../../../history/quorum.ts';
 import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
-import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
 import {
-  hasSecondWaiter,
-  type LockPhase,
   longerThan,
   type RequestFault,
   RIVAL,
-  THIRD,
   type Trial,
   thirdRoleOf,
   VICTIM,
@@ -22,255 +25,29 @@ import {
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
+import {
+  AT_START,
+  CANCEL_AT_REQUESTS,
+  CANCEL_BETWEEN_REQUESTS,
+  FURTHER_FAULTS,
+  KILL,
+  LIKELIEST_FAULTS,
+  OTHER_FAULTS,
+  RACES,
+  STOP,
+} from './fault-variants.ts';
 import type { LearnedLock, LearnedRequest } from './learn.ts';
 import { COPY_ROLES } from './request-roles.ts';
-import { canFail } from './server-errors.ts';
+import { nameOf, planned } from './trial-names.ts';
+import { atEachRequest, LISTENERS_TTL } from './trials-at-requests.ts';
 
-/**
- * A fault, and the phases in which it tells something that the others do not. Default: all but
- * `starting`.
- */
-type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'next' | 'race'> & {
-  readonly phases?: readonly LockPhase[];
-};
-
-const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
-const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
-const CALLS = ['acquiring', 'releasing'] as const;
-const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
-
-/** These find most bugs, and most often at a request that changes the lock. */
-const LIKELIEST_FAULTS: readonly Variant[] = [
-  { fault: 'late-request', lasts: 'lease' },
-  { fault: 'close-after' },
-];
-
-/**
- * With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder
- * from its successor.
- */
-const OTHER_FAULTS: readonly Variant[] = [
-  { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
-  { fault: 'late-reply', phases: NOT_WAITING },
-  { fault: 'late-request', lasts: 'lease', rival: 'gone', phases: ['holding'] },
-  { fault: 'late-reply', sibling: true },
-  { fault: 'NOSCRIPT' },
-  { fault: 'READONLY' },
-  { fault: 'statement-timeout' },
-  { fault: 'terminated-backend' },
-  { fault: 'serialization-failure' },
-  { fault: KILL, lasts: 'lease', phases: ['waiting'] },
-  { fault: KILL, phases: NOT_WAITING },
-  { fault: 'late-reply', lasts: 'lease' },
-  { fault: 'close-before' },
-  { fault: 'close-before', lasts: 'timeouts', phases: CALLS },
-  { fault: 'close-before', lasts: 'lease', phases: ['waiting', 'waking', 'holding', 'working'] },
-  { fault: STOP, lasts: 'lease' },
-  { fault: 'late-request', rival: 'gone', phases: ['waiting'] },
-  { fault: 'late-request', phases: NOT_WAITING },
-  { fault: 'close-after', rival: 'gone', phases: ['waiting'] },
-  { fault: 'late-request', sibling: true },
-  { fault: 'close-after', sibling: true },
-  { fault: 'OOM' },
-  { fault: 'LOADING' },
-  { fault: 'read-only' },
-  { fault: 'deadlock' },
-  { fault: 'lock-timeout' },
-];
-
-/** Only a lock that renews has two requests under way. */
-const RACES: readonly Variant[] = [
-  { fault: 'late-request', race: true, rival: 'gone', phases: ['holding', 'releasing'] },
-  { fault: 'late-reply', race: true, rival: 'gone', phases: ['holding', 'releasing'] },
-  { fault: 'late-request', race: true, phases: ['holding'] },
-];
-
-/** Each of these trials starts a process. */
-const AT_START: Variant = { fault: 'close-after', phases: ['starting'] };
-
-const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({
-  fault: { kind: 'cancel', contender: VICTIM, operation },
-});
-
-const CANCEL_AT_REQUESTS: readonly Variant[] = [
-  { ...cancel('acquire'), phases: ['acquiring', 'waiting', 'waking'] },
-  { ...cancel('release'), phases: ['releasing'] },
-];
-
-/** During the wait, at its end, and before the release has sent anything. */
-const CANCEL_BETWEEN_REQUESTS: readonly Trial[] = [
-  { phase: 'waiting', ...cancel('acquire') },
-  { phase: 'waking', ...cancel('acquire') },
-  { phase: 'releasing', ...cancel('release') },
-];
-
-const FURTHER_FAULTS: readonly Variant[] = [
-  { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: CALLS },
-  { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: CALLS },
-  { fault: 'close-after', lasts: 'timeouts', rival: 'gone', phases: CALLS },
-  { fault: 'late-reply', lasts: 'lease', rival: 'gone' },
-  { fault: 'close-before', lasts: 'lease', rival: 'gone', phases: ['waiting', 'holding'] },
-  { fault: 'late-reply', sibling: true, rival: 'gone' },
-  { fault: 'close-before', sibling: true },
-  { fault: 'READONLY', sibling: true },
-  { fault: 'statement-timeout', sibling: true },
-  { fault: 'close-after', next: 'close-before', rival: 'gone' },
-  { fault: 'close-after', next: 'close-after' },
-  { fault: 'late-reply', lasts: 'lease', next: 'close-before' },
-  { fault: 'close-before', phases: ['starting'] },
-  { fault: 'close-before', lasts: 'lease', phases: ['starting'] },
-  { fault: 'NOSCRIPT', next: 'close-after' },
-  { fault: 'close-before', lasts: 12_000, phases: ['waiting', 'holding'] },
-];
-
-const fits = (
-  { fault, phases, sibling }: Variant,
-  request: LearnedRequest,
-  profile: HuntProfile,
-): boolean => {
-  if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
-  if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
-  return (
-    (phases?.includes(request.phase) ?? request.phase !== 'starting') &&
-    (!isServerError(fault) || canFail(request, fault, profile))
-  );
-};
-
-/** On independent servers, a fault hits all of them, one, or just enough to lose the quorum. */
-const nodeChoices = (
-  { fault, lasts }: Variant,
-  { voters }: HuntProfile,
-): readonly Pick<Trial, 'nodes'>[] => {
-  if (voters.length === 0) return [{}];
-  const counts =
-    typeof fault !== 'string'
-      ? [voters.length]
-      : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
-  return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
-};
-
-const nameOf = (
-  {
-    phase,
-    request,
-    heartbeat,
-    shape,
-    nodes,
-    fault,
-    lasts,
-    rival,
-    sibling,
-    next,
-    victim,
-    against,
-    race,
-    probe,
-  }: Trial,
-  repeat: number,
-): string =>
-  [
-    victim,
-    phase,
-    heartbeat && 'heartbeat',
-    shape ?? request,
-    typeof fault === 'object' ? fault.kind : fault,
-    lasts,
-    sibling && 'sibling',
-    rival,
-    next,
-    race && 'race',
-    against,
-    probe,
-    nodes && `on-${nodes.length}`,
-    repeat > 0 && repeat + 1,
-  ]
-    .filter(Boolean)
-    .join('-')
-    .toLowerCase()
-    .replaceAll(/[^a-z\d]+/g, '-');
-
-const planned = (
-  trial: Trial,
-  more: Omit<PlannedTrial, 'name' | 'trial'> = {},
-  repeat = 0,
-): PlannedTrial => ({
-  name: nameOf(trial, repeat),
-  trial,
-  ...more,
-});
-
-/** No trial precedes it in its run. */
+/** A trial that must be the first of its run, and so gets a series of its own. */
 const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
   planned(trial, { ...more, series: nameOf(trial, 0) });
 
 /**
- * A waiter that has missed its notification may sleep for a lease. That shows only if the lease is
- * long.
- */
-const LISTENERS_TTL: Millis = 4_000;
-/** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
-const SELF_DRIVEN_REPEATS = 4;
-
-const atEachRequest = (
-  variants: readonly Variant[],
-  lock: LearnedLock,
-  profile: HuntProfile,
-): PlannedTrial[] =>
-  variants.flatMap((variant) =>
-    lock.requests
-      .filter((request) => fits(variant, request, profile))
-      .flatMap(({ phase, number, isHeartbeat, isBurst, shape, victim, roles = COPY_ROLES }) => {
-        const { phases: _, ...fault } = variant;
-        const which =
-          !isBurst && !isHeartbeat && (profile.ownWork !== undefined || phase === 'starting')
-            ? { shape }
-            : { request: number, ...(isHeartbeat && { heartbeat: true as const }) };
-        const isBrief = fault.lasts === undefined && String(fault.fault).startsWith('late');
-        const needsLongLease =
-          isBrief &&
-          phase === 'waiting' &&
-          lock.listens &&
-          !profile.isApplication &&
-          profile.mayChangeTtl &&
-          can(profile.topology, 'redis');
-        if (profile.isApplication && phase === 'working') {
-          return nodeChoices(variant, profile).flatMap((nodes) =>
-            roles.map((role) =>
-              planned({
-                phase,
-                ...which,
-                ...nodes,
-                ...fault,
-                ...(role === 'waiter' && { rival: 'inside' }),
-              }),
-            ),
-          );
-        }
-        const repeats = isBrief && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
-        // A writer meets a reader. If it loses its lock, it also meets the next writer.
-        const casts =
-          victim === undefined
-            ? [{}]
-            : [{ victim }, ...(fault.lasts === 'lease' ? [{ victim, against: THIRD }] : [])];
-        const aims = nodeChoices(variant, profile).flatMap((nodes) =>
-          casts.map((cast) => ({ ...nodes, ...cast })),
-        );
-        const needs = {
-          ...(needsLongLease && { ttl: LISTENERS_TTL }),
-          ...(profile.queues &&
-            hasSecondWaiter({ phase, ...fault }) && { series: 'second waiter' }),
-        };
-        return aims.flatMap((aim) =>
-          Array.from({ length: repeats }, (_, repeat) =>
-            planned({ phase, ...which, ...aim, ...fault }, needs, repeat),
-          ),
-        );
-      }),
-  );
-
-/**
- * Far shorter than the time between two renewals. It adds up in a lock that counts on instant
- * replies.
+ * A delay on the victim's links that is far shorter than the time between two renewals. It still
+ * adds up in a lock that counts on instant replies.
  */
 const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
   fault: {
@@ -284,6 +61,7 @@ const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
 const LEASES_OF_LONG_HOLD = 8;
 const LONGEST_HOLD: Millis = 70_000;
 
+/** The victim holds a lock that renews for many leases. `links` adds a network fault meanwhile. */
 const longHold = (
   lock: LearnedLock,
   { ownWork }: HuntProfile,
@@ -320,27 +98,32 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
   ...atEachRequest(CANCEL_AT_REQUESTS, lock, profile),
 ];
 
-/** A holder that does not renew must stay inside while another name is used. */
+/**
+ * The probe `names` uses a second lock name. A holder that does not renew must keep its lock
+ * meanwhile.
+ */
 const NAMES_TTL: Millis = 5_000;
 
 /**
- * A probe must meet processes that no earlier fault has changed. A takeover restarts its holder, so
- * another may follow it. Health is judged only before the first kill, so those probes lead their
- * series.
+ * Which trials may share a probe's run. A probe must meet processes that no earlier fault has
+ * changed. A takeover restarts its holder, so another may follow it. Health is judged only before
+ * the first kill, so those probes lead their series.
  */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
   thirdRoleOf(trial)
     ? { isAlone: true }
     : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
-/** Work that is due once in each period changes hands only with its period. */
+/**
+ * Work that is due once in each period gets no probes, since it changes hands only with its period.
+ */
 const probes = (
   lock: LearnedLock,
   { ownWork, contract, mayChangeTtl, ttl }: HuntProfile,
 ): PlannedTrial[] => {
   if (ownWork !== undefined || contract?.oncePer) return [];
-  const plan = (trial: Trial, least = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
-    planned(trial, { ...companyOf(trial), ...(mayChangeTtl && least > ttl && { ttl: least }) });
+  const plan = (trial: Trial, minTtl = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
+    planned(trial, { ...companyOf(trial), ...(mayChangeTtl && minTtl > ttl && { ttl: minTtl }) });
   const ofHolder: Trial[] = [
     { phase: 'holding', probe: 'takeover' },
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
@@ -403,7 +186,10 @@ const earlyExpiry = (
       ]
     : [];
 
-/** The lease outlasts two attempts that wait for replicas. */
+/**
+ * Cuts the replication while the victim acquires. The lease outlasts two attempts that wait for
+ * replicas.
+ */
 const unreplicated = ({ topology, ownWork, mayChangeTtl }: HuntProfile): PlannedTrial[] =>
   can(topology, 'replication') && can(topology, 'redis') && ownWork === undefined
     ? [
@@ -444,6 +230,7 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
   });
 };
 
+/** The trials of `test`, and the first part of a hunt. */
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
     atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
@@ -486,6 +273,7 @@ const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
   ),
 });
 
+/** The second part of a hunt: pairs of faults, longer waits, and faults of the servers. */
 export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const phases =
     profile.ownWork === undefined ? (['waking', 'holding'] as const) : (['working'] as const);
@@ -508,22 +296,20 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
   ]);
 };
 
-/** Roughly, with its aftermath. */
-export const timeOf = (
-  { trial: { lasts = 'moment', phase, probe, fault: kind }, ttl }: PlannedTrial,
-  lock: LearnedLock,
-): Millis => {
+/** The time for a probe, or for starting a process. */
+const extraTimeOf = ({ probe, phase, fault }: Trial, lease: Millis, lock: LearnedLock): Millis => {
+  if (probe) return lock.renews ? longerThan(lease, 3) : 2_000;
+  return phase === 'starting' || fault === KILL ? lock.startTime / 2 : 0;
+};
+
+/** Roughly how long a trial takes, including the check that the lock works again afterwards. */
+export const timeOf = ({ trial, ttl }: PlannedTrial, lock: LearnedLock): Millis => {
+  const { lasts = 'moment' } = trial;
   const lease = ttl ?? lock.ttl;
-  const fault =
+  const faultTime =
     typeof lasts === 'number'
       ? lasts
       : { moment: lease / 4, lease: 1.5 * lease, timeouts: 4_000 }[lasts];
-  const extra = probe
-    ? lock.renews
-      ? longerThan(lease, 3)
-      : 2_000
-    : phase === 'starting' || kind === KILL
-      ? lock.startTime / 2
-      : 0;
-  return 1_000 + fault + extra + (lock.renews ? Math.max(1_200, lease / 3) : 0);
+  const renewalTime = lock.renews ? Math.max(1_200, lease / 3) : 0;
+  return 1_000 + faultTime + extraTimeOf(trial, lease, lock) + renewalTime;
 };

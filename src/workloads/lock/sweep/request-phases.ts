@@ -1,6 +1,8 @@
 /**
- * Sorts the requests of an application into the phases of its lock, by the turns that the record
- * infers.
+ * Sorts the requests of an application into the phases of its lock: acquiring, waiting, holding and
+ * releasing. An application decides for itself when to lock, and does not tell the test. So the
+ * phase is inferred from its turns, as the history reconstructs them. A turn is one attempt of an
+ * instance to get the lock, with its work and its release if it succeeds.
  */
 
 import { RunState } from '../../../history/run-state.ts';
@@ -11,15 +13,15 @@ import type { LockPhase } from '../../../model/trial.ts';
 
 type Request = EventOf<'request'>;
 
+/** Undefined if the request belongs to no turn. */
 const phaseOf = ({ by, at }: Request, { turns, entries }: RunState): LockPhase | undefined => {
   const turn = turns.ofProcess(by, at, at).at(-1);
   if (!turn) return undefined;
   if (turn.entered && at > turn.entered.at) {
     return at < (turn.exited?.at ?? NEVER) ? 'holding' : 'releasing';
   }
-  return entries.ofKey(turn.key, at).some(({ owner }) => owner !== by) || !turn.entered
-    ? 'waiting'
-    : 'acquiring';
+  const isTakenByOther = entries.ofKey(turn.key, at).some(({ owner }) => owner !== by);
+  return isTakenByOther || !turn.entered ? 'waiting' : 'acquiring';
 };
 
 export const byPhase = (
@@ -33,7 +35,7 @@ export const byPhase = (
   const phases = grouped(requests, (request) =>
     request.topic === 'other' ? undefined : phaseOf(request, run),
   );
-  // Copies that queue may never find the lock free.
+  // Instances that queue may never find the lock free, so known acquires always count as acquiring.
   const acquires = requests.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
   return new Map(
     (['holding', 'releasing', 'acquiring', 'waiting'] as const).map((phase) => [

@@ -1,7 +1,13 @@
 /**
- * Where an application has no phases, this tells which of its requests belong to a lock or a job,
- * and in which role a copy sends them.
+ * For some applications, such as job queues, the test cannot tell acquiring from holding or
+ * releasing. This file finds out which of their requests are still worth a fault: those that belong
+ * to the lock or to a job. It also finds the role in which an instance (a copy) sends each, so that
+ * a trial can put the instance into that role again.
+ *
+ * Requests are compared by their shape, which is their text without the values. In the history,
+ * `enter` and `exit` mark a piece of work, and `kept` says that the test has prolonged it.
  */
+
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 
@@ -12,7 +18,8 @@ export const COPY_ROLES = ['holder', 'waiter'] as const;
 export type CopyRole = (typeof COPY_ROLES)[number];
 
 /**
- * A copy takes a job right before its work, and settles it right afterwards. A request of a timer
+ * The shapes that come directly before, or directly after, at least half of the pieces of work. A
+ * copy takes a job right before its work, and settles it right afterwards. A request of a timer
  * stands there only by chance.
  */
 const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request[]): string[] =>
@@ -21,12 +28,11 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
       .filter((event) => event.type === type)
       .flatMap(({ writer, at }) => {
         const own = requests.filter(({ by }) => by === processOf(writer));
-        return (
-          (type === 'enter'
+        const neighbour =
+          type === 'enter'
             ? own.findLast((request) => request.at < at)
-            : own.find((request) => request.at > at)
-          )?.shape ?? []
-        );
+            : own.find((request) => request.at > at);
+        return neighbour?.shape ?? [];
       });
     return neighbours.filter(
       (shape) => 2 * neighbours.filter((other) => other === shape).length >= neighbours.length,
@@ -51,8 +57,8 @@ const requestsOfWaiters = (
   });
 
 /**
- * By shape. A request has no role if it concerns neither the lock nor the job, such as one that
- * adds a job.
+ * The roles for each shape. A request has no role if it concerns neither the lock nor the job, such
+ * as one that adds a job.
  * @param events the learning step, in which a holder is kept inside
  * @param isLockKnown without it, any request may be the lock's
  */
@@ -69,7 +75,7 @@ export const rolesByShape = (
   const roleOf = (request: Request): CopyRole => (ofWaiters.has(request) ? 'waiter' : 'holder');
   const rolesOf = (shape: string): CopyRole[] =>
     COPY_ROLES.filter((role) =>
-      relevant.some((one) => one.shape === shape && roleOf(one) === role),
+      relevant.some((request) => request.shape === shape && roleOf(request) === role),
     );
   return new Map(
     [...new Set(requests.map(({ shape }) => shape))].map((shape) => [shape, rolesOf(shape)]),

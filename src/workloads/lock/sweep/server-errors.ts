@@ -1,7 +1,9 @@
 /**
- * Which errors a server can give to a request that the sweep has learned. The tap has the last
- * word.
+ * Decides whether a server could really answer a request with a given error, such as READONLY. The
+ * sweep injects errors only where that is so. For example, Redis never answers a read with OOM.
+ * This only prunes the plan: the tap, the proxy that injects the error, checks each request again.
  */
+
 import { can } from '../../../model/topology.ts';
 import type { RedisError, ServerError } from '../../../model/trap.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
@@ -11,7 +13,10 @@ import type { LearnedRequest } from './learn.ts';
 const reachesWrite = ({ shape, phase }: LearnedRequest): boolean =>
   phase !== 'waiting' || !/^(?:script|function) /.test(shape);
 
-/** A script shows only by its effects what it does. */
+/**
+ * The test cannot read what a script does, so it goes by the changes that the script was seen to
+ * make.
+ */
 const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean>> = {
   NOSCRIPT: ({ shape }) => shape.startsWith('script'),
   READONLY: (request) => request.effects.size > 0 && reachesWrite(request),
@@ -19,6 +24,10 @@ const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean
   LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
+/**
+ * For other servers than Redis, the tap has listed the possible errors when it recorded the
+ * request.
+ */
 export const canFail = (
   request: LearnedRequest,
   error: ServerError,

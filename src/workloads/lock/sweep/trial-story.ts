@@ -1,4 +1,11 @@
-/** Turns trials into a story. They run one after the other on the same servers and processes. */
+/**
+ * Turns trials of a lock into a story, the settings and steps that one run plays. A trial is one
+ * fault at one request, and the trials of a story run one after the other on the same servers and
+ * processes.
+ *
+ * Those processes are the contenders. The victim (c1) meets the fault, the rival (c2) competes with
+ * it, and some trials need a third.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { mayViolate } from '../../../model/expectation.ts';
@@ -18,6 +25,7 @@ import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
 
+/** The violations that any lock may show when a fault holds up its holder beyond the lease. */
 const HELD_UP = [
   'mutual-exclusion:overrun',
   'mutual-exclusion:undetermined',
@@ -26,21 +34,27 @@ const HELD_UP = [
 ] as const;
 
 /**
- * The first shows whether the lock renews, which decides how long a rival can hold it in the
- * others.
+ * The phases of the learning run. The first shows whether the lock renews, which decides how long a
+ * rival can hold it in the others.
  */
 const phasesOn = ({ ownWork }: HuntProfile): readonly LockPhase[] =>
   ownWork === undefined
     ? ['holding', 'acquiring', 'waiting', 'waking', 'releasing', 'starting']
     : ['working'];
 
+/**
+ * Whether the trial's fault acts on the servers, and not just on a contender or its connections.
+ */
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
   if (typeof fault !== 'object') return false;
   const { hitsContender, cancels, delaysLinks, closesConnections } = effectsOf(fault.kind);
   return !(hitsContender || cancels || delaysLinks || closesConnections);
 };
 
-/** Only a fault of some servers needs the others. */
+/**
+ * Only a fault that hits some of the servers needs the full set. Other trials run on as few as
+ * possible.
+ */
 export const topologyFor = (
   trials: readonly PlannedTrial[],
   { topology, tapTopology }: HuntProfile,
@@ -51,35 +65,55 @@ export const topologyFor = (
     ? topology
     : tapTopology;
 
-/** All trials must ask for the same lease. `renews`: the lock is known to renew. */
-export const storyOfTrials = (
-  trials: readonly PlannedTrial[],
-  profile: HuntProfile,
-  renews: boolean,
-): Story => {
-  const { topology, voters, queues, ownWork, isApplication, isLockFound } = profile;
+/** How many contenders the trials need, and the special roles among them. */
+const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) => {
+  const { topology, queues, ownWork, isApplication, isLockFound } = profile;
   const needsThird = ({ trial }: PlannedTrial): boolean =>
     castOf(trial).includes(THIRD) || (queues && (ownWork !== undefined || hasSecondWaiter(trial)));
   const needsThirdCopy = isApplication && (!isLockFound || can(topology, 'queues'));
-  const ttl = trials[0]?.ttl ?? profile.ttl;
   const [third] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
   const roles = {
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
     ...(third && { [THIRD]: { [third.field]: true } }),
   };
-  const cast = {
+  return {
     contenders: needsThirdCopy || trials.some(needsThird) ? 3 : 2,
     ...(Object.keys(roles).length > 0 && { roles }),
   };
-  // It loads scripts, and shows the judge how this lock renews, hands over and releases without a
-  // fault.
+};
+
+/**
+ * Puts a trial without a fault first. It loads the lock's scripts, and shows the judge how this
+ * lock normally renews, hands over and releases.
+ */
+const withWarmUp = (
+  trials: readonly PlannedTrial[],
+  { ownWork, keepsLock }: HuntProfile,
+  renews: boolean,
+): readonly PlannedTrial[] => {
+  const lockPhase = renews ? 'holding' : 'acquiring';
   const warmUp: PlannedTrial = {
     name: 'warm-up',
-    trial: { phase: ownWork === undefined ? (renews ? 'holding' : 'acquiring') : 'working' },
+    trial: { phase: ownWork === undefined ? lockPhase : 'working' },
   };
-  const isCold = trials[0]?.isCold;
   const beginsAlike = isDeepStrictEqual(trials[0]?.trial, warmUp.trial);
-  const steps = (profile.keepsLock || isCold || beginsAlike ? trials : [warmUp, ...trials]).map(
+  return keepsLock || trials[0]?.isCold || beginsAlike ? trials : [warmUp, ...trials];
+};
+
+/**
+ * @param trials must all ask for the same lease
+ * @param renews the lock is known to renew its lease
+ */
+export const storyOfTrials = (
+  trials: readonly PlannedTrial[],
+  profile: HuntProfile,
+  renews: boolean,
+): Story => {
+  const { topology, voters, ownWork, isApplication } = profile;
+  const ttl = trials[0]?.ttl ?? profile.ttl;
+  const cast = contendersFor(trials, profile);
+  const isCold = trials[0]?.isCold;
+  const steps = withWarmUp(trials, profile, renews).map(
     ({ name, trial }): Step => ({ name, when: { on: 'previous' }, trial }),
   );
   return {
@@ -109,7 +143,9 @@ export const storyOfTrials = (
   };
 };
 
-/** Each phase of each role, without a fault. */
+/**
+ * The trials of the run that learns the lock's requests: each phase of each role, without a fault.
+ */
 export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
   if (profile.keepsLock) return [RELEASE_TRIAL];
   const phases = phasesOn(profile);

@@ -1,0 +1,60 @@
+/**
+ * Names the trials of a lock's sweep after their content, such as `releasing-1-close-after`. Users
+ * see these names in reports. They also identify a trial when a hunt is resumed or split with
+ * `--shard`, so the same trial must always get the same name.
+ */
+
+import type { Trial } from '../../../model/trial.ts';
+import type { PlannedTrial } from '../../../search/planned-trial.ts';
+
+/** `repeat` counts from 0, and tells apart trials that are otherwise equal. */
+export const nameOf = (
+  {
+    phase,
+    request,
+    heartbeat,
+    shape,
+    nodes,
+    fault,
+    lasts,
+    rival,
+    sibling,
+    next,
+    victim,
+    against,
+    race,
+    probe,
+  }: Trial,
+  repeat: number,
+): string =>
+  [
+    victim,
+    phase,
+    heartbeat && 'heartbeat',
+    shape ?? request,
+    typeof fault === 'object' ? fault.kind : fault,
+    lasts,
+    sibling && 'sibling',
+    rival,
+    next,
+    race && 'race',
+    against,
+    probe,
+    nodes && `on-${nodes.length}`,
+    repeat > 0 && repeat + 1,
+  ]
+    .filter(Boolean)
+    .join('-')
+    .toLowerCase()
+    .replaceAll(/[^a-z\d]+/g, '-');
+
+/** Gives a trial its name. `more` says which other trials may share its run. */
+export const planned = (
+  trial: Trial,
+  more: Omit<PlannedTrial, 'name' | 'trial'> = {},
+  repeat = 0,
+): PlannedTrial => ({
+  name: nameOf(trial, repeat),
+  trial,
+  ...more,
+});
