@@ -11,7 +11,7 @@
 import { type CustomLock, type Source, sourceInWords } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyKind } from '../model/topology.ts';
-import { actsAsService } from './application/preflight/choose-witness.ts';
+import { actsAsApplication } from './application/preflight/choose-witness.ts';
 import { preflightOfApplication } from './application/preflight/preflight.ts';
 import {
   ApplicationFound,
@@ -52,7 +52,7 @@ export const preflightOnOpaqueServers = async (
 
 const detectingApplications = (options: PreflightOptions): LockPreflightOptions => ({
   ...options,
-  actsAsApplication: actsAsService,
+  actsAsApplication,
 });
 
 /**

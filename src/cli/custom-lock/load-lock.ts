@@ -1,6 +1,8 @@
 /**
- * Loads a custom lock: a program behind `--`, or a module as `--lock ./lock.mjs`. A preflight finds
- * out its traits.
+ * Turns the command line into a custom lock: the user's program behind `--`, or a module as in
+ * `--lock ./lock.mjs`. `sourcesOf` reads and checks the flags. `loadCustomLock` then chooses the
+ * servers and runs the preflight, a short run without faults that finds the lock's traits, such as
+ * its key and its lease.
  */
 
 import { existsSync } from 'node:fs';
@@ -49,31 +51,22 @@ export const CUSTOM_LOCK_SERVERS = TOPOLOGY_KINDS.filter(
 );
 
 /**
- * One program, any number of modules, or nothing.
+ * The custom locks that the command line names: one program, any number of modules, or none.
  * @throws UsageError for flags that contradict each other
  */
 export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[] => {
   const { lock = [], replay, on } = flags;
-  const option = anyServerOption(flags);
+  const serverOption = anyServerOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
   const service = serviceOptionsIn(flags, command);
-  if (option && on !== undefined) {
-    throw new UsageError(`--on ${on} starts servers, and ${flagOf(option)} names others`, {
+  if (serverOption && on !== undefined) {
+    throw new UsageError(`--on ${on} starts servers, and ${flagOf(serverOption)} names others`, {
       hint: 'Leave out one of them.',
     });
   }
   if (!isProgram && files.length === 0) {
-    if (option && replay === undefined) {
-      throw new UsageError(`${flagOf(option)}: which lock?`, {
-        hint: 'Name a program behind --, or a module (--lock ./lock.mjs).',
-      });
-    }
-    if (on !== undefined) {
-      throw new UsageError(`--on ${on}: which lock?`, {
-        hint: 'Name a module (--lock ./lock.mjs), or a program behind --.',
-      });
-    }
+    checkNeedsNoCustomLock(flags);
     return [];
   }
   if (replay !== undefined) {
@@ -81,14 +74,13 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
       hint: 'Leave out one of them.',
     });
   }
-  if (lock.length > (isProgram ? 0 : files.length)) {
+  const hasOtherLocks = lock.length > (isProgram ? 0 : files.length);
+  if (hasOtherLocks) {
     throw new UsageError(
       isProgram
         ? 'a program cannot be combined with other locks'
         : 'a module cannot be combined with built-in locks',
-      {
-        hint: 'Leave out the other locks, or compare modules: --lock ./a.mjs,./b.mjs.',
-      },
+      { hint: 'Leave out the other locks, or compare modules: --lock ./a.mjs,./b.mjs.' },
     );
   }
   const missing = files.find((file) => !existsSync(file));
@@ -105,7 +97,25 @@ export const sourcesOf = (flags: RunFlags, command: readonly string[]): Source[]
   }));
 };
 
-/** A path, or a name on the PATH. */
+/** @throws UsageError if a flag names servers, which only makes sense for a custom lock */
+const checkNeedsNoCustomLock = (flags: RunFlags): void => {
+  const serverOption = anyServerOption(flags);
+  if (serverOption && flags.replay === undefined) {
+    throw new UsageError(`${flagOf(serverOption)}: which lock?`, {
+      hint: 'Name a program behind --, or a module (--lock ./lock.mjs).',
+    });
+  }
+  if (flags.on !== undefined) {
+    throw new UsageError(`--on ${flags.on}: which lock?`, {
+      hint: 'Name a module (--lock ./lock.mjs), or a program behind --.',
+    });
+  }
+};
+
+/**
+ * @param program a path, or a name on the PATH
+ * @throws UsageError if it does not exist, or is Docker
+ */
 export const checkProgram = (program: string): void => {
   // The first kill would show this too, but only after containers were started that the test cannot
   // remove.
@@ -128,8 +138,8 @@ interface LoadContext {
   readonly scenarios?: readonly Scenario[];
   readonly pool?: TestbedPool | undefined;
   /**
-   * Gets the likely result before a long wait, unless runs would share their servers with the
-   * preflight.
+   * Is called with the likely result before a long wait in the preflight, so that runs can start
+   * early. It is not called if they would share their servers with the preflight.
    */
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   readonly say: (line: string) => void;
@@ -137,12 +147,14 @@ interface LoadContext {
   readonly signal: AbortSignal;
 }
 
+/** Runs the preflight, and describes the lock in the same form as a built-in one. */
 export const loadCustomLock = async (
   source: Source,
   flags: RunFlags,
   context: LoadContext,
 ): Promise<LockDefinition> => customLockDefinition(await observeCustomLock(source, flags, context));
 
+/** Runs the preflight, and returns the lock with its traits. */
 export const observeCustomLock = async (
   source: Source,
   flags: RunFlags,
@@ -151,10 +163,10 @@ export const observeCustomLock = async (
   const { pool, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   if (source.kind === 'program') checkProgram(source.command[0] ?? '');
-  const named = usersServersIn(flags, source);
+  const usersServers = usersServersIn(flags, source);
   using _ = startWatchdog();
-  if (anyServerOption(flags)) return await loadOnOpaqueServer(source, flags, named, context);
-  const externalServers = externalServersOf(named).length;
+  if (anyServerOption(flags)) return await loadOnOpaqueServer(source, flags, usersServers, context);
+  const externalServers = externalServersOf(usersServers).length;
   const possible = externalServers > 0 ? [externalTopology(externalServers)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possible, flags.on);
   const compose = readComposeFile(flags.composeFile ?? composePath());
@@ -190,6 +202,10 @@ export const observeCustomLock = async (
   });
 };
 
+/**
+ * For servers that the user supplies, as with `--server` or `--stack`. The test does not know their
+ * protocol.
+ */
 const loadOnOpaqueServer = async (
   source: Source,
   flags: RunFlags,
@@ -197,12 +213,8 @@ const loadOnOpaqueServer = async (
   { scenarios, pool, onForecast, say, doing, signal }: LoadContext,
 ): Promise<CustomLock> => {
   const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
-  for (const warning of nearMisses(
-    { source, on: 'other', environment },
-    serverNamesOf(usersServers),
-  )) {
-    say(warning);
-  }
+  const warnings = nearMisses({ source, on: 'other', environment }, serverNamesOf(usersServers));
+  for (const warning of warnings) say(warning);
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight, preparing its servers');
   const mode = await modeFor(infra, { say, signal, publishAddress, composeFile });
@@ -231,20 +243,25 @@ const loadOnOpaqueServer = async (
   return preflightOnOpaqueServers(source, options);
 };
 
+/**
+ * Chooses the kind of servers: the one of `--on` (`wanted`), the one that a module names, or the
+ * only possible one.
+ * @throws UsageError unless that leaves exactly one
+ */
 export const serversFor = async (
   source: Source,
   environment: Readonly<Record<string, string>>,
   possible: readonly TopologyKind[],
   wanted: TopologyKind | undefined,
 ): Promise<TopologyKind> => {
-  const isDescribed = wanted === undefined && source.kind === 'module';
-  const named = isDescribed
+  const asksModule = wanted === undefined && source.kind === 'module';
+  const named = asksModule
     ? await describeModule(source.file, environmentOfPrograms(environment))
     : wanted && [wanted];
-  const [kind, ...more] = possible.filter((one) => named?.includes(one) ?? true);
+  const [kind, ...more] = possible.filter((candidate) => named?.includes(candidate) ?? true);
   if (kind !== undefined && more.length === 0) return kind;
-  const wrong = named && kind === undefined ? `it names ${named.join(', ')}; ` : '';
+  const mismatch = named && kind === undefined ? `it names ${named.join(', ')}; ` : '';
   throw new UsageError(
-    `which servers is this lock for? ${wrong}--on ${possible.join(', or --on ')}`,
+    `which servers is this lock for? ${mismatch}--on ${possible.join(', or --on ')}`,
   );
 };

@@ -86,9 +86,10 @@ for (const mode of MODES) {
         ? language !== 'python'
         : NIGHTLY_STARTERS.includes(language) ||
           LOCKS.some(([, other]) => other === `${on}-single`);
+    const slowTags = isNightly ? ['nightly'] : [];
     it.runIf(there).concurrent(
       `${language} on ${on}, in ${mode} mode`,
-      { tags: isQuick ? ['quick'] : isNightly ? ['nightly'] : [] },
+      { tags: isQuick ? ['quick'] : slowTags },
       async () => {
         const scenarios = expected.map(([scenario]) => scenario).join();
         // On a busy machine it takes a while to kill a server, and a hold must not end before that.

@@ -1,4 +1,8 @@
-/** Reads what the command line says about a service. */
+/**
+ * Reads and checks the options that describe a service: a program that is tested as it is, and
+ * takes its locks without orders from the test. Examples are `--load`, the command that makes it
+ * work, and `--verify-sql`, an invariant that its data must meet.
+ */
 
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
@@ -20,7 +24,7 @@ import { routeOf } from '../../testbed/work-address/call-route.ts';
 import { flagOf } from '../renamed-options.ts';
 import { anyServerOption, type RunFlags } from '../run-flags.ts';
 
-/** The options as they are typed. */
+/** Turns the options back into arguments of a command line. */
 export const wordsOfService = (options: ServiceOptions): string[] =>
   SERVICE_OPTIONS.flatMap((name) =>
     [options[name] ?? []]
@@ -49,8 +53,10 @@ const checkInvariants = (flags: RunFlags): void => {
   }
 };
 
+/** Matches `--fail`, or `-f` alone or among other short flags, as in `-sf`. */
 const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
 
+/** @throws UsageError if the options about jobs cannot be read, or contradict others */
 const checkJobOptions = ({
   delivery,
   jobDeadline,
@@ -59,6 +65,7 @@ const checkJobOptions = ({
   leader,
   load = '',
 }: RunFlags): void => {
+  // These two calls only check that the times can be parsed.
   timeIn('--job-deadline', jobDeadline);
   timeIn('--grace', grace);
   if (delivery && (oncePer || leader)) {
@@ -89,24 +96,26 @@ export const serviceOptionsIn = (
   command: readonly string[],
 ): ServiceOptions | undefined => {
   const { load, key, env = {} } = flags;
-  const named = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
+  const namedOptions = SERVICE_OPTIONS.filter((name) => flags[name] !== undefined);
   const source = {
     kind: 'program',
     command,
-    service: Object.fromEntries(named.map((name) => [name, flags[name]])),
+    service: Object.fromEntries(namedOptions.map((name) => [name, flags[name]])),
   } as const;
   const templates = templatesOf(env, anyServerOption(flags) !== undefined);
   const hasServicePlaceholder =
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',
     ) || command.some((word) => word.includes(WORK_URL));
-  const [first] = named;
-  if (command.length === 0 && first !== undefined) {
-    throw new UsageError(`${flagOf(first)} is for a service`, {
+  const [firstOption] = namedOptions;
+  if (command.length === 0 && firstOption !== undefined) {
+    throw new UsageError(`${flagOf(firstOption)} is for a service`, {
       hint: `Name its command behind --, such as -- uvicorn shop:app --port ${LISTEN}.`,
     });
   }
-  if (command.length === 0 || (first === undefined && !hasServicePlaceholder)) return undefined;
+  if (command.length === 0 || (firstOption === undefined && !hasServicePlaceholder)) {
+    return undefined;
+  }
   if (load?.trim() === '') throw new UsageError('--load: it names no command');
   checkInvariants(flags);
   checkFreePorts(source, templates);
@@ -121,6 +130,7 @@ export const serviceOptionsIn = (
     });
   }
   checkJobOptions(flags);
+  // This throws if the route of `--call` cannot be parsed.
   routeOf(source.service);
   return source.service;
 };

@@ -1,4 +1,11 @@
-/** Describes an application to the judge, in the fields of the first line of a history. */
+/**
+ * Describes an application to the judge. The judge reads nothing but a run's history, so these
+ * facts go into the history's first line: how the lease ends, which lock the preflight has found,
+ * and which witness (such as the log) shows when an instance is in its critical section.
+ *
+ * There are two cases. The preflight has either measured the lease by experiments, or read it from
+ * the servers.
+ */
 
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
@@ -17,7 +24,7 @@ export const traitsOfApplication = (
   plan: ScenarioPlan,
 ): WorkloadTraits => {
   const { service, foundLock } = traits;
-  const ofKind = service?.application
+  const traitsOfKind = service?.application
     ? ofMeasuredApplication(traits, service, service.application, plan)
     : ofObservedProgram(lock, traits, plan);
   return {
@@ -26,7 +33,7 @@ export const traitsOfApplication = (
     ...(service && { witness: witnessOf(service) }),
     ...(foundLock && { foundLock }),
     ...(!isLockFound(traits) && { notFound: true }),
-    ...ofKind,
+    ...traitsOfKind,
   };
 };
 
@@ -49,7 +56,8 @@ const ofMeasuredApplication = (
   { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
   { topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
-  // It has stories of its own, so the scenario's usual story says nothing about the question.
+  // Such an application has stories (lists of steps) of its own. So the report's question, such as
+  // a paused holder, is read from this story, and not from the scenario's usual one.
   const asked = askedBy(story, topology);
   const keepsHolders = keepsHoldersInside(story, service);
   const jobDeadline = applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT;
@@ -77,8 +85,8 @@ const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean
   (callsWork === true && hasTrials(story));
 
 /**
- * A service whose lock is known, or a program that reports its jobs in the events file. Its lease
- * is read from the servers, like that of any other lock.
+ * A service whose lock is known, or a program that reports its jobs in the events file
+ * (REDLOCK_CHAOS_EVENTS). Its lease is read from the servers, like that of any other lock.
  */
 const ofObservedProgram = (
   lock: LockDefinition,

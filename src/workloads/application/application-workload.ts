@@ -1,6 +1,10 @@
 /**
  * The workload of an application: a worker, a scheduler or a service that decides for itself when
- * to take its lock. See README.md in this folder.
+ * to take its lock. A workload is what a run knows of the thing under test (src/run/workload.ts).
+ *
+ * This one plans each scenario with a story (a list of steps) that is written for applications, or
+ * else adapts the usual one. For each run it then supplies a stage, which lets those steps observe
+ * and hold up instances that take no orders. README.md has an overview.
  */
 
 import type { CustomLock } from '../../model/custom-lock.ts';
@@ -19,7 +23,7 @@ import { openServiceRun } from './stage/service-run.ts';
 import type { ServiceStage } from './stage/service-stage.ts';
 import { planOwnStory } from './stories/for-application.ts';
 import { forSteering } from './stories/for-steering.ts';
-import { applicationMoves } from './trials/application-moves.ts';
+import { ApplicationMoves } from './trials/application-moves.ts';
 import { selfDrivenMoves } from './trials/self-driven-moves.ts';
 
 /** At the end of a run, work in progress gets three times its usual length, and this on top. */
@@ -78,8 +82,9 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
 };
 
 /**
- * A trial can keep a holder inside only if the application calls its work address. Otherwise it
- * just waits for the application's own holds.
+ * Adds the player of trials, each of which injects one fault at one request. A trial can keep a
+ * holder inside only if the application calls its work address (WORK_URL), whose answer the test
+ * delays. Otherwise it just waits for the application to take its lock.
  */
 const withTrials = (stage: ServiceStage, callsWork: boolean): Stage => ({
   ...stage,
@@ -88,7 +93,7 @@ const withTrials = (stage: ServiceStage, callsWork: boolean): Stage => ({
       const { detainer } = stage;
       const { tap, watch } = options;
       return detainer && callsWork
-        ? applicationMoves({ ...trialStage, detainer, tap, watch })
+        ? new ApplicationMoves({ ...trialStage, detainer, tap, watch })
         : selfDrivenMoves(trialStage);
     }),
 });

@@ -1,4 +1,11 @@
-/** Works out which keys on the servers belong to a lock, so that a run can watch them. */
+/**
+ * Works out which keys on the servers belong to the lock under test. A run needs them to tell the
+ * tap (the relay that records the contenders' requests) what to watch, and to clean up the user's
+ * own servers afterwards.
+ *
+ * A built-in lock names its keys itself. For a custom lock or an application they come from the
+ * preflight, as exact keys or as patterns such as `order:*`.
+ */
 
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -32,6 +39,7 @@ const hasQueue = ({ customLock }: LockDefinition, story: Story): boolean =>
 const killsContender = ({ steps }: Story): boolean =>
   steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
 
+/** Tells the tap which keys and patterns count as the lock. */
 const tappedKeysOf = (
   customLock: CustomLock | undefined,
   contended: readonly string[],

@@ -1,4 +1,9 @@
-/** Describes a lock to the judge, in the fields that the first line of a history has for it. */
+/**
+ * Describes a lock to the judge. The judge reads nothing but a run's history, so what it must know
+ * about the lock goes into the history's first line: what the lock promises, how its lease ends,
+ * and which question of the report the run answers. The workloads of a lock and of an application
+ * both put that line together from these parts.
+ */
 
 import { askedBy } from '../../model/asked-by.ts';
 import { hasHiddenLease } from '../../model/custom-lock.ts';
@@ -22,8 +27,9 @@ export const promisesOf = (lock: LockDefinition, { story }: ScenarioPlan): Workl
 };
 
 /**
- * The question that the run answers in a report. It is taken from the scenario's own story, since
- * adapting a story to a lock may remove the steps that show its question.
+ * The question that the run answers in a report, such as what happens when a holder is paused. It
+ * is taken from the scenario's original story (its steps for these servers), since adapting a story
+ * to a lock may remove the steps that show its question.
  */
 export const questionOf = (
   lock: LockDefinition,

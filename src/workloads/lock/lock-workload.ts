@@ -1,6 +1,10 @@
 /**
- * The workload of a lock that takes orders: a built-in lock, a module, or a program that prints
- * `try` and `enter`. See README.md in this folder.
+ * The workload of a lock that takes orders, which means that the test decides when each contender
+ * acquires and releases it. That is a built-in lock, the user's module, or a program that prints
+ * `try` and `enter` and waits for a line after each.
+ *
+ * A workload is what a run knows of the thing under test (src/run/workload.ts). This one adapts a
+ * scenario to the lock, names its keys, and describes it to the judge. README.md has an overview.
  */
 
 import { hasOneHolder } from '../../model/contract.ts';
@@ -28,7 +32,11 @@ export interface WorkloadWithLock extends Workload {
   readonly lock: LockDefinition;
 }
 
-/** The contenders obey their gates, so the nemesis needs no substitute for anything. */
+/**
+ * A stage replaces those parts of a run that do not suit a workload. These contenders take orders,
+ * so nothing is replaced. It only supplies the player of trials, which inject a fault at one
+ * request.
+ */
 const STAGE: Stage = { trialsOf: (options) => new Trials(options, directedMoves) };
 
 export const lockWorkload = (lock: LockDefinition): WorkloadWithLock => ({

@@ -1,6 +1,12 @@
 /**
- * Chooses what shows the holds of an application. The work address comes first, then the events
- * file, its log and its requests.
+ * Chooses, in an application's preflight, the witness of its holds. A hold is the time that an
+ * instance (here called a copy) spends in its critical section, and the witness is how the test
+ * learns of it. The strongest one that the application offers is taken:
+ *
+ * 1. its calls to the work address, WORK_URL;
+ * 2. the events file that it writes;
+ * 3. its log;
+ * 4. its requests to Redis, from the one that takes a key to the one that releases it.
  */
 
 import type { LockTraits } from '../../../model/custom-lock.ts';
@@ -12,28 +18,37 @@ import { can } from '../../../model/topology.ts';
 import { FIRST_COPY, type PreflightBed, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 import {
   changesConnection,
+  familyMatching,
   isHandedOver,
   type KeyFamily,
   keyUsesIn,
-  kindWith,
   looksLikeLock,
 } from './request-holds.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
-import { locksInWords, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
+import {
+  locksInWords,
+  otherLockFamiliesOf,
+  serviceOnRedis,
+  whyNoWitness,
+} from './service-traits.ts';
 import { type ServiceContext, type Sighting, watchService } from './watch-service.ts';
 
 const MOST_LINES = 5_000;
 const NEXT_HOLD_LIMIT: Millis = 65_000;
-/** If any copy may release a key, one of so many holds shows that. */
+/**
+ * If a key may be released by another copy than the one that took it, that happens within this many
+ * holds.
+ */
 const HANDOVER_HOLDS = 12;
 const HANDOVER_LIMIT = 15_000;
 
 /**
- * Whether a program has called the work address, has a leader, or has taken a lock twice without
- * saying `try`.
+ * Whether a program that was started as a lock that takes orders is really an application. It is if
+ * it has called the work address. It also is if, without printing `try`, it has taken a lock twice
+ * or has logged that it leads.
  */
-export const actsAsService = async (bed: PreflightBed): Promise<boolean> => {
+export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => {
   if (bed.hasCalls) return true;
   if ((await bed.contenders.traits(FIRST_COPY)).asks) return false;
   if (keyUsesIn(bed.events).filter(looksLikeLock).length > 1) return true;
@@ -46,21 +61,27 @@ export const actsAsService = async (bed: PreflightBed): Promise<boolean> => {
 };
 
 export type Choice =
-  /** The requests to Redis have shown the holds, and with them the lock and its lease. */
+  /**
+   * The requests to Redis have shown the holds, the lock and its lease. Nothing is left to find
+   * out.
+   */
   | { readonly traits: LockTraits }
-  /** `isReadable`: the servers may show all that the usual stories need. */
+  /**
+   * The witness is chosen. `isReadable` says that the servers may show the lock and its lease,
+   * which would save the experiments.
+   */
   | { readonly service: ServiceTraits; readonly isReadable: boolean };
 
-const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => ({
-  sample,
-  prefix: '',
-  suffix: '',
-  ...(isLeader
-    ? { leader: repeatsEntry ? 'repeating' : 'silent' }
-    : { usualHold: Math.ceil(usualHold) }),
-});
+const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => {
+  const log = { sample, prefix: '', suffix: '' };
+  if (!isLeader) return { ...log, usualHold: Math.ceil(usualHold) };
+  return { ...log, leader: repeatsEntry ? 'repeating' : 'silent' };
+};
 
-/** On other servers than Redis, a service that works only on request can be steered by its load. */
+/**
+ * Makes the log the witness. On known servers other than Redis, a service that works only on
+ * request can then be directed by starting and stopping its `--load`, so its lock is worth reading.
+ */
 const chooseLog = (
   { on, contract }: ServiceContext,
   seen: SeenLog,
@@ -81,17 +102,17 @@ const chooseLog = (
 };
 
 /**
- * Whether one copy takes the key and another releases it, as a sender and a worker do. Only two
- * copies can show that.
+ * Whether one copy takes the key and another releases it, as the sender and the worker of a job do.
+ * Only two copies can show that, so this may start the second one.
  */
-const isHandedOn = async (
+const isReleasedByOtherCopy = async (
   { bed }: ServiceContext,
   { pattern, uses }: KeyFamily,
 ): Promise<boolean> => {
   if (!uses.every(changesConnection)) return false;
   await bed.startCopy(SECOND_COPY);
   const usesSince = (since: number) =>
-    kindWith(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
+    familyMatching(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
   const joined = await bed.next(
     'a second copy',
     (event) => event.type === 'request' && event.by !== FIRST_COPY,
@@ -109,29 +130,42 @@ const isHandedOn = async (
   return usesSince(since).some(isHandedOver);
 };
 
+const whyNoWitnessWithTwoCopies = async (
+  context: ServiceContext,
+  family: KeyFamily,
+): Promise<string | undefined> =>
+  (await isReleasedByOtherCopy(context, family))
+    ? `takes ${family.pattern} in one copy and releases it in another, so its requests do not show who is at work`
+    : undefined;
+
+const showsHolds = (log: SeenLog | undefined): boolean =>
+  log !== undefined && log.flaw === undefined && log.holds.length > 0;
+
 /**
- * Undefined if the lock's requests cannot steer the service or witness its holds, and its log can.
- * @throws UsageError if nothing can
+ * Derives all traits from the requests for one family of keys, such as `order:*`.
+ * @returns undefined if the requests cannot direct the service or show its holds, but its log can
+ * @throws UsageError if neither can
  */
 const observeOnRedis = async (
   context: ServiceContext,
-  kind: KeyFamily,
+  family: KeyFamily,
   sighting: Sighting,
 ): Promise<LockTraits | undefined> => {
   const { name, options, contract, say } = context;
-  const traits = serviceOnRedis(kind, sighting);
+  const traits = serviceOnRedis(family, sighting);
   const { log, busiestKey } = traits.service ?? {};
-  const hasLog =
-    sighting.log !== undefined && sighting.log.flaw === undefined && sighting.log.holds.length > 0;
-  if (hasLog && (log ? busiestKey === undefined : options.enter !== undefined)) return undefined;
-  const rivals = log || options.key !== undefined ? [] : rivalKindsOf(kind, sighting.uses);
-  if (rivals.length > 0) throw whichLock(name, [kind, ...rivals]);
-  const handedOn = `takes ${kind.pattern} in one copy and releases it in another, so its requests do not show who is at work`;
-  const reason =
-    whyNoWitness(kind, traits) ?? ((await isHandedOn(context, kind)) ? handedOn : undefined);
+  const hasLog = showsHolds(sighting.log);
+  // `log` is set if the log names these keys. Without a key that recurs, or if the user's `--enter`
+  // names something else, the log is used alone.
+  const prefersLogAlone = log ? busiestKey === undefined : options.enter !== undefined;
+  if (hasLog && prefersLogAlone) return undefined;
+  const otherLocks =
+    log || options.key !== undefined ? [] : otherLockFamiliesOf(family, sighting.uses);
+  if (otherLocks.length > 0) throw whichLock(name, [family, ...otherLocks]);
+  const reason = whyNoWitness(family, traits) ?? (await whyNoWitnessWithTwoCopies(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);
-  for (const line of locksInWords(name, kind, traits, sighting)) say(line);
+  for (const line of locksInWords(name, family, traits, sighting)) say(line);
   return { ...traits, ...(contract && { contract }) };
 };
 
@@ -144,18 +178,19 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     });
   }
   const sighting = await watchService(context);
-  const { first, loadedAt, kind, log, isLeader } = sighting;
-  if (first) {
-    const hasOwnWork = loadedAt === undefined || first.at < loadedAt;
-    if (processOf(first.writer) !== FIRST_COPY) {
-      throw wrongName(name, processOf(first.writer), FIRST_COPY);
+  const { firstEnter, loadedAt, family, log, isLeader } = sighting;
+  // The work address or the events file has reported a hold.
+  if (firstEnter) {
+    const hasOwnWork = loadedAt === undefined || firstEnter.at < loadedAt;
+    if (processOf(firstEnter.writer) !== FIRST_COPY) {
+      throw wrongName(name, processOf(firstEnter.writer), FIRST_COPY);
     }
     return {
       service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) },
       isReadable: !bed.hasCalls && on !== 'other',
     };
   }
-  const traits = kind && !isLeader ? await observeOnRedis(context, kind, sighting) : undefined;
+  const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
   if (traits) return { traits };
   if (!log) throw new Error('the service has shown no hold');
   return chooseLog(context, log, sighting);

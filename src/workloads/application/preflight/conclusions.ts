@@ -1,6 +1,11 @@
 /**
- * Concludes the lease, the renewal and the back-off of an application from the results of its
- * experiments.
+ * Works out an application's lease, renewal and back-off from the results of its preflight
+ * (experiments.ts), and words them for the user. It does no I/O.
+ *
+ * There are two experiments. In the "kill", a holder (the victim) is killed, and the time until
+ * another instance (the heir) enters is the takeover. In the "long work", a holder is kept inside
+ * while another instance, its rival, asks. For example, a takeover of 10 s and a holder that keeps
+ * its lock through long work mean a renewed lease of about 10 s.
  */
 
 import {
@@ -20,33 +25,38 @@ import type { Pace } from './pace.ts';
 
 /** A takeover that is this much later than the next attempt shows a lease. */
 const LEASE_MARGIN: Millis = 500;
-/** Followers of a leader ask this seldom, or more often. */
+/** The instances that do not lead are assumed to ask for the lock at least this often. */
 const FOLLOWER_INTERVAL: Millis = 2_000;
 
-/** How the hold ended that was kept open beside a rival. */
+/** How the long work ended. */
 export type LongWork =
   /** The rival entered. `alone`: how long the holder had worked before the rival started. */
   | { readonly lostAfter: Millis; readonly alone: Millis }
+  /** The holder gave up its call to the work address, which ended the hold. */
   | { readonly hangsUpAfter: Millis }
-  /** The holder kept its lock, with or without requests. */
+  /** The holder kept its lock. `wasSilent`: it sent no request meanwhile. */
   | { readonly wasSilent: boolean };
 
 /** An experiment that was not made has no result. */
 export interface Results {
   readonly service: ServiceTraits;
+  /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
+  /** The period of `--once-per`. */
   readonly period?: Millis;
   /** Its command has ended, and was started again. */
   readonly hasRerun?: boolean;
   /** The longest pause of a refused copy. */
   readonly longestSleep?: Millis;
   readonly pace?: Pace | undefined;
+  /** The lock, if it was found on the servers. */
   readonly seen?: SeenLock | undefined;
-  /** When the killed holder had entered, and when another copy did. */
+  /** When the victim had entered, and when the heir did, if any. */
   readonly kill?: { readonly victimAt: Nanos; readonly heirAt: Nanos | undefined };
   readonly longWork?: LongWork | undefined;
 }
 
+/** `ownTtl` is the length of the lease, or `null` if there is none. */
 type Lease = Pick<LockTraits, 'ownTtl' | 'renews'>;
 
 export type Measured = Lease & {
@@ -56,6 +66,7 @@ export type Measured = Lease & {
 
 const isLeader = ({ service }: Results): boolean => service.log?.leader !== undefined;
 
+/** The time within which some instance takes a free lock. */
 export const intervalOf = (results: Results): Millis =>
   results.period ??
   results.pace?.interval ??
@@ -66,13 +77,18 @@ const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Mi
     ? USUAL_WORK
     : Math.max(1, pace?.usualHold ?? log?.usualHold ?? (period === undefined ? 0 : USUAL_WORK));
 
+/** Whether a lock that was free after this time has a lease, rather than ending with its holder. */
 const isLease = (time: Millis, results: Results): boolean =>
   time > Math.max(SHORTEST_LEASE, (isLeader(results) ? 0 : intervalOf(results)) + LEASE_MARGIN);
 
-/** A queue hands a job out again long after its key has expired, and only that counts. */
+/**
+ * When the dead holder's key expired. That is ignored for a queue, which hands the job out again
+ * much later.
+ */
 const expiryOf = ({ seen }: Results): Nanos | undefined =>
   seen?.lock.isQueue ? undefined : seen?.expiredAt;
 
+/** Combines the time of the takeover, the expiry that the servers showed, and the long work. */
 const leaseOf = (takeover: Millis, results: Results): Lease => {
   const { seen, longWork } = results;
   const hasExpired = expiryOf(results) !== undefined;
@@ -85,48 +101,67 @@ const leaseOf = (takeover: Millis, results: Results): Lease => {
     return { ownTtl: longWork.wasSilent && !hasExpired ? null : ownTtl, renews: true };
   }
   if ('hangsUpAfter' in longWork || hasExpired) return { ownTtl };
-  // A rival that enters as soon as it has started shows no lease, unless the takeover did.
-  const { lostAfter, alone } = longWork;
-  return {
-    ownTtl: isLease(ownTtl === null ? lostAfter - alone : lostAfter, results)
-      ? Math.min(lostAfter, ownTtl ?? lostAfter)
-      : null,
-  };
+  return { ownTtl: leaseAfterLoss(ownTtl, longWork, results) };
 };
 
-const behaviourOf = (results: Results): readonly [Lease, Partial<ApplicationTraits>] => {
+/**
+ * The lease of a holder that lost its lock during the long work. A rival that entered as soon as it
+ * had started shows no lease, unless the takeover did.
+ * @param ofTakeover the lease that the takeover has shown, if any
+ */
+const leaseAfterLoss = (
+  ofTakeover: Millis | null,
+  { lostAfter, alone }: Extract<LongWork, { lostAfter: Millis }>,
+  results: Results,
+): Millis | null => {
+  const keptFor = ofTakeover === null ? lostAfter - alone : lostAfter;
+  return isLease(keptFor, results) ? Math.min(lostAfter, ofTakeover ?? lostAfter) : null;
+};
+
+interface Conclusion {
+  readonly lease: Lease;
+  readonly behaviour: Partial<ApplicationTraits>;
+}
+
+/** Without experiments, only the key's time to live can show a lease. */
+const concludeWithoutKill = ({ seen }: Results): Conclusion =>
+  seen?.lease !== undefined && seen.lease <= LONGEST_LEASE
+    ? { lease: { ownTtl: seen.lease }, behaviour: { isLeaseSeen: true } }
+    : { lease: { ownTtl: null }, behaviour: {} };
+
+/** Nobody took over from the killed holder, so only the long work can show a lease. */
+const leaseWithoutTakeover = (results: Results): Lease =>
+  results.longWork && 'lostAfter' in results.longWork
+    ? leaseOf(0, results)
+    : { ownTtl: null, renews: true };
+
+const conclusionOf = (results: Results): Conclusion => {
   const { seen, kill, longWork, longestSleep = 0 } = results;
-  if (!kill) {
-    return seen?.lease !== undefined && seen.lease <= LONGEST_LEASE
-      ? [{ ownTtl: seen.lease }, { isLeaseSeen: true }]
-      : [{ ownTtl: null }, {}];
-  }
+  if (!kill) return concludeWithoutKill(results);
   const { victimAt, heirAt } = kill;
   const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
   if (heirAt === undefined) {
-    return [
-      longWork && 'lostAfter' in longWork ? leaseOf(0, results) : { ownTtl: null, renews: true },
-      { takeover: null, ...hangUp },
-    ];
+    return { lease: leaseWithoutTakeover(results), behaviour: { takeover: null, ...hangUp } };
   }
   const takeover = Math.ceil(millis(heirAt - victimAt));
   const expiredAt = expiryOf(results);
+  // If the lock was free before the heir entered, the heir slept for the difference.
   const freedAt = seen?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
   const backOff = Math.max(longestSleep, Math.ceil(millis(heirAt - freedAt)));
-  return [
-    leaseOf(takeover, results),
-    {
+  return {
+    lease: leaseOf(takeover, results),
+    behaviour: {
       takeover,
       ...(backOff > intervalOf(results) + LEASE_MARGIN && { backOff }),
       ...(expiredAt !== undefined && { isLeaseSeen: true }),
       ...hangUp,
     },
-  ];
+  };
 };
 
 export const conclude = (results: Results): Measured => {
   const { worksOnce, hasRerun, pace } = results;
-  const [lease, behaviour] = behaviourOf(results);
+  const { lease, behaviour } = conclusionOf(results);
   return {
     ...lease,
     jobDuration: usualHoldOf(results),
@@ -155,25 +190,32 @@ export const measuredInWords = (
   ...takeoverInWords(measured, service, askedTtl),
 ];
 
-const takeoverInWords = (
-  { ownTtl, renews, application }: Measured,
+const longWorkInWords = (
+  { ownTtl, renews, application: { hangsUpAfter } }: Measured,
   { callsWork }: ServiceTraits,
+): string => {
+  if (hangsUpAfter !== undefined) {
+    return ` Its client gives up a call after ${duration(hangsUpAfter)}.`;
+  }
+  if (renews) return ' A working holder keeps its lock.';
+  // Without the work address, no holder could be kept inside.
+  if (!callsWork) return '';
+  return ` A working holder loses its lock${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
+};
+
+const takeoverInWords = (
+  measured: Measured,
+  service: ServiceTraits,
   askedTtl: Millis,
 ): string[] => {
-  const { takeover, hangsUpAfter } = application;
+  const { ownTtl } = measured;
+  const { takeover } = measured.application;
   if (takeover === undefined) return [];
   if (takeover === null) {
     return [
       `No copy took over within ${duration(takeoverLimitOf(askedTtl))} after a holder was killed. ${ownTtl ? `A working holder loses its lock after ${duration(ownTtl)}.` : 'If its lease is longer, state it with --ttl.'}`,
     ];
   }
-  const longWork =
-    hangsUpAfter !== undefined
-      ? ` Its client gives up a call after ${duration(hangsUpAfter)}.`
-      : renews
-        ? ' A working holder keeps its lock.'
-        : !callsWork
-          ? ''
-          : ` A working holder loses its lock${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
+  const longWork = longWorkInWords(measured, service);
   return [`Another copy takes over ${duration(takeover)} after a holder is killed.${longWork}`];
 };

@@ -1,8 +1,15 @@
 /**
- * Finds out how the lock of an application behaves, by experiments on two copies. It watches their
- * pace, kills a holder and times the takeover, and then keeps a holder inside for longer than that.
- * None of this needs to know the lock, its server or its protocol. Where the tap reads that, the
- * same experiments show the lock.
+ * Finds out how an application's lock behaves, by experiments on two copies (instances) in the
+ * preflight. None of them needs to know the lock, its server or its protocol:
+ *
+ * 1. Watch the pace: how often and how long the copies work. One stay in the critical section is a
+ *    hold.
+ * 2. Kill a holder, the victim, and time how long it takes until another copy, the heir, enters.
+ * 3. Keep a holder inside for longer than that, by not answering its call to the work address. If
+ *    the other copy stays out during this "long work", the lease is renewed.
+ *
+ * If the test can read the servers, the same experiments also show which key is the lock.
+ * conclusions.ts interprets the results.
  */
 
 import { renewalsOf } from '../../../history/entries.ts';
@@ -29,17 +36,18 @@ import type { ServiceContext } from './watch-service.ts';
 
 type Enter = EventOf<'enter'>;
 
-/** The pace is measured over this many holds, or until the time limit. */
-const CALM_HOLDS = 5;
-const CALM_TIME = 4_000;
+/** The pace is measured over this many holds, or for this time, and then over two more holds. */
+const PACE_HOLDS = 5;
+const PACE_TIME = 4_000;
 
 /**
- * Runs begin on a forecast, and load the machine. A shorter lease might not be renewed in time
- * then.
+ * During the long work, the preflight forecasts its result so that runs can start early. They load
+ * the machine, so it does that only from this lease on: a shorter one might not be renewed in time.
  */
 const LEAST_FORECAST_LEASE: Millis = 4_000;
 
 export interface Experiment extends ServiceContext {
+  /** Reports the holds, and can keep a holder inside. */
   readonly witness: ServiceWitness;
   readonly scout: RowScout;
   readonly service: ServiceTraits;
@@ -50,7 +58,7 @@ export interface Experiment extends ServiceContext {
   readonly worksOnce: boolean;
   /** The result of a kill on earlier servers. */
   readonly earlierKill: Results['kill'];
-  /** Gets the results of a long work that has gone well so far. */
+  /** Is called with the likely results when the long work has gone well so far. */
   readonly onForecast: (results: Results) => Promise<void>;
 }
 
@@ -108,10 +116,10 @@ export class ApplicationExperiments {
 
   /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
   async run(): Promise<Results> {
-    return this.#completed(await this.#experiment());
+    return this.#withRerunsAndSleep(await this.#experiment());
   }
 
-  #completed(results: Results): Results {
+  #withRerunsAndSleep(results: Results): Results {
     const { events, history } = this.#options.bed;
     return {
       ...results,
@@ -128,23 +136,31 @@ export class ApplicationExperiments {
     const pace = worksOnce || isLeader ? undefined : await this.#watchPace();
     if (isLeader) await this.#start(SECOND_COPY);
     if (worksOnce) await bed.startCopy(SECOND_COPY);
-    const calm = { service, worksOnce, pace };
-    // Two were inside without a fault. The runs will report that, and no experiment could tell
-    // more.
-    if (pace?.overlaps) return { ...calm, seen: await this.#findLock() };
+    const beforeKill = { service, worksOnce, pace };
+    // Two copies were inside at once without a fault. The runs will report that, and no experiment
+    // could tell more.
+    if (pace?.overlaps) return { ...beforeKill, seen: await this.#findLock() };
     if (earlierKill) {
-      const timing = { lease: undefined, interval: intervalOf(calm) };
-      return this.#watchLongWork({ ...calm, kill: earlierKill }, await this.#holder(), timing);
+      const timing = { lease: undefined, interval: intervalOf(beforeKill) };
+      return this.#watchLongWork(
+        { ...beforeKill, kill: earlierKill },
+        await this.#keepNextHolder(),
+        timing,
+      );
     }
 
-    const victim = await this.#holder();
+    const victim = await this.#keepNextHolder();
     if (!victim) {
-      throw new NoMoreWork({ ...calm, hasRerun: this.#hasRerun, seen: await this.#findLock() });
+      throw new NoMoreWork({
+        ...beforeKill,
+        hasRerun: this.#hasRerun,
+        seen: await this.#findLock(),
+      });
     }
-    const heir = await this.#kill(victim, intervalOf(calm));
+    const heir = await this.#kill(victim, intervalOf(beforeKill));
     if (heir && worksOnce) witness.keep(heir);
     const killed = {
-      ...calm,
+      ...beforeKill,
       kill: { victimAt: victim.at, heirAt: heir?.at },
       seen: await this.#findLock(),
     };
@@ -158,13 +174,17 @@ export class ApplicationExperiments {
       ...killed,
       longestSleep: backOffIn(bed.events, bed.history.watch.run),
     });
-    return this.#keepHolder(killed, victim, heir, { ...application, lease: ownTtl ?? undefined });
+    return this.#runLongWork(killed, victim, heir, { ...application, lease: ownTtl ?? undefined });
   }
 
   get #hasRerun(): boolean {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
+  /**
+   * Whether the copies go on with other work, while the dead victim still has a lock on the
+   * servers.
+   */
   #mayBlockTakeovers(victim: Enter): boolean {
     const { events, history } = this.#options.bed;
     return (
@@ -179,12 +199,17 @@ export class ApplicationExperiments {
     return findLock(bed.history.watch.run, { pattern: options.key });
   }
 
-  async #next(
+  /** Waits for the next matching `enter`. Undefined if none comes within the limit. */
+  async #nextEnter(
     what: string,
     matches: (event: Enter) => boolean,
     limit: Millis,
   ): Promise<Enter | undefined> {
-    const event = await this.#options.bed.next(what, (one) => isEnter(one) && matches(one), limit);
+    const event = await this.#options.bed.next(
+      what,
+      (candidate) => isEnter(candidate) && matches(candidate),
+      limit,
+    );
     return event && isEnter(event) ? event : undefined;
   }
 
@@ -192,7 +217,7 @@ export class ApplicationExperiments {
     const { bed, signal } = this.#options;
     await bed.startCopy(copy);
     bed.doing(`waiting for ${copy} to start`);
-    await this.#readiness.of([copy], { limit: SERVICE_START_LIMIT, hasLoad: false }, signal);
+    await this.#readiness.waitFor([copy], { limit: SERVICE_START_LIMIT, hasLoad: false }, signal);
   }
 
   /** @throws WorkIsDone if the first copy does not work again */
@@ -200,6 +225,7 @@ export class ApplicationExperiments {
     const { bed } = this.#options;
     bed.mark();
     let reruns = 0;
+    // A command that has ended three times without working again has no work left.
     const again = await bed.next(
       'its next hold',
       (event) => isEnter(event) || (event.type === 'rerun' && ++reruns > 2),
@@ -211,23 +237,24 @@ export class ApplicationExperiments {
     bed.mark();
     const since = bed.now;
     let holds = 0;
-    await this.#next('both copies to work', () => ++holds >= CALM_HOLDS, CALM_TIME);
+    await this.#nextEnter('both copies to work', () => ++holds >= PACE_HOLDS, PACE_TIME);
     holds = 0;
-    await this.#next('both copies to work', () => ++holds >= 2, 2 * WORK_LIMIT);
+    await this.#nextEnter('both copies to work', () => ++holds >= 2, 2 * WORK_LIMIT);
     return paceOf(bed.events, since);
   }
 
   /**
-   * The `enter` of a leader's present term, or that of the next hold. A call to the work address is
-   * then kept open.
+   * Waits for the next holder, or takes the present leader, and keeps it inside if it has called
+   * the work address.
+   * @returns its `enter`, or undefined if no copy enters
    */
-  async #holder(): Promise<Enter | undefined> {
+  async #keepNextHolder(): Promise<Enter | undefined> {
     const { bed, witness, service, worksOnce } = this.#options;
     const isOpen = ({ op }: Enter): boolean => bed.history.workLog.inside.has(op);
     const present = service.log?.leader ? bed.events.filter(isEnter).findLast(isOpen) : undefined;
     bed.mark();
     if (worksOnce) bed.contenders.go();
-    const enter = present ?? (await this.#next('a holder', isOpen, SERVICE_START_LIMIT));
+    const enter = present ?? (await this.#nextEnter('a holder', isOpen, SERVICE_START_LIMIT));
     if (!enter) return undefined;
     witness.keep(enter);
     return { ...enter, at: present ? bed.now : enter.at };
@@ -241,7 +268,7 @@ export class ApplicationExperiments {
     await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean =>
       enter.key === victim.key && copyOf(enter) !== copyOf(victim);
-    return this.#next(
+    return this.#nextEnter(
       'another copy to take over from a killed holder',
       isHeir,
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
@@ -250,10 +277,11 @@ export class ApplicationExperiments {
   }
 
   /**
-   * A holder works beside a rival for longer than any lease. Work that is done only once has no
-   * holder after the heir, which works `alone` until its rival has started.
+   * Restarts the victim as a rival, and lets a holder work beside it for longer than any lease.
+   * Work that is done only once has no further holder, so the heir is used. It works `alone` until
+   * the rival has started.
    */
-  async #keepHolder(
+  async #runLongWork(
     before: Results,
     victim: Enter,
     heir: Enter,
@@ -265,9 +293,17 @@ export class ApplicationExperiments {
       await this.#readiness.afterTurns([copyOf(victim)], known.interval, this.#options.signal);
     }
     const alone = worksOnce ? millis(bed.now - heir.at) : 0;
-    return this.#watchLongWork(before, worksOnce ? heir : await this.#holder(), known, alone);
+    return this.#watchLongWork(
+      before,
+      worksOnce ? heir : await this.#keepNextHolder(),
+      known,
+      alone,
+    );
   }
 
+  /**
+   * Waits until a rival enters, the holder gives up its call, or the lock has outlasted any lease.
+   */
   async #watchLongWork(
     before: Results,
     holder: Enter | undefined,
@@ -283,7 +319,7 @@ export class ApplicationExperiments {
     });
     if (!holder) return resultsWith(undefined);
     const { traffic, entries } = bed.history.watch.run;
-    const kept = (): LongWork => ({
+    const keptLock = (): LongWork => ({
       wasSilent: traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
     });
     const hasRenewed = (): boolean =>
@@ -305,10 +341,12 @@ export class ApplicationExperiments {
         (event) => ends(event) || hasRenewed(),
         lease + millis(BUSY_DELAY),
       );
-      if (!first || !ends(first)) await onForecast(this.#completed(await resultsWith(kept())));
+      if (!first || !ends(first)) {
+        await onForecast(this.#withRerunsAndSleep(await resultsWith(keptLock())));
+      }
     }
     const end = await bed.next(what, ends, Math.max(0, millis(until - bed.now)));
-    if (!end) return resultsWith(kept());
+    if (!end) return resultsWith(keptLock());
     const after = Math.ceil(millis(end.at - holder.at));
     return resultsWith(
       end.type === 'enter' ? { lostAfter: after, alone } : { hangsUpAfter: after },

@@ -1,7 +1,16 @@
 /**
- * Finds the lock of an application in the record of its preflight. The lock is the entry that a
- * holder has created before its work, that lasts through the work, and that the next holder of the
- * same work takes. Two holds must agree, and none may contradict them.
+ * Finds out which of the things that an application writes to its servers is its lock, from the
+ * record of its preflight.
+ *
+ * A hold is a time in which one instance (a copy) does some work, such as `order-7`, which is the
+ * hold's `key`. An entry is something on a server: a key, a field, a row, or a place in a queue.
+ * The lock is the entry that a holder creates before its work, that lasts through the work, and
+ * that the next holder of the same work takes. For example, if `lock:order-7` exists during every
+ * hold of `order-7`, the lock is `lock:*`.
+ *
+ * `findLock`, at the end, pairs each hold with its holder's entries, groups these "sightings" into
+ * candidates by the form of their keys, drops those that the holds do not confirm, and ranks the
+ * rest.
  */
 
 import { type Entry, releaseOf, renewalsOf } from '../../../history/entries.ts';
@@ -27,13 +36,16 @@ import {
 import { FIRST_COPY, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
-/** The holds that had a key of one form, such as `order:*`. */
+/** The sightings of keys of one form, such as `order:*`. */
 interface Candidate {
   readonly sightings: readonly Sighting[];
-  /** The pattern by which all its keys are named after their work, if names count as evidence. */
+  /**
+   * The pattern by which all its keys are named after their work. It is set only if `trustsNames`.
+   */
   readonly naming: string | undefined;
 }
 
+/** An entry that a holder had at the start of its hold. */
 interface Sighting {
   readonly hold: HeldTurn;
   readonly entry: Entry;
@@ -49,20 +61,27 @@ export interface SeenLock {
    */
   readonly lease: Millis | undefined;
   /**
-   * When its time to live first ran out under a dead holder. Until that happens, it may be a mere
-   * clean-up.
+   * When its time to live first ran out under a dead holder. Until that happens, the time to live
+   * may only be there to remove abandoned keys.
    */
   readonly expiredAt: Nanos | undefined;
   readonly endsWithConnection: boolean;
 }
 
-/** A bug may take the lock from some holders before their work begins. */
+/**
+ * The share of holds that must agree. It is not all, since a bug may take the lock from some
+ * holders before their work begins.
+ */
 const AGREEING_SHARE = 0.75;
-/** A server reports the time that is left, a moment after the grant. */
+/**
+ * A lease is rounded to this, since a server reports only what is left a moment after the grant.
+ */
 const LEASE_STEP: Millis = 50;
 const MOST_EXACT_KEYS = 16;
+/** A part of a key that varies: a word with a digit in it, or a UUID. */
 const ID = /[\p{L}\p{N}]*\p{N}[\p{L}\p{N}]*(?:-[\da-f]+\b)*/gu;
 
+/** The entry's key, with `*` for the name of the work and for IDs. */
 const formOf = ({ hold: { asker, key: work }, entry: { key } }: Sighting): string => {
   const naming = namingsIn([key], { writer: asker, key: work }).find(
     ({ namedBy }) => namedBy === 'key',
@@ -75,8 +94,8 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
     ...entries
       .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
       .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY),
-    // A watch that begins during a leader's term lists its lock, without the request and perhaps
-    // without the owner.
+    // If recording began during a leader's hold, its lock is listed without the request that
+    // created it, and perhaps without an owner.
     ...(hold.died
       ? [hold.process, '']
           .flatMap((owner) => entries.ofProcess(owner, hold.to))
@@ -84,14 +103,17 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] =>
       : []),
   ].map((entry) => ({ hold, entry }));
 
-/** The end of a hold may be seen after its release, so its first half counts. */
+/**
+ * The end of a hold may be recorded after its release, so lasting through its first half is enough.
+ */
 const lastsThroughWork = ({ hold, entry }: Sighting): boolean =>
   entry.ended?.what === 'expired' ||
   entry.to >= hold.from + Math.min((hold.to - hold.from) / 2, BUSY_DELAY);
 
 /**
- * A bug that ends a lock sooner shows as an overlap. A key that ends early without harm to most of
- * its work guards something else.
+ * Drops the entries that do not guard their work. A lock that a bug ends early shows as two
+ * overlapping holds. An entry that ends early without such harm to most of its work guards
+ * something else.
  */
 const guardingAmong = (
   sightings: readonly Sighting[],
@@ -102,26 +124,31 @@ const guardingAmong = (
       (other) =>
         other !== hold && other.key === hold.key && other.from < hold.to && hold.from < other.to,
     );
-  const possible = sightings.filter((one) => lastsThroughWork(one) || overlaps(one));
-  const workOf = ({ entry: { key } }: Sighting, some: readonly Sighting[]): number =>
-    new Set(some.filter(({ entry }) => entry.key === key).map(({ hold }) => hold.key)).size;
-  return possible.filter(
-    (one) => lastsThroughWork(one) || 2 * workOf(one, possible) >= workOf(one, sightings),
+  const plausible = sightings.filter(
+    (sighting) => lastsThroughWork(sighting) || overlaps(sighting),
+  );
+  const countWork = ({ entry: { key } }: Sighting, among: readonly Sighting[]): number =>
+    new Set(among.filter(({ entry }) => entry.key === key).map(({ hold }) => hold.key)).size;
+  return plausible.filter(
+    (sighting) =>
+      lastsThroughWork(sighting) ||
+      2 * countWork(sighting, plausible) >= countWork(sighting, sightings),
   );
 };
 
 /**
- * A copy may hold several keys of one form at once. The key of some work is the one that all its
- * holds had, and that is named after it or is newest.
+ * A copy may have several keys of one form at once. For each work, this keeps the key that all its
+ * holds had, and prefers one that is named after the work, or else the newest.
+ * @returns undefined if some work has no such key
  */
 const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined => {
   const chosen = [...grouped(sightings, ({ hold }) => hold.key).values()].map((ofWork) => {
-    const holdsIn = (some: readonly Sighting[]): number =>
-      new Set(some.map(({ hold }) => hold)).size;
+    const countHolds = (group: readonly Sighting[]): number =>
+      new Set(group.map(({ hold }) => hold)).size;
     const common = [...grouped(ofWork, ({ entry }) => entry.key).values()].filter(
-      (ofKey) => holdsIn(ofKey) === holdsIn(ofWork),
+      (ofKey) => countHolds(ofKey) === countHolds(ofWork),
     );
-    const ofKey = common.find((some) => some.some(isNamedAfterWork)) ?? common.at(-1) ?? [];
+    const ofKey = common.find((group) => group.some(isNamedAfterWork)) ?? common.at(-1) ?? [];
     // Of a key's entries, one stands for all: it may have several fields, or be on several servers.
     return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap(
       (ofHold) => ofHold.find(isTakenAsLock) ?? ofHold[0],
@@ -133,6 +160,9 @@ const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined 
 const isNamedAfterWork = ({ hold, entry }: Sighting): boolean =>
   namingsIn([entry.key], { writer: '', key: hold.key }).length > 0;
 
+/**
+ * The pattern, such as `lock:*`, that turns the name of each work into its key, if there is one.
+ */
 const namingOf = (sightings: readonly Sighting[]): string | undefined => {
   const patterns = sightings.map(({ hold, entry }) =>
     namingsIn([entry.key], { writer: hold.asker, key: hold.key }).map(
@@ -142,51 +172,55 @@ const namingOf = (sightings: readonly Sighting[]): string | undefined => {
   return patterns[0]?.find((pattern) => patterns.every((ofHold) => ofHold.includes(pattern)));
 };
 
+/** Maps each work to the key on the servers. */
 const keysOf = ({ sightings }: Candidate): Map<string, string> =>
   new Map(sightings.map(({ hold, entry }) => [hold.key, entry.key]));
 
 /**
- * A hold contradicts a key if it began alone and without it: under another copy's entry, or as the
- * successor of a dead holder.
+ * Whether enough holds had the candidate's key, and none contradicts it. A hold contradicts it if
+ * it began without the key and without overlapping another hold: either under another copy's entry,
+ * or as the successor of a dead holder.
  */
 const isConfirmed = (candidate: Candidate, { turns: { held }, entries }: RunState): boolean => {
   const keys = keysOf(candidate);
   const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
-  // One key for different work must guard all work.
+  // If different work has had the same key, that key must guard all work.
   const [commonKey] = keys.size > 1 && new Set(keys.values()).size === 1 ? keys.values() : [];
-  const others = held.flatMap((hold) => {
+  // Holds that can say nothing about the key are left out.
+  const holdsWithoutKey = held.flatMap((hold) => {
     const key = commonKey ?? keys.get(hold.key);
-    const before = held.filter(
+    const earlierHolds = held.filter(
       (other) => (commonKey !== undefined || other.key === hold.key) && other.from < hold.from,
     );
-    if (
-      key === undefined ||
-      agreeing.has(hold) ||
-      before.some((other) => other.key === hold.key && other.to > hold.from)
-    ) {
-      return [];
-    }
+    const beganInOverlap = earlierHolds.some(
+      (other) => other.key === hold.key && other.to > hold.from,
+    );
+    if (key === undefined || agreeing.has(hold) || beganInOverlap) return [];
     // In a race, a rival overwrites the holder's entry before its work begins.
-    const isRobbed = ({ owner, ended }: Entry): boolean =>
+    const wasOverwritten = ({ owner, ended }: Entry): boolean =>
       owner === hold.process && ended?.what === 'overwritten';
-    if (entries.ofKey(key, hold.from - BUSY_DELAY, hold.from).some(isRobbed)) {
+    if (entries.ofKey(key, hold.from - BUSY_DELAY, hold.from).some(wasOverwritten)) {
       return [{ contradicts: false }];
     }
     const owners = entries.ofKey(key, hold.from).map(({ owner }) => owner);
-    // The watch may have begun late, or anew.
+    // The recording of keys may have begun late, or have been restarted.
     const isWatched = candidate.sightings.some(
       ({ entry }) => entries.watchedSince(entry.node, hold.from) < hold.from,
     );
-    if (!isWatched || !before.some((other) => agreeing.has(other)) || owners.includes(undefined)) {
+    if (
+      !isWatched ||
+      !earlierHolds.some((other) => agreeing.has(other)) ||
+      owners.includes(undefined)
+    ) {
       return [];
     }
-    return [{ contradicts: owners.length > 0 || before.at(-1)?.died !== undefined }];
+    return [{ contradicts: owners.length > 0 || earlierHolds.at(-1)?.died !== undefined }];
   });
   const needed = Math.max(
     candidate.naming && held.length === 1 ? 1 : 2,
-    AGREEING_SHARE * (agreeing.size + others.length),
+    AGREEING_SHARE * (agreeing.size + holdsWithoutKey.length),
   );
-  return agreeing.size >= needed && !others.some(({ contradicts }) => contradicts);
+  return agreeing.size >= needed && !holdsWithoutKey.some(({ contradicts }) => contradicts);
 };
 
 /** The word that each statement about this lock on PostgreSQL contains. */
@@ -208,17 +242,22 @@ const isContested = ({ hold, entry: { key } }: Sighting, { traffic }: RunState):
     .some((request) => asks(request) && request.changes.length === 0);
 };
 
+/** The first change that gave the entry a time to live. The entry of a session has none. */
 const firstExpiryOf = ({ created, updates }: Entry): Change | undefined =>
   created.ephemeral ? undefined : [created, ...updates].find(({ ttl }) => ttl !== undefined);
 
-/** A cache or a status is written without a condition, and belongs to no session. */
+/**
+ * Whether the entry was created as a lock is: under a condition, or in a session. A cache or a
+ * status is not.
+ */
 const isTakenAsLock = ({ entry }: Pick<Sighting, 'entry'>): boolean =>
   entry.created.ephemeral === true ||
   mayExclude(entry.created.exchange?.shape ?? '', firstExpiryOf(entry) !== undefined);
 
 /**
- * A lock may also check and write in two requests. Rivals then read a plain key, which has a lease
- * or is removed. They share lists and sets anyway.
+ * A faulty lock may also check and write in two requests. It is then a plain key that rivals read,
+ * and that has a lease or is removed. Lists and sets do not count, since all copies use those
+ * anyway.
  */
 const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
   const { created, ended } = sighting.entry;
@@ -230,14 +269,16 @@ const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
 };
 
 /**
- * A key that is left to expire may be a timer, such as that of a queue's check for stalled jobs.
+ * Whether its owner releases or renews the entry. A key that is left to expire may be a mere timer,
+ * such as that of a queue's check for stalled jobs.
  */
-const isTended = ({ entry }: Sighting): boolean =>
+const isReleasedOrRenewed = ({ entry }: Sighting): boolean =>
   releaseOf(entry) !== undefined || renewalsOf(entry).length > 1;
 
 /**
- * A queue keeps a record for each job, which its sender, its worker and its sweeper all write. It
- * has no lease, and outlasts the work or was set without a condition.
+ * Whether the keys are the records that a queue keeps for its jobs, and no locks. The sender, the
+ * worker and the queue's clean-up all write such a record. It has no lease, and it outlasts the
+ * work or was set without a condition.
  */
 const isRecordOfJobs = (candidate: Candidate): boolean => {
   const { sightings } = candidate;
@@ -250,20 +291,24 @@ const isRecordOfJobs = (candidate: Candidate): boolean => {
   return hasKeyPerHold && !isGivenBack && 2 * sightings.filter(isLeased).length < sightings.length;
 };
 
-/** One piece of work may make several calls, and go on for a while after the last. */
+/** How soon after the work an entry must end, to count as given up with it. */
+const releaseLimitOf = (entry: Entry): Nanos => {
+  if (releaseOf(entry)) return BACKOFF;
+  return entry.ended?.what === 'deleted' || entry.created.ephemeral ? BUSY_DELAY : ROUND_TRIP;
+};
+
+/**
+ * How long a copy keeps the lock: for one piece of `work`, for a `period` beyond it, or for a
+ * `term` of many holds. One piece of work may make several calls, and go on for a while after the
+ * last.
+ */
 const tenureOf = ({ sightings }: Candidate): Tenure => {
   const grants = [...grouped(sightings, ({ entry }) => entry).values()];
   const finished = grants.filter((holds) =>
     holds.every(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended),
   );
   const released = finished.filter(
-    ([{ hold, entry }]) =>
-      entry.to - hold.to <
-      (releaseOf(entry)
-        ? BACKOFF
-        : entry.ended?.what === 'deleted' || entry.created.ephemeral
-          ? BUSY_DELAY
-          : ROUND_TRIP),
+    ([{ hold, entry }]) => entry.to - hold.to < releaseLimitOf(entry),
   );
   const coversSeveral = grants.length < AGREEING_SHARE * sightings.length;
   if (released.length >= Math.max(coversSeveral ? 2 : 1, AGREEING_SHARE * finished.length)) {
@@ -273,8 +318,9 @@ const tenureOf = ({ sightings }: Candidate): Tenure => {
 };
 
 const median = (values: readonly number[]): number | undefined =>
-  values.toSorted((one, other) => one - other)[values.length >> 1];
+  values.toSorted((a, b) => a - b)[values.length >> 1];
 
+/** The median time to live that the lock had left when the work began. */
 const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
   const firstHolds = [...grouped(sightings, ({ entry }) => entry).values()].flatMap((ofEntry) =>
     ofEntry.slice(0, 1),
@@ -293,15 +339,18 @@ const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
 };
 
 /**
- * The weightiest sign comes first. Of nested locks the outer one decides, and of the times in a row
- * the earliest.
+ * The scores by which candidates are ranked: higher is better, and an earlier score outweighs all
+ * later ones. The last two prefer the outer one of nested locks, and the earliest of the times in a
+ * database row.
  */
 const signsOf = (candidate: Candidate, run: RunState): number[] => {
   const { sightings } = candidate;
   return [
     Number(sightings.some(isTakenAsLock)),
-    // No rival gets as far as a marker that is set under the lock.
-    Number(sightings.some((sighting) => isTended(sighting) && isContested(sighting, run))),
+    // Rivals ask for the lock itself, but never get as far as a marker that is set under it.
+    Number(
+      sightings.some((sighting) => isReleasedOrRenewed(sighting) && isContested(sighting, run)),
+    ),
     Number(tenureOf(candidate) === 'work'),
     Number(candidate.naming !== undefined),
     Number(sightings.some((sighting) => isContested(sighting, run))),
@@ -311,19 +360,21 @@ const signsOf = (candidate: Candidate, run: RunState): number[] => {
   ];
 };
 
-const describe = (candidate: Candidate, run: RunState): SeenLock => {
+const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
   const { sightings } = candidate;
   const keys = keysOf(candidate);
   const serverKeys = [...new Set(keys.values())];
   const [first = ''] = serverKeys;
   const row = lockNameOf(first);
-  // The watch of PostgreSQL follows only the locks that it knows by name.
+  // Rows get no common pattern, since PostgreSQL can only be watched for locks that are known by
+  // name.
   const pattern =
     candidate.naming ??
     (serverKeys.length === 1 ? keys.size > 1 && first : !row && commonPatternOf(serverKeys));
   const recurs = (work: string): boolean =>
     run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
+  // A queue hands out ever new keys, which no rival asks for.
   const isQueue =
     serverKeys.length > 1 &&
     !sightings.some((sighting) => isContested(sighting, run)) &&
@@ -348,6 +399,10 @@ const describe = (candidate: Candidate, run: RunState): SeenLock => {
   };
 };
 
+/** Sorts the better candidate first. The first sign that differs decides. */
+const compareSigns = (a: readonly number[], b: readonly number[]): number =>
+  b.map((sign, index) => sign - (a[index] ?? 0)).find(Boolean) ?? 0;
+
 /** Whether a dead copy still has some lock, which need not be that of its work. */
 export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
   entries.open.some((entry) => entry.owner === copy && isTakenAsLock({ entry }));
@@ -356,19 +411,20 @@ interface Search {
   /** The keys that the user has named. */
   readonly pattern?: string | undefined;
   /**
-   * For a record of one copy: a key that is named after its work needs no second hold, and shows
-   * how other copies name theirs.
+   * Is set for a record of a single copy. A key that is named after its work then needs no second
+   * hold, and shows how other copies name theirs.
    */
   readonly trustsNames?: boolean;
 }
 
+/** @returns undefined if no entry qualifies as the lock */
 export const findLock = (
   run: RunState,
   { pattern = '*', trustsNames = false }: Search = {},
 ): SeenLock | undefined => {
   const seen = run.turns.held
     .flatMap((hold) => sightingsOf(hold, run))
-    .filter((one) => matchesPattern(pattern, one.entry.key));
+    .filter(({ entry }) => matchesPattern(pattern, entry.key));
   const candidates = [...grouped(guardingAmong(seen, run), formOf).values()]
     .map((all) => withOneKeyEach(all) ?? [])
     .map(
@@ -394,9 +450,6 @@ export const findLock = (
     )
     .filter(({ sightings }) => sightings.some((sighting) => mayBeLock(sighting, run)))
     .map((candidate) => ({ candidate, signs: signsOf(candidate, run) }))
-    .toSorted(
-      (one, other) =>
-        other.signs.map((sign, index) => sign - (one.signs[index] ?? 0)).find(Boolean) ?? 0,
-    );
-  return best && describe(best.candidate, run);
+    .toSorted((a, b) => compareSigns(a.signs, b.signs));
+  return best && describeLock(best.candidate, run);
 };

@@ -1,8 +1,17 @@
-/** What the requests and the keys of a lock look like. */
+/**
+ * Two heuristics with which an application's preflight recognises a lock on Redis: which requests
+ * may take one, and which pattern its keys share. A request's "shape" is its command without the
+ * arguments that vary, such as `SET NX`.
+ */
+
 import { partsOf } from '../../../model/service.ts';
 
+/** Commands that write only if the key or field does not exist. */
 const CONDITIONAL = /\bF?NX\b|SETNX/;
-/** These may have a condition. Queues keep their data with them too, but without a lease. */
+/**
+ * Scripts, functions and transactions may have a condition. Queues write their data with them too,
+ * but without a lease.
+ */
 const COMPOUND = /^(?:script|function|EXEC)\b/;
 
 /** Whether a request of this shape may refuse to write a key that exists. */
@@ -10,27 +19,31 @@ export const mayExclude = (shape: string, hasLease: boolean): boolean =>
   CONDITIONAL.test(shape) || (COMPOUND.test(shape) && hasLease);
 
 /**
- * `order:*` for `order:7` and `order:12`. Of a single key, only the last part with a digit is taken
- * for an ID: `:1:order:*` for `:1:order:7`.
+ * The pattern with at most one `*` that covers these keys: `order:*` for `order:7` and `order:12`.
+ * If there is only one key, its last part with a digit is taken for an ID: `:1:order:*` for
+ * `:1:order:7`.
  */
 export const commonPatternOf = (keys: readonly string[]): string => {
-  const all = [...new Set(keys)].map(partsOf);
-  const [first = []] = all;
-  const id = all.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;
-  if (id >= 0) return first.with(id, '*').join('');
-  const fixedParts = (
+  const splitKeys = [...new Set(keys)].map(partsOf);
+  const [first = []] = splitKeys;
+  const idIndex = splitKeys.length === 1 ? first.findLastIndex((part) => /\d/.test(part)) : -1;
+  if (idIndex >= 0) return first.with(idIndex, '*').join('');
+  const countCommonParts = (
     partAt: (parts: readonly string[], index: number) => string | undefined,
   ): number =>
     [...first.keys()].find((index) =>
-      all.some((parts) => partAt(parts, index) !== partAt(first, index)),
+      splitKeys.some((parts) => partAt(parts, index) !== partAt(first, index)),
     ) ?? first.length;
-  const before = fixedParts((parts, index) => parts[index]);
-  if (before === first.length) {
-    return all.every((parts) => parts.length === before) ? first.join('') : `${first.join('')}*`;
+  const prefixLength = countCommonParts((parts, index) => parts[index]);
+  if (prefixLength === first.length) {
+    return splitKeys.every((parts) => parts.length === prefixLength)
+      ? first.join('')
+      : `${first.join('')}*`;
   }
-  const after = Math.min(
-    fixedParts((parts, index) => parts.at(-1 - index)),
-    ...all.map((parts) => Math.max(0, parts.length - before - 1)),
+  // The suffix must leave at least one part of every key for the `*`.
+  const suffixLength = Math.min(
+    countCommonParts((parts, index) => parts.at(-1 - index)),
+    ...splitKeys.map((parts) => Math.max(0, parts.length - prefixLength - 1)),
   );
-  return `${first.slice(0, before).join('')}*${first.slice(first.length - after).join('')}`;
+  return `${first.slice(0, prefixLength).join('')}*${first.slice(first.length - suffixLength).join('')}`;
 };

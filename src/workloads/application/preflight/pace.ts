@@ -1,17 +1,31 @@
-/** Measures how often the copies of an application work, and how often they ask. */
+/**
+ * Measures the pace of an application from the events of its preflight: how often and how long its
+ * copies (instances) work, and how long a copy sleeps after it was refused the lock. The scenarios
+ * take their waiting times from these figures. A hold is one stay in the critical section, from an
+ * `enter` event to its `exit`.
+ */
 
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Millis, millis, type Nanos } from '../../../model/time.ts';
 
-export type Pace = ReturnType<typeof paceOf>;
+export interface Pace {
+  /** The longest time between two holds in which nobody was inside. */
+  readonly interval: Millis;
+  /** The median length of a hold. */
+  readonly usualHold: Millis;
+  /** Two holds of the same key were open at once. */
+  readonly overlaps: boolean;
+  /** More than one copy has had a hold. */
+  readonly takesTurns: boolean;
+}
 
-/** The holds that began at or after `since`. */
-export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
+/** Measures the holds that began at or after `since`. */
+export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
   const open = new Map<number, EventOf<'enter'>>();
-  const lengths = [] as Nanos[];
-  let restingSince = undefined as Nanos | undefined;
+  const lengths: Nanos[] = [];
+  let restingSince: Nanos | undefined;
   let interval = 0;
   let overlaps = false;
   for (const event of events) {
@@ -28,42 +42,48 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos) => {
     lengths.push(event.at - enter.at);
     restingSince = event.at;
   }
+  const medianLength = lengths.toSorted((a, b) => a - b)[Math.floor(lengths.length / 2)] ?? 0;
+  const holders = new Set(
+    events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])),
+  );
   return {
     interval: Math.ceil(millis(interval)),
-    usualHold: Math.ceil(
-      millis(lengths.toSorted((one, other) => one - other)[Math.floor(lengths.length / 2)] ?? 0),
-    ),
+    usualHold: Math.ceil(millis(medianLength)),
     overlaps,
-    takesTurns:
-      new Set(events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])))
-        .size > 1,
+    takesTurns: holders.size > 1,
   };
+};
+
+/** Whether the event is a request or a reply, and no heartbeat. */
+const isRequestOrReply = (
+  event: HistoryEvent,
+  { traffic }: RunState,
+): event is EventOf<'request' | 'reply'> => {
+  if (event.type === 'request') return event.topic !== 'heartbeat';
+  return event.type === 'reply' && traffic.exchange(event.request)?.topic !== 'heartbeat';
+};
+
+/** Whether other copies, and only they, were inside at this time. */
+const isLockedOut = (copy: string, at: Nanos, { turns }: RunState): boolean => {
+  const holders = turns.held.filter(({ from, to }) => from <= at && at <= to);
+  return holders.length > 0 && holders.every(({ process }) => process !== copy);
 };
 
 /**
  * The longest time for which a copy slept between a refusal and its next request. A waiter that
  * blocks, or is notified, does not sleep.
  */
-export const backOffIn = (
-  events: readonly HistoryEvent[],
-  { turns, traffic }: RunState,
-): Millis => {
-  const { held } = turns;
+export const backOffIn = (events: readonly HistoryEvent[], run: RunState): Millis => {
+  // Any exchange of a copy that is locked out counts as a refusal.
   const refusedAt = new Map<string, Nanos>();
   let longest = 0;
   for (const event of events) {
     if (event.type === 'enter') refusedAt.delete(processOf(event.writer));
     if (event.type === 'death') refusedAt.delete(event.contender);
-    if (event.type !== 'request' && event.type !== 'reply') continue;
+    if (!isRequestOrReply(event, run)) continue;
     const { by, at } = event;
-    if (
-      (event.type === 'request' ? event : traffic.exchange(event.request))?.topic === 'heartbeat'
-    ) {
-      continue;
-    }
     if (event.type === 'request') longest = Math.max(longest, at - (refusedAt.get(by) ?? at));
-    const holders = held.filter(({ from, to }) => from <= at && at <= to);
-    if (holders.length > 0 && holders.every(({ process }) => process !== by)) refusedAt.set(by, at);
+    if (isLockedOut(by, at, run)) refusedAt.set(by, at);
     else refusedAt.delete(by);
   }
   return Math.ceil(millis(longest));

@@ -1,12 +1,18 @@
 /**
- * The preflight of every program that takes locks for its own work:
- * 1. One copy works until a witness shows its holds.
- * 2. Where the servers can show its lock and its lease, they are read there. The program then gets
- *    the usual stories.
- * 3. Otherwise experiments on two copies find them, and it gets the stories of an application.
+ * The preflight of an application, which is any program that takes locks for its own work. A
+ * preflight is a short run without faults, before the scenarios, that finds out how the lock
+ * behaves.
  *
- * Work that is done only once needs a second test bed, and so does a blocked takeover. A refusal
- * keeps the output of the copies.
+ * 1. One copy (instance) works until a witness shows its holds, the times in its critical section.
+ *    The witness is its calls to WORK_URL, the events file that it writes, its log, or its
+ *    requests.
+ * 2. If the servers show its lock and its lease, they are read there. The program then gets the
+ *    usual stories (the steps of each scenario), adapted to it.
+ * 3. Otherwise experiments on two copies measure them, and it gets stories written for
+ *    applications.
+ *
+ * The preflight starts again on fresh servers if the work turns out to be done only once, or if a
+ * killed holder's lock blocks the others. If it refuses the program, it keeps the copies' output.
  */
 
 import type { ApplicationTraits } from '../../../model/application.ts';
@@ -56,14 +62,19 @@ interface ObservedService {
 }
 
 /** What an earlier start of the program has shown. */
-interface Earlier {
+interface EarlierFindings {
   readonly writesEvents?: boolean;
-  /** The witness of work that was done for good. */
+  /**
+   * Is set if the work is done only once on the same servers. It says which witness showed that
+   * work.
+   */
   readonly done?: ServiceTraits;
+  /** The result of killing a holder, if that experiment need not be repeated. */
   readonly kill?: Results['kill'];
 }
 
-const NO_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
+/** These traits only mean something for a lock that the test can direct. */
+const TRAITS_WITHOUT_ORDERS = { key: '', extends: false, sameValue: false, fenced: false } as const;
 
 /** Starts writing the holds of both copies into the history of the preflight. */
 const openWitnessOn = (
@@ -90,7 +101,7 @@ const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   return callsWork ? 'it calls $WORK_URL' : 'it writes to $REDLOCK_CHAOS_EVENTS';
 };
 
-const factsOf = (
+const factsFromExperiments = (
   results: Results,
   { bed, askedTtl, contract }: ServiceContext,
   work: Partial<ApplicationTraits> = {},
@@ -107,7 +118,7 @@ const factsOf = (
 };
 
 /** @throws WorkIsDone, TakeoverIsBlocked, NoMoreWork */
-const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
+const measureByExperiments = async (experiment: Experiment): Promise<LockFacts> => {
   const { name, contract, service, worksOnce, earlierKill, askedTtl, say } = experiment;
   if (contract?.permits || contract?.readWrite) throw needsClaims();
   if (!worksOnce && !earlierKill) say(`${name} is judged by its work: ${witnessInWords(service)}.`);
@@ -119,14 +130,18 @@ const byExperiments = async (experiment: Experiment): Promise<LockFacts> => {
       'No key recurs, so each counts as a job. Add --delivery to fail the test if one is lost or repeated. If its copies should compete for a key, use one that recurs.',
     );
   }
-  return factsOf(results, experiment, work);
+  return factsFromExperiments(results, experiment, work);
 };
 
-/** `firstWitness`: it has been open since the first copy started. */
+/**
+ * Chooses the witness, and then reads the lock from the servers or measures it.
+ * @param firstWitness the witness of the work address, which has been open since the first copy
+ *   started
+ */
 const findFacts = async (
   context: ServiceContext & Pick<Experiment, 'onForecast'>,
   firstWitness: ServiceWitness,
-  { done, kill }: Earlier,
+  { done, kill }: EarlierFindings,
 ): Promise<LockFacts> => {
   const { bed, name, options, say } = context;
   const choice: Choice = done ? { service: done, isReadable: false } : await chooseWitness(context);
@@ -142,7 +157,7 @@ const findFacts = async (
   const facts =
     isReadable && !countsJobs && (await readLock(context, scout, logWitness ? bed.now : 0));
   if (!facts) {
-    return await byExperiments({
+    return await measureByExperiments({
       ...context,
       service,
       witness,
@@ -158,11 +173,12 @@ const findFacts = async (
   return { ...facts, service: { ...service, busiestKey: facts.word } };
 };
 
+/** One attempt at the preflight, on servers of its own. */
 const observe = async (
   program: Program,
   on: TopologyKind,
   options: PreflightOptions,
-  earlier: Earlier,
+  earlier: EarlierFindings,
 ): Promise<ObservedService> => {
   const { service: serviceOptions = {}, command } = program;
   const { done, writesEvents = false } = earlier;
@@ -171,14 +187,14 @@ const observe = async (
   const name = shortLockName(sourceInWords(source));
   await using bed = await PreflightBed.open(options);
   const { usersServers } = deployment;
-  const links = on === 'other' && {
+  const serverFacts = on === 'other' && {
     serverNames: serverNamesOf(usersServers),
     ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
   };
   const lockWith = (facts: LockFacts): CustomLock => ({
     source: facts.service ? source : program,
     on,
-    traits: { ...NO_ORDERS, ...facts, ...links },
+    traits: { ...TRAITS_WITHOUT_ORDERS, ...facts, ...serverFacts },
   });
   let witness: ServiceWitness | undefined;
   try {
@@ -212,12 +228,16 @@ const observe = async (
       await checkLinksAreUsed(bed, name, warn);
       checkBytesWereSent(bed, name, options);
     };
+    // Passes on the likely result during the last long wait, so that runs can start early.
     const onForecast = async (results: Results): Promise<void> => {
       if (!options.onForecast) return;
       try {
-        // More copies must not reach a server of the user.
+        // If the program bypasses the addresses that it was given, further copies might reach a
+        // real server of the user. So no run may start before this check.
         await checkLinks(() => {});
-        options.onForecast(lockWith(factsOf(results, context, workTraitsOf(results, context))));
+        options.onForecast(
+          lockWith(factsFromExperiments(results, context, workTraitsOf(results, context))),
+        );
       } catch (error) {
         // Only the final results can refuse the program.
         if (!(error instanceof RedlockChaosError)) throw error;
@@ -226,9 +246,10 @@ const observe = async (
     const facts = await findFacts({ ...context, onForecast }, witness, earlier).catch(
       async (error: unknown) => {
         if (!(error instanceof NoMoreWork)) throw error;
+        // Work that stops without a fault is either a bug in the lock, or has simply run out.
         const result = await judgeStoppedWork(
           bed,
-          lockWith(factsOf(error.results, context)),
+          lockWith(factsFromExperiments(error.results, context)),
           options,
         );
         throw result ? new StoppedWorkError(result) : noWorkLeft(name);
@@ -237,13 +258,8 @@ const observe = async (
     await checkLinks(say);
     return { customLock: lockWith(facts), servers: await bed.servers.serversInUse(undefined) };
   } catch (error) {
-    if (
-      error instanceof RedlockChaosError &&
-      !(error instanceof StoppedWorkError) &&
-      !signal.aborted
-    ) {
-      say(`Your program's output is in ${bed.keepLogs()}.`);
-    }
+    const isRefusal = error instanceof RedlockChaosError && !(error instanceof StoppedWorkError);
+    if (isRefusal && !signal.aborted) say(`Your program's output is in ${bed.keepLogs()}.`);
     throw error;
   } finally {
     witness?.[Symbol.dispose]();
@@ -258,7 +274,7 @@ export const preflightOfApplication = (
   source: Program,
   on: TopologyKind,
   options: PreflightOptions,
-  earlier: Earlier = {},
+  earlier: EarlierFindings = {},
 ): Promise<ObservedService> =>
   observe(source, on, options, earlier).catch((error: unknown) => {
     if (error instanceof TakeoverIsBlocked) {

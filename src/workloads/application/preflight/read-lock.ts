@@ -1,7 +1,10 @@
 /**
- * Reads the lock of one working copy from its servers. A snapshot during a hold shows the lease,
- * also where the tap watches no key or a key has several holders. The record of the next holds
- * shows the lock.
+ * Reads an application's lock and lease from its servers, during the preflight, while one copy
+ * (instance) works. If that succeeds, the slower experiments are not needed.
+ *
+ * A hold is one stay in the critical section, from `enter` to `exit`. A snapshot of the servers
+ * during a hold shows the lease, even for keys whose changes are not being recorded, and for a lock
+ * with several holders. The recorded changes during the next holds then show which key is the lock.
  */
 
 import { type Contract, contractOfClaim, hasOneHolder, isMutex } from '../../../model/contract.ts';
@@ -27,7 +30,10 @@ const NEXT_HOLD_LIMIT: Millis = 5_000;
 /** Lines with less time between them may have been buffered and written together. */
 const SHORTEST_HOLD: Millis = 20;
 const MOST_SNAPSHOTS = 5;
-/** The watch of PostgreSQL begins during the first hold, and two whole ones must agree. */
+/**
+ * How many more holds may be needed to find the lock. On PostgreSQL, recording begins only during
+ * the first hold, and two complete holds must agree.
+ */
 const FURTHER_HOLDS = 3;
 
 /** What the servers stored during one hold. */
@@ -35,11 +41,11 @@ interface Snapshot {
   readonly enter: Enter;
   readonly exitAt: Nanos;
   readonly keys: Keys;
-  /** Only on Redis. */
+  /** Everything that each server stores. It is read only on Redis, and is empty elsewhere. */
   readonly data: readonly LockEntries[];
 }
 
-const holdAfter = async (
+const awaitHoldAfter = async (
   { bed }: ServiceContext,
   since: Nanos,
   limit = NEXT_HOLD_LIMIT,
@@ -52,7 +58,7 @@ const holdAfter = async (
   return event?.type === 'enter' ? event : undefined;
 };
 
-const endOf = async ({ bed, name }: ServiceContext, { op, key }: Enter): Promise<Nanos> => {
+const awaitExit = async ({ bed, name }: ServiceContext, { op, key }: Enter): Promise<Nanos> => {
   const exit = await bed.next(
     'the end of its hold',
     (event) => event.type === 'exit' && event.op === op,
@@ -67,10 +73,10 @@ const endOf = async ({ bed, name }: ServiceContext, { op, key }: Enter): Promise
 };
 
 /**
- * A busy machine may read the servers only after a short hold has ended. Then a later hold is
- * tried.
+ * Reads the servers during this hold, and waits for its end. On a busy machine, a short hold may
+ * have ended before they were read. A later hold is tried then.
  */
-const snapshotOf = async (
+const takeSnapshot = async (
   context: ServiceContext,
   scout: RowScout,
   enter: Enter,
@@ -83,16 +89,19 @@ const snapshotOf = async (
   ]);
   const readAt = bed.now;
   await scout.look(enter);
-  const exitAt = await endOf(context, enter);
+  const exitAt = await awaitExit(context, enter);
   const later =
-    exitAt <= readAt + nanos(SHORTEST_HOLD) && tries > 1 && (await holdAfter(context, bed.now));
+    exitAt <= readAt + nanos(SHORTEST_HOLD) &&
+    tries > 1 &&
+    (await awaitHoldAfter(context, bed.now));
   return later
-    ? snapshotOf(context, scout, later, tries - 1)
+    ? takeSnapshot(context, scout, later, tries - 1)
     : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
 };
 
 /**
- * A late snapshot shows only the rest of a lease. The watch shows all of it, if it follows the key.
+ * A snapshot shows only what is left of a lease. The recorded changes of the key, if there are any,
+ * show all of it.
  */
 const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]): Millis =>
   Math.max(
@@ -112,7 +121,8 @@ const leaseIn = async (
   contract: Contract,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'askedTtl'>> => {
   const expiring = [...keys.keys()].filter((key) => expires(keys, key));
-  // A key stays while it has other holders, or for the rest of its period.
+  // An ordinary lock is one of the keys that go away at the release. But a key stays while it has
+  // other holders, or for the rest of its period.
   const isRemoved = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
   const leases = (isRemoved ? await removedKeys(bed, expiring) : expiring).map(
     (key) => roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl).ownTtl,
@@ -125,26 +135,30 @@ const leaseIn = async (
   };
 };
 
-const lockAfter = async (
+/** Watches further holds until their record shows the lock. Undefined if it does not. */
+const findLockAfter = async (
   context: ServiceContext,
   since: Nanos,
   holds = FURTHER_HOLDS,
 ): Promise<FoundLock | undefined> => {
   const { bed, on, options, contract } = context;
-  const next = await holdAfter(context, since);
+  const next = await awaitHoldAfter(context, since);
   await bed.catchUp();
   const lock = findLock(bed.history.watch.run, {
     pattern: options.key,
     trustsNames: can(on, 'redis'),
   })?.lock;
-  // Without a rival, a key that outlasts all holds may be the copy's own registration.
+  // A key that outlasts all holds (the tenure `term`) may only be the copy's own registration.
+  // Without a second copy, it counts only if the user has said that there is a leader.
   if (lock && (lock.tenure !== 'term' || contract?.leader)) return lock;
-  return next && holds > 1 ? lockAfter(context, await endOf(context, next), holds - 1) : undefined;
+  return next && holds > 1
+    ? findLockAfter(context, await awaitExit(context, next), holds - 1)
+    : undefined;
 };
 
 /**
- * A queue stores its jobs: the job that `who` names is a member of a list, or the next job was
- * waiting in the server's data during this one.
+ * Whether the work comes from a job queue on these servers. It does if the present job is a member
+ * of a list or set there, or if the next job was already stored there during this one.
  */
 const isFromQueue = (
   { enter, exitAt, data }: Snapshot,
@@ -152,6 +166,7 @@ const isFromQueue = (
 ): boolean => {
   const next = events.find(({ type, at }) => type === 'enter' && at >= exitAt);
   const stored = data.flatMap((ofNode) => [...ofNode]);
+  // The name of a member is its key, a space, and the member itself.
   const isMember = (name: string): boolean => stored.some(([place]) => place.endsWith(` ${name}`));
   const isStored = (name: string): boolean =>
     isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));
@@ -161,6 +176,7 @@ const isFromQueue = (
   );
 };
 
+/** The traits that a preflight can find for an application. */
 export type LockFacts = Omit<LockTraits, 'key' | 'extends' | 'sameValue' | 'fenced'>;
 
 /**
@@ -173,9 +189,9 @@ export const readLock = async (
   since: Nanos,
 ): Promise<LockFacts | undefined> => {
   const { bed, name } = context;
-  const first = await holdAfter(context, since, HOLD_LIMIT);
+  const first = await awaitHoldAfter(context, since, HOLD_LIMIT);
   if (!first) return undefined;
-  const snapshot = await snapshotOf(context, scout, first);
+  const snapshot = await takeSnapshot(context, scout, first);
   const jobDuration = Math.ceil(millis(snapshot.exitAt - snapshot.enter.at));
   if (jobDuration < SHORTEST_HOLD) {
     throw new UsageError(`${name} wrote \`enter\` and \`exit\` within ${jobDuration} ms`, {
@@ -183,15 +199,17 @@ export const readLock = async (
     });
   }
   if (snapshot.keys.size === 0) return undefined;
+  // In the events file, a holder may state that it takes a permit or a shared lock.
   const claims = bed.events.flatMap((event) =>
     event.type === 'enter' ? contractOfClaim(event) : [],
   );
   const contract: Contract = Object.assign({}, ...claims, context.contract);
-  // Turns can be inferred only for a key with one holder.
+  // The judge can infer attempts and releases from requests only for a key with one holder, so no
+  // other is searched for.
   const isExclusive = hasOneHolder(contract);
   const [lease, foundLock] = await Promise.all([
     leaseIn(context, snapshot, contract),
-    isExclusive && lockAfter(context, snapshot.exitAt),
+    isExclusive && findLockAfter(context, snapshot.exitAt),
   ]);
   const queue = isExclusive && isFromQueue(snapshot, bed.events) && { isQueue: true as const };
   return {

@@ -2,11 +2,16 @@ import { expect, it } from 'vitest';
 import { TapLines } from '../witness/tap-lines.fixture.ts';
 import { commonPatternOf } from './lock-forms.ts';
 import { isHandedOver, keyUsesIn } from './request-holds.ts';
-import { chooseKind, rivalKindsOf, serviceOnRedis, whyNoWitness } from './service-traits.ts';
+import {
+  chooseKeyFamily,
+  otherLockFamiliesOf,
+  serviceOnRedis,
+  whyNoWitness,
+} from './service-traits.ts';
 
 const traitsOf = ({ events }: TapLines, key?: string) => {
   const uses = keyUsesIn(events, key);
-  const kind = chooseKind(uses, undefined, key === undefined ? {} : { key });
+  const kind = chooseKeyFamily(uses, undefined, key === undefined ? {} : { key });
   return kind && serviceOnRedis(kind, { uses, log: undefined, loadedAt: undefined });
 };
 
@@ -99,7 +104,7 @@ it('refuses a semaphore', () => {
     scored: true,
     ttl: 1_000,
   });
-  const kind = chooseKind(
+  const kind = chooseKeyFamily(
     keyUsesIn(lines.wait(100).calls('c1', 'ZREM', 'api', { what: 'deleted', entry: 'x' }).events),
     undefined,
     {},
@@ -134,8 +139,10 @@ it('finds a second lock that the user may mean, and no brief one', () => {
     .takes('c1', 'mutex')
     .releases('c1', 'mutex');
   const uses = keyUsesIn(lines.takes('c1', 'stock:1').wait(100).releases('c1', 'stock:1').events);
-  const kind = chooseKind(uses, undefined, {});
-  expect(kind && rivalKindsOf(kind, uses).map(({ pattern }) => pattern)).toEqual(['stock:*']);
+  const kind = chooseKeyFamily(uses, undefined, {});
+  expect(kind && otherLockFamiliesOf(kind, uses).map(({ pattern }) => pattern)).toEqual([
+    'stock:*',
+  ]);
 });
 
 it('sees that another copy has released a key', () => {

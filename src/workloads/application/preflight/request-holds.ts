@@ -1,8 +1,12 @@
 /**
- * Finds holds in the requests to Redis, for a service that shows them in no other way. A
- * conditional request creates the key of a hold, and a later request removes it or tries to. A
- * cache is written without a condition, a session is overwritten, and a rate limit is left to
- * expire.
+ * Finds possible locks in the requests that an application sent to Redis during its preflight. This
+ * is for a service that shows in no other way when it is in its critical section.
+ *
+ * A lock's key is created by a conditional request, such as SET NX, and a later request removes it
+ * or tries to. That is one "use" of the key. Other data looks different: a cache is written without
+ * a condition, a session is overwritten, and a rate limit is left to expire. Uses of similar keys
+ * form a "family", such as `order:*`. A request's "shape" is its command without the arguments that
+ * vary.
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
@@ -12,11 +16,12 @@ import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 type Request = EventOf<'request'>;
 
+/** The shapes of the requests that may remove a key. */
 const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
 /** The requests of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = nanos(50);
 
-/** A key from its creation to its release. */
+/** One use of a key, from its creation to its release. */
 export interface KeyUse {
   readonly key: string;
   readonly from: Nanos;
@@ -31,16 +36,18 @@ export interface KeyUse {
   readonly mayBeShared: boolean;
 }
 
+/** A use whose release has not come yet. */
 interface OpenUse {
   readonly created: EventOf<'change'>;
   readonly acquire: Request;
   readonly changes: EventOf<'change'>[];
-  /** Requests that name the key since then. */
+  /** The requests that have named the key since it was created. */
   readonly requests: Request[];
   hasExpired: boolean;
 }
 
-const finished = ({ created, acquire, changes, requests }: OpenUse, last: Request): KeyUse => {
+/** @param last the request that removed the key, or tried to */
+const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Request): KeyUse => {
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
   );
@@ -48,6 +55,7 @@ const finished = ({ created, acquire, changes, requests }: OpenUse, last: Reques
     acquire,
     ...requests.filter(({ id }) => renewals.some(({ request }) => request === id)),
   ].map(({ shape }) => shape);
+  // A release may take several requests, such as GET and then DEL.
   const isOfRelease = ({ id, at, shape }: Request): boolean =>
     id === last.id ||
     (id < last.id &&
@@ -69,10 +77,10 @@ const finished = ({ created, acquire, changes, requests }: OpenUse, last: Reques
 };
 
 /**
- * Moves each change back to its request, since it may be written after later ones. The changes of a
- * key stay in their server's order.
+ * Sorts each change of a key next to the request that caused it, since it may have been recorded
+ * after later requests. The changes of one key stay in their server's order.
  */
-const besideTheirRequests = (
+const withChangesAtRequests = (
   events: readonly HistoryEvent[],
   requests: ReadonlyMap<number, Request>,
 ): HistoryEvent[] => {
@@ -84,66 +92,82 @@ const besideTheirRequests = (
     latest.set(place, at);
     return { event, at };
   });
-  return positioned.toSorted((one, other) => one.at - other.at).map(({ event }) => event);
+  return positioned.toSorted((a, b) => a.at - b.at).map(({ event }) => event);
 };
 
 /**
- * All keys that were created and released in these lines. Of independent servers, the first to have
- * a key counts.
+ * Follows each key through the events. Of several independent servers, only the first to have a key
+ * counts.
+ */
+class UseCollector {
+  readonly uses: KeyUse[] = [];
+  readonly #open = new Map<string, OpenUse>();
+  readonly #pattern: string | undefined;
+
+  constructor(pattern: string | undefined) {
+    this.#pattern = pattern;
+  }
+
+  seeRequest(request: Request): void {
+    for (const use of request.keys?.flatMap((key) => this.#open.get(key) ?? []) ?? []) {
+      if (request.node !== use.created.node) continue;
+      use.requests.push(request);
+      // The release of an expired key changes nothing, so it is recognised by its shape.
+      const isLateRelease =
+        use.hasExpired && request.shape !== use.acquire.shape && MAY_REMOVE.test(request.shape);
+      if (isLateRelease) this.#finish(use, request);
+    }
+  }
+
+  /** @param request the request that caused the change, if that is known */
+  seeChange(change: EventOf<'change'>, request: Request | undefined): void {
+    const use = this.#open.get(change.key);
+    if (use && change.node !== use.created.node) return;
+    if (change.what === 'created' && request && (!use || use.hasExpired)) {
+      this.#begin(change, request);
+      return;
+    }
+    if (!use) return;
+    if (change.what === 'deleted' && request) this.#finish(use, request);
+    else if (change.what === 'expired') use.hasExpired = true;
+    else use.changes.push(change);
+  }
+
+  #begin(created: EventOf<'change'>, acquire: Request): void {
+    const isNamed = this.#pattern !== undefined && matchesPattern(this.#pattern, created.key);
+    if (!isNamed && !mayExclude(acquire.shape, true)) return;
+    this.#open.set(created.key, { created, acquire, changes: [], requests: [], hasExpired: false });
+  }
+
+  #finish(use: OpenUse, last: Request): void {
+    this.#open.delete(use.created.key);
+    this.uses.push(finishedUse(use, last));
+  }
+}
+
+/**
+ * Every use of a key that began and ended in these events.
  * @param pattern keys that count even if their request has no condition
  */
 export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): KeyUse[] => {
   const requests = new Map(
     events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])),
   );
-  const open = new Map<string, OpenUse>();
-  const uses: KeyUse[] = [];
-  const finish = (use: OpenUse, last: Request): void => {
-    open.delete(use.created.key);
-    uses.push(finished(use, last));
-  };
-  for (const event of besideTheirRequests(events, requests)) {
+  const collector = new UseCollector(pattern);
+  for (const event of withChangesAtRequests(events, requests)) {
     if (event.type === 'request') {
-      for (const use of event.keys?.flatMap((key) => open.get(key) ?? []) ?? []) {
-        if (event.node !== use.created.node) continue;
-        use.requests.push(event);
-        if (use.hasExpired && event.shape !== use.acquire.shape && MAY_REMOVE.test(event.shape)) {
-          finish(use, event);
-        }
-      }
-    }
-    if (event.type !== 'change' || event.replicated) continue;
-    const use = open.get(event.key);
-    const request = requests.get(event.request ?? -1);
-    if (use && event.node !== use.created.node) continue;
-    if (event.what === 'created' && request && (!use || use.hasExpired)) {
-      if (
-        mayExclude(request.shape, true) ||
-        (pattern !== undefined && matchesPattern(pattern, event.key))
-      ) {
-        open.set(event.key, {
-          created: event,
-          acquire: request,
-          changes: [],
-          requests: [],
-          hasExpired: false,
-        });
-      }
-    } else if (use && event.what === 'deleted' && request) {
-      finish(use, request);
-    } else if (use && event.what === 'expired') {
-      use.hasExpired = true;
-    } else {
-      use?.changes.push(event);
+      collector.seeRequest(event);
+    } else if (event.type === 'change' && !event.replicated) {
+      collector.seeChange(event, requests.get(event.request ?? -1));
     }
   }
-  return uses;
+  return collector.uses;
 };
 
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   mayExclude(shape, lease !== undefined) && !isOverwritten;
 
-/** The uses of one kind of lock. */
+/** The uses of keys that belong to the same lock in the code, such as all of `order:*`. */
 export interface KeyFamily {
   readonly pattern: string;
   readonly uses: readonly KeyUse[];
@@ -152,12 +176,13 @@ export interface KeyFamily {
 export const timeHeld = ({ uses }: KeyFamily): Nanos =>
   uses.reduce((sum, { from, to }) => sum + to - from, 0);
 
+/** The first part of the key that is a word, such as `order` in `1:order:7`. */
 const nameIn = (key: string): string | undefined =>
   partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
 
 /**
  * Groups uses by their request, their lease, and the first word and the length of their key. The
- * kind that was held for the longest time comes first.
+ * family that was held for the longest time comes first.
  */
 export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
   const groups = new Map<string, KeyUse[]>();
@@ -168,20 +193,22 @@ export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
       countParts(use.key),
       nameIn(use.key),
     ].join(' ');
-    groups
-      .set(name, groups.get(name) ?? [])
-      .get(name)
-      ?.push(use);
+    const group = groups.get(name) ?? [];
+    group.push(use);
+    groups.set(name, group);
   }
-  const kinds = [...groups.values()].map((group) => ({
+  const families = [...groups.values()].map((group) => ({
     pattern: commonPatternOf(group.map(({ key }) => key)),
     uses: group,
   }));
-  return kinds.toSorted((one, other) => timeHeld(other) - timeHeld(one));
+  return families.toSorted((a, b) => timeHeld(b) - timeHeld(a));
 };
 
-/** A cache may match the pattern too. Only if no key is used as a lock do all of them count. */
-export const kindWith = (pattern: string, uses: readonly KeyUse[]): KeyFamily => {
+/**
+ * The family of the keys that match a pattern. A cache may match it too, so uses that look like a
+ * lock are preferred if there are any.
+ */
+export const familyMatching = (pattern: string, uses: readonly KeyUse[]): KeyFamily => {
   const matching = uses.filter(({ key }) => matchesPattern(pattern, key));
   return {
     pattern,
@@ -193,7 +220,10 @@ export const kindWith = (pattern: string, uses: readonly KeyUse[]): KeyFamily =>
 export const isHandedOver = ({ acquire, releases }: KeyUse): boolean =>
   releases.some(({ by }) => by !== acquire.by);
 
-/** Whether another process may have released the key. */
+/**
+ * Whether the key was released over another connection than it was taken, and so perhaps by another
+ * process.
+ */
 export const changesConnection = ({ acquire, releases }: KeyUse): boolean =>
   releases.every(({ connection }) => connection !== acquire.connection);
 
@@ -203,20 +233,17 @@ export const busiestOf = (
 ): { readonly key: string; readonly count: number; readonly lead: number } | undefined => {
   const counts = new Map<string, number>();
   for (const { key } of uses) counts.set(key, (counts.get(key) ?? 0) + 1);
-  const [busiest, next] = [...counts].toSorted(([, one], [, other]) => other - one);
+  const [busiest, next] = [...counts].toSorted(([, a], [, b]) => b - a);
   return busiest && { key: busiest[0], count: busiest[1], lead: busiest[1] - (next?.[1] ?? 0) };
 };
 
-/** The median. */
-export const usualHoldOf = (uses: readonly KeyUse[]): Millis =>
-  Math.ceil(
-    millis(
-      uses.map(({ from, to }) => to - from).toSorted((one, other) => one - other)[
-        Math.floor(uses.length / 2)
-      ] ?? 0,
-    ),
-  );
+/** The median time for which a key was held. */
+export const usualHoldOf = (uses: readonly KeyUse[]): Millis => {
+  const lengths = uses.map(({ from, to }) => to - from).toSorted((a, b) => a - b);
+  return Math.ceil(millis(lengths[Math.floor(uses.length / 2)] ?? 0));
+};
 
+/** The highest number of keys that were held at the same time. */
 export const mostAtOnce = (uses: readonly KeyUse[]): number =>
   Math.max(
     ...uses.map(({ from }) => uses.filter((other) => other.from <= from && from < other.to).length),

@@ -1,14 +1,19 @@
 /**
- * Redis, etcd, ZooKeeper and Consul report every key, but the watch of PostgreSQL follows only
- * locks that it knows by name. So this looks at the database during a hold, and names all that may
- * be a lock. The record of the next holds then shows which one is.
+ * Helps an application's preflight to find a lock on PostgreSQL. Redis, etcd, ZooKeeper and Consul
+ * report the changes of every key, but on PostgreSQL the test can only follow rows and advisory
+ * locks that it knows by name. So this looks at the database while the application is in its
+ * critical section (a hold), and has everything watched that may be a lock. The recorded changes
+ * during the next holds then show which one it is.
  */
 
 import type { EventOf } from '../../../model/event.ts';
 import type { PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
-/** Each name costs the watch a query at every look, and a row also costs a trigger. */
+/**
+ * Both are limited, since each watched name costs a query at every poll, and a row also costs a
+ * trigger.
+ */
 const MOST_LOOKS = 12;
 const MOST_KEYS = 16;
 
@@ -17,7 +22,9 @@ export class RowScout implements Disposable {
   readonly #witness: ServiceWitness;
   readonly #stopListening: () => void;
   readonly #watched = new Set<string>();
-  /** The keys of the work that were looked at, or are being looked at. */
+  /**
+   * The names of the work, such as `order-7`, during which the database was or is being looked at.
+   */
   readonly #scouted = new Set<string>();
   #looks = 0;
 
@@ -33,14 +40,24 @@ export class RowScout implements Disposable {
     });
   }
 
-  /** It never rejects: a look that fails only leaves the lock unfound. */
+  /**
+   * Looks at the database during this hold. It never rejects: a look that fails only leaves the
+   * lock unfound.
+   */
   async look({ key, op }: EventOf<'enter'>): Promise<void> {
     const { servers, history } = this.#bed;
-    if (!servers.hasRecords || this.#scouted.has(key) || ++this.#looks > MOST_LOOKS) return;
+    if (!servers.hasRecords || this.#scouted.has(key)) return;
+    this.#looks += 1;
+    if (this.#looks > MOST_LOOKS) return;
     this.#scouted.add(key);
     const names = await servers.possibleLocks().catch(() => []);
     this.#witness.look();
-    if (!history.workLog.inside.has(op)) return void this.#scouted.delete(key);
+    if (!history.workLog.inside.has(op)) {
+      // The hold has ended meanwhile, so its lock may have been missed. A later one gets another
+      // look.
+      this.#scouted.delete(key);
+      return;
+    }
     const added = names
       .filter((name) => !this.#watched.has(name))
       .slice(0, MOST_KEYS - this.#watched.size);

@@ -1,17 +1,23 @@
 /**
- * What the output of a service says about its holds in a preflight, and whether it can be a
- * witness.
+ * Reads what an application printed during its preflight, and sums up what that says about its
+ * holds, the times in which it works under its lock. A hold lasts from a line such as "acquired
+ * lock order-7" to one such as "released lock order-7". The summary tells the preflight whether
+ * later runs can rely on the log. They cannot if its lines come late, from a buffer.
  */
+
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
-import { isEnd, messageReader, recogniseLog } from '../witness/service-log.ts';
+import { isEnd, type LockMessage, messageReader, recogniseLog } from '../witness/service-log.ts';
 
-/** Enough for the reader to find the fields of threads and keys. */
+/**
+ * So many lines are stored, from which each run recognises the format. That is enough to find the
+ * fields for threads and keys.
+ */
 const SAMPLE_LINES = 60;
-/** Lines without a time that come this close together were in a buffer. */
+/** If lines have no time, holds that are shorter than this show that they came from a buffer. */
 const SHORTEST_HOLD: Millis = 20;
-/** Lines that are older than this were in a buffer. */
-const PROMPT: Millis = 400;
+/** If lines have a time, those that are older than this when they are read came from a buffer. */
+const LONGEST_LINE_DELAY: Millis = 400;
 
 export interface TimedLine {
   readonly text: string;
@@ -26,6 +32,7 @@ export interface SeenLog {
   readonly holds: readonly string[];
   /** The median length of these holds. */
   readonly usualHold: Millis;
+  /** The first lines about holds. */
   readonly sample: readonly string[];
   /** When the hold began that has not ended yet, in Unix milliseconds. */
   readonly insideSince: Millis | undefined;
@@ -37,10 +44,11 @@ export interface SeenLog {
   readonly hasTimes: boolean;
   /** The number of the first line about a hold. */
   readonly firstLine: number;
-  /** Why it cannot be a witness, in words. */
+  /** Why runs cannot rely on this log, in words. Undefined if they can. */
   readonly flaw: string | undefined;
 }
 
+/** Recognises the format from `sample`, and reads the lines that are about a lock. */
 const readAll = async (
   lines: readonly TimedLine[],
   sample: readonly string[],
@@ -60,6 +68,29 @@ const readAll = async (
   };
 };
 
+/** Pairs each message that begins a hold with the one that ends it. */
+const pairMessages = (
+  messages: readonly (LockMessage & { readonly loggedAt: Millis })[],
+  isOfLeader: boolean,
+) => {
+  const enteredAt = new Map<string, Millis>();
+  const holds: { readonly key: string; readonly length: Millis }[] = [];
+  let repeatsEntry = false;
+  for (const { type, who, key, loggedAt } of messages) {
+    // The whole process leads, whichever of its threads says so.
+    const holder = isOfLeader ? '' : `${who} ${key}`;
+    const since = enteredAt.get(holder);
+    if (type === 'enter' || type === 'holds') {
+      repeatsEntry ||= since !== undefined;
+      enteredAt.set(holder, since ?? loggedAt);
+    } else if (since !== undefined) {
+      enteredAt.delete(holder);
+      if (isEnd(type)) holds.push({ key, length: loggedAt - since });
+    }
+  }
+  return { holds, insideSince: enteredAt.values().next().value, repeatsEntry };
+};
+
 /**
  * Undefined if no line is about a hold.
  * @throws UsageError for a pattern that cannot be read
@@ -77,31 +108,18 @@ export const seenLogOf = async (
   const { messages, isOfLeader } = await readAll(lines, sample, options);
   const first = messages.find(({ type }) => type === 'enter' || type === 'holds');
   if (!first) return undefined;
-  const enteredAt = new Map<string, Millis>();
-  const holds: { readonly key: string; readonly length: Millis }[] = [];
-  let repeatsEntry = false;
-  for (const { type, who, key, loggedAt } of messages) {
-    const holder = isOfLeader ? '' : `${who} ${key}`;
-    const since = enteredAt.get(holder);
-    if (type === 'enter' || type === 'holds') {
-      repeatsEntry ||= since !== undefined;
-      enteredAt.set(holder, since ?? loggedAt);
-    } else if (since !== undefined && enteredAt.delete(holder) && isEnd(type)) {
-      holds.push({ key, length: loggedAt - since });
-    }
-  }
+  const { holds, insideSince, repeatsEntry } = pairMessages(messages, isOfLeader);
   const usualHold =
-    holds.toSorted((one, other) => one.length - other.length)[Math.floor(holds.length / 2)]
-      ?.length ?? 0;
+    holds.toSorted((a, b) => a.length - b.length)[Math.floor(holds.length / 2)]?.length ?? 0;
   const hasTimes = messages.every(({ age }) => age !== undefined);
   const isBuffered = hasTimes
-    ? 2 * messages.filter(({ age = 0 }) => age > PROMPT).length > messages.length
+    ? 2 * messages.filter(({ age = 0 }) => age > LONGEST_LINE_DELAY).length > messages.length
     : holds.length > 0 && usualHold < SHORTEST_HOLD;
   return {
     holds: holds.map(({ key }) => key),
     usualHold,
     sample,
-    insideSince: enteredAt.values().next().value,
+    insideSince,
     repeatsEntry,
     isOfLeader,
     hasTimes,

@@ -1,6 +1,9 @@
 /**
- * Says why a service cannot be tested as the user has named it: what the preflight saw, and what is
- * most likely to work.
+ * The errors with which the preflight refuses an application that it cannot test as it was named.
+ * The usual reason is that nothing showed a hold, the time in which an instance (a copy) works
+ * under its lock. The test learns of holds from calls to the work address (WORK_URL), from the log,
+ * or from requests to Redis. Each error says what was seen, and which option is most likely to
+ * help.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -20,20 +23,21 @@ const LONGEST_LINE = 160;
 /** All that one copy has shown so far. */
 export interface Observation {
   readonly options: ServiceOptions;
-  /** The command or a variable passes on the work address. */
+  /** The command, a variable or `--call` mentions the work address. */
   readonly namesWork: boolean;
   /** The variable with the address of its servers. */
   readonly variable: string | undefined;
   readonly hasRequests: boolean;
-  /** The keys on Redis that it used as locks. */
+  /** The families of keys on Redis that it used as locks. */
   readonly kinds: readonly KeyFamily[];
   readonly lines: readonly string[];
   readonly log: SeenLog | undefined;
   readonly calls: readonly SeenCall[];
   /** A client of the work address did not speak plain HTTP/1. */
   readonly hasForeignClient: boolean;
+  /** A URL of the work address had a space or a non-ASCII character. */
   readonly hasUnencodedKey?: boolean;
-  /** How `--load` ended last. */
+  /** How the command of `--load` ended the last time, in words. */
   readonly loadOutcome: string | undefined;
 }
 
@@ -50,79 +54,102 @@ const distinctLines = (lines: readonly string[]): string[] => {
 const callInWords = ({ route, fields }: SeenCall): string =>
   `${route}${fields.length > 0 ? ` (with ${fields.join(', ')})` : ''}`;
 
-const seenInWords = ({ hasRequests, kinds, lines, calls, loadOutcome }: Observation): string[] => [
-  `requests: ${hasRequests ? (kinds.length > 0 ? `it locks ${list(kinds.map(({ pattern }) => pattern))}` : 'some, and no lock among them') : 'none'}`,
-  `calls to the work address: ${calls.map(callInWords).join('; ') || 'none'}`,
-  ...(loadOutcome === undefined ? [] : [loadOutcome]),
-  `output: ${plural(lines.length, 'line')}`,
-  ...distinctLines(lines).map((line) => `  ${line}`),
-];
+const requestsInWords = ({ hasRequests, kinds }: Observation): string => {
+  if (!hasRequests) return 'none';
+  return kinds.length > 0
+    ? `it locks ${list(kinds.map(({ pattern }) => pattern))}`
+    : 'some, and no lock among them';
+};
+
+const seenInWords = (observation: Observation): string[] => {
+  const { lines, calls, loadOutcome } = observation;
+  return [
+    `requests: ${requestsInWords(observation)}`,
+    `calls to the work address: ${calls.map(callInWords).join('; ') || 'none'}`,
+    ...(loadOutcome === undefined ? [] : [loadOutcome]),
+    `output: ${plural(lines.length, 'line')}`,
+    ...distinctLines(lines).map((line) => `  ${line}`),
+  ];
+};
 
 const quoted = (messages: readonly string[] = []): string =>
   list(messages.map((message) => `'${message}'`));
 
-/** The most specific reason first. */
-const reasonOf = ({
+interface Diagnosis {
+  readonly reason: string;
+  readonly hint: string;
+}
+
+/** Finds a mistake in how the application calls the work address. */
+const diagnoseCalls = ({
   options,
-  namesWork,
-  variable,
-  hasRequests,
-  log,
   calls,
   hasForeignClient,
   hasUnencodedKey,
-}: Observation): readonly [string, string] => {
-  const load = options.load === undefined ? ` ${LOAD_HINT}` : '';
+}: Observation): Diagnosis | undefined => {
   if (hasUnencodedKey) {
-    return [
-      'its call to the work address has a space or a non-ASCII character in its URL',
-      'Percent-encode the key.',
-    ];
+    return {
+      reason: 'its call to the work address has a space or a non-ASCII character in its URL',
+      hint: 'Percent-encode the key.',
+    };
   }
   if (hasForeignClient) {
-    return [
-      'its client does not speak plain HTTP/1 to the work address',
-      'HTTPS and gRPC are not supported there.',
-    ];
+    return {
+      reason: 'its client does not speak plain HTTP/1 to the work address',
+      hint: 'HTTPS and gRPC are not supported there.',
+    };
   }
-  if (options.call !== undefined && calls.length > 0) {
-    return [
-      `no call matches --call '${options.call}'${options.callKey === undefined ? '' : ` and has ${options.callKey}`}`,
-      proposedCall(calls),
-    ];
-  }
-  if (!hasRequests) {
-    return [
-      'it sent nothing to its servers',
-      `Does it use ${variable ?? 'the address in --env'}?${load}`,
-    ];
-  }
-  if (namesWork) return ['it did not call $WORK_URL', `${WORK_HINT}${load}`];
+  if (options.call === undefined || calls.length === 0) return undefined;
+  const andKey = options.callKey === undefined ? '' : ` and has ${options.callKey}`;
+  return { reason: `no call matches --call '${options.call}'${andKey}`, hint: proposedCall(calls) };
+};
+
+/** Finds the reason why a log that mentions holds does not show any. */
+const diagnoseLog = ({ options, log }: Observation): Diagnosis | undefined => {
   if (log?.flaw !== undefined) {
-    return [`its log cannot show its holds: ${log.flaw}`, 'Let it write each line at once.'];
+    return {
+      reason: `its log cannot show its holds: ${log.flaw}`,
+      hint: 'Let it write each line at once.',
+    };
   }
-  if (log && log.holds.length === 0) {
-    return [
-      options.exit
-        ? `--exit ${quoted(options.exit)} matches no line that follows an entry`
-        : 'it logs the start of a hold, and no end',
-      "Name the message for the end of the work: --exit 'END {key}'. If it keeps its lock for good, add --leader.",
-    ];
+  if (!log || log.holds.length > 0) return undefined;
+  return {
+    reason: options.exit
+      ? `--exit ${quoted(options.exit)} matches no line that follows an entry`
+      : 'it logs the start of a hold, and no end',
+    hint: "Name the message for the end of the work: --exit 'END {key}'. If it keeps its lock for good, add --leader.",
+  };
+};
+
+/** The most specific reason why no hold was seen. */
+const diagnose = (observation: Observation): Diagnosis => {
+  const { options, namesWork, variable, hasRequests } = observation;
+  const loadHint = options.load === undefined ? ` ${LOAD_HINT}` : '';
+  const ofCalls = diagnoseCalls(observation);
+  if (ofCalls) return ofCalls;
+  if (!hasRequests) {
+    return {
+      reason: 'it sent nothing to its servers',
+      hint: `Does it use ${variable ?? 'the address in --env'}?${loadHint}`,
+    };
   }
+  if (namesWork) return { reason: 'it did not call $WORK_URL', hint: `${WORK_HINT}${loadHint}` };
+  const ofLog = diagnoseLog(observation);
+  if (ofLog) return ofLog;
   if (options.enter) {
-    return [
-      `--enter ${quoted(options.enter)} matches no line of its output`,
-      `Name a message that it prints.${load}`,
-    ];
+    return {
+      reason: `--enter ${quoted(options.enter)} matches no line of its output`,
+      hint: `Name a message that it prints.${loadHint}`,
+    };
   }
-  return [
-    `it showed no hold of ${options.key === undefined ? 'a lock' : options.key}`,
-    `${WORK_HINT}${load}`,
-  ];
+  return {
+    reason: `it showed no hold of ${options.key ?? 'a lock'}`,
+    hint: `${WORK_HINT}${loadHint}`,
+  };
 };
 
 export const noHoldSeen = (name: string, observation: Observation): UsageError => {
-  const [reason, hint] = reasonOf(observation);
+  const { reason, hint } = diagnose(observation);
   return new UsageError(`${name}: ${reason}`, {
     hint: `${hint} This was seen:`,
     choices: seenInWords(observation),
@@ -130,8 +157,9 @@ export const noHoldSeen = (name: string, observation: Observation): UsageError =
 };
 
 /**
- * The last route is proposed, since calls at start-up come first. A part of its path with a digit
- * is an ID, unless it is a version.
+ * Suggests a value for `--call`. It takes the last route, since calls at start-up come first. The
+ * last part of its path with a digit is taken for the key, unless it is a version such as `v2`. So
+ * `POST /v2/orders/17/charge` becomes `POST /v2/orders/{key}/charge`.
  */
 const proposedCall = (calls: readonly SeenCall[]): string => {
   const { route = '', fields = [] } =
@@ -142,7 +170,10 @@ const proposedCall = (calls: readonly SeenCall[]): string => {
   return `Name the call that it makes under its lock, such as --call '${withKey}'${field === undefined ? '' : ` --call-key ${field}`}.`;
 };
 
-/** Two orders may both call `POST /charge`, so a path is no key until the user says so. */
+/**
+ * The work address stands in for an API. Two different orders may both call `POST /charge`, so the
+ * user must say where the key is.
+ */
 export const whichCall = (name: string, calls: readonly SeenCall[]): UsageError =>
   new UsageError(
     `${name} calls the work address as an API: which call is its work, and where is the key?`,
@@ -158,7 +189,7 @@ export const whichLock = (name: string, kinds: readonly KeyFamily[]): UsageError
     choices: kinds.map(({ pattern }) => `--key '${pattern}'`),
   });
 
-/** Its requests show a lock, and cannot show who is at work under it. */
+/** Its requests show a lock, but cannot show who is working under it. */
 export const needsWitness = (name: string, reason: string): UsageError =>
   new UsageError(`${name} ${reason}`, {
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,

@@ -1,6 +1,10 @@
 /**
- * Derives the traits of a service on Redis from the keys that it was seen to use, and says what was
- * found.
+ * Derives the traits of a service on Redis from the keys that it used in its preflight: which of
+ * them are its lock, how long the lease is, and whether its log or its requests show when it works.
+ * It also words the result for the user.
+ *
+ * A "use" is one key from its creation to its release, and a "family" is all uses of similar keys,
+ * such as `order:*`. Both come from request-holds.ts.
  */
 
 import { namesKey } from '../../../model/conversation.ts';
@@ -11,10 +15,10 @@ import { countParts, type ServiceLog, type ServiceOptions } from '../../../model
 import { type Millis, millis, type Nanos, nanos } from '../../../model/time.ts';
 import {
   busiestOf,
+  familyMatching,
   type KeyFamily,
   type KeyUse,
   keyFamiliesOf,
-  kindWith,
   looksLikeLock,
   mostAtOnce,
   timeHeld,
@@ -22,18 +26,20 @@ import {
 } from './request-holds.ts';
 import type { SeenLog } from './seen-log.ts';
 
-/** A key that was held this often comes again. */
+/** A key that was held this often counts as recurring. */
 const REPEATS = 3;
 /**
- * How long keys get to repeat, and how long a lock that was seen only once or twice gets to come
- * again.
+ * How long the preflight waits for one of several keys to recur. It waits for the longer time if it
+ * has seen only one key, or only one or two uses.
  */
 const REPEAT_LIMIT = nanos(3_000);
 const RARE_LIMIT = nanos(10_000);
-/** A server reports the time that is left, a moment after the grant. */
+/**
+ * A lease is rounded to this, since a server reports only what is left a moment after the grant.
+ */
 const LEASE_STEP: Millis = 50;
 
-/** A message that follows the release comes within this time. */
+/** A log message that directly follows the release comes within this time. */
 const LOG_DELAY: Millis = 50;
 
 interface Sighting {
@@ -43,7 +49,10 @@ interface Sighting {
   readonly loadedAt: Nanos | undefined;
 }
 
-/** How the log's names stand in the keys, if most of them do so in one way. */
+/**
+ * What turns a name in the log into its key, such as the prefix `lock:` for `order-7` and
+ * `lock:order-7`. Undefined unless that works for most of the logged holds.
+ */
 const namingOf = (
   { holds }: SeenLog,
   { uses }: KeyFamily,
@@ -63,42 +72,48 @@ const namingOf = (
  * The lock to test: that of `--key`, the one that the log names, or the one that is held for the
  * longest time.
  */
-export const chooseKind = (
+export const chooseKeyFamily = (
   uses: readonly KeyUse[],
   log: SeenLog | undefined,
   { key }: ServiceOptions,
 ): KeyFamily | undefined => {
-  if (key !== undefined) return [kindWith(key, uses)].find((kind) => kind.uses.length > 0);
+  if (key !== undefined) {
+    const named = familyMatching(key, uses);
+    return named.uses.length > 0 ? named : undefined;
+  }
   const locks = keyFamiliesOf(uses.filter(looksLikeLock));
-  return (log && locks.find((kind) => namingOf(log, kind))) ?? locks[0];
+  return (log && locks.find((family) => namingOf(log, family))) ?? locks[0];
 };
 
 /**
  * Other locks that are held for so long that the user may mean them. A library's own lock, such as
  * that of a queue, is held for a moment.
  */
-export const rivalKindsOf = (kind: KeyFamily, uses: readonly KeyUse[]): KeyFamily[] =>
-  keyFamiliesOf(uses.filter((use) => looksLikeLock(use) && !kind.uses.includes(use))).filter(
-    (other) => timeHeld(other) > timeHeld(kind) / 4,
+export const otherLockFamiliesOf = (family: KeyFamily, uses: readonly KeyUse[]): KeyFamily[] =>
+  keyFamiliesOf(uses.filter((use) => looksLikeLock(use) && !family.uses.includes(use))).filter(
+    (other) => timeHeld(other) > timeHeld(family) / 4,
   );
 
-/** `since`: when the service began to work, or to get its load. */
+/**
+ * Whether the preflight can stop watching, because one key clearly recurs or none is going to.
+ * @param since when the service began to work, or to get its load
+ */
 export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): boolean => {
   const recent = uses.filter(({ from }) => from >= since);
   const [first] = recent;
   if (!first) return now - since > RARE_LIMIT;
   // The key of `--load` must stand out from those of the service's own work.
-  if (
-    (busiestOf(recent)?.lead ?? 0) >=
-    (new Set(recent.map(({ key }) => key)).size > 1 ? REPEATS + 1 : REPEATS)
-  ) {
-    return true;
-  }
   const isOneKey = recent.every(({ key }) => key === first.key);
+  const neededLead = isOneKey ? REPEATS : REPEATS + 1;
+  if ((busiestOf(recent)?.lead ?? 0) >= neededLead) return true;
   const limit = recent.length < REPEATS || isOneKey ? RARE_LIMIT : REPEAT_LIMIT;
   return now - first.to > limit + 2 * (first.to - first.from);
 };
 
+/**
+ * `ownTtl` is absent if the lease is the one that the preflight asked for, and `null` if there is
+ * none.
+ */
 const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
   const leases = uses.flatMap(({ lease }) => lease ?? []);
   if (leases.length === 0) return { ownTtl: null };
@@ -106,18 +121,20 @@ const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
   return ownTtl === PREFLIGHT_TTL ? {} : { ownTtl };
 };
 
-const logOf = (kind: KeyFamily, log: SeenLog | undefined): ServiceLog | undefined => {
+/** Describes the log, if it is prompt, has exact times, and names the keys of this family. */
+const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefined => {
   const naming =
     log?.hasTimes && log.flaw === undefined && log.holds.length > 0
-      ? namingOf(log, kind)
+      ? namingOf(log, family)
       : undefined;
   if (!log || !naming) return undefined;
-  const outlastsRelease = log.usualHold > usualHoldOf(kind.uses) + LOG_DELAY;
+  const outlastsRelease = log.usualHold > usualHoldOf(family.uses) + LOG_DELAY;
   return { sample: log.sample, ...naming, ...(outlastsRelease && { outlastsRelease }) };
 };
 
 /**
- * Why the lock that was found cannot show the holds of this service. It follows the service's name.
+ * Why the requests for this lock cannot show when the service works, or undefined if they can. The
+ * text completes a sentence that begins with the service's name.
  */
 export const whyNoWitness = (
   { pattern, uses }: KeyFamily,
@@ -133,11 +150,11 @@ export const whyNoWitness = (
 };
 
 export const serviceOnRedis = (
-  kind: KeyFamily,
+  family: KeyFamily,
   { log: seenLog, loadedAt }: Sighting,
 ): LockTraits => {
-  const { pattern, uses } = kind;
-  const log = logOf(kind, seenLog);
+  const { pattern, uses } = family;
+  const log = logOf(family, seenLog);
   const releases = [...new Set(uses.flatMap((use) => use.releases.map(({ shape }) => shape)))];
   const acquires = [...new Set(uses.map(({ acquire }) => acquire.shape))];
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
@@ -156,7 +173,7 @@ export const serviceOnRedis = (
       usualHoldOf(uses),
       log?.outlastsRelease ? (seenLog?.usualHold ?? 0) : 0,
     ),
-    ...leaseOf(kind),
+    ...leaseOf(family),
     ...(uses.some(({ isRenewed }) => isRenewed) && { renews: true }),
     ...(isQueue && { isQueue }),
     foundLock: { keys: [], pattern, acquires, tenure: 'work', ...(isQueue && { isQueue }) },
@@ -174,18 +191,18 @@ export const serviceOnRedis = (
   };
 };
 
+const whyLogIsUnused = ({ flaw, hasTimes }: SeenLog): string =>
+  flaw ??
+  (hasTimes ? 'its lines do not name these keys' : 'its lines have no time in milliseconds');
+
 const witnessInWords = ({ service }: LockTraits, log: SeenLog | undefined): string => {
   if (service?.log) return 'Its log shows who holds the lock.';
-  const why =
-    log && log.holds.length > 0
-      ? (log.flaw ??
-        (log.hasTimes
-          ? 'its lines do not name these keys'
-          : 'its lines have no time in milliseconds'))
-      : undefined;
-  return `Its requests show who holds the lock${why === undefined ? '' : `, and its log does not: ${why}`}.`;
+  const aboutLog =
+    log && log.holds.length > 0 ? `, and its log does not: ${whyLogIsUnused(log)}` : '';
+  return `Its requests show who holds the lock${aboutLog}.`;
 };
 
+/** The lines that tell the user which lock was found. */
 export const locksInWords = (
   name: string,
   { pattern, uses }: KeyFamily,

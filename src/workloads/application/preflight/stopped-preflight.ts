@@ -1,6 +1,8 @@
 /**
- * Stores a preflight whose work has stopped as a run of `baseline`, and judges it. The cause may be
- * a rare race, which a second try would miss.
+ * Handles an application that stops working during its preflight, although no fault was injected.
+ * That may be a real bug, such as a lock that is never released after a rare race, and a second try
+ * would miss it. So the preflight's own events are stored as a run of the scenario `baseline`, and
+ * judged like any other run.
  */
 
 import { checkHistory } from '../../../judge/check-history.ts';
@@ -48,7 +50,9 @@ export class StoppedWorkError extends RedlockChaosError {
   }
 }
 
-/** An application has its own story under this name. */
+/**
+ * It needs no stories (steps), since an application has its own story for a scenario of this name.
+ */
 const BASELINE: Scenario = {
   name: 'baseline',
   sentence: 'Two copies work without a fault.',
@@ -59,8 +63,10 @@ const BASELINE: Scenario = {
 };
 
 /**
- * A preflight watches every key and records no value. Without its watch, no duty takes other data
- * for the lock.
+ * Turns the preflight's events into the text of a history file that ends with `last`.
+ *
+ * A preflight records the changes of every key, and no values. Those lines are left out, so that
+ * the judge does not take other data for the lock.
  */
 const historyOf = (
   { foundLock: _, notFound: __, ...begin }: Begin,
@@ -90,7 +96,11 @@ const historyOf = (
   return lines.join('');
 };
 
-/** Undefined if nothing shows that work is left. */
+/**
+ * Writes the run's folder, and judges it.
+ * @returns undefined if nothing shows that work is left, so that the application may simply have
+ *   finished
+ */
 export const judgeStoppedWork = async (
   bed: PreflightBed,
   customLock: CustomLock,

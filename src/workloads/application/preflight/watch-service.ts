@@ -1,6 +1,8 @@
 /**
- * Watches the first copy of a service until one witness has shown its holds: the work address, the
- * events file, its log or its requests.
+ * The first step of an application's preflight. It starts the work of one copy (instance), and
+ * watches until something has shown its holds, the times in which it works under its lock. That may
+ * be a call to the work address (WORK_URL), a line in the events file, its log, or its requests to
+ * Redis. choose-witness.ts then decides which of these the runs will rely on.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -24,26 +26,30 @@ import {
 } from './request-holds.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
-import { chooseKind, hasSeenEnough } from './service-traits.ts';
+import { chooseKeyFamily, hasSeenEnough } from './service-traits.ts';
 
 const LOOK_INTERVAL: Millis = 200;
 const READ_INTERVAL: Millis = 10;
-/** A service that takes no lock for this long after it began to listen has no work of its own. */
+/**
+ * `--load` starts this long after the service listens. If it takes no lock until then, it has no
+ * work of its own.
+ */
 const BEFORE_LOAD: Millis = 600;
 /**
- * A copy that is at work shows a hold within the first time. One that is idle may be waiting for a
- * timer of a minute.
+ * How long a copy has to show a hold. One that is visibly at work shows it soon. One that is idle
+ * may be waiting for a timer of a minute.
  */
 const LIMITS = { atWork: 12_000, idle: 65_000 } as const satisfies Record<string, Millis>;
 /** A copy that uses this share of a processor is still starting. */
 const STARTING_SHARE = 0.1;
-/** A hold of a known kind of leader that has lasted this long is a term. */
-const TERM: Millis = 3_000;
-/** The calls of an API are shown when they have had this long to come. */
+/** A possible leader that has stayed inside for this long is taken to be one. */
+const SHORTEST_TERM: Millis = 3_000;
+/** Before the error that lists the calls to an API, further calls have this long to come. */
 const CALLS_WAIT: Millis = 1_500;
 /** The latest lines are kept, since a banner may be long. */
 const MOST_LINES = 5_000;
 
+/** What the steps of an application's preflight share. */
 export interface ServiceContext {
   readonly bed: PreflightBed;
   readonly name: string;
@@ -61,13 +67,16 @@ export interface ServiceContext {
   readonly signal: AbortSignal;
 }
 
+/** What the first copy has shown so far. */
 export interface Sighting {
   /** The first hold that the work address or the events file has shown. */
-  readonly first: EventOf<'enter'> | undefined;
+  readonly firstEnter: EventOf<'enter'> | undefined;
+  /** Each time that it has created and released a key on Redis. */
   readonly uses: readonly KeyUse[];
-  readonly kind: KeyFamily | undefined;
+  /** The family of keys, such as `order:*`, that is most likely its lock. */
+  readonly family: KeyFamily | undefined;
   readonly log: SeenLog | undefined;
-  /** Its log shows a holder that stays. */
+  /** Its log shows a holder that stays inside, as an elected leader does. */
   readonly isLeader: boolean;
   /** When `--load` began. Undefined without it. */
   readonly loadedAt: Nanos | undefined;
@@ -80,7 +89,7 @@ class Output implements Disposable {
   readonly lines: TimedLine[] = [];
   readonly #tail: Tail;
   readonly #timer: NodeJS.Timeout;
-  /** Including those that are not kept. */
+  /** The number of lines so far, including those that are no longer kept. */
   count = 0;
 
   constructor(bed: PreflightBed) {
@@ -100,11 +109,15 @@ class Output implements Disposable {
   }
 }
 
+/**
+ * Whether the user has given the program the work address, so that calls to it are to be expected.
+ */
 const namesWork = ({ texts, options }: ServiceContext): boolean =>
   options.call !== undefined || texts.some((text) => /\{work\}|WORK_URL/.test(text));
 
 /** Whether the work address stands in for an API, whose paths the user did not choose. */
 const isApi = ({ bed, texts, options }: ServiceContext): boolean => {
+  // An API needs a base URL, so `{work}` must be passed without a path after it.
   if (options.call !== undefined || !texts.some((text) => /\{work\}\/?(?:$|[\s"'])/.test(text))) {
     return false;
   }
@@ -115,6 +128,10 @@ const isApi = ({ bed, texts, options }: ServiceContext): boolean => {
     )
   );
 };
+
+/** How often the copy's command has ended, and was started again. */
+const rerunsIn = (bed: PreflightBed): number =>
+  bed.events.filter(({ type }) => type === 'rerun').length;
 
 const observationOf = (
   context: ServiceContext,
@@ -138,10 +155,10 @@ const observationOf = (
 };
 
 /**
- * Tells how long a copy that shows no hold is waited for. The time counts from the end of its
- * start.
+ * Decides when to stop waiting for a copy that shows no hold. The time counts from when it has
+ * finished starting.
  */
-class Patience {
+class WatchDeadline {
   readonly #context: ServiceContext;
   readonly #began: Nanos;
   #readyAt: Nanos | undefined;
@@ -154,35 +171,44 @@ class Patience {
     this.#last = { at: this.#began, cpu: 0 };
   }
 
-  isOver(lines: number, { uses, log }: Sighting): boolean {
-    const { bed, options, contract } = this.#context;
+  /** @param lines how many lines the copy has printed */
+  isOver(lines: number, sighting: Sighting): boolean {
+    const { bed, writesEvents } = this.#context;
     const { now } = bed;
-    if (this.#context.writesEvents) return millis(now - this.#began) > SERVICE_START_LIMIT;
-    const reruns = bed.events.filter(({ type }) => type === 'rerun').length;
+    if (writesEvents) return millis(now - this.#began) > SERVICE_START_LIMIT;
     if (this.#readyAt === undefined && millis(now - this.#last.at) > 1_000) {
-      const cpu = bed.contenders.cpu(FIRST_COPY);
-      const isResting =
-        cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) &&
-        !bed.contenders.isRunnable(FIRST_COPY);
-      const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
-      if (reruns > 0 || isResting || hasAnswered) this.#readyAt = now;
-      this.#last = { at: now, cpu };
-      this.#linesWhenReady = lines;
+      this.#checkReadiness(now, lines);
     }
     if (this.#readyAt === undefined) return millis(now - this.#began) > SERVICE_START_LIMIT;
-    // An entry without its end may be a long hold.
+    return millis(now - this.#readyAt) > this.#limit(lines, sighting);
+  }
+
+  /** The copy has started once it rests, its command has ended, or it has answered its load. */
+  #checkReadiness(now: Nanos, lines: number): void {
+    const { bed, options } = this.#context;
+    const cpu = bed.contenders.cpu(FIRST_COPY);
+    const isResting =
+      cpu - this.#last.cpu < STARTING_SHARE * millis(now - this.#last.at) &&
+      !bed.contenders.isRunnable(FIRST_COPY);
+    const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
+    if (rerunsIn(bed) > 0 || isResting || hasAnswered) this.#readyAt = now;
+    this.#last = { at: now, cpu };
+    this.#linesWhenReady = lines;
+  }
+
+  #limit(lines: number, { uses, log }: Sighting): Millis {
+    const { bed, options, contract } = this.#context;
+    // A hold that has begun and not ended may just be a long one.
     const isInHold =
       (log !== undefined && log.holds.length === 0 && !log.repeatsEntry) ||
       (uses.length === 0 && this.#holdsKey);
     const isAtWork =
       options.load !== undefined ||
-      reruns > 1 ||
+      rerunsIn(bed) > 1 ||
       uses.length > 1 ||
       lines - this.#linesWhenReady > 5;
     const period = Math.min(contract?.oncePer?.length ?? 0, LIMITS.idle);
-    return (
-      millis(now - this.#readyAt) > (isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle)
-    );
+    return isAtWork && !isInHold ? period + LIMITS.atWork : LIMITS.idle;
   }
 
   get #holdsKey(): boolean {
@@ -195,62 +221,111 @@ class Patience {
   }
 }
 
+/**
+ * Whether holds are expected from the work address or the events file, so that nothing else will
+ * do.
+ */
+const awaitsReport = (context: ServiceContext): boolean =>
+  namesWork(context) || context.writesEvents;
+
+/**
+ * @throws UsageError for a mistake in what the program reports, BlindTapError if only its requests
+ *   could show its holds and they cannot be read
+ */
+const checkObservable = (context: ServiceContext, hasEntered: boolean): void => {
+  const { bed, name, on, options } = context;
+  if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
+  if (bed.work.wrongHeader !== undefined) {
+    throw new UsageError(
+      `${name} called the work address with a wrong header: ${bed.work.wrongHeader}`,
+    );
+  }
+  if (hasEntered || awaitsReport(context) || options.enter || !can(on, 'redis')) return;
+  const blindness = bed.events.find(isBlindness);
+  if (blindness) throw new BlindTapError(blindnessInWords(blindness));
+};
+
+const showsLeader = ({ bed, contract }: ServiceContext, log: SeenLog | undefined): boolean => {
+  const termLength = log?.insideSince === undefined ? 0 : bed.wall - log.insideSince;
+  return (contract?.leader === true || log?.isOfLeader === true) && termLength > SHORTEST_TERM;
+};
+
+/**
+ * Whether the requests or the log have shown enough holds to stop watching.
+ * @param isOver the time is up, so whatever was seen must do
+ */
+const hasEnoughHolds = (
+  { bed, options, contract }: ServiceContext,
+  { family, log }: Sighting,
+  began: Nanos,
+  isOver: boolean,
+): boolean => {
+  const loggedHolds = log?.flaw === undefined ? (log?.holds.length ?? 0) : 0;
+  // If the user has named a message with `--enter`, the requests alone are not enough.
+  if (family !== undefined && (!options.enter || loggedHolds > 0)) {
+    return isOver || hasSeenEnough(family, began, bed.now);
+  }
+  const expectsNoFurtherHold = isOver || contract?.oncePer !== undefined || rerunsIn(bed) > 2;
+  return loggedHolds > (expectsNoFurtherHold ? 0 : 1);
+};
+
+/** Searches the copy's requests and its log for holds. `readTime` is how long that took. */
+const readHolds = async (context: ServiceContext, output: Output) => {
+  const { bed, on, options } = context;
+  const startedAt = bed.now;
+  const uses = can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
+  const log = await seenLogOf(output.lines, options);
+  const readTime = millis(bed.now - startedAt);
+  return {
+    uses,
+    family: chooseKeyFamily(uses, log, options),
+    log,
+    isLeader: showsLeader(context, log),
+    readTime,
+  };
+};
+
 /** @throws UsageError if it shows no hold, or calls an API whose key is not known */
 export const watchService = async (context: ServiceContext): Promise<Sighting> => {
-  const { bed, name, on, options, contract } = context;
+  const { bed, name, options } = context;
   using output = new Output(bed);
   if (options.load !== undefined) await bed.rest(BEFORE_LOAD);
   const began = bed.now;
-  const linesBeforeLoad = output.count;
-  const loadedAt = options.load === undefined ? undefined : began;
-  const awaitsReport = namesWork(context) || context.writesEvents;
-  const patience = new Patience(context);
+  const load = {
+    loadedAt: options.load === undefined ? undefined : began,
+    linesBeforeLoad: output.count,
+  };
+  const deadline = new WatchDeadline(context);
   bed.contenders.go();
-  // Reading all lines again must not take more than a share of the time.
-  for (let wait = LOOK_INTERVAL; ; ) {
-    const event = await bed.next('its first holds', ({ type }) => type === 'enter', wait);
-    if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    if (bed.work.wrongHeader !== undefined) {
-      throw new UsageError(
-        `${name} called the work address with a wrong header: ${bed.work.wrongHeader}`,
-      );
-    }
-    const blindness =
-      awaitsReport || options.enter || !can(on, 'redis') ? undefined : bed.events.find(isBlindness);
-    if (blindness && !event) throw new BlindTapError(blindnessInWords(blindness));
-    if (event && isApi(context)) {
-      await bed.rest(CALLS_WAIT);
-      throw whichCall(name, [...bed.work.seen.values()]);
-    }
-    const lookedAt = bed.now;
-    const uses = can(on, 'redis') ? keyUsesIn(bed.events, options.key) : [];
-    const log = await seenLogOf(output.lines, options);
-    wait = Math.max(LOOK_INTERVAL, 3 * millis(bed.now - lookedAt));
-    const kind = chooseKind(uses, log, options);
-    const termLength = log?.insideSince === undefined ? 0 : bed.wall - log.insideSince;
-    const isLeader = (contract?.leader === true || log?.isOfLeader === true) && termLength > TERM;
-    const sighting = {
-      first: event?.type === 'enter' ? event : undefined,
-      uses,
-      kind,
-      log,
-      isLeader,
-      loadedAt,
-      linesBeforeLoad,
-    };
-    if (event) return sighting;
-    const isOver = patience.isOver(output.count, sighting);
-    const loggedHolds = log?.flaw === undefined ? (log?.holds.length ?? 0) : 0;
-    const isLast =
-      isOver ||
-      contract?.oncePer !== undefined ||
-      bed.events.filter(({ type }) => type === 'rerun').length > 2;
-    // What the user has named is obeyed, whatever else shows a lock.
-    const mayUseKind = kind !== undefined && (!options.enter || loggedHolds > 0);
-    const hasEnough = mayUseKind
-      ? isOver || hasSeenEnough(kind, began, bed.now)
-      : loggedHolds > (isLast ? 0 : 1);
-    if (!awaitsReport && (isLeader || hasEnough)) return sighting;
+  let wait = LOOK_INTERVAL;
+  while (true) {
+    const firstEnter = await awaitReportedHold(context, wait);
+    const { readTime, ...holds } = await readHolds(context, output);
+    // Each look reads all lines again, which must not take more than a quarter of the time.
+    wait = Math.max(LOOK_INTERVAL, 3 * readTime);
+    const sighting = { firstEnter, ...holds, ...load };
+    if (firstEnter) return sighting;
+    const isOver = deadline.isOver(output.count, sighting);
+    const hasEnough = sighting.isLeader || hasEnoughHolds(context, sighting, began, isOver);
+    if (hasEnough && !awaitsReport(context)) return sighting;
     if (isOver) throw noHoldSeen(name, observationOf(context, sighting, output));
   }
+};
+
+/**
+ * Waits for the work address or the events file to report a hold. Undefined if none does within the
+ * limit.
+ */
+const awaitReportedHold = async (
+  context: ServiceContext,
+  limit: Millis,
+): Promise<EventOf<'enter'> | undefined> => {
+  const { bed, name } = context;
+  const event = await bed.next('its first holds', ({ type }) => type === 'enter', limit);
+  checkObservable(context, event !== undefined);
+  if (event && isApi(context)) {
+    await bed.rest(CALLS_WAIT);
+    throw whichCall(name, [...bed.work.seen.values()]);
+  }
+  return event?.type === 'enter' ? event : undefined;
 };

@@ -1,6 +1,9 @@
 /**
- * Concludes from the record of a preflight what the work of an application is like: whether it has
- * jobs, and which requests belong to it.
+ * Concludes from an application's preflight what its work is like, so that the right scenarios can
+ * be run. It answers three questions: Does the work consist of jobs, each of which should be done
+ * once? Which requests lead up to it? And which SQL statement belongs to it, so that a scenario can
+ * make that fail? A copy is one instance of the application, and a request's "shape" is its command
+ * or statement without the values.
  */
 
 import { releaseOf } from '../../../history/entries.ts';
@@ -16,24 +19,27 @@ import type { Results } from './conclusions.ts';
 import { wordOfLock } from './find-lock.ts';
 import type { ServiceContext } from './watch-service.ts';
 
-/** Each of them takes a run. */
+/**
+ * How many of the last requests before the work are kept. Each costs one run, which delays that
+ * request.
+ */
 const LONGEST_APPROACH = { once: 8, periodic: 4 };
 
 /**
- * A key that was done twice before the first experiment, or that no experiment touched, recurs by
- * itself.
+ * Whether the same work comes again by itself, unlike a job. Work on a key is left out once an
+ * experiment has kept a holder of it inside, since that may cause a repetition.
  */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
   const kept = events.filter((event) => event.type === 'kept');
-  const calm = work.pieces.filter(
+  const undisturbed = work.pieces.filter(
     ({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at),
   );
-  return new Set(calm.map(({ key }) => key)).size < calm.length;
+  return new Set(undisturbed.map(({ key }) => key)).size < undisturbed.length;
 };
 
 /**
- * A periodic job counts its requests from the moment when its timer fires, and a command from its
- * start.
+ * The "approach": the last requests that a copy sent before its first work. For a periodic job they
+ * count from when its timer fires, and for a command from its start.
  */
 const approachOf = (
   {
@@ -62,8 +68,8 @@ const approachOf = (
 };
 
 /**
- * A statement on another table than the lock's, which the holder sent under each of its last two
- * grants.
+ * Finds a statement that belongs to the work: one on another table than the lock's, which the
+ * holder sent both of the last two times that it had the lock.
  */
 const workStatementOf = (
   lock: FoundLock,
@@ -75,7 +81,7 @@ const workStatementOf = (
       event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
     ),
   );
-  const [one = [], other = []] = entries.all
+  const [earlier = [], later = []] = entries.all
     .filter((entry) => exactKeysOf(lock).includes(entry.key) && releaseOf(entry))
     .slice(-2)
     .map(({ owner = '', key, created, ended, to }) =>
@@ -89,10 +95,10 @@ const workStatementOf = (
             : [],
         ),
     );
-  return one.find((shape) => other.includes(shape));
+  return earlier.find((shape) => later.includes(shape));
 };
 
-/** @throws UsageError if the jobs of `--load` cannot be told in its work */
+/** @throws UsageError if the jobs of `--load` cannot be recognised in its work */
 export const workTraitsOf = (
   { worksOnce, pace, period, seen }: Results,
   { bed, options, contract }: ServiceContext,

@@ -1,8 +1,12 @@
 /**
- * Keeps the holder of an application inside, by not answering its call to the work address. A
- * holder that a log shows cannot be kept, and a leader stays by itself. Either is only marked as
- * the one that the story tests.
+ * Lets the steps of a scenario keep ("detain") an application's lock holder in its critical
+ * section. The holder's work is a call to the work address (WORK_URL), and it stays inside for as
+ * long as the test does not answer. The witness, which records the holds, does the actual keeping.
+ *
+ * A holder that only its log shows cannot be kept, and a leader stays inside by itself. Either is
+ * just marked in the history as the holder under test.
  */
+
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import type { Detain, Step } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -10,10 +14,10 @@ import type { Detainer } from '../../../run/nemesis/detention.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
 /**
- * After a rival has entered, the holder stays this long. It may still hang up, and further rivals
- * may enter.
+ * After another instance has entered too, the holder is kept for this long. It may still notice and
+ * hang up, and further instances may enter.
  */
-const BESIDE_RIVAL: Millis = 1_200;
+const OVERLAP_TIME: Millis = 1_200;
 
 interface Detained {
   readonly enter: EventOf<'enter'>;
@@ -24,7 +28,7 @@ interface Detained {
 export class ApplicationDetention implements Detainer {
   readonly #witness: Pick<ServiceWitness, 'keep' | 'finish'>;
   readonly #isLeader: boolean;
-  /** The `enter` of each open hold, by its writer. */
+  /** The `enter` event of each open hold, by the holder's name, such as `c1/1`. */
   readonly #inside = new Map<string, EventOf<'enter'>>();
   readonly #detained = new Map<string, Detained>();
 
@@ -33,7 +37,7 @@ export class ApplicationDetention implements Detainer {
     this.#isLeader = isLeader;
   }
 
-  /** Call with every line of the history, from the start of the copies. */
+  /** Must be called with every event of the history, from before the instances start. */
   follow(event: HistoryEvent): void {
     if (event.type === 'exit') this.#inside.delete(event.writer);
     if (event.type === 'death') this.#inside.delete(event.contender);
@@ -41,12 +45,15 @@ export class ApplicationDetention implements Detainer {
     this.#inside.set(event.writer, event);
     for (const [holder, { enter, timers, until }] of this.#detained) {
       if (enter.key === event.key && until !== 'done') {
-        timers.push(setTimeout(() => this.release(holder), BESIDE_RIVAL));
+        timers.push(setTimeout(() => this.release(holder), OVERLAP_TIME));
       }
     }
   }
 
-  /** A leader entered long ago, so a step that waits for any holder takes the present one. */
+  /**
+   * A leader entered long ago, so a step that waits for any holder is given its `enter`. Undefined
+   * if the step must wait.
+   */
   presentHolder({ when, detain }: Step): HistoryEvent | undefined {
     const waitsForAny =
       detain !== undefined && when.on === 'event' && when.type === 'enter' && !when.held;
@@ -77,7 +84,7 @@ export class ApplicationDetention implements Detainer {
     for (const holder of [...this.#detained.keys()]) await this.release(holder);
   }
 
-  /** No holder stays beyond the last step. */
+  /** Is called after the last step, beyond which no holder is kept. */
   ended(): Promise<void> {
     return this.releaseAll();
   }

@@ -1,6 +1,9 @@
 /**
- * What the nemesis gets for a run of an application: copies that are ready, and a way to keep a
- * holder inside.
+ * Prepares and ends one run of an application whose lock the preflight has measured by experiments.
+ * Before the scenario's steps, it waits until all copies (instances) are ready. It then gives the
+ * steps a way to keep a holder in its critical section, and to make its work fail. Afterwards it
+ * waits for unfinished jobs, and notes in the history if the application has stopped working
+ * without a fault (a "standstill").
  */
 
 import { startsWithStory } from '../../../model/application.ts';
@@ -13,12 +16,15 @@ import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { ApplicationDetention } from './application-detention.ts';
 import { commonestLine, linesPrintedBy } from './commonest-line.ts';
-import { BACKLOG, Readiness } from './readiness.ts';
+import { BACKLOG_TIME, Readiness } from './readiness.ts';
 import type { ServiceRun } from './service-stage.ts';
 import { settleWork } from './settle-work.ts';
 import { WorkProgress } from './work-progress.ts';
 
-/** Work that is overdue by the first time is waited for, and has stopped after the second. */
+/**
+ * If work is overdue by the time `suspect`, the run waits for it. At `certain`, it counts as having
+ * stopped.
+ */
 const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<string, Millis>;
 
 interface StageOptions {
@@ -27,10 +33,11 @@ interface StageOptions {
   readonly copies: readonly string[];
   /** Its work is due once in a period. */
   readonly isPeriodic: boolean;
-  /** The story consists of trials. */
+  /** The run consists of trials, each of which injects one fault at one request. */
   readonly isTrial: boolean;
   readonly progress: (text: string) => void;
   readonly history: LiveHistory;
+  /** Records when each copy is in its critical section. */
   readonly witness: ServiceWitness;
   readonly contenders: Contenders;
   /** The folder of the copies' output. */
@@ -38,7 +45,7 @@ interface StageOptions {
   readonly signal: AbortSignal;
 }
 
-/** Call it before the copies start. */
+/** Must be called before the copies start. */
 export const applicationStage = ({
   service,
   copies,
@@ -68,13 +75,19 @@ export const applicationStage = ({
   });
   return {
     async stage(onStarted) {
+      // If the work is rare or is done only once, the steps must not miss it, so they begin at
+      // once.
       if (application && !startsWithStory(application)) {
-        await readiness.of(copies, { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork }, signal);
+        await readiness.waitFor(
+          copies,
+          { limit: SERVICE_START_LIMIT, hasLoad: !hasOwnWork },
+          signal,
+        );
         onStarted();
         if (application.takesTurns && hasOwnWork) {
           await readiness.afterTurns(copies, application.interval, signal);
         } else if (isPeriodic) {
-          await pause(BACKLOG, signal);
+          await pause(BACKLOG_TIME, signal);
         }
         writer.append(
           { type: 'milestone', step: 'start', what: 'ready', detail: 'all copies are ready' },
@@ -97,8 +110,8 @@ export const applicationStage = ({
         Math.max(1, OVERDUE.certain - overdue),
         signal,
       );
-      const standstill =
-        !(await unlessLate(nextHold, undefined, signal)) && progress.standstillAt(clock.now());
+      if (await unlessLate(nextHold, undefined, signal)) return false;
+      const standstill = progress.standstillAt(clock.now());
       if (!standstill) return false;
       const printed = commonestLine(linesPrintedBy(copies, logs));
       writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());

@@ -1,4 +1,8 @@
-/** Finds the line that the copies of an application printed most often. */
+/**
+ * Finds the line that an application's instances printed most often. When the application has
+ * stopped working, the report quotes that line, since it is usually the error that explains why.
+ */
+
 import { closeSync, existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
@@ -6,14 +10,14 @@ import type { Standstill } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 
-const TAIL_BYTES = 4 * 2 ** 20;
+const MOST_BYTES_READ = 4 * 2 ** 20;
 const LONGEST_LINE = 200;
-/** A stack trace repeats its frames more often than its message. */
-const FRAME = /^\s+(?:at |from |File ")|^Traceback /;
-const COMPLAINT = /err|exception|fail|lock|cannot|can't/i;
+/** The frames of a stack trace are ignored, since they repeat more often than its message. */
+const STACK_FRAME = /^\s+(?:at |from |File ")|^Traceback /;
+const LOOKS_LIKE_ERROR = /err|exception|fail|lock|cannot|can't/i;
 /**
- * A command prints its banner and its error at each start, but was not always done when its output
- * was read.
+ * A line that looks like an error is preferred if it has this share of the highest count. A command
+ * prints its banner and its error at each start, but may not have reached the error the last time.
  */
 const NEARLY_AS_OFTEN = 0.9;
 
@@ -21,7 +25,7 @@ const tailOf = (file: string): string => {
   const descriptor = openSync(file, 'r');
   try {
     const { size } = fstatSync(descriptor);
-    const bytes = Buffer.alloc(Math.min(size, TAIL_BYTES));
+    const bytes = Buffer.alloc(Math.min(size, MOST_BYTES_READ));
     return bytes.toString(
       'utf8',
       0,
@@ -32,7 +36,10 @@ const tailOf = (file: string): string => {
   }
 };
 
-/** The latest lines of these copies. `logs`: the folder of their output. */
+/**
+ * The latest lines of these instances, without colours.
+ * @param logs the folder with their output
+ */
 export const linesPrintedBy = (copies: readonly string[], logs: string): string[] =>
   copies
     .map((copy) => join(logs, serviceOutputOf(copy)))
@@ -42,18 +49,18 @@ export const linesPrintedBy = (copies: readonly string[], logs: string): string[
 
 /** Lines that differ only in their numbers count as one. */
 export const commonestLine = (lines: readonly string[]): Standstill['printed'] => {
-  const messages = lines.filter((line) => /\p{L}/u.test(line) && !FRAME.test(line));
+  const messages = lines.filter((line) => /\p{L}/u.test(line) && !STACK_FRAME.test(line));
   const counted = [...grouped(messages, (line) => line.replaceAll(/\d+/g, '')).values()]
     .map((alike) => ({
       line: (alike.at(-1) ?? '').trim().slice(0, LONGEST_LINE),
       times: alike.length,
     }))
-    .toSorted((one, other) => other.times - one.times);
+    .toSorted((a, b) => b.times - a.times);
   const [first] = counted;
   return (
     first &&
     (counted.find(
-      ({ line, times }) => times >= NEARLY_AS_OFTEN * first.times && COMPLAINT.test(line),
+      ({ line, times }) => times >= NEARLY_AS_OFTEN * first.times && LOOKS_LIKE_ERROR.test(line),
     ) ??
       first)
   );

@@ -1,6 +1,8 @@
 /**
- * Notices when this process stands still. Calls to the work address wait meanwhile, and their holds
- * are recorded late.
+ * Notices when the test's own process stands still for over a second, for example on an overloaded
+ * machine, and records that as a gap. This process answers an application's calls to the work
+ * address (WORK_URL). During a gap they wait, and are recorded late, so the judge must know of it
+ * in order not to blame the lock.
  */
 
 import type { Gap } from '../../../model/event.ts';
@@ -8,16 +10,16 @@ import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanos } from '../../../model/time.ts';
 import { ownCpuTime } from '../../../servers/runtime/processor-time.ts';
 
-const LOOK_EVERY: Millis = 200;
-const SHORTEST: Nanos = nanos(1_000);
+const CHECK_INTERVAL: Millis = 200;
+const SHORTEST_GAP: Nanos = nanos(1_000);
 
-/** Ends when disposed of. */
+/** Calls `record` after each gap, until the result is disposed of. */
 export const watchOwnPauses = (clock: Clock, record: (gap: Gap) => void): Disposable => {
   let last = { at: clock.now(), cpu: ownCpuTime() };
-  return every(LOOK_EVERY, () => {
+  return every(CHECK_INTERVAL, () => {
     const at = clock.now();
     const cpu = ownCpuTime();
-    if (at - last.at > SHORTEST) {
+    if (at - last.at > SHORTEST_GAP) {
       record({ type: 'gap', from: last.at, to: at, cpu: cpu - last.cpu });
     }
     last = { at, cpu };

@@ -1,9 +1,13 @@
 /**
- * Waits until all copies of an application compete for its work, however slowly they start. A copy
- * that works, or whose command has ended, is ready. Another is ready when it has reached a server
- * and has finished starting: it rests, or has used as much CPU time as the first holder needed.
- * Copies that are known to take turns get a while longer to prove it by their work.
+ * Waits until all copies (instances) of an application compete for its work, however slowly they
+ * start. A fault that came sooner would meet no competition, and prove nothing.
+ *
+ * An application does not say that it is ready, so that is inferred. A copy is ready if it has
+ * worked, or its command has ended. It is also ready if it has connected to a server and has
+ * finished starting: it is idle, or has used as much CPU time as the first holder needed before its
+ * work.
  */
+
 import { pause, until } from '../../../model/deadline.ts';
 import { CrashError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -14,16 +18,22 @@ import type { Contenders } from '../../../testbed/contenders.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 
 const LOOK_INTERVAL: Millis = 400;
-/** A program that starts uses a larger share of a processor, even on a busy machine. */
+/**
+ * A copy that uses less than this share of a processor is idle. One that is starting uses more,
+ * even on a busy machine.
+ */
 const RESTING_SHARE = 0.04;
-/** A follower whose log could announce it has this long to do so. */
+/**
+ * Some libraries for leader election log that a copy follows the leader. Such a copy is waited for
+ * this long.
+ */
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
-/** Copies that take turns get so many turns to work, and at least this time. */
+/** `afterTurns` waits for this many intervals between holds, and at least for this time. */
 const TURNS = 4;
 const LEAST_TIME_FOR_TURNS = 4_000;
 /** Jobs that have piled up during the start are done within this time. */
-export const BACKLOG: Millis = 1_000;
+export const BACKLOG_TIME: Millis = 1_000;
 
 export interface ReadinessOptions {
   readonly contenders: Pick<Contenders, 'cpu' | 'failures' | 'isRunnable' | 'lastLines'>;
@@ -44,7 +54,7 @@ export class Readiness {
     this.#options = options;
   }
 
-  /** Call with every line of the history. */
+  /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (event.type === 'enter') {
       this.#startCost ??= this.#options.contenders.cpu(processOf(event.writer));
@@ -61,10 +71,11 @@ export class Readiness {
   }
 
   /**
+   * Resolves when these copies are ready.
    * @param hasLoad the work begins only when all copies are ready
    * @throws InfrastructureError if a copy ends, or is not ready within `limit`
    */
-  async of(
+  async waitFor(
     copies: readonly string[],
     { limit, hasLoad }: { limit: Millis; hasLoad: boolean },
     signal: AbortSignal,
@@ -73,14 +84,15 @@ export class Readiness {
     const began = clock.now();
     let starting = copies.filter((copy) => !this.#working.has(copy));
     while (starting.length > 0) {
-      const before = starting.map((copy) => contenders.cpu(copy));
+      const cpuBefore = starting.map((copy) => contenders.cpu(copy));
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`contender ${failure}`, contenders.lastLines);
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter(
         (copy, index) =>
-          !this.#working.has(copy) && !(mayBeReady && this.#hasStarted(copy, before[index] ?? 0)),
+          !this.#working.has(copy) &&
+          !(mayBeReady && this.#hasStarted(copy, cpuBefore[index] ?? 0)),
       );
       if (starting.length > 0 && millis(clock.now() - began) > limit) {
         throw new TooLateError(
@@ -93,7 +105,11 @@ export class Readiness {
     }
   }
 
-  /** Call it after `of`. `interval`: the time between two holds. */
+  /**
+   * For copies that are known to take turns: gives each a while to prove by a hold that it is
+   * ready. It goes on even if some do not. Call it after `waitFor`.
+   * @param interval the time between two holds
+   */
   async afterTurns(
     copies: readonly string[],
     interval: Millis,
@@ -101,18 +117,16 @@ export class Readiness {
   ): Promise<void> {
     const haveWorked = async (): Promise<true | undefined> =>
       copies.every((copy) => this.#working.has(copy)) || undefined;
-    await unlessLate(
-      until(
-        Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval),
-        'a hold of each copy',
-        haveWorked,
-        signal,
-        LOOK_INTERVAL / 4,
-      ),
-      undefined,
+    const limit = Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval);
+    const allHaveWorked = until(
+      limit,
+      'a hold of each copy',
+      haveWorked,
       signal,
+      LOOK_INTERVAL / 4,
     );
-    await pause(BACKLOG, signal);
+    await unlessLate(allHaveWorked, undefined, signal);
+    await pause(BACKLOG_TIME, signal);
   }
 
   #hasStarted(copy: string, cpuBefore: Millis): boolean {

@@ -1,11 +1,15 @@
 /**
- * Lets the nemesis treat the copies of a service as contenders for one key.
- * - The acquire gate stops `--load`. Before a copy's first grant it also holds back the requests of
- *   its own work, at the tap.
- * - The exit gate stops the holder's processes, as slow work would. They go on in time to finish
- *   within their leases.
- * - The nemesis sees what happens to that key as lines of the copy: `invoke`, `ok`, `fail`, `enter`
- *   and `exit`. No history has these lines.
+ * Makes the copies (instances) of an unmodified service look like contenders that take orders, so
+ * that the usual scenarios can run on it. Such a contender waits at two gates, and reports each
+ * attempt. This class imitates both for one key, towards the nemesis, which plays the scenario's
+ * steps.
+ *
+ * - A closed acquire gate stops `--load`. Before a copy's first grant it also holds back the
+ *   requests of its own work, with a trap in the tap, the relay to its servers.
+ * - A closed exit gate "detains" a holder by stopping its processes, which looks like slow work.
+ *   They are resumed in time to finish within their leases.
+ * - The requests for the key are shown to the nemesis as the events `invoke`, `ok`, `fail`, `enter`
+ *   and `exit`. These are never written to the history.
  */
 
 import { expiryOf } from '../../../history/entries.ts';
@@ -25,25 +29,28 @@ import type { ServiceWitness } from '../witness/witnesses.ts';
 const STOP_LIMIT: Millis = 1_000;
 /** A request that was sent before a stop is in the history after this time. */
 const IN_FLIGHT: Millis = 15;
-/** The share of a lease that a detained holder has left when its work is done. */
+/** A detained holder is resumed so that this share of its lease is left when its work is done. */
 const SPARE_LEASE = 0.1;
 /**
- * The share of a session for which its owner may be silent, wherever it is between two heartbeats.
+ * A holder may be stopped for this share of its session's timeout, however long ago its last
+ * heartbeat was.
  */
 const SESSION_SHARE = 0.3;
 /**
- * A stopped holder goes on this long after its rival has entered, at the earliest. A log cannot
- * prove a shorter overlap.
+ * If a fault has stopped a holder and another copy enters, the nemesis learns of that only after
+ * this time. The first holder is thus resumed later, since a log cannot prove a shorter overlap.
  */
-const BESIDE_RIVAL: Millis = 120;
+const OVERLAP_TIME: Millis = 120;
 
 export interface ServiceGatesOptions {
   readonly service: ServiceTraits;
   readonly usualHold: Millis;
-  /** The story holds grants back until a rival has their key. */
+  /** The scenario holds back the reply that grants a key, until another copy has that key. */
   readonly withholdsGrants: boolean;
+  /** The first line of the history, which describes the run. */
   readonly begin: Begin;
   readonly history: LiveHistory;
+  /** Records when each copy is in its critical section. */
   readonly witness: ServiceWitness;
   readonly contenders: ContenderControl;
   readonly signal: AbortSignal;
@@ -59,10 +66,12 @@ export class ServiceGates implements Disposable {
   readonly #traps = new Map<string, Trap>();
   /** Closed exit gates, and how long each keeps a holder at most. */
   readonly #exitGates = new Map<string, Millis>();
+  /** The copies that an exit gate has stopped, each with the timer that resumes it. */
   readonly #detained = new Map<string, NodeJS.Timeout>();
   readonly #stoppedByFault = new Set<string>();
   /** For each copy, the `op` of the hold that the nemesis has seen. */
   readonly #shown = new Map<string, number>();
+  /** What each request that the nemesis has seen was for, by its ID. */
   readonly #requests = new Map<number, 'acquire' | 'release'>();
   readonly #answered = new Set<number>();
   /** The keys that a server has created, by their requests, until the reply is delivered. */
@@ -75,7 +84,10 @@ export class ServiceGates implements Disposable {
     options.history.watch.onEvent((event) => this.#see(event));
   }
 
-  /** Call it before the copies start, if they have work of their own. */
+  /**
+   * Traps each copy's first request about a lock. Call it before the copies start, if they have
+   * work of their own.
+   */
   async holdFirstRequests(tap: TapControl): Promise<void> {
     for (const contender of this.#options.begin.contenders) {
       this.#traps.set(
@@ -101,6 +113,7 @@ export class ServiceGates implements Disposable {
       within(SERVICE_START_LIMIT, `${copy} asking for its lock`, trap.sprung, signal),
     );
     const [first] = await Promise.all(sprung);
+    // A word that ends in an ellipsis was cut short when it was recorded.
     return first?.keys.find(
       (word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word),
     );
@@ -112,7 +125,7 @@ export class ServiceGates implements Disposable {
     await Promise.all(traps.map((trap) => trap.lift()));
   }
 
-  /** Lets all copies work but these. */
+  /** Lets the trapped requests through, except those of the copies that are to wait. */
   go(waiting: readonly string[]): Promise<void> {
     return this.#lift([...this.#traps.keys()].filter((copy) => !waiting.includes(copy)));
   }
@@ -120,13 +133,13 @@ export class ServiceGates implements Disposable {
   /** The contenders as faults and the nemesis may use them. */
   get contenders(): ContenderControl {
     const { contenders } = this.#options;
-    const own: Partial<ContenderControl> = {
+    const overrides: Partial<ContenderControl> = {
       gate: (copy, gate, state, atMost) => this.#gate(copy, gate, state, atMost),
       recover: () => {
         this[Symbol.dispose]();
         contenders.recover();
       },
-      // A detained holder counts as being at work.
+      // A detained holder is stopped (process state T), but must count as being at work (S).
       states: (copy) =>
         contenders
           .states(copy)
@@ -142,7 +155,7 @@ export class ServiceGates implements Disposable {
     };
     return new Proxy(contenders, {
       get: (target, name: keyof ContenderControl) => {
-        const member = own[name] ?? target[name];
+        const member = overrides[name] ?? target[name];
         return typeof member === 'function' ? member.bind(target) : member;
       },
     });
@@ -176,13 +189,13 @@ export class ServiceGates implements Disposable {
     } else {
       if (event.type === 'death') this.#shown.delete(event.contender);
       this.#show(event);
-      if (event.type === 'request' || event.type === 'reply') this.#conversed(event);
+      if (event.type === 'request' || event.type === 'reply') this.#showAsOperation(event);
     }
   }
 
   /**
-   * Each thread of a copy may wait for a grant. The story goes on with the first of their keys that
-   * a rival takes.
+   * Several threads of a copy may each be waiting for a withheld grant. The first of their keys
+   * that another copy takes becomes the key that the scenario is about.
    */
   #followWithheldGrants(event: HistoryEvent): void {
     if (event.type === 'reply' && event.request !== undefined) {
@@ -195,13 +208,10 @@ export class ServiceGates implements Disposable {
       this.#exitGates.has(processOf(event.writer)) &&
       this.#shown.size + this.#detained.size === 0
     ) {
-      if (
-        [...this.#withheld.values()].some(
-          ({ key, by }) => key === event.key && by !== processOf(event.writer),
-        )
-      ) {
-        this.key = event.key;
-      }
+      const isWithheldFromOther = [...this.#withheld.values()].some(
+        ({ key, by }) => key === event.key && by !== processOf(event.writer),
+      );
+      if (isWithheldFromOther) this.key = event.key;
     }
   }
 
@@ -220,8 +230,11 @@ export class ServiceGates implements Disposable {
     });
   }
 
-  /** An answered attempt counts as a refusal until its `enter` follows. */
-  #conversed(event: EventOf<'request' | 'reply'>): void {
+  /**
+   * Shows a request or reply as the start or end of an acquire or a release, which events call `f`.
+   * An attempt that is answered counts as refused, until its `enter` follows.
+   */
+  #showAsOperation(event: EventOf<'request' | 'reply'>): void {
     const { key } = this;
     if (event.type === 'request') {
       const { locks } = this.#options.service;
@@ -232,7 +245,7 @@ export class ServiceGates implements Disposable {
       );
       // On other servers than Redis, `--load` causes every request, and it asks for this key.
       const isAboutKey = locks
-        ? [key, ...heldKeys].some((one) => namesKey(event, one))
+        ? [key, ...heldKeys].some((heldKey) => namesKey(event, heldKey))
         : event.topic !== 'heartbeat';
       // A holder's other threads may ask too, and its lock may renew.
       if (!isAboutKey || (f === 'acquire' && this.#shown.has(event.by))) return;
@@ -252,7 +265,7 @@ export class ServiceGates implements Disposable {
     const atMost = this.#exitGates.get(copy);
     if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
     if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) {
-      await pause(BESIDE_RIVAL);
+      await pause(OVERLAP_TIME);
     }
     this.#shown.set(copy, op);
     this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
@@ -266,7 +279,10 @@ export class ServiceGates implements Disposable {
     this.#showAs(copy, { type: 'exit', op, key });
   }
 
-  /** @returns false if the holder had left before it stood still. Its next hold is tried then. */
+  /**
+   * Stops the holder's processes, unless too little of its lease is left for that.
+   * @returns false if the holder had left before it stood still. Its next hold is tried then.
+   */
   async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;
     const hold = witness.holds
@@ -302,10 +318,9 @@ export class ServiceGates implements Disposable {
       lease,
       ...ends.filter((end) => end > now).map((end) => millis(end - now)),
     );
-    // A holder that renews needs only the time for that.
-    return Number.isFinite(lease)
-      ? left - SPARE_LEASE * lease - (begin.renewed ? SPARE_LEASE * lease : usualHold)
-      : left;
+    // A holder that renews its lease needs only the time to do so, not the time to finish its work.
+    const timeToFinish = begin.renewed ? SPARE_LEASE * lease : usualHold;
+    return Number.isFinite(lease) ? left - SPARE_LEASE * lease - timeToFinish : left;
   }
 
   #release(copy: string): void {
@@ -319,6 +334,7 @@ export class ServiceGates implements Disposable {
   [Symbol.dispose](): void {
     this.#exitGates.clear();
     for (const copy of [...this.#detained.keys()]) this.#release(copy);
-    this.go([]).catch(() => {}); // the tap has ended with its test bed
+    // This fails if the tap has already been closed, and nothing is held back then.
+    this.go([]).catch(() => {});
   }
 }

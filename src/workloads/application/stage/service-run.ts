@@ -1,6 +1,14 @@
 /**
- * What a run of a service has beside its test bed: the witness of its holds, and the gates of its
- * copies.
+ * Sets up what one run needs to test a program as it is (a "service"), apart from its servers and
+ * processes. It opens the witness, which records when each copy (instance) is in its critical
+ * section, for example from its log. It then chooses how the scenario's steps can act on the
+ * copies:
+ *
+ * - If the preflight has measured the lock by experiments, they keep holders inside through the
+ *   work address (application-stage.ts).
+ * - If it has found a key that the service takes again and again, they hold back requests and stop
+ *   processes (service-gates.ts).
+ * - Otherwise they only watch.
  */
 
 import { grantsNeeded } from '../../../history/quorum.ts';
@@ -15,8 +23,9 @@ import { ServiceGates } from './service-gates.ts';
 import type { ServiceRun } from './service-stage.ts';
 
 /**
- * Call it before the copies start.
- * @returns undefined if the lock is no service
+ * Must be called before the copies start.
+ * @returns undefined if the program needs no witness, since it reports its holds itself and its
+ *   lock was read from the servers
  */
 export const openServiceRun = async (
   customLock: CustomLock,
@@ -81,15 +90,15 @@ export const openServiceRun = async (
     async stage() {
       if (!gates) return undefined;
       const firstKey = await gates.firstRequests();
-      // A story that waits for a key while replies are held back needs the one that is certainly
-      // asked for.
+      // The steps are about the busiest key, unless they need one that is certain to be asked for:
+      // without `--load`, or if a step waits for the key while replies are held back.
       const needsFirstKey =
         options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
       if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;
       return {
         key: gates.key,
         contenders: gates.contenders,
-        // A trial traps a request for any key.
+        // A trial injects its fault at a request for any key, so it must see all events.
         watch: hasTrials(story) ? history.watch : gates.watch,
         go: () => gates.go(story.workload.waiting ?? []),
       };

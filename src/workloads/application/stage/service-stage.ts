@@ -1,8 +1,13 @@
-/** What a run of a service needs beside its test bed, whichever way its holds are observed. */
+/**
+ * The interface between an application's workload and the code that prepares one of its runs
+ * (service-run.ts). A "service" is a program that is tested as it is. Its "stage" is what a
+ * scenario's steps use to act on its instances, for example to keep one in its critical section.
+ * See src/run/stage.ts.
+ */
 
 import type { Stage } from '../../../run/stage.ts';
 
-/** The stage without its trials, which the workload adds. */
+/** A stage without the player of trials (faults at single requests), which the workload adds. */
 export type ServiceStage = Omit<Stage, 'trialsOf'>;
 
 export interface ServiceRun extends Disposable {

@@ -1,6 +1,12 @@
 /**
- * Ends the story of an application: it waits for the jobs that are still due, and finds out whether
- * failed work has left the lock taken.
+ * The last phase of a run of an application, after all faults are healed. It gathers the evidence
+ * that the judge needs for two questions:
+ *
+ * - Has failed work left the lock taken? If nobody has worked since, the instance that failed is
+ *   killed. If another then gets the lock, the failed one had kept it.
+ * - Has a job been lost? The run waits until each job is done, or has missed its deadline.
+ *
+ * A "promise" is what the user has stated with `--delivery`, such as at-least-once.
  */
 
 import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../../history/jobs.ts';
@@ -19,16 +25,21 @@ const LOOK_INTERVAL: Millis = 250;
 interface SettleOptions {
   readonly history: Pick<LiveHistory, 'watch' | 'clock' | 'writer'>;
   readonly contenders: ContenderControl;
-  /** Nothing reads the caveats of a trial, so its jobs are awaited only under a promise. */
+  /**
+   * The run consists of trials (faults at single requests). Their jobs are awaited only if a
+   * promise forbids losing them, since nothing reports the unfinished jobs of a trial otherwise.
+   */
   readonly isTrial: boolean;
   readonly signal: AbortSignal;
 }
 
 /**
- * A job that the servers may have lost breaks no promise, so it is not awaited until its deadline.
+ * Whether the run should still wait for this job. One that the servers may have lost in a fault
+ * breaks no promise, so it gets only a short wait instead of its deadline.
  */
 const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState): boolean => {
-  // Failed work breaks no promise either, but the answer says whether it was tried again.
+  // A job whose work failed breaks no promise either. It is awaited briefly, since the report says
+  // whether it was tried again.
   const [first, retry] = job.tries;
   if (first?.outcome === 'failed' && !retry) return now - (first.ended?.at ?? 0) <= BACKOFF;
   const wait = hasOutcome(job, 'done') ? undefined : waitOf(job, now, run);
@@ -49,13 +60,14 @@ export const settleWork = async ({
   const { jobs, application, session, foundLock } = run.begin;
   const patience = patienceOf({ interval: 0, ...application, lease: session });
   const failure = run.work.failures.at(-1);
-  if (
+  // If the servers show the lock, or the work consists of jobs, the judge has other evidence.
+  const mayHaveKeptLock =
     failure &&
     !jobs &&
     !foundLock &&
     !run.work.successorOf(failure) &&
-    millis(clock.now() - failure.at) > nearlyAll(WORK_LIMIT)
-  ) {
+    millis(clock.now() - failure.at) > nearlyAll(WORK_LIMIT);
+  if (mayHaveKeptLock) {
     await contenders.kill(failure.copy, 'it may have kept its lock after failed work');
     await unlessLate(
       watch.next(() => run.work.successorOf(failure) !== undefined, patience, signal),
@@ -63,16 +75,20 @@ export const settleWork = async ({
       signal,
     );
   }
-  // No promise allows all work to stop, as it does behind the stuck lock of a migration.
+  // Jobs that may be lost are not awaited, unless none has been done at all. No promise allows all
+  // work to stop, as it does behind the stuck lock of a migration.
   const hasWorked = run.work.pieces.some(({ outcome }) => outcome === 'done');
-  if (!jobs || ((isTrial || jobs.promise) && !forbidsLoss(jobs.promise) && hasWorked)) return;
-  // A copy that is being restarted must stop its load too.
+  if (!jobs) return;
+  const mayLoseJobs = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
+  if (mayLoseJobs && hasWorked) return;
+  // Closing these gates stops `--load` from submitting further jobs, even for an instance that is
+  // being restarted.
   if (run.work.submissions.length > 0) {
     await Promise.all(
       run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')),
     );
   }
-  // Jobs that break off from now on would keep the run from ending.
+  // Only the jobs known so far are awaited. Otherwise ever new ones could keep the run from ending.
   const keys = new Set(jobsOf(run).map(({ key }) => key));
   const end = clock.now() + nanos(jobs.deadline + Math.max(jobs.deadline, WORK_LIMIT));
   while (

@@ -1,7 +1,15 @@
 /**
- * Tells an application that has stopped with work left from one that has finished. Silence alone
- * proves nothing: a drained queue is silent too.
+ * Tells an application that is stuck (a "standstill") from one that has finished its work. Silence
+ * alone proves nothing, since an empty queue is silent too. So a standstill needs a sign that work
+ * is left:
+ *
+ * - `locked`: the copies (instances) keep asking for a lock that stays taken.
+ * - `failing`: their command keeps ending with an error.
+ * - `unstarted`: no work has ever been done on these fresh servers.
+ *
+ * Only a run without any fault so far can show a standstill.
  */
+
 import type { RunState } from '../../../history/run-state.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import type { EventOf, HistoryEvent, Standstill } from '../../../model/event.ts';
@@ -12,15 +20,20 @@ import type { Nanos } from '../../../model/time.ts';
 
 export interface KnownWork {
   readonly copies: readonly string[];
+  /** The work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
-  /** External servers may remember work that an earlier run has done. */
+  /**
+   * False for the user's own running servers, which may remember work that an earlier run has done.
+   */
   readonly hasNewServers: boolean;
+  /** The lock that the preflight has found on the servers, if any. */
   readonly foundLock: FoundLock | undefined;
 }
 
 export class WorkProgress {
   readonly #run: RunState;
   readonly #work: KnownWork;
+  /** Each time that a copy's command has ended, and was started again. */
   readonly #reruns: EventOf<'rerun'>[] = [];
   #firstRequestAt: Nanos | undefined;
   #isDisturbed = false;
@@ -30,18 +43,13 @@ export class WorkProgress {
     this.#work = work;
   }
 
-  /** Call with every line of the history. */
+  /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (event.type === 'rerun') this.#reruns.push(event);
     if (event.type === 'request') this.#firstRequestAt ??= event.at;
     // A holder that the test has kept inside may have lost its lock by that.
-    if (
-      event.type === 'fault' ||
-      event.type === 'death' ||
-      (event.type === 'kept' && this.#run.begin.longWork)
-    ) {
-      this.#isDisturbed = true;
-    }
+    const isKeptTooLong = event.type === 'kept' && this.#run.begin.longWork;
+    if (event.type === 'fault' || event.type === 'death' || isKeptTooLong) this.#isDisturbed = true;
   }
 
   /**
@@ -54,7 +62,8 @@ export class WorkProgress {
       (latest, { to }) => Math.max(latest, to),
       this.#firstRequestAt,
     );
-    // The first half may still show the end of the last work.
+    // Only the second half of the silence counts, since the first may still show the end of the
+    // last work.
     const sign = from < now && this.#signOfWork((from + now) / 2, now);
     return sign ? { type: 'standstill', from, sign } : undefined;
   }
@@ -70,6 +79,7 @@ export class WorkProgress {
     return isUnstarted ? 'unstarted' : undefined;
   }
 
+  /** Whether the lock was taken for this whole time, while a copy asked for it. */
   #isLockedOut(from: Nanos, to: Nanos): boolean {
     const { foundLock, copies } = this.#work;
     if (!foundLock || !hasPhases(foundLock)) return false;
@@ -79,7 +89,7 @@ export class WorkProgress {
     const attempts = copies
       .flatMap((copy) => traffic.lockRequestsOf(copy, from, to))
       .filter(({ shape }) => foundLock.acquires.includes(shape));
-    // A statement of PostgreSQL names no key.
+    // A statement to PostgreSQL names no key, so any attempt counts there.
     const isWanted = (key: string): boolean =>
       attempts.some((request) => lockNameOf(key) !== undefined || namesKey(request, key));
     return entries.all.some(

@@ -1,4 +1,14 @@
-/** The parts from which the stories for an application are made. */
+/**
+ * The building blocks of the stories for an application. A story is a list of steps, each of which
+ * waits for a trigger (`when`) and then injects a fault, heals one, or does nothing (`let: []`).
+ *
+ * The test cannot tell a copy (an instance of the application) when to take its lock. So the
+ * typical story is `[onHolder, watchForRival, LET_OVERLAP_SHOW]`: wait until any copy enters its
+ * critical section and keep ("detain") it there while a fault is injected, then watch whether
+ * another copy, a rival, enters too. All times come from `Application`, which is what the preflight
+ * has measured.
+ */
+
 import {
   type Application,
   certainLeaseOf,
@@ -8,61 +18,78 @@ import {
 import type { Expectation } from '../../../model/expectation.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
 
-/** Covers the start of a copy that the story does not wait for, and the proof of a fault. */
+/**
+ * Is added to the limits of steps. It covers the start of a copy that the story does not wait for,
+ * and the time to prove that a fault has taken effect.
+ */
 export const SLACK = 30_000;
-/** A longer period is not waited for a third time. */
+/** If work is due less often than this, stories avoid waiting for it a third time. */
 export const SHORT_PERIOD = 10_000;
-/** The time to inject and prove the faults that make copies late, before the timers fire. */
+/**
+ * Faults that make copies late begin this long before their timers fire, so that they are proved by
+ * then.
+ */
 const BEFORE_TIMERS = 3_000;
 
 /**
- * How long a holder may be kept without a fault. The test itself must neither outlast a lease that
- * is not renewed, nor the client's timeout.
+ * How long a holder may be kept inside without a fault. The test itself must make it outlast
+ * neither a lease that is not renewed, nor its client's timeout.
  */
-export const safeStayOf = (application: Application): number => {
+export const safeHoldTimeOf = (application: Application): number => {
   const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
-  const stay =
+  const holdTime =
     renews || period !== undefined ? patienceOf(application) : 0.9 * certainLeaseOf(application);
-  return Math.round(Math.min(stay, 0.8 * hangsUpAfter));
+  return Math.round(Math.min(holdTime, 0.8 * hangsUpAfter));
 };
 
+/** Triggers a step as soon as the previous one is done. */
 export const NOW = { on: 'previous' } as const;
 export const after = (time: number) => ({ on: 'previous', plus: time }) as const;
+/** Triggers a step when another copy enters with the holder's key. */
 export const RIVAL_ENTERS = { on: 'event', type: 'enter', held: true } as const;
+/** Cuts the holder off from all servers. */
 export const CUT: FaultSpec = { kind: 'cut', nodes: 'all', from: 'the holder', direction: 'both' };
-export const keep = (atMost: number) => ({ gate: 'exit', until: 'another-exit', atMost }) as const;
+/** Keeps the holder inside until a rival has been in too, or for `atMost`. */
+export const keepInside = (atMost: number) =>
+  ({ gate: 'exit', until: 'another-exit', atMost }) as const;
 
-/** A step that begins when any copy is inside. */
+/** The start of a step that waits until any copy enters, and keeps it inside for up to `atMost`. */
 export const onHolder = (application: Application, name: string, atMost: number) =>
   ({
     name,
     when: { on: 'event', type: 'enter' },
     limit: patienceOf(application) + SLACK,
-    detain: keep(atMost),
+    detain: keepInside(atMost),
   }) as const;
 
-/** Ends when a rival enters, or after `time`. */
-export const watch = (time: number): Step => ({
+/** A step that ends when a rival enters, or after `time`. */
+export const watchForRival = (time: number): Step => ({
   name: 'rival',
   when: RIVAL_ENTERS,
   atLatest: time,
   let: [],
 });
 
-/** The overlap must last long enough for a log to show it. */
-export const linger: Step = { name: 'beside', when: after(600), let: [] };
+/**
+ * A short wait after a rival has entered, since an overlap must last for a while to show in a log.
+ */
+export const LET_OVERLAP_SHOW: Step = { name: 'beside', when: after(600), let: [] };
 
 interface Outline {
   readonly steps: readonly Step[];
   readonly expect: Expectation;
   /** The work must go on before the faults are healed. */
   readonly unhealed?: true;
-  /** The steps whose faults must meet a holder. Default: all. */
+  /**
+   * The steps whose faults must hit while somebody holds the lock, or the run proves nothing.
+   * Default: all.
+   */
   readonly meeting?: readonly string[];
   readonly copies?: number;
 }
 
-export const story = (
+/** Completes the steps to a story, with settings and a recovery that suit the application. */
+export const storyOf = (
   application: Application,
   { steps, expect, unhealed, meeting, copies = 2 }: Outline,
 ): Story => {
@@ -75,15 +102,16 @@ export const story = (
     longestHold,
     takeoverLimit,
   } = application;
-  // A leader's log shows no further grant, and neither does work that is done only once.
-  const isLast =
+  // After the faults, further holds normally prove that the lock works again. None can be expected
+  // from a leader's log, from work that is done only once, or soon enough from rare work.
+  const expectsNoFurtherHold =
     worksOnce || (isLeader && !application.callsWork) || (period ?? interval) > SHORT_PERIOD;
   const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
   return {
     workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
     steps,
     recovery: {
-      grants: isLast ? 0 : 2,
+      grants: expectsNoFurtherHold ? 0 : 2,
       within: takeoverLimit + 2 * interval,
       ...(unhealed && { unhealed }),
     },
@@ -94,14 +122,17 @@ export const story = (
 
 type FaultStep = Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for?: number };
 
-export interface Around extends Omit<Outline, 'steps'> {
-  /** The steps around the fault. */
+/** The rest of a story that is built around one fault. */
+export interface AroundFault extends Omit<Outline, 'steps'> {
+  /** The steps before the fault. */
   readonly before?: readonly Step[];
+  /** The steps right after the fault. */
   readonly sequel?: readonly Step[];
   /**
-   * After the servers have lost a lock, the holder's renewal races the rival's attempt, and a
-   * holder that wins passes by luck. So its requests are held back for as long as that cannot end
-   * its lease, or to the end of the story if the lock is lost for certain.
+   * Gives the rival a head start. After the servers have lost a lock, the holder's renewal races
+   * the rival's attempt, and a holder that wins passes by luck. So the holder's requests are held
+   * back: for as long as that cannot end its lease, or to the end of the story if the lock is lost
+   * for certain.
    */
   readonly headStart?: 'within-lease' | 'to-the-end';
 }
@@ -110,22 +141,23 @@ export interface Around extends Omit<Outline, 'steps'> {
 const LEAST_LEASE_FOR_CUT = 2_000;
 
 /**
- * A holder that has just entered has a whole lease. A leader may be due to renew, and a measured
- * lease may be too long by the rival's wait.
+ * How long the holder can be cut off without losing its lease. One that has just taken over has a
+ * whole lease. A leader may be due to renew, and a measured lease may be too long by the rival's
+ * wait.
  */
 const headStartOf = (application: Application, hasTakenOver: boolean): number => {
   const { lease = 0, isLeader } = application;
-  const most = (2 * lease) / 3;
-  return Math.round(
-    hasTakenOver ? most : isLeader ? lease / 3 : Math.min(most, 0.9 * certainLeaseOf(application)),
-  );
+  const longest = (2 * lease) / 3;
+  if (hasTakenOver) return Math.round(longest);
+  if (isLeader) return Math.round(lease / 3);
+  return Math.round(Math.min(longest, 0.9 * certainLeaseOf(application)));
 };
 
 /**
- * The holder stays through a fault, but not beyond its lease. `holder`: how its `enter` is awaited,
- * if not any will do.
+ * A story in which a holder is kept inside through a fault, but not beyond its lease. `holder`
+ * replaces the trigger that waits for any copy to enter.
  */
-export const undisturbed = (
+export const faultDuringHold = (
   application: Application,
   fault: FaultStep,
   {
@@ -134,44 +166,44 @@ export const undisturbed = (
     holder,
     headStart,
     ...outline
-  }: Around & { readonly holder?: Pick<Step, 'when'> },
+  }: AroundFault & { readonly holder?: Pick<Step, 'when'> },
 ): Story => {
-  const stay = safeStayOf(application);
-  const atMost = application.renews && !application.hangsUpAfter ? stay + 2 * SLACK : stay;
+  const holdTime = safeHoldTimeOf(application);
+  const atMost = application.renews && !application.hangsUpAfter ? holdTime + 2 * SLACK : holdTime;
   const { renews, lease = 0 } = application;
   const inside = { ...onHolder(application, fault.name, atMost), ...holder };
-  const faults: Step[] =
-    headStart && renews && lease >= LEAST_LEASE_FOR_CUT
-      ? [
-          {
-            ...inside,
-            name: 'late-renewal',
-            inject: CUT,
-            ...(headStart === 'within-lease' && {
-              for: headStartOf(application, holder !== undefined),
-            }),
-          },
-          { ...fault, when: NOW, limit: inside.limit },
-        ]
-      : [{ ...inside, ...fault }];
-  const steps = [...before, ...faults, ...sequel, watch(stay), linger];
-  return story(application, { steps, meeting: [fault.name], ...outline });
+  let faults: Step[] = [{ ...inside, ...fault }];
+  if (headStart && renews && lease >= LEAST_LEASE_FOR_CUT) {
+    const cutLength = headStart === 'within-lease' && {
+      for: headStartOf(application, holder !== undefined),
+    };
+    faults = [
+      { ...inside, name: 'late-renewal', inject: CUT, ...cutLength },
+      { ...fault, when: NOW, limit: inside.limit },
+    ];
+  }
+  const steps = [...before, ...faults, ...sequel, watchForRival(holdTime), LET_OVERLAP_SHOW];
+  return storyOf(application, { steps, meeting: [fault.name], ...outline });
 };
 
-/** A copy that is held back for most of a long period may give up, or may not even have started. */
+/**
+ * Steps that wait until just before the next period begins. A copy that is held back for most of a
+ * long period might give up, or might not even have started.
+ */
 export const beforeTimers = ({ interval }: Application): Step[] => [
   { name: 'started', when: after(SHORT_PERIOD), let: [] },
   { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
 ];
 
-/** The request of c2 waits behind its link. */
+/** Makes c2 late by cutting its connections, so that its request waits on the way. */
 export const LATE_REQUEST = {
   name: 'late-request',
   inject: { kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' },
 } as const;
+
 /**
- * The timer of c3 fires after a pause. Unlike a request that waits, it outlives the connections to
- * a server.
+ * Makes c3 late by stopping its process. Unlike a request that waits on the way, this survives a
+ * server closing its connections.
  */
 export const LATE_TIMER = {
   name: 'late-timer',
@@ -179,21 +211,22 @@ export const LATE_TIMER = {
 } as const;
 
 /**
- * All timers fire together, and only a copy that asks late in a period can repeat its work. So the
- * faults of `late` hold copies back until c1 has done the job, and until `fault` is over.
+ * A story for periodic work. All timers fire together, and only a copy that asks late in a period
+ * can repeat its work. So the faults of `late` hold copies back until c1 has done the job, and
+ * until `fault` is over.
  */
 export const withLateCopies = (
   application: Application,
   { late, fault }: { readonly late: readonly FaultStep[]; readonly fault?: FaultStep },
-  { before = [], sequel = [], ...outline }: Around,
+  { before = [], sequel = [], ...outline }: AroundFault,
 ): Story => {
   const { interval, longestHold } = application;
-  const job = Number.isFinite(longestHold) ? longestHold : USUAL_WORK;
+  const jobTime = Number.isFinite(longestHold) ? longestHold : USUAL_WORK;
   // A late copy may be the one that schedules the jobs. To wait for its successor would cut off a
   // leader, which is another question.
   const done = {
     when: { on: 'event', type: 'exit', by: 'c1' },
-    atLatest: 2 * interval + job,
+    atLatest: 2 * interval + jobTime,
     limit: 2 * interval + SLACK,
   } as const;
   const steps: Step[] = [
@@ -203,12 +236,12 @@ export const withLateCopies = (
     { name: 'done', let: [], ...done },
     ...(fault ? [{ ...fault, when: NOW }] : []),
     ...sequel,
-    // The job's release comes first.
+    // The late copies go on only after the job has released its lock.
     { name: 'late', when: after(USUAL_WORK), heal: late.map(({ name }) => name) },
-    watch(Math.min(interval, SHORT_PERIOD)),
-    { name: 'repeated', when: after(job + USUAL_WORK), let: [] },
+    watchForRival(Math.min(interval, SHORT_PERIOD)),
+    { name: 'repeated', when: after(jobTime + USUAL_WORK), let: [] },
   ];
-  return story(application, {
+  return storyOf(application, {
     steps,
     meeting: [(fault ?? LATE_REQUEST).name],
     copies: 1 + late.length,

@@ -1,7 +1,14 @@
 /**
- * The stories for an application. Its copies work as they please, so each story waits for any
- * holder, keeps it inside, and injects a fault. Then it watches whether another copy enters. All
- * times follow from what the preflight has measured.
+ * The story (list of steps) that each built-in scenario has for an application. The table at the
+ * end maps the scenarios' names to them.
+ *
+ * The test cannot tell a copy (an instance of the application) when to take its lock. So each story
+ * waits for any copy to enter its critical section, keeps this holder inside, and injects a fault.
+ * It then watches whether another copy, a rival, enters too. For example, `pause-holder` stops the
+ * holder's process until a rival has entered, or until its lease must be over.
+ *
+ * All times follow from `Application`, which is what the preflight has measured. There, `period` is
+ * set for work that is due once per period, and `worksOnce` for work such as a migration.
  */
 
 import {
@@ -26,22 +33,22 @@ import { millis, nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, leastRemaining, timeToStepDown } from '../../../model/tolerances.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
 import {
-  type Around,
+  type AroundFault,
   after,
   CUT,
-  keep,
+  faultDuringHold,
+  keepInside,
   LATE_REQUEST,
   LATE_TIMER,
-  linger,
+  LET_OVERLAP_SHOW,
   NOW,
   onHolder,
   RIVAL_ENTERS,
   SHORT_PERIOD,
   SLACK,
-  safeStayOf,
-  story,
-  undisturbed,
-  watch,
+  safeHoldTimeOf,
+  storyOf,
+  watchForRival,
   withLateCopies,
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
@@ -49,8 +56,9 @@ import { failingWorkStory } from './failing-work-story.ts';
 import { outageStory } from './outage-story.ts';
 
 /**
- * @returns the reason if the application cannot be asked this, and undefined if the story is for
- *   other servers
+ * Builds one scenario's story.
+ * @returns the reason if this application cannot be tested that way, and undefined if the story is
+ *   for other servers
  */
 type ForApplication = (
   application: Application,
@@ -58,13 +66,13 @@ type ForApplication = (
 ) => Story | Objection | undefined;
 
 /**
- * A holder that a log shows must work for this long, or it leaves before a rival can answer a fault
- * of the servers.
+ * A holder must stay inside for this long, or it has left before a rival can react to a fault of
+ * the servers.
  */
 const USEFUL_HOLD = 1_500;
 
-/** Why its holder cannot be kept for this long; undefined if it can. */
-const cannotStay = (
+/** The reason why a holder cannot be kept inside for this long, or undefined if it can. */
+const whyCannotHold = (
   { longestHold, hangsUpAfter = Number.POSITIVE_INFINITY }: Application,
   time: number,
 ): Objection | undefined => {
@@ -83,28 +91,35 @@ const cannotStay = (
 
 const baseline: ForApplication = (application) => {
   const { period, interval, backOff = 0 } = application;
-  const stay =
+  const holdTime =
     period === undefined
-      ? Math.min(safeStayOf(application), 2 * interval + backOff + 2_000)
+      ? Math.min(safeHoldTimeOf(application), 2 * interval + backOff + 2_000)
       : USUAL_WORK;
   const steps = [
-    { ...onHolder(application, 'inside', stay), let: [] },
-    watch(Math.max(stay, 2_000)),
-    linger,
+    { ...onHolder(application, 'inside', holdTime), let: [] },
+    watchForRival(Math.max(holdTime, 2_000)),
+    LET_OVERLAP_SHOW,
   ];
-  const base = story(application, { steps, expect: holds('there is no fault') });
+  const base = storyOf(application, { steps, expect: holds('there is no fault') });
   return { ...base, recovery: { ...base.recovery, grants: 2 * base.recovery.grants } };
 };
 
 const longWork: ForApplication = (application) => {
   const time = longWorkOf(application);
-  const steps = [{ ...onHolder(application, 'inside', time), let: [] }, watch(time), linger];
-  const base = story(application, {
+  const steps = [
+    { ...onHolder(application, 'inside', time), let: [] },
+    watchForRival(time),
+    LET_OVERLAP_SHOW,
+  ];
+  const base = storyOf(application, {
     steps,
     expect: holds('its lease is renewed while the work lasts'),
   });
   return (
-    cannotStay(application, time) ?? { ...base, workload: { ...base.workload, hold: [time, time] } }
+    whyCannotHold(application, time) ?? {
+      ...base,
+      workload: { ...base.workload, hold: [time, time] },
+    }
   );
 };
 
@@ -123,8 +138,9 @@ const hitsBothCopies = ({ period }: Application): boolean =>
   period !== undefined && period <= SHORT_PERIOD;
 
 /**
- * Heals the fault once the other copy works without its victim. Its first job may have been
- * scheduled earlier. It is `the holder` afterwards.
+ * A step that heals the fault once the other copy has worked twice. Its first job may have been
+ * scheduled earlier, by the copy that has the fault. Later steps that name `the holder` mean this
+ * other copy.
  */
 const afterHandover = (fault: string): Step => ({
   name: `${fault}-over`,
@@ -140,29 +156,29 @@ const killHolder: ForApplication = (application) => {
   const expect = holds('the lock of a dead holder ends by itself');
   if (hitsBothCopies(application)) {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
-    return story(application, { steps, expect, unhealed: true, meeting: [kill.name] });
+    return storyOf(application, { steps, expect, unhealed: true, meeting: [kill.name] });
   }
   // Some queues look for abandoned jobs only when a worker starts. The run then waits for the job.
   if (takeover === null && application.jobs && !application.worksOnce) {
-    return story(application, { steps: [kill], expect });
+    return storyOf(application, { steps: [kill], expect });
   }
   if (takeover !== null) {
-    return story(application, {
-      steps: [kill, watch(takeoverLimit + application.interval)],
+    return storyOf(application, {
+      steps: [kill, watchForRival(takeoverLimit + application.interval)],
       expect,
       unhealed: true,
     });
   }
-  // The preflight has seen no takeover. Here that becomes a finding.
+  // The preflight has seen no takeover. This recovery demands one, which turns that into a finding.
   return {
-    ...story(application, { steps: [kill], expect }),
+    ...storyOf(application, { steps: [kill], expect }),
     recovery: { grants: 1, within: takeoverLimit, unhealed: true },
   };
 };
 
 /**
- * A leader that has lost its lock gets the time to renew it in vain, and to step down. Only its log
- * can show that sooner.
+ * Steps that give a leader, which has lost its lock, the time to fail a renewal and to step down.
+ * If its log is what shows its holds, the wait ends as soon as it has.
  */
 const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Step[] => {
   if (!isLeader || !isLeaseSeen || lease === undefined) return [];
@@ -175,8 +191,8 @@ const stepDown = ({ isLeader, callsWork, lease, isLeaseSeen }: Application): Ste
   return [{ name: 'step-down', ...end, limit: time + SLACK, let: [] }];
 };
 
-/** The holder is held up until a rival has entered, or cannot enter any more. */
-const heldUp = (
+/** A story in which the fault hinders the holder until a rival has entered, or evidently cannot. */
+const holderIsHeldUp = (
   application: Application,
   name: string,
   inject: FaultSpec,
@@ -185,17 +201,18 @@ const heldUp = (
   const time = patienceOf(application);
   const first: Step = { ...onHolder(application, name, time + SLACK), inject };
   if (!hitsBothCopies(application)) {
-    return story(application, {
+    return storyOf(application, {
       steps: [
         first,
-        watch(time),
-        { name: 'back', when: linger.when, heal: [name] },
+        watchForRival(time),
+        { name: 'back', when: LET_OVERLAP_SHOW.when, heal: [name] },
         ...stepDown(application),
       ],
       expect,
     });
   }
-  // A second scheduler shows only once it has made up for the periods without work.
+  // If two copies now act as the scheduler, that shows only after they have caught up on the missed
+  // periods.
   const steps: Step[] = [
     first,
     afterHandover(name),
@@ -203,11 +220,11 @@ const heldUp = (
     afterHandover('other'),
     { name: 'repeated', when: after(time), limit: time + SLACK, let: [] },
   ];
-  return story(application, { steps, expect, meeting: [name] });
+  return storyOf(application, { steps, expect, meeting: [name] });
 };
 
 const pauseHolder: ForApplication = (application) =>
-  heldUp(
+  holderIsHeldUp(
     application,
     'stop',
     { kind: 'stop-contender', contender: 'the holder' },
@@ -219,8 +236,8 @@ const pauseHolder: ForApplication = (application) =>
   );
 
 const cutOffHolder: ForApplication = (application) =>
-  cannotStay(application, patienceOf(application)) ??
-  heldUp(application, 'cut', CUT, {
+  whyCannotHold(application, patienceOf(application)) ??
+  holderIsHeldUp(application, 'cut', CUT, {
     ...violates(
       'mutual-exclusion:overrun',
       'a holder that cannot renew its lease must leave by itself',
@@ -234,8 +251,8 @@ const ENDS_WITH_CONNECTION = violates(
 );
 
 const lostConnection: ForApplication = (application) =>
-  cannotStay(application, USEFUL_HOLD) ??
-  undisturbed(
+  whyCannotHold(application, USEFUL_HOLD) ??
+  faultDuringHold(
     application,
     { name: 'lost', inject: { kind: 'refuse', nodes: 'all', from: 'the holder' }, for: 600 },
     {
@@ -258,24 +275,29 @@ const latency: ForApplication = (application) => {
     inject: { kind: 'latency', nodes: 'all', latency: 100, jitter: 40, direction: 'both' },
   } as const;
   // The delays before and after a hold use up a part of a lease that is not renewed.
-  const safeStay = safeStayOf(application);
-  const stay = application.renews
-    ? safeStay
+  const safeHoldTime = safeHoldTimeOf(application);
+  const holdTime = application.renews
+    ? safeHoldTime
     : Math.min(
-        safeStay,
-        Math.max(Math.round(safeStay / 2), (application.backOff ?? application.interval) + 1_000),
+        safeHoldTime,
+        Math.max(
+          Math.round(safeHoldTime / 2),
+          (application.backOff ?? application.interval) + 1_000,
+        ),
       );
   const steps = [
     { ...slow, when: NOW },
-    { ...onHolder(application, 'inside', stay), let: [] },
-    watch(stay),
-    linger,
+    { ...onHolder(application, 'inside', holdTime), let: [] },
+    watchForRival(holdTime),
+    LET_OVERLAP_SHOW,
   ];
   // Work that is done only once must not begin before the links are slow.
   if (application.worksOnce) {
-    return undisturbed(application, slow, { expect: holds('the lease is longer than the delays') });
+    return faultDuringHold(application, slow, {
+      expect: holds('the lease is longer than the delays'),
+    });
   }
-  return story(application, {
+  return storyOf(application, {
     steps,
     expect: holds('the lease is longer than the delays'),
     unhealed: true,
@@ -283,8 +305,8 @@ const latency: ForApplication = (application) => {
 };
 
 /**
- * The holder leaves in time behind a cut link, so its release arrives when a rival has the lock. A
- * third copy shows whether that frees it.
+ * The holder finishes in time while it is cut off, so its release arrives only when a rival has the
+ * lock. A third copy shows whether that frees the rival's lock.
  */
 const delayedRelease: ForApplication = (application) => {
   const { lease, isLeader, worksOnce, period } = application;
@@ -306,26 +328,26 @@ const delayedRelease: ForApplication = (application) => {
       inShort: 'needs a lock with a lease',
     };
   }
-  const stay = safeStayOf(application);
+  const holdTime = safeHoldTimeOf(application);
   const steps: Step[] = [
     {
-      ...onHolder(application, 'cut', stay),
-      detain: { gate: 'exit', until: 'done', atMost: stay },
+      ...onHolder(application, 'cut', holdTime),
+      detain: { gate: 'exit', until: 'done', atMost: holdTime },
       inject: CUT,
     },
     {
       name: 'back',
       when: RIVAL_ENTERS,
       limit: 2 * patienceOf(application),
-      detain: keep(stay),
+      detain: keepInside(holdTime),
       heal: ['cut'],
     },
-    watch(stay),
-    linger,
+    watchForRival(holdTime),
+    LET_OVERLAP_SHOW,
   ];
   return (
-    cannotStay(application, USEFUL_HOLD) ??
-    story(application, {
+    whyCannotHold(application, USEFUL_HOLD) ??
+    storyOf(application, {
       steps,
       expect: holds("a release frees only its sender's lock"),
       copies: 3,
@@ -334,36 +356,43 @@ const delayedRelease: ForApplication = (application) => {
 };
 
 /**
- * Servers that agree by consensus keep their locks. All others may lose them, and on a server of an
- * unknown kind nothing says otherwise.
+ * What is expected after a fault of the servers. Those that agree by consensus keep their locks.
+ * All others may lose them, and that is assumed for a server of an unknown kind too.
  */
 const afterLossOfServer = (
   topology: TopologyKind,
   why: string,
-  fails: typeof mayViolate = violates,
+  expectFailure: typeof mayViolate = violates,
 ): Expectation =>
   /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology)
     ? holds('the servers keep their locks on disk')
-    : fails('mutual-exclusion', why);
+    : expectFailure('mutual-exclusion', why);
 
-/** A server of an unknown kind may keep its locks, and its restart may take most of a lease. */
-const headStartFor = (expect: Expectation, topology: TopologyKind): Pick<Around, 'headStart'> =>
+/**
+ * Delays the holder's renewal if the servers are expected to lose the lock, so that it cannot win
+ * the lock back by luck. That is not done on servers of an unknown kind, which may keep their
+ * locks, and whose restart may take most of a lease.
+ */
+const headStartFor = (
+  expect: Expectation,
+  topology: TopologyKind,
+): Pick<AroundFault, 'headStart'> =>
   allowsViolation(expect) && topology !== 'other' ? { headStart: 'within-lease' } : {};
 
 /**
- * A fault of the servers meets a holder. If work is due once in a period, it comes between the job
- * and the copies that ask late.
+ * A story with a fault of the servers during a hold. For periodic work, the fault comes between the
+ * job and the copies that ask late in its period.
  */
-const onServers = (
+const faultOnServers = (
   application: Application,
   fault: { name: string; inject: FaultSpec },
-  around: Around,
+  around: AroundFault,
 ): Story | Objection => {
   if (application.period === undefined) {
-    return cannotStay(application, USEFUL_HOLD) ?? undisturbed(application, fault, around);
+    return whyCannotHold(application, USEFUL_HOLD) ?? faultDuringHold(application, fault, around);
   }
-  // A pause may repeat a job by itself. Where the servers keep their locks, they would get the
-  // blame for that.
+  // Stopping a copy (LATE_TIMER) may repeat a job by itself. If the servers keep their locks, they
+  // would wrongly get the blame for that.
   if (!allowsViolation(around.expect)) {
     return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
   }
@@ -391,7 +420,7 @@ const crashRestart: ForApplication = (application, topology) => {
   const headStart = losesLock
     ? ({ headStart: 'to-the-end' } as const)
     : headStartFor(expect, topology);
-  return onServers(
+  return faultOnServers(
     application,
     { name: 'crash', inject: { kind: 'kill', nodes } },
     { sequel, expect, ...headStart },
@@ -409,7 +438,8 @@ const failover: ForApplication = (application, topology) => {
     limit: SLACK,
     inject: { kind: 'cut-replication' },
   };
-  // An operator promotes at once: the servers might take longer than a short lease.
+  // The test promotes a replica at once, as an operator would. The servers' own failover might take
+  // longer than a short lease.
   const takeover: Step = {
     name: 'takeover',
     when: NOW,
@@ -418,7 +448,8 @@ const failover: ForApplication = (application, topology) => {
   };
   const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
   const isRedlock = topology === 'independent';
-  const sequel = isRedlock ? [] : replicates ? [takeover, promotion] : [promotion];
+  const replacement = replicates ? [takeover, promotion] : [promotion];
+  const sequel = isRedlock ? [] : replacement;
   const expect = isRedlock
     ? holds('a majority still has the key')
     : afterLossOfServer(topology, 'the promoted replica lacks the lock');
@@ -434,11 +465,12 @@ const failover: ForApplication = (application, topology) => {
     unhealed: true,
   } as const;
   if (around.before.length === 0 || lease === undefined || period !== undefined) {
-    return onServers(application, crash, around);
+    return faultOnServers(application, crash, around);
   }
-  // At just any moment, the replicas might keep an earlier holder's lock, or lack the job too. Here
-  // they have the job of a dead holder, with a lock that has ended, and miss only the takeover. The
-  // new holder has a whole lease, so its renewal can wait through the promotion.
+  // If replication were cut at just any moment, the replicas might keep an earlier holder's lock,
+  // or lack the job too. So a holder is killed first. The replicas then have its job, with a lock
+  // that has ended, and miss only the takeover. The new holder has a whole lease, so its renewal
+  // can wait through the promotion.
   const afterTakeover = {
     ...around,
     before: [killOfHolder(application), cut],
@@ -446,20 +478,20 @@ const failover: ForApplication = (application, topology) => {
     copies: 3,
   };
   return (
-    cannotStay(application, USEFUL_HOLD) ??
-    undisturbed(application, crash, { ...afterTakeover, ...headStartFor(expect, topology) })
+    whyCannotHold(application, USEFUL_HOLD) ??
+    faultDuringHold(application, crash, { ...afterTakeover, ...headStartFor(expect, topology) })
   );
 };
 
 /**
- * Nothing shows which of the user's servers is the primary. Each stays down until the work has gone
- * on without it, or could have.
+ * Kills each of the user's servers in turn, since nothing shows which is the primary. Each stays
+ * down until the work has gone on without it, or could have.
  */
 const eachInTurn: ForApplication = (application, topology) => {
   if (topology !== 'other' || application.worksOnce || application.period !== undefined) {
     return undefined;
   }
-  const stay = safeStayOf(application);
+  const holdTime = safeHoldTimeOf(application);
   const steps: Step[] = [
     {
       name: 'works',
@@ -467,8 +499,8 @@ const eachInTurn: ForApplication = (application, topology) => {
       limit: application.takeoverLimit,
       let: [],
     },
-    { ...onHolder(application, 'crash', stay), inject: { kind: 'kill', nodes: 'this server' } },
-    watch(stay),
+    { ...onHolder(application, 'crash', holdTime), inject: { kind: 'kill', nodes: 'this server' } },
+    watchForRival(holdTime),
     {
       name: 'back',
       when: { on: 'previous', plus: application.interval + 2_000 },
@@ -478,8 +510,8 @@ const eachInTurn: ForApplication = (application, topology) => {
   ];
   const expect = afterLossOfServer(topology, 'the other servers may lack the lock', mayViolate);
   return (
-    cannotStay(application, USEFUL_HOLD) ?? {
-      ...story(application, { steps, expect }),
+    whyCannotHold(application, USEFUL_HOLD) ?? {
+      ...storyOf(application, { steps, expect }),
       inTurn: true,
     }
   );
@@ -487,11 +519,8 @@ const eachInTurn: ForApplication = (application, topology) => {
 
 const clockJump: ForApplication = (application, topology) => {
   if (!can(topology, 'protocol') || topology === 'kubernetes') return undefined;
-  const nodes = can(topology, 'succession')
-    ? 'primary'
-    : topology === 'independent'
-      ? 'majority'
-      : 'all';
+  const withoutPrimary = topology === 'independent' ? 'majority' : 'all';
+  const nodes = can(topology, 'succession') ? 'primary' : withoutPrimary;
   // The lock of a period is not measured, and may last far longer than the period: Laravel keeps
   // that of a minute for an hour.
   const by = Math.max(
@@ -506,7 +535,7 @@ const clockJump: ForApplication = (application, topology) => {
     "a lease ends by the server's wall clock",
     application.renews ? mayViolate : violates,
   );
-  return onServers(application, jump, {
+  return faultOnServers(application, jump, {
     expect,
     unhealed: true,
     ...headStartFor(expect, topology),
@@ -514,7 +543,8 @@ const clockJump: ForApplication = (application, topology) => {
 };
 
 /**
- * A scheduler stands still after its clock has gone back, so the story ends with the clocks ahead.
+ * Moves the clocks of the holder's rivals ahead. They are not set back during the story, since a
+ * scheduler stands still after its clock has gone back.
  */
 const clockSkew: ForApplication = (application) => {
   if (application.period !== undefined) {
@@ -523,31 +553,34 @@ const clockSkew: ForApplication = (application) => {
       inShort: 'a jump would change the period',
     };
   }
-  const stay = safeStayOf(application);
+  const holdTime = safeHoldTimeOf(application);
   // A rival that backs off must still ask during the rest of the stay.
-  const calm = Math.round(Math.max(0, stay - (application.backOff ?? 0)) / 3);
+  const timeBeforeJump = Math.round(Math.max(0, holdTime - (application.backOff ?? 0)) / 3);
   const inject = {
     kind: 'step-contender-clock',
     contender: 'its rivals',
     by: Math.max(60_000, 2 * (application.lease ?? 0)),
   } as const;
   const steps: Step[] = [
-    { ...onHolder(application, 'inside', stay), let: [] },
-    { name: 'ahead', when: { on: 'previous', plus: calm }, inject },
-    watch(stay - calm),
-    linger,
+    { ...onHolder(application, 'inside', holdTime), let: [] },
+    { name: 'ahead', when: { on: 'previous', plus: timeBeforeJump }, inject },
+    watchForRival(holdTime - timeBeforeJump),
+    LET_OVERLAP_SHOW,
   ];
-  const base = story(application, {
+  const base = storyOf(application, {
     steps,
     expect: holds("the servers end a lease, and no copy's clock does"),
     unhealed: true,
   });
   return (
-    cannotStay(application, USEFUL_HOLD) ?? { ...base, recovery: { ...base.recovery, grants: 0 } }
+    whyCannotHold(application, USEFUL_HOLD) ?? {
+      ...base,
+      recovery: { ...base.recovery, grants: 0 },
+    }
   );
 };
 
-/** By the name of their scenario. */
+/** The stories by the name of their scenario. */
 export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   baseline,
   'long-work': longWork,
@@ -564,8 +597,8 @@ export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
   'clock-jump': clockJump,
   'clock-skew': clockSkew,
   deploy: (application) =>
-    cannotStay(application, USEFUL_HOLD) ?? deployStory(application, 'within-grace'),
+    whyCannotHold(application, USEFUL_HOLD) ?? deployStory(application, 'within-grace'),
   'deploy-timeout': (application) =>
-    cannotStay(application, USEFUL_HOLD) ?? deployStory(application, 'past-grace'),
+    whyCannotHold(application, USEFUL_HOLD) ?? deployStory(application, 'past-grace'),
   'work-fails': failingWorkStory,
 };

@@ -1,11 +1,23 @@
-/** A deploy of an application: the holder gets SIGTERM, and a third copy starts. */
+/**
+ * The story (list of steps) of the scenarios `deploy` and `deploy-timeout` for an application. They
+ * imitate a rolling deploy: the instance that holds the lock gets SIGTERM, a new instance starts,
+ * and SIGKILL follows after a grace period. The holder must keep its lock until its work has ended,
+ * and the lock must be free afterwards.
+ */
 
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { NOW, onHolder, SLACK, safeStayOf, story, watch } from './application-steps.ts';
+import {
+  NOW,
+  onHolder,
+  SLACK,
+  safeHoldTimeOf,
+  storyOf,
+  watchForRival,
+} from './application-steps.ts';
 
 /**
  * After its work, a copy may take this long to exit. SIGKILL could otherwise meet it while it hands
@@ -15,8 +27,8 @@ const EXIT_LIMIT: Millis = 10_000;
 const DEFAULT_GRACE: Millis = 2_000;
 
 /**
- * `end`: whether the work ends before SIGKILL is due.
- * @returns the reason if the application cannot be asked this
+ * @param end whether the work ends before SIGKILL is due
+ * @returns the reason if the application cannot be tested this way
  */
 export const deployStory = (
   application: Application,
@@ -36,12 +48,13 @@ export const deployStory = (
       'must see when the work of a leader ends, and a log need not show that',
     );
   }
+  // The preflight measures no takeover if two instances were inside at once without any fault.
   if (period === undefined && takeover === undefined) {
     return { why: 'needs a lock that keeps rivals out without a fault' };
   }
-  const stay =
-    period === undefined ? safeStayOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
-  const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(stay / 2));
+  const holdTime =
+    period === undefined ? safeHoldTimeOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
+  const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(holdTime / 2));
   const isInTime = end === 'within-grace';
   const inject = {
     kind: 'terminate-contender',
@@ -49,12 +62,12 @@ export const deployStory = (
     exitWithin: isInTime ? EXIT_LIMIT : untilKill,
   } as const;
   const steps: Step[] = [
-    { ...onHolder(application, 'sigterm', isInTime ? stay : untilKill + SLACK), inject },
+    { ...onHolder(application, 'sigterm', isInTime ? holdTime : untilKill + SLACK), inject },
     { name: 'new-copy', when: NOW, let: ['c3'] },
-    ...(isInTime ? [watch(stay)] : []),
+    ...(isInTime ? [watchForRival(holdTime)] : []),
     { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
   ];
-  const base = story(application, {
+  const base = storyOf(application, {
     steps,
     copies: 3,
     expect: holds('a holder keeps its lock until its work has ended'),

@@ -1,6 +1,9 @@
 /**
- * The work of an application fails in each way in turn. A broken connection comes first, since many
- * clients ignore a status.
+ * The story (list of steps) of the scenario `work-fails` for an application. It checks that an
+ * instance releases its lock when its work fails. The application's work is a call to the work
+ * address (WORK_URL), so the test can make it fail: by resetting the connection, then with an error
+ * status, and then, if it is known, by failing an SQL statement of the work. The reset comes first,
+ * since many clients ignore a status.
  */
 
 import { type Application, patienceOf, startsWithStory } from '../../../model/application.ts';
@@ -8,51 +11,54 @@ import { holds } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { onHolder, RIVAL_ENTERS, SLACK, story } from './application-steps.ts';
+import { onHolder, RIVAL_ENTERS, SLACK, storyOf } from './application-steps.ts';
 
-/** Retries fail for this long. */
+/** The work keeps failing for this long, so that retries fail too. */
 const FAILING_TIME: Millis = 10_000;
 
-/** @returns the reason if the application cannot be asked this */
+/** @returns the reason if the application cannot be tested this way */
 export const failingWorkStory = (application: Application): Story | Objection => {
   const { callsWork, handsOver, workStatement: shape, takeoverLimit, interval } = application;
   if (!callsWork) return needsWorkAddress('needs work that the test can make fail');
-  const failure = (how: 'reset' | 'status'): Step => ({
+  const failWork = (how: 'reset' | 'status'): Step => ({
     ...onHolder(application, how, SLACK),
     inject: { kind: 'fail-work', contender: 'the holder', how, atMost: FAILING_TIME },
   });
-  // The copy that has failed may re-enter its own lock, so only another one shows that the lock is
-  // free.
-  const next = {
+  // The instance that has failed may be able to re-enter its own lock. So if instances normally
+  // take turns, only another one shows that the lock is free.
+  const untilNextHolder = {
     when: handsOver ? RIVAL_ENTERS : ({ on: 'event', type: 'enter' } as const),
     limit: takeoverLimit + FAILING_TIME + interval,
   };
-  const ofStatement: Step[] =
+  const statementFailure: Step[] =
     shape && handsOver
       ? [
           {
             name: 'statement',
-            ...next,
+            ...untilNextHolder,
             inject: { kind: 'fail-statement', contender: 'the holder', shape },
           },
         ]
       : [];
+  // Work that is rare, or is done only once, gets only the first failure.
   const sequel: Step[] = startsWithStory(application)
     ? [
         {
           name: 'next-holder',
-          ...next,
-          limit: application.worksOnce ? patienceOf(application) + FAILING_TIME : next.limit,
+          ...untilNextHolder,
+          limit: application.worksOnce
+            ? patienceOf(application) + FAILING_TIME
+            : untilNextHolder.limit,
           let: [],
         },
       ]
     : [
-        { ...failure('status'), ...next },
-        ...ofStatement,
-        { name: 'next-holder', ...next, let: [] },
+        { ...failWork('status'), ...untilNextHolder },
+        ...statementFailure,
+        { name: 'next-holder', ...untilNextHolder, let: [] },
       ];
-  const base = story(application, {
-    steps: [failure('reset'), ...sequel],
+  const base = storyOf(application, {
+    steps: [failWork('reset'), ...sequel],
     meeting: ['reset'],
     expect: holds('failed work frees the lock, as successful work does'),
   });

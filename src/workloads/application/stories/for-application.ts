@@ -1,5 +1,9 @@
 /**
- * Chooses the story of a built-in scenario for an application, whose copies the test cannot direct.
+ * Plans a built-in scenario for an application whose lock the preflight has measured by
+ * experiments. A scenario's usual story (its list of steps) tells each contender when to take the
+ * lock, which an application does not obey. So most scenarios have a story of their own for
+ * applications. This file looks that up, and otherwise decides whether to skip the scenario or to
+ * adapt its usual story.
  */
 
 import { applicationOf } from '../../../model/custom-lock.ts';
@@ -29,8 +33,9 @@ const NEEDS_PROGRAM: Objection = {
 };
 
 /**
- * The story, or the reason why there is none. A single server starts sooner than several, so it is
- * used where it will do.
+ * The application's own story, the reason why it cannot be run, or undefined if the scenario has
+ * none. The topologies are tried in reverse, so that a single server is used where it will do,
+ * since it starts sooner.
  */
 const ownStoryOf = (
   { name }: Scenario,
@@ -53,9 +58,9 @@ export const asksApplication = (scenario: Scenario, lock: LockDefinition): boole
   ownStoryOf(scenario, lock) !== undefined;
 
 /**
- * Undefined if the scenario's usual story is to be adapted. For an application that is done only if
+ * Undefined if the scenario's usual story is to be adapted. That is done only if
  * the user has named the scenario, since such a run often proves nothing.
- * @throws UsageError if the application cannot be asked this
+ * @throws UsageError if the application cannot be tested with this scenario
  */
 const applicationStoryOf = (
   scenario: Scenario,
@@ -74,7 +79,7 @@ const applicationStoryOf = (
  * Plans a run with the application's own story. That story was written for what the preflight has
  * measured, so it needs no adapter. An application is always expected to hold.
  * @returns undefined if the scenario's usual story is to be adapted instead
- * @throws UsageError if the application cannot be asked this
+ * @throws UsageError if the application cannot be tested with this scenario
  */
 export const planOwnStory = (
   scenario: Scenario,

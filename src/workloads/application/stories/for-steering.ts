@@ -1,4 +1,12 @@
-/** Rewrites the steps of a story for a program that does not take the test's orders. */
+/**
+ * Rewrites a scenario's usual story (its list of steps) for a program that takes its locks by
+ * itself. Stories are written for contenders that wait for the test at two gates, before an acquire
+ * and before a release, so that a step can let one in or keep ("detain") a holder inside.
+ *
+ * How much of that remains depends on the program's "steering". With `gates`, the test imitates the
+ * gates by holding back a service's load and requests, and by stopping its process. Otherwise it
+ * can only start the copies (instances), and steps must wait for what these do by themselves.
+ */
 
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import { contenderNames, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
@@ -14,15 +22,19 @@ import {
 } from '../../../run/planning/story-steps.ts';
 import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 
-/** `story`: it has the lease of the lock. */
+/** @param story it must already have the lock's lease */
 export const forSteering = (story: Story, lock: LockProfile): Story => {
   const { roles: _, ...workload } = story.workload;
-  return (lock.steering === 'gates' ? forGates : forUnsteered)({ ...story, workload }, lock);
+  const withoutRoles = { ...story, workload };
+  return lock.steering === 'gates'
+    ? forGates(withoutRoles, lock)
+    : forUnsteered(withoutRoles, lock);
 };
 
 /**
- * Work of its own takes time, and a few grants prove as much as many. `holdsOf`: how many holds a
- * step may have to wait for.
+ * Lengthens the limits, since the program's own work takes time. The recovery waits for fewer
+ * grants, since a few prove as much as many.
+ * @param holdsOf how many holds (stays in the critical section) a step may have to wait for
  */
 const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) => number): Story =>
   withLongerLimits(story, {
@@ -61,15 +73,15 @@ const FAILOVER_TIME: Millis = 5_000;
  */
 const withPromptTakeover = (story: Story): Story => {
   const { steps, coverage } = story;
-  const at = steps.findIndex(awaitsPromotion);
-  const deposing = steps[at - 1];
+  const promotionIndex = steps.findIndex(awaitsPromotion);
+  const deposing = steps[promotionIndex - 1];
   if (deposing?.detain?.until !== 'another-exit' || !injects(deposing, 'deposesPrimary')) {
     return story;
   }
   const faults = steps.filter((step) => 'inject' in step).map(({ name }) => name);
   return {
     ...story,
-    steps: steps.toSpliced(at, 0, {
+    steps: steps.toSpliced(promotionIndex, 0, {
       name: 'takeover',
       when: { on: 'previous' },
       inject: { kind: 'planned-failover' },
@@ -98,7 +110,8 @@ const gatheredFromStart = (story: Story): Story => {
 };
 
 /**
- * No attempt is delayed, and no holder is detained. A copy that should wait starts later instead.
+ * For a program whose attempts cannot be delayed, and whose holders cannot be detained. A copy that
+ * should wait is started later instead.
  */
 const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
   const steps = withTimeToStart(withTimeToFinish(story, usualHold), usualHold).map(
@@ -113,15 +126,16 @@ const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
 };
 
 /**
- * Work that is to end before SIGKILL must get that time even if a rival enters. Only work that is
- * cut short has a next holder.
+ * Adapts a story that sends SIGTERM to a holder. If its work is to end before SIGKILL, it must get
+ * that time even if another copy enters. If the work is cut short, the story waits for the next
+ * holder instead.
  */
 const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
-  const signal = steps.find((step) => injects(step, 'terminates'));
-  if (!signal || !('inject' in signal)) return steps;
+  const sigterm = steps.find((step) => injects(step, 'terminates'));
+  if (!sigterm || !('inject' in sigterm)) return steps;
   const atLatest = Math.round(usualHold + 2 * workload.ttl);
   const end = steps.find(
-    (step) => 'heal' in step && step.heal.includes(signal.name) && waitsFor(step, 'exit'),
+    (step) => 'heal' in step && step.heal.includes(sigterm.name) && waitsFor(step, 'exit'),
   );
   if (!end) {
     return [
@@ -135,13 +149,16 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
       },
     ];
   }
-  const exitWithin = Number(signal.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
+  const exitWithin = Number(sigterm.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
-    .with(steps.indexOf(signal), { ...signal, inject: { ...signal.inject, exitWithin } })
+    .with(steps.indexOf(sigterm), { ...sigterm, inject: { ...sigterm.inject, exitWithin } })
     .with(steps.indexOf(end), { atLatest, ...end });
 };
 
-/** After a fault on a holder, the next holder is the one that takes over its lock. */
+/**
+ * Replaces a trigger that needs a gate, or a particular copy. After a fault on a holder, the step
+ * waits for whichever copy takes over its lock.
+ */
 const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
   const { when } = step;
   if (when.on === 'gate') {

@@ -1,6 +1,7 @@
 /**
- * The server of a queue stays down until its clients have used up their retries. Its workers must
- * then take jobs again.
+ * The story (list of steps) of the scenario `idle-restart` for the workers of a job queue. The
+ * queue's server is killed, and stays down until its clients have used up their retries. After it
+ * is back, the workers must take jobs again.
  */
 
 import { type Application, startsWithStory } from '../../../model/application.ts';
@@ -8,10 +9,10 @@ import { holds } from '../../../model/expectation.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { can, type TopologyKind } from '../../../model/topology.ts';
-import { after, onHolder, SLACK, safeStayOf, story } from './application-steps.ts';
+import { after, onHolder, SLACK, safeHoldTimeOf, storyOf } from './application-steps.ts';
 
 /** ioredis gives up a request after 10.5 s, and most other clients sooner. */
-const OUTAGE: Millis = 13_000;
+const OUTAGE_TIME: Millis = 13_000;
 
 /** Undefined unless the application is a queue on servers without a failover. */
 export const outageStory = (
@@ -22,20 +23,21 @@ export const outageStory = (
   if (!jobs || !callsWork || startsWithStory(application) || can(topology, 'succession')) {
     return undefined;
   }
-  const stay = Math.min(safeStayOf(application), 2 * interval + 1_000);
+  const holdTime = Math.min(safeHoldTimeOf(application), 2 * interval + 1_000);
   const steps: Step[] = [
-    // Jobs that pass this one show that no single job can block the queue.
-    { ...onHolder(application, 'inside', stay), let: [] },
+    // First one job is kept running. Other jobs that pass it show that no single job can block the
+    // queue.
+    { ...onHolder(application, 'inside', holdTime), let: [] },
     {
       name: 'restart',
-      when: after(stay + 500),
-      limit: stay + SLACK,
+      when: after(holdTime + 500),
+      limit: holdTime + SLACK,
       inject: { kind: 'kill', nodes: 'all' },
     },
-    { name: 'back', when: after(OUTAGE), limit: OUTAGE + SLACK, heal: ['restart'] },
+    { name: 'back', when: after(OUTAGE_TIME), limit: OUTAGE_TIME + SLACK, heal: ['restart'] },
   ];
   return {
-    ...story(application, { steps, expect: holds('its workers connect again') }),
+    ...storyOf(application, { steps, expect: holds('its workers connect again') }),
     coverage: { faultsMeetLiveLock: false },
   };
 };

@@ -1,19 +1,23 @@
 /**
- * For work that is due once, or once in a period. Each run holds one request of c2 back on its way
- * to the lock, until c1 has done the work. A copy that checks before it locks then does the work
- * again.
+ * The scenarios `slow-copy-1`, `slow-copy-2` and so on, for an application whose work is due once,
+ * or once per period. They find a check that is made before the lock is taken, instead of under it.
+ *
+ * Two copies (instances), c1 and c2, want to do the work. Each scenario holds back one of the
+ * requests that c2 sends on its way to the lock, until c1 has done the work. If c2 has already
+ * checked that the work is due, it then does it again. The preflight lists those requests in
+ * `approach`.
  */
 
 import { type Application, startsWithStory, USUAL_WORK } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { Scenario, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { after, beforeTimers, linger, NOW, SLACK, story } from './application-steps.ts';
+import { after, beforeTimers, LET_OVERLAP_SHOW, NOW, SLACK, storyOf } from './application-steps.ts';
 
-const NAME = /^slow-copy-(\d+)$/;
+const SCENARIO_NAME = /^slow-copy-(\d+)$/;
 /**
- * A command may take this long to start and do its work. It never ends if the slow copy has the
- * lock already.
+ * How long a step waits for a command to start, work and end. c1 never ends if the slow copy has
+ * the lock already.
  */
 const COMMAND_LIMIT: Millis = 15_000;
 
@@ -27,7 +31,10 @@ export const slowCopyScenarios = (application: Application | undefined): Scenari
     stories: {},
   }));
 
-/** The slow request must arrive after the rival's release, and before the period ends. */
+/**
+ * The steps for periodic work. The slow request must arrive after c1's release, and before the
+ * period ends.
+ */
 const inOnePeriod = (slow: Step, application: Application): Step[] => {
   const { interval } = application;
   const late: Step = {
@@ -35,15 +42,18 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
     when: after(Math.min(3_000, Math.round(interval / 3))),
     heal: [slow.name],
   };
-  const rest = [late, { ...linger, when: after(2_000) }];
+  const rest = [late, { ...LET_OVERLAP_SHOW, when: after(2_000) }];
   if (startsWithStory(application)) return [...beforeTimers(application), slow, ...rest];
   const done: Step = { name: 'done', when: { on: 'event', type: 'exit' }, limit: SLACK, let: [] };
   return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...rest];
 };
 
-/** The number counts back from the work. Undefined for any other scenario. */
+/**
+ * The steps of such a scenario. `slow-copy-1` delays the last request before the work,
+ * `slow-copy-2` the one before that. Undefined for any other scenario.
+ */
 export const slowCopyStory = (scenario: string, application: Application): Story | undefined => {
-  const request = application.approach?.toReversed()[Number(NAME.exec(scenario)?.[1]) - 1];
+  const request = application.approach?.toReversed()[Number(SCENARIO_NAME.exec(scenario)?.[1]) - 1];
   if (!request) return undefined;
   const slow: Step = {
     name: 'slow',
@@ -56,16 +66,17 @@ export const slowCopyStory = (scenario: string, application: Application): Story
     expect: holds('a copy checks under its lock whether the work is done'),
   };
   if (!application.worksOnce) {
-    return story(application, { steps: inOnePeriod(slow, application), ...outline });
+    return storyOf(application, { steps: inOnePeriod(slow, application), ...outline });
   }
-  const ended = (by: string) =>
+  // A `rerun` event says that a copy's command has ended.
+  const untilEndOf = (by: string) =>
     ({ when: { on: 'event', type: 'rerun', by }, atLatest: COMMAND_LIMIT }) as const;
   const steps: Step[] = [
     slow,
     { name: 'rival', when: NOW, let: ['c1'] },
-    { name: 'late', ...ended('c1'), heal: ['slow'] },
-    { name: 'over', ...ended('c2'), let: [] },
+    { name: 'late', ...untilEndOf('c1'), heal: ['slow'] },
+    { name: 'over', ...untilEndOf('c2'), let: [] },
   ];
-  const base = story(application, { steps, ...outline });
+  const base = storyOf(application, { steps, ...outline });
   return { ...base, workload: { ...base.workload, waiting: ['c1', 'c2'] } };
 };

@@ -1,6 +1,18 @@
 /**
- * The moves of a trial on an application. Any copy that is in the trial's phase becomes its victim.
- * A holder stays through the fault, and another one afterwards, when the delayed requests arrive.
+ * Says what happens around the fault of a trial, for an application whose work calls the work
+ * address (WORK_URL). A trial injects one fault at one request of the lock, in a phase such as
+ * `acquiring`, `waiting`, `holding` or `releasing`. lock/trials/trials.ts injects the fault, and
+ * calls the methods here in order: `prepare`, `play`, `trapped`, `duringFault`, `afterFault`,
+ * `aftermath`.
+ *
+ * The test cannot tell a copy (an instance of the application) to take the lock. It can only keep a
+ * holder inside, by not answering its call. So each trial begins by keeping the next holder inside.
+ * The victim, whose request gets the fault, is that holder or a copy that waits for it. The other
+ * copies are its rivals.
+ *
+ * For example, to test a late release: c1 is kept inside and then let go, and its release is held
+ * back for a lease. Then c2 enters and is kept inside, so that it has the lock when the release
+ * arrives.
  */
 
 import { NEVER } from '../../../history/time-span.ts';
@@ -11,163 +23,233 @@ import type { Millis } from '../../../model/time.ts';
 import { renewalInterval } from '../../../model/tolerances.ts';
 import { type Trial, VICTIM } from '../../../model/trial.ts';
 import {
-  LAST_RENEWAL,
+  awaitNextRenewal,
+  awaitTwoRenewals,
+  LAST_RENEWAL_SHARE,
   MOMENT,
   type Moves,
-  renewAgain,
-  resumeRenewal,
+  requestedLengthOf,
 } from '../../lock/trials/moves.ts';
 import { type ApplicationTrialStage, Copies } from './copies.ts';
 
-/** A copy that gets work at all gets some within so many holds. */
-const TURNS = 8;
+/** A copy that gets any work at all gets some within this many holds of all copies. */
+const MOST_HOLDS_UNTIL_TURN = 8;
 
-export const applicationMoves = (stage: ApplicationTrialStage): Moves => {
-  const { cast, aftermath, detainer, watch, names, ttl, signal } = stage;
-  const { lock, begin, traffic } = watch.run;
-  const isQueue = begin.foundLock?.isQueue === true;
-  const copies = new Copies(stage);
-  const { attempt } = copies;
-  const renewsLease = lock.renews && lock.session !== undefined;
-  let victim = VICTIM;
-  /** The writer of the hold with which the trial began. */
-  let hold = '';
-  const isWaiter = ({ phase, rival }: Trial): boolean =>
-    phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
+/** Whether the victim is a copy that waits for the lock, rather than its holder. */
+const victimWaits = ({ phase, rival }: Trial): boolean =>
+  phase === 'waiting' || phase === 'waking' || (phase === 'working' && rival === 'inside');
 
-  const victimWorks = async (times: number): Promise<void> => {
-    const limit = cast.count('enters') + TURNS;
-    const wanted = cast.count('enters', victim) + times;
-    await cast.until(
-      () => cast.count('enters', victim) >= wanted || cast.count('enters') >= limit,
-      TURNS * attempt,
-    );
-  };
+export class ApplicationMoves implements Moves {
+  readonly #stage: ApplicationTrialStage;
+  readonly #copies: Copies;
+  /** The lock has a lease, and its holder renews it. */
+  readonly #renewsLease: boolean;
+  #victim = VICTIM;
+  /** The hold that the trial keeps open. It is named after its copy, as in `c1/1`. */
+  #hold = '';
+
+  constructor(stage: ApplicationTrialStage) {
+    const { lock } = stage.watch.run;
+    this.#stage = stage;
+    this.#copies = new Copies(stage);
+    this.#renewsLease = lock.renews && lock.session !== undefined;
+  }
+
+  victim(): string {
+    return this.#victim;
+  }
+
+  /** Keeps the next holder inside, and chooses the victim. */
+  async prepare(trial: Trial): Promise<void> {
+    this.#hold = await this.#copies.keepNext();
+    const waiter = victimWaits(trial) ? this.#mostActiveWaiter() : undefined;
+    this.#victim = waiter ?? processOf(this.#hold);
+    if (trial.phase === 'acquiring') await this.#copies.freeFor(this.#victim, this.#hold);
+  }
 
   /**
-   * A copy sends such a request only between two pieces of work, so a long hold would not bring it.
+   * The waiter that sent the latest request. Another may still be starting, if an earlier trial has
+   * killed it.
    */
-  const takesOrEndsJob = ({ shape }: Trial): boolean =>
-    isQueue &&
-    names
+  #mostActiveWaiter(): string | undefined {
+    const { cast, names } = this.#stage;
+    const waiters = names.filter((name) => name !== processOf(this.#hold));
+    return waiters.toSorted((a, b) => cast.lastRequestOf(b) - cast.lastRequestOf(a))[0];
+  }
+
+  /** Lets the victim go through the phase, so that it sends the request under test. */
+  async play(trial: Trial): Promise<void> {
+    const { detainer, ttl } = this.#stage;
+    const copies = this.#copies;
+    const { phase, heartbeat } = trial;
+    const requestedLength = requestedLengthOf(trial);
+    if (phase === 'working') return this.#playAllPhases(trial);
+    if (phase === 'holding') return copies.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
+    if (phase === 'waiting') {
+      await copies.letWork(
+        requestedLength ?? Math.max(copies.attemptInterval, heartbeat ? ttl : 0),
+      );
+    }
+    if (requestedLength !== undefined) return;
+    // A waiter that blocks has sent its requests already, and repeats them only after its next
+    // hold.
+    if (phase !== 'acquiring') await detainer.release(this.#hold);
+    await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
+  }
+
+  /**
+   * `working` means that the request's phase is not known, so the victim goes through all of them.
+   */
+  async #playAllPhases(trial: Trial): Promise<void> {
+    const { cast, detainer, watch, ttl } = this.#stage;
+    const copies = this.#copies;
+    const renewals = cast.count('renewals', this.#victim);
+    // A trial without a fault only lists the requests, and two renewals are enough for that.
+    const hasShownAll = (): boolean =>
+      trial.fault === undefined && cast.count('renewals', this.#victim) >= renewals + 2;
+    if (victimWaits(trial) || !this.#takesOrEndsJob(trial)) {
+      await copies.letWork(copies.attemptInterval);
+      if (watch.run.lock.renews && !victimWaits(trial)) {
+        await copies.letWork(
+          Math.max(0, LAST_RENEWAL_SHARE * ttl - copies.attemptInterval),
+          hasShownAll,
+        );
+      }
+    }
+    await detainer.release(this.#hold);
+    if (!victimWaits(trial)) await this.#awaitHoldsOfVictim(2);
+  }
+
+  /**
+   * Whether the request under test takes a job from a queue or finishes one. A copy sends it only
+   * between two jobs, so a long hold would not bring it about.
+   */
+  #takesOrEndsJob({ shape }: Trial): boolean {
+    const { names, watch } = this.#stage;
+    const { begin, traffic } = watch.run;
+    if (begin.foundLock?.isQueue !== true) return false;
+    return names
       .flatMap((name) => traffic.lockRequestsOf(name, 0, NEVER))
       .some(
         (sent) =>
           sent.shape === shape &&
           sent.changes.some(({ what }) => what === 'created' || what === 'deleted'),
       );
+  }
 
-  /** The phase is not known, so the victim goes through all of them. */
-  const playAnyPhase = async (trial: Trial): Promise<void> => {
-    const renewals = cast.count('renewals', victim);
-    const hasShownAll = (): boolean =>
-      trial.fault === undefined && cast.count('renewals', victim) >= renewals + 2;
-    if (isWaiter(trial) || !takesOrEndsJob(trial)) {
-      await copies.stay(attempt);
-      if (lock.renews && !isWaiter(trial)) {
-        await copies.stay(Math.max(0, LAST_RENEWAL * ttl - attempt), hasShownAll);
-      }
+  /** Waits until the victim has entered `count` more times, or evidently gets no work. */
+  async #awaitHoldsOfVictim(count: number): Promise<void> {
+    const { cast } = this.#stage;
+    const limit = cast.count('enters') + MOST_HOLDS_UNTIL_TURN;
+    const wanted = cast.count('enters', this.#victim) + count;
+    await cast.until(
+      () => cast.count('enters', this.#victim) >= wanted || cast.count('enters') >= limit,
+      MOST_HOLDS_UNTIL_TURN * this.#copies.attemptInterval,
+    );
+  }
+
+  /**
+   * The request has been caught, or did not come. The rivals may ask again, and `play` is cut
+   * short.
+   */
+  async trapped({ phase }: Trial): Promise<void> {
+    const { cast } = this.#stage;
+    await this.#copies.admitRivals();
+    if (phase === 'working') return;
+    cast.endWaits();
+    // A waiter needs a holder to wait for. If `play` has let the first one go, the latest is kept.
+    if (phase === 'waiting' && !cast.is(this.#hold, 'inside')) {
+      this.#hold = cast.lastHold ?? this.#hold;
+      await this.#copies.keep(this.#hold);
     }
-    await detainer.release(hold);
-    if (!isWaiter(trial)) await victimWorks(2);
-  };
+  }
 
-  const rivalMoves = async ({ rival }: Trial, limit: Millis): Promise<void> => {
-    const entered = await copies.keepEntering(limit);
-    if (entered !== undefined && rival === 'gone') await copies.freeFor(victim, entered);
-  };
+  /** Lets the fault last, and gives a rival the chance to enter. */
+  async duringFault(trial: Trial): Promise<void> {
+    const { phase, lasts = 'moment', rival, race } = trial;
+    const copies = this.#copies;
+    if (phase === 'holding' && lasts !== 'moment') await copies.keep(this.#hold, copies.patience);
+    // In a race, the holder's release is to overtake its renewal.
+    const holderLeaves = race || (phase === 'waiting' && rival === 'gone');
+    if (holderLeaves) await this.#stage.detainer.release(this.#hold);
+    if (lasts === 'moment') await this.#duringBriefFault(trial);
+    else await this.#duringLongFault(trial);
+  }
 
-  return {
-    async prepare(trial) {
-      hold = await copies.keepNext();
-      // A copy that an earlier trial has killed may still be starting.
-      const others = names.filter((name) => name !== processOf(hold));
-      victim =
-        (isWaiter(trial)
-          ? others.toSorted((one, other) => cast.lastRequestOf(other) - cast.lastRequestOf(one))[0]
-          : undefined) ?? processOf(hold);
-      if (trial.phase === 'acquiring') await copies.freeFor(victim, hold);
-    },
-    victim: () => victim,
+  async #duringBriefFault(trial: Trial): Promise<void> {
+    const { cast, ttl, signal } = this.#stage;
+    const mayBeFree =
+      trial.phase !== 'working' && !cast.is(this.#hold, 'inside') && !cast.hasEntry(this.#victim);
+    await Promise.all([
+      pause(MOMENT, signal),
+      mayBeFree &&
+        this.#letRivalEnter(trial, Math.min(this.#copies.attemptInterval, renewalInterval(ttl))),
+    ]);
+  }
 
-    async play(trial) {
-      const { phase, fault, lasts, heartbeat } = trial;
-      const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
-      if (phase === 'working') return playAnyPhase(trial);
-      if (phase === 'holding') return copies.stay(askedLength ?? LAST_RENEWAL * ttl);
-      if (phase === 'waiting') {
-        await copies.stay(askedLength ?? Math.max(attempt, heartbeat ? ttl : 0));
-      }
-      if (askedLength !== undefined) return;
-      // A copy that blocks has sent its requests already, and repeats them only after its next
-      // hold.
-      if (phase !== 'acquiring') await detainer.release(hold);
-      await victimWorks(phase === 'releasing' ? 1 : 2);
-    },
-
-    async trapped({ phase }) {
-      await copies.admitRivals();
-      if (phase === 'working') return;
-      cast.endWaits();
-      if (phase === 'waiting' && !cast.is(hold, 'inside')) {
-        hold = cast.lastHold ?? hold;
-        await copies.keep(hold);
-      }
-    },
-
-    async duringFault(trial) {
-      const { phase, lasts = 'moment', rival, race } = trial;
-      if (phase === 'holding' && lasts !== 'moment') await copies.keep(hold, copies.patience);
-      if (race || (phase === 'waiting' && rival === 'gone')) await detainer.release(hold);
-      if (lasts === 'moment') {
-        const mayBeFree = phase !== 'working' && !cast.is(hold, 'inside') && !cast.hasEntry(victim);
-        await Promise.all([
-          pause(MOMENT, signal),
-          mayBeFree && rivalMoves(trial, Math.min(attempt, renewalInterval(ttl))),
-        ]);
-        return;
-      }
-      await pause(typeof lasts === 'number' ? lasts : ttl, signal);
-      if (phase === 'waiting' && cast.is(hold, 'inside') && lock.renews) {
-        await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
-      }
+  async #duringLongFault(trial: Trial): Promise<void> {
+    const { cast, aftermath, watch, ttl, signal } = this.#stage;
+    const { phase, lasts } = trial;
+    await pause(typeof lasts === 'number' ? lasts : ttl, signal);
+    if (phase === 'waiting' && cast.is(this.#hold, 'inside') && watch.run.lock.renews) {
+      // The holder keeps its lock. The fault lasts until the servers have dropped the waiting
+      // victim's entry, such as its place in a queue.
+      await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
+    } else {
       // The victim's lock has ended, or is about to.
-      else {
-        await rivalMoves(trial, ttl / 2 + attempt);
-      }
-    },
+      await this.#letRivalEnter(trial, ttl / 2 + this.#copies.attemptInterval);
+    }
+  }
 
-    async afterFault({ phase, lasts = 'moment', fault, race }) {
-      const isRenewing = phase === 'holding' && renewsLease && !race;
-      if (isRenewing && lasts !== 'moment') {
-        await renewAgain(stage, hold);
-      } else if (isRenewing && typeof fault === 'string' && cast.hasEntry(victim)) {
-        // A rival that takes over shows how often a holder renews.
-        copies.keepEntering(aftermath.patience).catch(() => {});
-        await resumeRenewal(stage, hold);
-        cast.endWaits();
+  /**
+   * Keeps the next holder inside. If the trial wants the rival `gone`, it is let go again, and the
+   * lock is kept free for the victim.
+   */
+  async #letRivalEnter({ rival }: Trial, limit: Millis): Promise<void> {
+    const hold = await this.#copies.keepEntering(limit);
+    if (hold !== undefined && rival === 'gone') await this.#copies.freeFor(this.#victim, hold);
+  }
+
+  /**
+   * The fault is healed. Gives the victim time to react, and its delayed requests time to arrive.
+   */
+  async afterFault({ phase, lasts = 'moment', fault, race }: Trial): Promise<void> {
+    const { cast, aftermath, detainer } = this.#stage;
+    const copies = this.#copies;
+    const isRenewing = phase === 'holding' && this.#renewsLease && !race;
+    if (isRenewing && lasts !== 'moment') {
+      await awaitTwoRenewals(this.#stage, this.#hold);
+    } else if (isRenewing && typeof fault === 'string' && cast.hasEntry(this.#victim)) {
+      // If the victim stops renewing, a rival that takes over shows how often a holder renews.
+      copies.keepEntering(aftermath.patience).catch(() => {});
+      await awaitNextRenewal(this.#stage, this.#hold);
+      cast.endWaits();
+    }
+    // The victim's release must come while the rival is still inside.
+    if (phase === 'holding') await detainer.release(this.#hold);
+    await copies.letWork(phase === 'working' ? copies.attemptInterval : MOMENT);
+    await copies.admitRivals();
+  }
+
+  /** Checks that a copy can still take the lock, and keep it. */
+  async aftermath({ phase, lasts }: Trial): Promise<void> {
+    const { cast, detainer, watch, ttl } = this.#stage;
+    const copies = this.#copies;
+    const nextHold = await copies.keepNext();
+    if (!hasPhases(watch.run.begin.foundLock)) {
+      // The servers show no acquire and release for each hold. So only a rival that enters too can
+      // reveal what the fault has left behind.
+      await copies.letWork(copies.attemptInterval);
+    } else if (this.#renewsLease && phase === 'holding' && lasts === 'lease') {
+      // A client that has lost a lock may fail to renew its next one, so the victim holds again.
+      if (processOf(nextHold) !== this.#victim) {
+        await copies.freeFor(this.#victim, nextHold);
+        await copies.keepEntering(copies.attemptInterval);
       }
-      // A late release must meet the rival.
-      if (phase === 'holding') await detainer.release(hold);
-      await copies.stay(phase === 'working' ? attempt : MOMENT);
       await copies.admitRivals();
-    },
-
-    async aftermath({ phase, lasts }) {
-      const next = await copies.keepNext();
-      // Without the lock's record, only a rival's entry can show what the fault has left behind.
-      if (!hasPhases(begin.foundLock)) {
-        await copies.stay(attempt);
-      } else if (renewsLease && phase === 'holding' && lasts === 'lease') {
-        // A client that has lost a lock may not renew its next one.
-        if (processOf(next) !== victim) {
-          await copies.freeFor(victim, next).then(() => copies.keepEntering(attempt));
-        }
-        await copies.admitRivals();
-        const renewals = cast.count('renewals');
-        await copies.stay(1.2 * ttl, () => cast.count('renewals') > renewals);
-      }
-      await detainer.releaseAll();
-    },
-  };
-};
+      const renewals = cast.count('renewals');
+      await copies.letWork(1.2 * ttl, () => cast.count('renewals') > renewals);
+    }
+    await detainer.releaseAll();
+  }
+}

@@ -1,6 +1,11 @@
 /**
- * Directs the copies of an application in a trial. The test cannot make a copy ask, but it can keep
- * a holder inside, and hold an attempt back.
+ * Directs the copies (instances) of an application during a trial, which tests one fault at one
+ * request of its lock. The test cannot make a copy ask for the lock, but it has two means:
+ *
+ * - It can keep a holder in its critical section, by not answering its call to WORK_URL. The
+ *   `detainer` does that. A hold is named after its copy, as in `c1/1`.
+ * - It can delay a copy's next attempt with a trap in the tap, the relay between the copy and its
+ *   servers.
  */
 
 import { expiryOf, renewalsOf } from '../../../history/entries.ts';
@@ -23,10 +28,13 @@ export interface ApplicationTrialStage extends TrialStage {
 }
 
 export class Copies {
-  /** Long enough for each rival to ask. */
-  readonly attempt: Millis;
-  /** The test itself must not outlast a lease that is not renewed. */
-  readonly longestStay: Millis;
+  /** Within this time, each waiting copy asks for the lock again. */
+  readonly attemptInterval: Millis;
+  /**
+   * How long a holder may be kept inside. The test itself must not make it outlast a lease that is
+   * not renewed.
+   */
+  readonly longestHold: Millis;
   /** The longest wait for the next hold. */
   readonly patience: Millis;
   readonly #stage: ApplicationTrialStage;
@@ -37,18 +45,19 @@ export class Copies {
     const { begin, lock } = stage.watch.run;
     const { interval = 0, backOff = interval } = begin.application ?? {};
     this.#stage = stage;
-    this.attempt = backOff + 2 * MOMENT;
+    this.attemptInterval = backOff + 2 * MOMENT;
     this.patience = takeoverLimitOf(begin.session) + backOff;
-    this.longestStay = lock.renews ? this.patience : 0.9 * millis(lock.earliestExpiry);
+    this.longestHold = lock.renews ? this.patience : 0.9 * millis(lock.earliestExpiry);
   }
 
-  keep(hold: string, atMost = this.longestStay): Promise<void> {
+  /** Keeps this holder inside until it is released, or for `atMost`. */
+  keep(hold: string, atMost = this.longestHold): Promise<void> {
     return this.#stage.detainer.detain('trial', hold, { gate: 'exit', until: 'done', atMost });
   }
 
   /**
    * Keeps the next holder inside.
-   * @returns its writer, or undefined if none enters within the limit
+   * @returns the name of its hold, or undefined if none enters within the limit
    */
   async keepEntering(limit: Millis): Promise<string | undefined> {
     const { cast } = this.#stage;
@@ -62,27 +71,29 @@ export class Copies {
 
   /**
    * Lets the present holders go, and keeps the next one inside.
-   * @throws StuckError
+   * @returns the name of its hold
+   * @throws StuckError if no copy enters
    */
   async keepNext(): Promise<string> {
     const { detainer, aftermath, watch } = this.#stage;
     await detainer.releaseAll();
     const blockers = hasPhases(watch.run.begin.foundLock) ? watch.run.entries.open : [];
-    // An entry that outlasts this is proof enough for the duties, unless it is going to expire.
-    const enough = aftermath.patience + 2 * this.attempt;
-    const first = await this.keepEntering(enough);
+    // An entry on the servers, such as a key, that blocks everyone for this long is proof enough
+    // for the judge. One that is going to expire is waited for longer.
+    const proofTime = aftermath.patience + 2 * this.attemptInterval;
+    const promptHold = await this.keepEntering(proofTime);
     const isBlocked = blockers.some(
       (entry) => entry.to === NEVER && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1),
     );
-    const limit = isBlocked ? enough + millis(BUSY_DELAY) : Math.max(enough, this.patience);
-    const hold = first ?? (await this.keepEntering(limit - enough));
+    const limit = isBlocked ? proofTime + millis(BUSY_DELAY) : Math.max(proofTime, this.patience);
+    const hold = promptHold ?? (await this.keepEntering(limit - proofTime));
     if (hold === undefined) throw new StuckError(`no copy entered within ${duration(limit)}`);
     return hold;
   }
 
-  /** Waits for so long, or until the holder must leave. */
-  async stay(time: Millis, isOver = (): boolean => false): Promise<void> {
-    await this.#stage.cast.until(isOver, Math.min(time, this.longestStay));
+  /** Lets the kept holder work for this time, or until `isOver`, but not beyond `longestHold`. */
+  async letWork(time: Millis, isOver = (): boolean => false): Promise<void> {
+    await this.#stage.cast.until(isOver, Math.min(time, this.longestHold));
   }
 
   /**
@@ -103,15 +114,16 @@ export class Copies {
         tap.setTrap({ ...spec, topics: ['lock'], count: 1, holds: 'request', scope: 'connection' }),
       ),
     );
-    // The history has no fault for this, so it must not cost a renewal that waits behind the
-    // attempt.
-    const harmless =
-      lock.renews && lock.session !== undefined ? renewalInterval(ttl) : this.attempt;
-    this.#timer = setTimeout(() => this.admitRivals().catch(() => {}), harmless).unref();
+    // The history records no fault for this delay. So it must end before it can cost a copy a
+    // renewal that waits behind the attempt on the same connection.
+    const harmlessDelay =
+      lock.renews && lock.session !== undefined ? renewalInterval(ttl) : this.attemptInterval;
+    this.#timer = setTimeout(() => this.admitRivals().catch(() => {}), harmlessDelay).unref();
     await detainer.release(hold);
     await cast.until(() => !cast.hasEntry(hold), MOMENT);
   }
 
+  /** Lets through the attempts that `freeFor` holds back. */
   async admitRivals(): Promise<void> {
     clearTimeout(this.#timer);
     await Promise.all(this.#heldAttempts.splice(0).map((trap) => trap.lift()));

@@ -1,6 +1,9 @@
 /**
- * The moves of a trial on a program that the test cannot direct. The trial cannot choose a phase
- * of the lock, so it sets its trap and waits for the program's own next holds.
+ * Says what happens around the fault of a trial, for a program that the test cannot direct at all,
+ * such as a queue worker that does not call WORK_URL. A trial injects one fault at one request of
+ * one instance, the victim. Here it cannot choose whether that is acquiring or releasing. So it
+ * only waits for the program's own next holds (stays in the critical section), during which the
+ * request comes by itself.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -9,24 +12,31 @@ import { VICTIM } from '../../../model/trial.ts';
 import { MOMENT, type Moves, type TrialStage } from '../../lock/trials/moves.ts';
 
 export const selfDrivenMoves = ({ cast, aftermath, names, ttl, signal }: TrialStage): Moves => {
-  const holds = async (count: number, limit: Millis, name?: string): Promise<boolean> => {
+  // Waits until the named instance, or any, has entered `count` more times.
+  const awaitHolds = async (count: number, limit: Millis, name?: string): Promise<boolean> => {
     const wanted = cast.count('enters', name) + count;
     return cast.until(() => cast.count('enters', name) >= wanted, limit);
   };
   let victim = VICTIM;
   return {
-    // One copy may keep the lock to itself for long, and only a holder sends every kind of request.
+    // The last holder is the victim. One instance may keep the lock to itself for long, and only a
+    // holder sends every kind of request.
     async prepare() {
       victim = cast.lastHolder ?? VICTIM;
     },
     victim: () => victim,
-    play: async () => void (await holds(3, aftermath.patience, victim)),
+    async play() {
+      await awaitHolds(3, aftermath.patience, victim);
+    },
     async duringFault({ lasts = 'moment' }) {
-      // What was delayed meets the next hold of the same process.
-      if (lasts === 'moment') await holds(1, Math.min(ttl / 2, 3 * MOMENT), victim);
+      // A brief fault ends during the victim's next hold, so that the delayed request arrives then.
+      if (lasts === 'moment') await awaitHolds(1, Math.min(ttl / 2, 3 * MOMENT), victim);
       else await pause(typeof lasts === 'number' ? lasts : 1.2 * ttl, signal);
     },
     afterFault: async () => {},
-    aftermath: async () => void (await holds(names.length + 1, 2 * aftermath.patience)),
+    // Further holds show that the lock still works.
+    async aftermath() {
+      await awaitHolds(names.length + 1, 2 * aftermath.patience);
+    },
   };
 };

@@ -1,8 +1,14 @@
 /**
- * Finds holds in the output of a service's copies. A line may be read long after it was logged, so
- * a hold is dated by the times in its lines, or by the request that released its key. A line
- * without a time was logged between two reads, and its hold is taken to be the shortest.
+ * Derives an application's holds, the times in which a copy (instance) works under its lock, from
+ * the lines that it prints. For example, "acquired order-7" begins a hold and "released order-7"
+ * ends it.
+ *
+ * A line may be read long after it was logged. So a hold is dated by the times in its lines, or by
+ * the request that released its key. A line without a time was logged between two polls. The hold
+ * then gets the latest possible start and the earliest possible end, so that no overlap is
+ * invented.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Tail } from '../../../history/tail.ts';
@@ -30,7 +36,9 @@ export interface LogWitnessOptions {
   /** The folder of their output. */
   readonly logs: string;
   readonly log: ServiceLog;
+  /** The format and wording of the log. */
   readonly reading: LogReading;
+  /** The lock's keys and requests on Redis. Undefined on other servers. */
   readonly locks: ServiceLocks | undefined;
   readonly holds: ServiceHolds;
   readonly clock: Clock;
@@ -44,8 +52,8 @@ export class LogWitness implements Disposable {
     readonly read: LogLineReader;
   }[];
   /**
-   * The log says when the work ends, whenever the release is. Then work that outlasts its release
-   * shows.
+   * The log's last message of a hold marks the end of the work, and not the release. Holds then end
+   * by the log alone, which reveals work that goes on after its release.
    */
   readonly #logsEndOfWork: boolean;
   /** When each copy sent its last request. */
@@ -85,9 +93,7 @@ export class LogWitness implements Disposable {
         return [{ copy, message, at, earliest: message.age === undefined ? unreadSince : at }];
       });
     });
-    for (const { copy, message, at, earliest } of messages.toSorted(
-      (one, other) => one.at - other.at,
-    )) {
+    for (const { copy, message, at, earliest } of messages.toSorted((a, b) => a.at - b.at)) {
       if (this.#options.log.leader) {
         this.#applyToLeader(copy, message, at, earliest);
       } else if (message.type === 'enter' || isEnd(message.type)) {
@@ -114,7 +120,10 @@ export class LogWitness implements Disposable {
     }
   }
 
-  /** Whether the followers of this source announce themselves, and this copy has not yet. */
+  /**
+   * Whether this kind of log says when a copy follows the leader, and this copy has not said yet
+   * whether it leads or follows.
+   */
   isUnannounced(copy: string): boolean {
     const { log, reading } = this.#options;
     return (
@@ -136,21 +145,23 @@ export class LogWitness implements Disposable {
     const key = `${log.prefix}${name}${log.suffix}`;
     if (locks && !isLockKey(locks, key)) return;
     const ofKey = holds.of(copy).filter((hold) => hold.key === key);
-    const own = ofKey.find(({ owner }) => owner === who);
+    const ownHold = ofKey.find(({ owner }) => owner === who);
     if (type === 'enter') {
       // The service has not logged the end of this hold, for example after an exception.
-      if (own) holds.abandon(own);
+      if (ownHold) holds.abandon(ownHold);
       holds.enter(copy, key, who, at);
-    } else if (own) {
-      // Where requests name no key, the last one is taken for the release. Its reply, and so the
-      // message, may have been delayed.
+    } else if (ownHold) {
+      // If the lock's requests are not known, the copy's last request is taken for the release. Its
+      // reply, and so this message, may have been delayed.
       const releasedAt = !locks && type === 'released' ? (this.#requestedAt.get(copy) ?? at) : at;
-      holds.exit(own, Math.max(own.since, releasedAt > own.since ? Math.min(at, releasedAt) : at));
+      const endedAt = releasedAt > ownHold.since ? Math.min(at, releasedAt) : at;
+      holds.exit(ownHold, Math.max(ownHold.since, endedAt));
     }
   }
 
   /**
-   * A message after the release may come after the next grant. Such a hold ends with its release.
+   * Must be called with every request. A message that follows the release may be logged only after
+   * the next holder has entered. So such a hold ends with the request that releases it.
    */
   requested(request: EventOf<'request'>): void {
     const { locks, holds } = this.#options;

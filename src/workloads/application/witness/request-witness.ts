@@ -1,17 +1,30 @@
 /**
- * Finds holds in the tap's lines alone: from the reply that grants a key to the request with which
- * its owner releases it.
+ * Derives an application's holds, the times in which it has its lock, from its recorded requests to
+ * Redis alone. A hold lasts from the reply that grants a key to the request with which its owner
+ * releases it: for example, from the OK to `SET order:7 … NX` until the script that deletes
+ * `order:7`. This is the weakest evidence, and is used if neither the work address nor the log
+ * shows the holds.
+ *
+ * A copy is one instance of the application. A "vote" is one server's grant of a key, and a Redlock
+ * needs a quorum of them. A hold is "abandoned" if it has ended at an unknown time.
  */
+
 import { namesKey } from '../../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { isLockKey, type ServiceLocks } from '../../../model/service.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
-/** The change that granted a key is written within this many releases. */
+/**
+ * How many releases without a hold are kept. The creation of their key, if it is recorded late,
+ * comes within that many.
+ */
 const RELEASES_REMEMBERED = 200;
-/** A release this soon after an attempt belongs to that attempt. */
-const CLEAN_UP: Nanos = nanos(20);
+/**
+ * A release this soon after an attempt cleans up after that attempt, and does not end an earlier
+ * hold.
+ */
+const CLEAN_UP_TIME: Nanos = nanos(20);
 
 /** A key that a server has created for a copy. */
 interface Vote {
@@ -20,9 +33,11 @@ interface Vote {
   readonly node: string | undefined;
   readonly value: string | undefined;
   readonly request: number;
+  /** When the key expires. */
   readonly end: Nanos;
 }
 
+/** Whether the request has the shape (command) of this lock's releases, and names the key. */
 export const isRelease = (
   { releases }: ServiceLocks,
   request: EventOf<'request'>,
@@ -45,7 +60,10 @@ export class RequestWitness {
   readonly #replies = new Map<number, Nanos>();
   /** Votes whose reply has not been delivered, by request. */
   readonly #unanswered = new Map<number, Vote>();
-  /** The delivered votes of each key that still stand. Only on independent servers. */
+  /**
+   * For each key, the votes that were delivered and still stand. It is only used on independent
+   * servers.
+   */
   readonly #votes = new Map<string, readonly Vote[]>();
   /** Releases that found no hold. The change that granted their key may be written after them. */
   readonly #earlyReleases: EventOf<'request'>[] = [];
@@ -56,17 +74,17 @@ export class RequestWitness {
   readonly #interrupted = new WeakSet<ServiceHold>();
   /** When the copy last asked for the key of such a hold again. */
   readonly #askedAgainAt = new WeakMap<ServiceHold, Nanos>();
-  /** Some locks send a release after each failed attempt. */
+  /** This lock was seen to send a release after failed attempts too. */
   #releasesAfterFailure = false;
 
-  /** `quorum`: how many servers must grant a key. */
+  /** @param quorum how many servers must grant a key */
   constructor(locks: ServiceLocks, quorum: number, holds: ServiceHolds) {
     this.#locks = locks;
     this.#quorum = quorum;
     this.#holds = holds;
   }
 
-  /** Call with every line of the history. */
+  /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (event.type === 'change') {
       this.#changed(event);
@@ -87,15 +105,8 @@ export class RequestWitness {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') {
       this.#forgetVotes(key, (vote) => vote.node === node);
     }
-    if (
-      by === undefined ||
-      request === undefined ||
-      replicated ||
-      !this.#acquires.has(request) ||
-      !isLockKey(this.#locks, key)
-    ) {
-      return;
-    }
+    if (by === undefined || request === undefined || replicated) return;
+    if (!this.#acquires.has(request) || !isLockKey(this.#locks, key)) return;
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
     const vote = this.#unanswered.get(request);
@@ -111,19 +122,20 @@ export class RequestWitness {
     }
   }
 
+  /** The copy has received the reply that grants it the key. */
   #delivered(vote: Vote, at: Nanos): void {
     const { copy, key, request, end } = vote;
     this.#unanswered.delete(request);
     // A careful lock rejects a grant that comes after its lease. The requests do not show whether
     // this one does.
     if (at >= end || !this.#completesQuorum(vote, at)) return;
-    // The next release could be that of either hold.
+    // If the copy has this key already, the next release could belong to either hold.
     for (const hold of this.#holds.of(copy)) {
       if (hold.key === key) this.#holds.abandon(hold);
     }
     this.#holds.enter(copy, key, undefined, at);
     const release = this.#earlyReleases.find(
-      (one) => one.by === copy && one.id > request && namesKey(one, key),
+      (early) => early.by === copy && early.id > request && namesKey(early, key),
     );
     if (release) this.#released(release);
   }
@@ -135,13 +147,19 @@ export class RequestWitness {
   #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;
     const { copy, key, node, value, request } = vote;
-    const isReleased = (one: EventOf<'request'>): boolean =>
-      one.by === copy && one.node === node && one.id > request && namesKey(one, key);
+    const isReleased = (release: EventOf<'request'>): boolean =>
+      release.by === copy &&
+      release.node === node &&
+      release.id > request &&
+      namesKey(release, key);
     if (this.#earlyReleases.some(isReleased)) return false;
-    const others = (this.#votes.get(key) ?? []).filter((one) => one.node !== node && one.end > at);
+    const others = (this.#votes.get(key) ?? []).filter(
+      (other) => other.node !== node && other.end > at,
+    );
     this.#votes.set(key, [...others, vote]);
     return (
-      others.filter((one) => one.copy === copy && one.value === value).length + 1 === this.#quorum
+      others.filter((other) => other.copy === copy && other.value === value).length + 1 ===
+      this.#quorum
     );
   }
 
@@ -175,8 +193,13 @@ export class RequestWitness {
       if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
       return;
     }
+    // If the copy has asked again after losing a connection, the hold's real release may have been
+    // lost, and this one may belong to the new attempt.
     const askedAt = this.#askedAgainAt.get(hold);
-    if (askedAt !== undefined && (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP)) {
+    if (
+      askedAt !== undefined &&
+      (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP_TIME)
+    ) {
       this.#holds.abandon(hold);
     } else {
       this.#holds.exit(hold, request.at);

@@ -1,6 +1,11 @@
 /**
- * The open holds of a service's copies. A witness opens and closes them, and each gets its `enter`
- * and `exit` in the history.
+ * Keeps track of an application's open holds, and writes an `enter` and an `exit` into the history
+ * for each. A hold is the time in which one copy (instance) works under its lock on one key. A
+ * witness, which observes the application's calls, log or requests, tells this class when holds
+ * begin and end.
+ *
+ * The end of a hold may be seen late, so two open holds of one key do not prove an overlap yet.
+ * They do once a hold is "confirmed": known to have still been open at a later time.
  */
 
 import type { WorkLog } from '../../../history/work-log.ts';
@@ -9,7 +14,10 @@ import type { Exit } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanos } from '../../../model/time.ts';
 
-/** A hang-up or a death is seen this much later at most, perhaps after a rival has entered. */
+/**
+ * The end of a hold by a hang-up or a death is seen at most this late, perhaps after another copy
+ * has entered.
+ */
 export const LATE_END: Nanos = nanos(250);
 
 export interface ServiceHold {
@@ -19,7 +27,8 @@ export interface ServiceHold {
   readonly owner: string | undefined;
   readonly since: Nanos;
   /**
-   * The lowest number that no other open hold of its copy had. The history calls the holder `c1/2`.
+   * The lowest number that no other open hold of its copy had. With lane 2 of c1, the history calls
+   * the holder `c1/2`.
    */
   readonly lane: number;
 }
@@ -28,10 +37,13 @@ const nameOf = ({ copy, lane }: ServiceHold): string => `${copy}/${lane}`;
 
 export class ServiceHolds {
   readonly #workLog: Pick<WorkLog, 'record' | 'note'>;
-  /** By copy, the latest last. */
+  /** The open holds of each copy, the latest last. */
   readonly #open = new Map<string, Set<ServiceHold>>();
-  /** Each time that a hold met a rival, until that is confirmed. */
-  readonly #meetings = new Set<{ readonly hold: ServiceHold; readonly at: Nanos }>();
+  /**
+   * Each hold that was open together with another of its key, and since when, until it is
+   * confirmed.
+   */
+  readonly #possibleOverlaps = new Set<{ readonly hold: ServiceHold; readonly at: Nanos }>();
 
   constructor(workLog: Pick<WorkLog, 'record' | 'note'>) {
     this.#workLog = workLog;
@@ -45,7 +57,7 @@ export class ServiceHolds {
     return [...this.#open.values()].flatMap((holds) => [...holds]);
   }
 
-  /** The open hold of this writer. */
+  /** The open hold with this name, such as `c1/2`. */
   named(writer: string): ServiceHold | undefined {
     return this.of(processOf(writer)).find((hold) => nameOf(hold) === writer);
   }
@@ -65,8 +77,10 @@ export class ServiceHolds {
     const hold = { copy, key, owner, since: at, lane };
     const rivals = this.all.filter((other) => other.key === key);
     holds.add(hold);
-    for (const one of rivals.length > 0 ? [...rivals, hold] : []) {
-      this.#meetings.add({ hold: one, at });
+    if (rivals.length > 0) {
+      for (const overlapping of [...rivals, hold]) {
+        this.#possibleOverlaps.add({ hold: overlapping, at });
+      }
     }
     this.#workLog.record({ who: nameOf(hold), type: 'enter', key, ...safeguards }, { at });
     return hold;
@@ -82,9 +96,9 @@ export class ServiceHolds {
    * entry of a rival.
    */
   confirmOverlaps(now: Nanos): void {
-    for (const meeting of this.#meetings) {
-      if (now - meeting.at >= LATE_END && this.#meetings.delete(meeting)) {
-        this.confirm(meeting.hold, now);
+    for (const overlap of this.#possibleOverlaps) {
+      if (now - overlap.at >= LATE_END && this.#possibleOverlaps.delete(overlap)) {
+        this.confirm(overlap.hold, now);
       }
     }
   }
@@ -103,15 +117,15 @@ export class ServiceHolds {
   }
 
   #close(hold: ServiceHold, details: Parameters<WorkLog['record']>[1]): void {
-    for (const meeting of this.#meetings) {
-      if (meeting.hold === hold) this.#meetings.delete(meeting);
+    for (const overlap of this.#possibleOverlaps) {
+      if (overlap.hold === hold) this.#possibleOverlaps.delete(overlap);
     }
     if (this.#open.get(hold.copy)?.delete(hold)) {
       this.#workLog.record({ who: nameOf(hold), type: 'exit', key: hold.key }, details);
     }
   }
 
-  /** The work log writes the `death` lines. */
+  /** Forgets the holds of a dead copy. The work log writes their `death` lines itself. */
   died(copy: string): void {
     this.#open.delete(copy);
   }

@@ -1,4 +1,11 @@
-/** Reads the output of a service line by line, with the reader of `check`. */
+/**
+ * Turns a line of an application's output into a message about its lock, such as "thread 3 entered
+ * order-7, 5 ms ago". The preflight and the log witness use this to follow a running application.
+ *
+ * It reuses the log reader of the command `check` (src/logs). `recogniseLog` finds the format and
+ * the wording from sample lines, and `messageReader` then reads one line at a time.
+ */
+
 import { ADDED } from '../../../logs/formats/log-record.ts';
 import { entryReader } from '../../../logs/reading/entries.ts';
 import { eventIn } from '../../../logs/reading/log-events.ts';
@@ -7,14 +14,17 @@ import { LogTimes } from '../../../logs/time/log-times.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanos } from '../../../model/time.ts';
 
-/** A line about a hold. */
+/** What a line says about the lock. */
 export interface LockMessage {
   /**
-   * `releasing` is written before the release, and `released` after it. `finished` may be either.
-   * With `holds` a leader says that it still leads, and with `outside` a follower that it does not.
+   * - `enter`: the application has got the lock.
+   * - `releasing` is written before the release, and `released` after it. `finished` may be either.
+   * - `holds`: a leader says that it still leads.
+   * - `outside`: an instance says that it does not lead.
    */
   readonly type: 'enter' | 'releasing' | 'released' | 'finished' | 'holds' | 'outside';
   readonly key: string;
+  /** The thread or task that the line names, or an empty string. */
   readonly who: string;
   /**
    * How long before it was read the line was logged. Undefined if it has no time, or only whole
@@ -26,12 +36,16 @@ export interface LockMessage {
 export const isEnd = (type: LockMessage['type']): boolean =>
   type === 'releasing' || type === 'released' || type === 'finished';
 
-/** `wall`: when the line was read. */
+/**
+ * `wall` is the Unix time at which the line was read. The result is undefined if the line is not
+ * about the lock.
+ */
 export type LogLineReader = (line: string, wall: Millis) => LockMessage | undefined;
 
-/** For a log that does not name its lock. */
+/** The key that is used if a log does not name its lock. */
 export const UNNAMED_LOCK = 'lock';
 
+/** Times in a log that are less precise than this are ignored. */
 const COARSEST_TIME: Nanos = nanos(10);
 /**
  * All time zones differ by a multiple of this, so the age of a line follows without its zone and
@@ -39,6 +53,7 @@ const COARSEST_TIME: Nanos = nanos(10);
  */
 const ZONE_STEP: Millis = 15 * 60_000;
 
+/** Maps the event types of the log reader to ours. */
 const TYPES: Readonly<Record<string, LockMessage['type']>> = {
   enter: 'enter',
   releasing: 'releasing',
@@ -50,6 +65,7 @@ const TYPES: Readonly<Record<string, LockMessage['type']>> = {
   interrupt: 'outside',
 };
 
+/** Presents lines in memory as the file that the log reader expects. */
 const fileOf = (lines: readonly string[]) => {
   const bytes = Buffer.from(`${lines.join('\n')}\n`);
   return {
@@ -81,7 +97,7 @@ const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
   return Math.max(0, difference - Math.round(difference / ZONE_STEP) * ZONE_STEP);
 };
 
-/** Each copy needs its own reader. */
+/** A reader has state, so each instance's output needs its own. */
 export const messageReader = ({
   wording,
   roles: [roles],
@@ -90,6 +106,7 @@ export const messageReader = ({
 }: LogReading): LogLineReader => {
   const times = new LogTimes();
   const hasTimes = epoch !== undefined && epoch !== 'unknown' && precision <= COARSEST_TIME;
+  // The log reader reports each record through a callback, which leaves it in this variable.
   let event: ReturnType<typeof eventIn>;
   const reader = entryReader(fileOf([]), { layout: 'lines', times, wording }, (record) => {
     event = roles && record[ADDED.broken] === undefined ? eventIn(record, roles) : undefined;

@@ -1,4 +1,11 @@
-/** Builds the tap's lines for the unit tests of services. */
+/**
+ * Builds, for unit tests, the events that the tap would record. The tap is the relay between an
+ * application and Redis. It records each request, its reply, and the changes of keys that it
+ * caused.
+ *
+ * For example: `new TapLines().takes('c1', 'order:7').wait(100).releases('c1', 'order:7').events`.
+ */
+
 import type { ChangeLine } from '../../../model/conversation.ts';
 import type { Body, HistoryEvent } from '../../../model/event.ts';
 import { type Millis, nanos } from '../../../model/time.ts';
@@ -11,7 +18,7 @@ export class TapLines {
   #id = 0;
   #node = 'redis-1';
 
-  /** The server of the next lines. */
+  /** Sets the server that the following events are about. */
   on(node: string): this {
     this.#node = node;
     return this;
@@ -66,6 +73,7 @@ export class TapLines {
     });
   }
 
+  /** A request with its changes and its reply. `shape` is its command, such as `SET NX`. */
   calls(by: string, shape: string, key: string, ...effects: readonly Effect[]): this {
     return this.sends(by, shape, key, ...effects).answers(by);
   }

@@ -1,4 +1,14 @@
-/** Writes the holds of a service into a live history, as its witness shows them. */
+/**
+ * Opens the witness of an application. The judge needs an `enter` and an `exit` in the history for
+ * each hold, the time in which a copy (instance) works under its lock. An unmodified application
+ * does not write those, so a witness derives them from what can be observed:
+ *
+ * - its calls to the work address, WORK_URL (work-witness.ts);
+ * - its log (log-witness.ts);
+ * - its requests to Redis (request-witness.ts).
+ *
+ * The preflight has chosen which one. This file connects it to the running history, and polls it.
+ */
 
 import type { FailWork } from '../../../faults/fault.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
@@ -33,9 +43,14 @@ export interface ServiceWitness extends Disposable {
   readonly holds: ServiceHolds;
   /** Brings the history up to date. */
   look(): void;
-  /** Marks the hold as the one under test. A call to the work address then lasts until `finish`. */
+  /**
+   * Marks the hold as the one under test. If it is a call to the work address, that is not answered
+   * until `finish`.
+   */
   keep(enter: EventOf<'enter'>): void;
+  /** Answers the call of a kept hold, which ends it. */
   finish(enter: EventOf<'enter'>): void;
+  /** Makes a copy's calls to the work address fail. */
   readonly failWork: FailWork;
   /** Whether the copy's log has yet to say that it follows a leader. */
   isUnannounced(copy: string): boolean;
@@ -72,22 +87,23 @@ export const openWitness = async ({
     if (event.type === 'death') holds.died(event.contender);
     if (event.type === 'request') logWitness?.requested(event);
     if (event.type === 'rerun') logWitness?.ended(event.writer);
-    // The work address announces each change, so only an overlap needs a later look.
+    // The work address reports each change at once, so it is not polled. Only an overlap needs a
+    // later look, which confirms that both holders are still inside.
     if (event.type === 'enter' && workWitness) {
       setTimeout(look, millis(LATE_END) + POLL_INTERVAL).unref();
     }
     requestWitness?.see(event);
   });
   let isOpen = true;
-  // An open call, and a leader that logs only its changes, are inside until they are seen to end.
+  // An open call, and a leader that logs only its changes, count as inside until their end is seen.
   const seesEveryEnd = workWitness !== undefined || log?.leader === 'silent';
   const look = (): void => {
     if (!isOpen) return;
-    const before = clock.now();
+    const lookedAt = clock.now();
     logWitness?.poll();
     watch.look();
-    // Timers fire before sockets are read, so a hang-up may still be waiting.
-    if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(before));
+    // Node.js runs timers before it reads sockets, so a caller's hang-up may still be unread here.
+    if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(lookedAt));
   };
   const timer = workWitness && !logWitness ? undefined : every(POLL_INTERVAL, look);
   return {
@@ -107,6 +123,7 @@ export const openWitness = async ({
     [Symbol.dispose]() {
       if (!isOpen) return;
       look();
+      // Such a leader has not logged an end, so it was still inside a moment ago.
       if (log?.leader === 'silent') {
         for (const hold of holds.all) {
           holds.confirm(hold, Math.max(hold.since, clock.now() - RECORDING_LAG));

@@ -1,6 +1,11 @@
 /**
- * Turns calls to the work address into holds. A hold lasts until the test answers its call, or the
- * caller hangs up.
+ * Turns an application's calls to the work address into holds, the times in which a copy (instance)
+ * works under its lock. The work address, WORK_URL, is an HTTP server of the test that stands for
+ * the real work: `GET $WORK_URL/order-7` means "I am working on order-7". The hold lasts until the
+ * test answers, or the caller hangs up.
+ *
+ * The test thus decides how long the work takes, and whether it fails. It also acts as a resource
+ * that checks fencing tokens: it rejects a call if it has seen a higher token for that key.
  */
 
 import type { FailWork } from '../../../faults/fault.ts';
@@ -21,6 +26,7 @@ export interface WorkWitnessOptions {
   readonly onChange: () => void;
 }
 
+/** The unanswered calls of one hold, with the timer that will answer them, and its fencing token. */
 interface Work {
   readonly calls: Set<Call>;
   readonly timer: NodeJS.Timeout;
@@ -34,7 +40,7 @@ export class WorkWitness implements Disposable {
   readonly #keyOf: KeyOfCall;
   readonly #answer: string;
   readonly #work = new Map<ServiceHold, Work>();
-  /** By key. */
+  /** The highest fencing token that each key has had. */
   readonly #highestTokens = new Map<string, bigint>();
   #lastKept: ServiceHold | undefined;
   /** The calls of this copy for this key fail. */
@@ -52,11 +58,13 @@ export class WorkWitness implements Disposable {
   #called(call: Call): void {
     const { holds, options, clock, onChange } = this.#options;
     const key = this.#keyOf(call);
+    // A call that does not match `--call` is no work.
     if (key === undefined) {
       call.answer(this.#answer);
       return;
     }
     const safeguards = safeguardsOf(call);
+    // A string describes a header that cannot be read.
     if (typeof safeguards === 'string') {
       this.#options.addresses.wrongHeader ??= safeguards;
       call.answer(errorBody(safeguards), 400);
@@ -64,11 +72,12 @@ export class WorkWitness implements Disposable {
     }
     const token = safeguards.fencing === undefined ? undefined : BigInt(safeguards.fencing);
     if (token !== undefined && !this.#isStale(key, token)) this.#highestTokens.set(key, token);
+    // Another copy has taken this work over, which ends the failure.
     if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
-    // One holder may call an API several times at once. A call to `WORK_URL/KEY` stands for a whole
-    // hold.
+    // With `--call`, one holder may make several calls at once, and they share a hold. Otherwise
+    // each call is a hold of its own.
     const joined =
-      options.call === undefined ? undefined : holds.of(call.copy).find((one) => one.key === key);
+      options.call === undefined ? undefined : holds.of(call.copy).find((open) => open.key === key);
     const hold = joined ?? holds.enter(call.copy, key, undefined, clock.now(), safeguards);
     const work = this.#work.get(hold) ?? {
       token,
@@ -90,9 +99,13 @@ export class WorkWitness implements Disposable {
     return token !== undefined && token < (this.#highestTokens.get(key) ?? token);
   }
 
+  /**
+   * Fails the copy's present work, and its retries until the result is disposed of. Undefined if it
+   * is not working.
+   */
   readonly fail: FailWork = (copy, how) => {
     const open = this.#options.holds.of(copy);
-    const hold = open.find((one) => one === this.#lastKept) ?? open.at(-1);
+    const hold = open.find((candidate) => candidate === this.#lastKept) ?? open.at(-1);
     if (!hold) return undefined;
     const failing = { copy, key: hold.key, how };
     this.#failing = failing;
@@ -110,7 +123,10 @@ export class WorkWitness implements Disposable {
     clearTimeout(this.#work.get(hold)?.timer);
   }
 
-  /** The `exit` is written before the answer, so it never stands later than the release. */
+  /**
+   * Ends the hold, and answers its calls. The `exit` is written first, so that it is never recorded
+   * later than the release.
+   */
   finish(hold: ServiceHold): void {
     const { holds, clock, onChange } = this.#options;
     const failure =
@@ -120,7 +136,8 @@ export class WorkWitness implements Disposable {
     const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);
     const calls = this.#forget(hold);
     if (calls.length === 0) return;
-    holds.exit(hold, clock.now(), failure ? 'failed' : isFenced ? 'fenced' : undefined);
+    const rejection = isFenced ? 'fenced' : undefined;
+    holds.exit(hold, clock.now(), failure ? 'failed' : rejection);
     for (const call of calls) {
       if (failure === 'reset') call.reset();
       else if (failure) call.answer(errorBody('the test has made this work fail'), 500);
@@ -139,7 +156,7 @@ export class WorkWitness implements Disposable {
     return calls;
   }
 
-  /** Later calls wait in vain: an answer would start work that no history records. */
+  /** Later calls get no answer, since an answer would let work go on that no history records. */
   [Symbol.dispose](): void {
     this.#options.addresses.onCall = () => {};
     for (const hold of [...this.#work.keys()]) this.#forget(hold);

@@ -1,6 +1,10 @@
 /**
- * Finds the servers that a scenario and a lock have in common, and what the scenario does on them.
+ * Chooses the story that a lock will run. A scenario has one story (contenders, steps and expected
+ * outcome) for each topology, which is an arrangement of servers such as one Redis or Sentinel.
+ * This file picks the first of the lock's topologies that the scenario has a story for. If there is
+ * none, the error tells the user which lock or servers would fit.
  */
+
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
@@ -19,7 +23,9 @@ interface ChosenStory {
   readonly story: Story;
 }
 
-/** External servers are one Redis, or several that do not replicate. */
+/**
+ * The topology of the user's own running Redis servers: a single one, or several independent ones.
+ */
 export const externalTopology = (servers: number): TopologyKind =>
   servers === 1 ? 'single' : 'independent';
 
@@ -29,9 +35,7 @@ export const OWN_SERVERS_HINT =
 const anyOf = (topologies: readonly string[]): string =>
   topologies.map(topologyInWords).join(' or ');
 
-/**
- * The scenario's arrangements of the kind of server that a custom lock uses, the simplest first.
- */
+/** The scenario's topologies for the kind of server that a custom lock uses, the simplest first. */
 const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition): TopologyKind[] =>
   customLock
     ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on))
@@ -49,7 +53,9 @@ const hintFor = (
   const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
   if (fitting.length === 0) return OWN_SERVERS_HINT;
   const topology = lock.customLock?.on;
-  if (!topology) return `Locks that fit ${name}: ${fitting.map((one) => one.name).join(', ')}.`;
+  if (!topology) {
+    return `Locks that fit ${name}: ${fitting.map((builtIn) => builtIn.name).join(', ')}.`;
+  }
   const [objection] = Object.values(stories).flatMap(
     (story) => supportedByServers({ story, topology }) ?? [],
   );
@@ -60,8 +66,8 @@ const hintFor = (
 };
 
 /**
- * `externalServers`: how many the user named with `--own-redis`.
- * @throws UsageError if there are no such servers
+ * @param externalServers how many running servers the user has named, if any
+ * @throws UsageError if the scenario and the lock have no topology in common
  */
 export const chooseStory = (
   scenario: Scenario,
@@ -88,6 +94,7 @@ const onExternalServers = (
   lock: LockDefinition,
   servers: number,
 ): ChosenStory => {
+  // The topology `other` stands for servers whose protocol the test does not know.
   const isOther = lock.customLock?.on === 'other';
   const topology = isOther ? 'other' : externalTopology(servers);
   const story = scenario.stories[topology];

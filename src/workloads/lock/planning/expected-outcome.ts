@@ -1,4 +1,12 @@
-/** The expectations of a run: for its lock, and for the built-in lock of the same kind. */
+/**
+ * Chooses the outcome that a run is expected to have. Some faults defeat every lock of a kind, such
+ * as a pause that outlasts a lease, so a scenario may expect violations. The judge compares its
+ * findings with that expectation.
+ *
+ * A run also stores a reference: the expectation for the built-in lock of the same kind, against
+ * which a custom lock's result is explained. A story is a scenario's plan for one kind of servers.
+ */
+
 import { SOUND_LOCKS } from '../../../locks/built-in/catalogue.ts';
 import type { Expectation, Reference } from '../../../model/expectation.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
@@ -6,7 +14,11 @@ import type { LockKind, Scenario, Story } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { losesLockInFailover } from '../../../run/planning/story-steps.ts';
 
-/** The first that exists: for a broken lock, for this lock by name, for its kind, for the story. */
+/**
+ * A custom lock's expectation is already in its adapted story. A built-in lock gets the first that
+ * exists: the one for it as a known-broken lock, for its name, for its kind, or the story's
+ * default.
+ */
 export const expectationOf = (
   { broken = [], expect }: Scenario,
   story: Story,
@@ -21,8 +33,10 @@ export const expectationOf = (
 };
 
 /**
- * A fault that lets a second holder in repeats the work only if a timer fires in the rest of that
- * period. In a failover, one does.
+ * The expectation for the lock's kind, adjusted for a lock that lets work run once per period. A
+ * fault that lets a second holder in repeats that work only if some contender's timer fires in the
+ * rest of the period. That is certain only in a failover, so elsewhere the repetition is merely
+ * allowed.
  */
 const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
   const expectation = expectationOfKind(story, lock);
@@ -44,11 +58,14 @@ const expectationOfKind = (
     ...(fenced ? (['fenced'] as const) : []),
     lease ? 'lease' : 'session',
   ];
-  const kind = kinds.find((one) => expectOf?.[one]);
+  const kind = kinds.find((candidate) => expectOf?.[candidate]);
   return (kind && expectOf?.[kind]) ?? defaultExpectation;
 };
 
-/** `story`: before it was adapted to a custom lock. */
+/**
+ * The most similar correct built-in lock on these servers, and what is expected of such a lock.
+ * @param story as it was before it was adapted to a custom lock
+ */
 export const referenceOf = (
   story: Story,
   topology: TopologyKind,

@@ -1,4 +1,12 @@
-/** Adapts a story, which is written for a mutex, to what its lock promises. */
+/**
+ * Adapts a story (a scenario's contenders and steps), which is written for a mutex, to the lock's
+ * contract. The contract is what a lock promises instead: a semaphore with several permits, a
+ * read-write lock, a leader that keeps its lock, or work that runs once per period.
+ *
+ * For example, a story in which c2 must wait for c1 would prove nothing about a semaphore with
+ * three permits. So two more contenders, the "companions", take the other permits. A "hold" is one
+ * stay in the critical section, and a "role" holds the settings of one contender.
+ */
 
 import { type Contract, contractInWords, isMutex, MUTEX } from '../../../model/contract.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -25,7 +33,7 @@ import {
 import { holdsAwaited, withLongerLimits } from './limits.ts';
 
 /**
- * The lock's own contract, with the values of the story and then of the command line.
+ * The lock's own contract, overridden by that of the story, and then by that of the command line.
  * @throws UsageError if they ask a built-in lock for a promise that it does not make
  */
 export const contractOf = (
@@ -47,9 +55,10 @@ export const contractOf = (
 };
 
 /**
- * A story may kill a holder between two renewals, once a rival has asked. Many custom locks cannot
- * be directed that way. But a dead holder is what loses a permit or a period, so the holder of such
- * a lock dies as it enters.
+ * A story may kill a holder between two renewals, once another contender has asked. Many custom
+ * locks cannot be directed that precisely. But the story is too important to skip for a semaphore
+ * or periodic work, where a dead holder is what loses a permit or a period. So the holder of such a
+ * lock is killed as soon as it enters.
  */
 export const withDeathAtEntry = (
   story: Story,
@@ -57,15 +66,8 @@ export const withDeathAtEntry = (
   { customLock }: LockDefinition,
 ): Story => {
   const kill = story.steps.at(-1);
-  if (
-    !customLock ||
-    !(permits || oncePer) ||
-    !kill ||
-    !injects(kill, 'killsContender') ||
-    !isExtended(story)
-  ) {
-    return story;
-  }
+  if (!customLock || !(permits || oncePer) || !kill) return story;
+  if (!injects(kill, 'killsContender') || !isExtended(story)) return story;
   const { steering, renewal } = profileOf(customLock);
   if (steering === 'orders' && (renewal === 'on-demand' || renewal === 'by-itself')) return story;
   const rivals = ['c2', 'c3'];
@@ -82,8 +84,8 @@ export const withDeathAtEntry = (
 };
 
 /**
- * A story that has a contract already, as in a replay, was adapted in its first run, or is written
- * for that contract.
+ * A story that already has a contract is not adapted again. It is a replay, or was written for that
+ * contract.
  */
 export const forContract = (
   story: Story,
@@ -105,8 +107,9 @@ export const forContract = (
 };
 
 /** The next contender has taken over this long after a lease has ended. */
-const TAKEOVER: Millis = 3_000;
+const TAKEOVER_TIME: Millis = 3_000;
 
+/** Merges `change` into the role of each of these contenders. */
 const withRoles = (
   story: Story,
   names: readonly string[],
@@ -147,8 +150,8 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
 };
 
 /**
- * Stories aim their faults at c1, and need it to conflict with all others. If a story names no
- * contender, every other one reads.
+ * Chooses the readers of a read-write lock. Stories aim their faults at c1, and need it to conflict
+ * with all others, so only c1 reads. If a story names no contender, every second one reads.
  */
 const withReaders = (story: Story): Story => {
   const everyOther = contenderNames(story.workload.contenders).filter(
@@ -160,13 +163,13 @@ const withReaders = (story: Story): Story => {
 };
 
 /**
- * The next holder of a self-driven program may use a free permit, and not that of the holder under
- * test. So the step waits for a whole lease.
+ * In a program that takes no orders, the next holder may use a free permit, and not that of the
+ * holder under test. So a step that waits for the next holder waits for a whole lease instead.
  */
 const withWholeLeases = (story: Story): Story =>
   mapSteps(story, (step) =>
     step.when.on === 'event' && step.when.held
-      ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER } }
+      ? { ...step, when: { on: 'previous', plus: story.workload.ttl + TAKEOVER_TIME } }
       : step,
   );
 
@@ -179,15 +182,17 @@ const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story 
     grants,
   });
 
+/** A leader's hold, or term, is lengthened to at most this time. */
 const LONGEST_TERM: Millis = 1_000;
 
 /**
- * A leader that does not release keeps the others out for a lease. It would lead again at once, so
- * in a story without steps it stays away.
+ * A leader that does not release its lock keeps the others out for a lease, so each change of
+ * leader takes that long. The old leader would also win again at once. In a story without steps it
+ * therefore pauses until another has taken over.
  */
 const withSlowHandovers = (story: Story): Story => {
   const { workload, steps } = story;
-  const handover = workload.ttl + TAKEOVER;
+  const handover = workload.ttl + TAKEOVER_TIME;
   const slower = withTimeForHolds(story, handover, Math.min(2, story.recovery.grants));
   // Its few terms must last long enough for the others to ask.
   const term = Math.max(workload.hold[1], Math.min(LONGEST_TERM, workload.ttl / 4));
@@ -196,30 +201,32 @@ const withSlowHandovers = (story: Story): Story => {
     : { ...slower, workload: { ...workload, hold: [term, term], think: [handover, handover] } };
 };
 
+/** The longest time between the timers of two contenders. */
 const TIMER_SKEW: Millis = 200;
 /** Enough periods to see one that is skipped. */
 const PERIODS_SEEN = 4;
 
 /**
- * Each timer fires a little later than the one before, and all within the first part of the period.
- * A failover takes longer than that. So in its story the last timer fires in the middle of the
- * period, and asks the new primary for work that the old one has granted. If a story names no
- * contender, the first two timers fire together, as cron's do.
+ * Gives each contender a timer for periodic work. Each timer fires a little later than the one
+ * before, and all within the first part of the period. A failover takes longer than that. So in its
+ * story the last timer fires in the middle of the period, and asks the new primary for work that
+ * the old one has granted. If a story names no contender, the first two timers fire together, as
+ * cron's do.
  */
 const withTimers = (story: Story, period: Period): Story => {
   const { length } = period;
   const names = contenderNames(story.workload.contenders);
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
-  // The next job may have a key of its own period.
+  // The next job may use a new key for its own period, so steps wait for an entry on any key.
   const anyKey = mapSteps(story, (step) =>
     step.when.on === 'event' && step.when.held
       ? { ...step, when: { on: 'event', type: 'enter' } }
       : step,
   );
-  const late = losesLockInFailover(story) ? names.length - 1 : undefined;
-  const twins = Number(names.length > 2 && !namesContenders(story));
+  const lateIndex = losesLockInFailover(story) ? names.length - 1 : undefined;
+  const twinOffset = Number(names.length > 2 && !namesContenders(story));
   const timed = withRoles(anyKey, names, (index) => ({
-    timer: index === late ? lateTimerOf(period) : Math.max(0, index - twins) * skew,
+    timer: index === lateIndex ? lateTimerOf(period) : Math.max(0, index - twinOffset) * skew,
   }));
   if (length > LONGEST_AWAITED_PERIOD) {
     return { ...timed, recovery: { ...story.recovery, grants: 1 } };

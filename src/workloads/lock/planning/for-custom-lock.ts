@@ -1,4 +1,12 @@
-/** Adapts a story to the profile of a custom lock. */
+/**
+ * Adapts a story (a scenario's steps for one kind of servers) to the user's own lock. Stories are
+ * written for a built-in lock, whose lease and renewal the test controls. A custom lock may have a
+ * fixed lease, may renew by itself or never, and may send requests that the story did not foresee.
+ * Its profile, which comes from the preflight, says which.
+ *
+ * To "detain" a holder means to keep it in its critical section. A "role" holds the settings in
+ * which one contender differs from the others.
+ */
 
 import { type CustomLock, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -32,7 +40,7 @@ import {
 } from '../../../run/planning/story-steps.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { outlasting } from './hold-time.ts';
+import { scaleRoleToLease } from './hold-time.ts';
 import { withLongerLimits } from './limits.ts';
 
 /** Rewrites a story, which already has the lock's lease, for how the test can direct the lock. */
@@ -45,7 +53,8 @@ export type StepAdapter = (story: Story, lock: LockProfile) => Story;
  * The four passes have this order:
  * 1. The lease scales the story's own times. Later passes add times that must not be scaled.
  * 2. Each step allows for what the lock may do. This pass adds and removes no step.
- * 3. The steps are rewritten for the lock's steering, which works on the final triggers and limits.
+ * 3. `adaptSteps` rewrites the steps for how the test can direct the lock. It needs the final
+ *    triggers and limits.
  * 4. The recovery and the expectation come last, since the other passes read or lengthen them.
  * @param requested the lease of `--ttl`
  * @throws UsageError if the lease is too short to be observed
@@ -58,22 +67,20 @@ export const forCustomLock = (
   adaptSteps: StepAdapter,
 ): Story => {
   const lock = profileOf(customLock);
-  const worked =
-    lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work'
-      ? withDoubleWork(original)
-      : original;
-  const leased = forRenewal(
-    withLease(worked, leaseOf(original, customLock, requested), lock.delay),
-    lock,
-  );
-  const tolerant = withTolerantSteps(leased, lock, scenario);
-  const steered = adaptSteps(tolerant, lock);
-  return expectedToHold({ ...steered, recovery: recoveryOf(steered, lock) });
+  const needsDoubleWork =
+    lock.leaseInValue && lock.renewal === 'by-itself' && scenario === 'long-work';
+  let story = needsDoubleWork ? withDoubleWork(original) : original;
+  story = withLease(story, leaseOf(original, customLock, requested), lock.delay);
+  story = forRenewal(story, lock);
+  story = withTolerantSteps(story, lock, scenario);
+  story = adaptSteps(story, lock);
+  return expectedToHold({ ...story, recovery: recoveryOf(story, lock) });
 };
 
 /**
- * If no server ends the lease, only a rival shows that its renewal has stopped. That rival may
- * count a whole lease from its next look.
+ * Doubles the work, for a lock whose lease is in its key's value. No server ends such a lease, so
+ * only a waiter that takes over shows that the renewal has stopped. That waiter may count a whole
+ * lease from its next look at the key.
  */
 const withDoubleWork = (story: Story): Story =>
   mapRoles(story, (role) =>
@@ -88,8 +95,11 @@ export const withRequestedLease = (
 ): Story =>
   requested === undefined ? story : withLease(story, leaseOf(story, customLock, requested));
 
-/** Servers that count in seconds round down: a lease of one second would read as zero. */
-const LEAST_STEPS = 3;
+/**
+ * A lease must be at least this many of the units in which its servers count. Servers that count in
+ * seconds round down, so a lease of one second would read as zero.
+ */
+const MIN_LEASE_UNITS = 3;
 
 /**
  * The lock's own lease, or the requested one.
@@ -101,18 +111,18 @@ const leaseOf = (
   requested: Millis | undefined,
 ): Millis => {
   const { on, traits } = customLock;
-  const least = LEAST_STEPS * (clientsOf(on)?.leaseStep ?? 1);
+  const shortestLease = MIN_LEASE_UNITS * (clientsOf(on)?.leaseStep ?? 1);
   const lease =
     traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
-  if (lease !== undefined && lease < least) {
+  if (lease !== undefined && lease < shortestLease) {
     throw new UsageError(
       `a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`,
       {
-        hint: `Use ${least / 1_000} s or more.`,
+        hint: `Use ${shortestLease / 1_000} s or more.`,
       },
     );
   }
-  return lease ?? Math.max(least, workload.ttl);
+  return lease ?? Math.max(shortestLease, workload.ttl);
 };
 
 /**
@@ -120,16 +130,18 @@ const leaseOf = (
  * after its session has ended.
  */
 const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
-  const before = story.workload.ttl;
-  const ratio = ttl / before;
+  const originalTtl = story.workload.ttl;
+  const ratio = ttl / originalTtl;
   const scale = (limit: Millis): Millis => Math.round(limit * Math.max(1, ratio)) + delay;
   // A holder that is to outlast its lease also has to wait out the delay.
   const extraDetention = expectsOverrun(story) ? delay : 0;
   // A role that works for longer than its lease still does.
   const scaledRole = (role: Role): Role => {
-    if (isLongWork(story)) return outlasting(role, before, ttl);
+    if (isLongWork(story)) return scaleRoleToLease(role, originalTtl, ttl);
     const { hold } = role;
-    return hold && hold[0] > before ? { ...role, hold: [scale(hold[0]), scale(hold[1])] } : role;
+    return hold && hold[0] > originalTtl
+      ? { ...role, hold: [scale(hold[0]), scale(hold[1])] }
+      : role;
   };
   const scaled = mapRoles(
     withLongerLimits({ ...story, workload: { ...story.workload, ttl } }, { scale }),
@@ -146,27 +158,30 @@ const mapDetentions = (story: Story, change: (atMost: Millis) => Millis): Story 
   );
 
 /**
- * The test extends a lease only if the lock renews on demand. And it keeps no holder past a lease
- * that nobody renews, since it would cause that overlap itself. A lease that was timed by a
- * takeover includes the wait for the rival's next attempt, so the real one may be half as long.
+ * Adapts a story to whether the lock renews its lease. The test extends a lease only if the lock
+ * renews on demand. And it never detains a holder past a lease that nobody renews, since it would
+ * cause the overlap itself.
  */
 const forRenewal = (
   story: Story,
   { steering, renewal, hasLease, isObserved }: LockProfile,
 ): Story => {
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
-  const share = (part: number): Millis =>
+  // If the servers do not show the lease, it was measured by the time that a takeover took. That
+  // includes the wait for the waiter's next attempt, so the real lease may be half as long.
+  const shareOfLease = (part: number): Millis =>
     Math.round((isObserved ? part : 0.45) * story.workload.ttl);
-  const detained = (long: Story): Story =>
-    mapDetentions(long, (atMost) => Math.min(share(0.9), atMost));
-  if (!isExtended(story)) return isUnrenewed ? detained(story) : story;
+  const withShortDetentions = (unlimited: Story): Story =>
+    mapDetentions(unlimited, (atMost) => Math.min(shareOfLease(0.9), atMost));
+  if (!isExtended(story)) return isUnrenewed ? withShortDetentions(story) : story;
   if (renewal === 'on-demand') return story;
   const unextended = withoutExtensions(story);
-  // Such a story asks what the holder does at the end of its lease.
+  // A story of long work or of an overrun asks what the holder does at the end of its lease, so its
+  // holds must not be shortened.
   if (!isUnrenewed || !hasLease || isLongWork(story) || expectsOverrun(story)) return unextended;
-  const most = share(0.6);
-  return mapRoles(detained(unextended), (role) =>
-    role.hold && role.hold[1] > most ? { ...role, hold: [most, most] } : role,
+  const longestHold = shareOfLease(0.6);
+  return mapRoles(withShortDetentions(unextended), (role) =>
+    role.hold && role.hold[1] > longestHold ? { ...role, hold: [longestHold, longestHold] } : role,
   );
 };
 
@@ -175,22 +190,28 @@ const TAKEOVER_LIMIT: Millis = 3_000;
 /** Requests that a lock may send before the one that writes its key. */
 const EARLIER_REQUESTS = 3;
 
-/** Each change is to another field of the step, or to another kind of step. */
+/**
+ * Loosens the steps, so that they allow for what a correct custom lock may do. The changes are
+ * independent: each is to another field of the step, or to another kind of step.
+ */
 const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): Story => {
-  const holding = story.steps.findIndex((step) => injects(step, 'holdsReplies'));
-  const cut = story.steps.findIndex((step) => injects(step, 'cutsReplication'));
+  const withholdsRepliesAt = story.steps.findIndex((step) => injects(step, 'holdsReplies'));
+  const cutsReplicationAt = story.steps.findIndex((step) => injects(step, 'cutsReplication'));
   const atMost = story.workload.ttl + TAKEOVER_LIMIT;
   const limit = DEFAULT_LIMIT + EARLIER_REQUESTS * atMost;
   const leftOut = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
   return mapSteps(story, ({ landsWithin, losesKey, ...step }, index): Step => {
     const { when } = step;
-    const follows = (other: number): boolean => other >= 0 && index > other;
+    const follows = (earlierIndex: number): boolean => earlierIndex >= 0 && index > earlierIndex;
     return {
       ...step,
-      // A lock that sends another request first would never write its key. So each reply does
-      // arrive, but too late for the lease.
-      ...(index === holding && 'inject' in step && { inject: { ...step.inject, atMost } }),
-      ...(follows(holding) && when.on === 'key' && when.state === 'present' && { limit, leftOut }),
+      // If replies were withheld for good, a lock that sends another request first would never
+      // write its key. So each reply does arrive, but too late for the lease.
+      ...(index === withholdsRepliesAt &&
+        'inject' in step && { inject: { ...step.inject, atMost } }),
+      ...(follows(withholdsRepliesAt) &&
+        when.on === 'key' &&
+        when.state === 'present' && { limit, leftOut }),
       // A story for sessions counts refusals. A program may ask seldom, and need not report them.
       // With a lease, the next holder is the better signal.
       ...(lock.hasLease &&
@@ -198,10 +219,12 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
         countsAnswers(when) && { when: exitOf(when) }),
       // Some locks refuse every contender while no replica has their key. Then the primary dies
       // without a holder.
-      ...(follows(cut) && waitsFor(step, 'enter') && { refusable: true }),
-      // The wait for a durable key may be long, and it is how such a lock survives the fault.
+      ...(follows(cutsReplicationAt) && waitsFor(step, 'enter') && { refusable: true }),
+      // `landsWithin` demands that the fault comes soon after the request. A lock that waits until
+      // its key is durable may take longer, and that wait is how it survives the fault.
       ...(landsWithin !== undefined && !lock.waitsUntilDurable && { landsWithin }),
-      // These keys may be there after a restart, even in a run that has tested the lock.
+      // `losesKey` demands that a restart loses the key. A durable or permanent key may still be
+      // there, even in a run that has tested the lock.
       ...(losesKey && !lock.waitsUntilDurable && !lock.staysWhenFree && { losesKey }),
     };
   });
@@ -216,19 +239,21 @@ const exitOf = (when: Trigger): Trigger => ({
 /** A waiter that backs off makes its next attempt within this time. */
 const NEXT_ATTEMPT: Millis = millis(BACKOFF) + 1_000;
 
+/** Gives the lock enough time to work again after the faults. */
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
   const { recovery, expect } = story;
-  const least = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
+  const shortestLimit = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
   // A server of an unknown kind counts as restarted when it answers a probe, and may serve its
   // clients only later.
-  const restart =
+  const restartTime =
     !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
-  return { ...recovery, within: Math.max(least, recovery.within) + restart };
+  return { ...recovery, within: Math.max(shortestLimit, recovery.within) + restartTime };
 };
 
 /**
- * A custom lock is expected to hold, except where no lock could work. With fencing tokens, two
- * holders are allowed. Trials say what they allow.
+ * A custom lock is expected to survive the story, unless no lock could work in it. With fencing
+ * tokens, the story's violations are allowed but not required. A story of trials (faults at single
+ * requests) keeps its own expectation.
  */
 const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story => {
   const { workload, expect } = story;
@@ -243,14 +268,15 @@ const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story =>
 };
 
 /**
- * A client that waits inside its lock may not ask the new primary before the old lease has ended
- * (Redisson). So a new contender joins after the promotion, as new requests do in a real service.
+ * A client that is blocked in its acquire, as Redisson's is, may not ask the new primary before the
+ * old lease has ended. So a new contender joins after the promotion, as new requests do in a real
+ * service.
  */
 export const withNewcomer = (story: Story): Story => {
   const { steps, workload } = story;
-  const at = steps.findIndex(awaitsPromotion) + 1;
+  const index = steps.findIndex(awaitsPromotion) + 1;
   // A story that was shrunk from a run has its newcomer already.
-  if (at === 0 || steps.some((step) => step.name === 'newcomer')) return story;
+  if (index === 0 || steps.some((step) => step.name === 'newcomer')) return story;
   const name = `c${workload.contenders + 1}`;
   return {
     ...story,
@@ -259,6 +285,6 @@ export const withNewcomer = (story: Story): Story => {
       contenders: workload.contenders + 1,
       waiting: [...(workload.waiting ?? []), name],
     },
-    steps: steps.toSpliced(at, 0, { name: 'newcomer', when: { on: 'previous' }, let: [name] }),
+    steps: steps.toSpliced(index, 0, { name: 'newcomer', when: { on: 'previous' }, let: [name] }),
   };
 };

@@ -1,4 +1,8 @@
-/** Rewrites the steps of a story for a custom lock whose contenders take the test's orders. */
+/**
+ * Rewrites the steps of a story (a scenario's plan of faults) for a custom lock that takes orders,
+ * so that the test decides when each contender acquires and releases. Such a lock needs only one
+ * change: if it has no lease, a story about a lost connection repeats its fault.
+ */
 
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
@@ -8,12 +12,14 @@ import { injects, onlyAwaitsExit } from '../../../run/planning/story-steps.ts';
 export const forOrders = (story: Story, lock: LockProfile): Story =>
   lock.hasLease ? story : withRepeatedLoss(story);
 
-const FURTHER_TURNS = [2, 3];
+/** The numbers in the names of the repeated steps. */
+const REPETITIONS = [2, 3];
 /**
- * Enough to finish a hold, or to start a program again. A lock that stays taken is left to the
- * liveness check.
+ * How long a repeated step waits for its holder. That is enough to finish a hold, or to start a
+ * program again. If the lock stays taken, the story goes on, and the judge's liveness check reports
+ * it.
  */
-const TURN_LIMIT: Millis = 15_000;
+const REPETITION_LIMIT: Millis = 15_000;
 
 /**
  * For a story that closes a holder's connection for a moment, and then only waits for that holder
@@ -24,36 +30,31 @@ const TURN_LIMIT: Millis = 15_000;
 const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;
   const [loss, last] = steps.slice(-2);
-  if (
-    !loss ||
-    !last ||
-    !('inject' in loss) ||
-    loss.for === undefined ||
-    !injects(loss, 'closesConnections')
-  ) {
-    return story;
-  }
+  if (!loss || !last || !('inject' in loss)) return story;
+  const isBriefLoss = loss.for !== undefined && injects(loss, 'closesConnections');
+  if (!isBriefLoss) return story;
   const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
   if (holder === undefined || loss.inject['from'] !== holder) return story;
+  // The holder must enter several times, so its limit on attempts is removed.
   const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
-  const turns = FURTHER_TURNS.map(
-    (turn): Step => ({
+  const repetitions = REPETITIONS.map(
+    (number): Step => ({
       ...loss,
-      name: `${loss.name}-${turn}`,
+      name: `${loss.name}-${number}`,
       when: { on: 'event', type: 'enter', by: holder },
-      atLatest: TURN_LIMIT,
+      atLatest: REPETITION_LIMIT,
     }),
   );
   const end: Step = {
     name: last.name,
     when: { on: 'event', type: 'exit' },
-    atLatest: TURN_LIMIT,
+    atLatest: REPETITION_LIMIT,
     let: [],
   };
   return {
     ...story,
     workload: { ...workload, roles: { ...workload.roles, [holder]: role } },
-    steps: [...steps.slice(0, -1), ...turns, end],
+    steps: [...steps.slice(0, -1), ...repetitions, end],
     coverage: { ...story.coverage, faultsMeetLiveLock: [loss.name] },
   };
 };

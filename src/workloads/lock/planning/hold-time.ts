@@ -1,4 +1,11 @@
-/** Scales how long holders work: to longer than the lease, or to the time of `--work`. */
+/**
+ * Changes the hold time in a story, which is how long each contender works in its critical section.
+ * A story is a scenario's contenders and steps, and a role holds the settings of one contender.
+ *
+ * There are two reasons for a change. `--work` sets the time directly. And a story about work that
+ * outlasts the lease needs longer work if the lease is longer, as with `--ttl`.
+ */
+
 import {
   askerNames,
   type Extension,
@@ -10,16 +17,23 @@ import type { Millis } from '../../../model/time.ts';
 import { mapRoles } from '../../../run/planning/story-steps.ts';
 import { withLongerLimits } from './limits.ts';
 
-/** Enough to notice renewals that stop after the first one, also with a lease of 30 s. */
+/**
+ * Work outlasts the lease by at most this time. That is enough to notice renewals that stop after
+ * the first one, even with a lease of 30 s.
+ */
 const LONGEST_PAST_LEASE: Millis = 15_000;
 
 /**
  * Scales a role to another lease: it still works for longer than the lease, and renews it in time.
  */
-export const outlasting = ({ hold, extend, ...role }: Role, before: Millis, ttl: Millis): Role => {
-  const ratio = ttl / before;
+export const scaleRoleToLease = (
+  { hold, extend, ...role }: Role,
+  originalTtl: Millis,
+  ttl: Millis,
+): Role => {
+  const ratio = ttl / originalTtl;
   const longer = (time: Millis): Millis =>
-    time > before
+    time > originalTtl
       ? Math.round(Math.max(time, Math.min(time * ratio, ttl + LONGEST_PAST_LEASE)))
       : time;
   return {
@@ -33,7 +47,7 @@ export const outlasting = ({ hold, extend, ...role }: Role, before: Millis, ttl:
 export const withTtl = (story: Story, ttl: Millis): Story => {
   const leased = { ...story, workload: { ...story.workload, ttl } };
   if (!isLongWork(story)) return leased;
-  const scaled = mapRoles(leased, (role) => outlasting(role, story.workload.ttl, ttl));
+  const scaled = mapRoles(leased, (role) => scaleRoleToLease(role, story.workload.ttl, ttl));
   return withLongerLimits(scaled, { forStep: () => 2 * ttl });
 };
 

@@ -1,6 +1,8 @@
 /**
- * A lock that stays taken after its release can answer no other question. Its only run proves that
- * finding of the preflight.
+ * Replaces a scenario's story (its contenders and steps) if the preflight has found that the user's
+ * lock stays taken after its release. Such a lock would fail every scenario for that one reason. So
+ * it gets a single short story that proves the bug: one contender acquires and releases the lock,
+ * and a second one then asks for it.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -10,12 +12,17 @@ import type { Story } from '../../../model/scenario.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
 
+/** The step that checks whether a second contender gets the lock after a release. */
 export const RELEASE_TRIAL = {
   name: 'release',
   trial: { phase: 'releasing', probe: 'release' },
 } as const;
 
-/** @throws UsageError for a scenario that would only repeat the finding */
+/**
+ * Returns the story unchanged for any other lock.
+ * @param chosen whether the user has named this scenario, or has asked for all
+ * @throws UsageError for a scenario that would only repeat the finding
+ */
 export const forKeptLock = (
   story: Story,
   scenario: string,

@@ -1,6 +1,10 @@
 /**
- * Messages about the lease of a custom lock: how long scenarios wait for it, and whether `--ttl`
- * and `--work` change it.
+ * Estimates how long planned runs will wait for a custom lock's lease to end. The scheduler uses
+ * that to recognise runs that are mostly idle. The command uses the messages here to warn of long
+ * waits, and to say when `--ttl` or `--work` will not do what the user may expect.
+ *
+ * A lease is "fixed" (`ownTtl` is a number) if the lock ignores the one that the test passes in
+ * LOCK_TTL_MS.
  */
 
 import { patienceOf } from '../../../model/application.ts';
@@ -12,48 +16,51 @@ import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import { hasFault, leasesAwaited } from '../../../run/planning/story-steps.ts';
 
 /** Shorter waits are not mentioned. */
-const LONG: Millis = 60_000;
+const WAIT_WORTH_MENTIONING: Millis = 60_000;
 const MOSTLY_IDLE: Millis = 20_000;
 
-const leaseTime = ({ scenario, topology, story, workload }: RunPlan): Millis => {
+/** The longest time that this run may spend waiting for leases to end. */
+const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): Millis => {
   const application = applicationOf(workload.lock?.customLock?.traits);
   if (application) return patienceOf(application);
   const original = scenario.stories[topology];
-  // If the lock holds, no other contender enters, and the holder is detained for the whole time.
-  const detained = story.steps.reduce(
+  // A step may keep a holder inside until another contender has been in. If the lock works, none
+  // gets in, and the step takes its whole time.
+  const detentionTime = story.steps.reduce(
     (sum, { detain }) => sum + (detain && detain.until !== 'done' ? detain.atMost : 0),
     0,
   );
   const leavesKey = hasFault(story, 'killsContender');
   const leases = Math.max(original ? leasesAwaited(original) : 0, Number(leavesKey));
-  const stall = story.expect.kind === 'unavailable' ? story.recovery.within : 0;
-  return detained + stall + (isLongWork(story) ? longestHold(story) : leases * story.workload.ttl);
+  const outageTime = story.expect.kind === 'unavailable' ? story.recovery.within : 0;
+  return (
+    detentionTime +
+    outageTime +
+    (isLongWork(story) ? longestHold(story) : leases * story.workload.ttl)
+  );
 };
 
 /** How long a run may wait for a lease that the test cannot shorten. */
 export const fixedLeaseTime = (plan: RunPlan): Millis =>
-  typeof plan.workload.program?.traits.ownTtl === 'number' ? leaseTime(plan) : 0;
+  typeof plan.workload.program?.traits.ownTtl === 'number' ? timeWaitingForLease(plan) : 0;
 
-/** Such a run leaves the machine idle for most of its time. */
+/** Whether the run waits so long that it leaves the machine idle for most of its time. */
 export const waitsForLongLease = (plan: RunPlan): boolean =>
   (applicationOf(plan.workload.lock?.customLock?.traits)
-    ? leaseTime(plan)
+    ? timeWaitingForLease(plan)
     : fixedLeaseTime(plan)) >= MOSTLY_IDLE;
 
-/** Says that `--ttl` has no effect on a lock with a fixed lease. */
+/**
+ * Says that `--ttl` has no effect on a lock with a fixed lease. Undefined if that does not apply.
+ */
 export const fixedLeaseInWords = (
   [plan]: readonly RunPlan[],
   requested: Millis | undefined,
 ): string | undefined => {
-  const ownTtl = plan?.workload.program?.traits.ownTtl;
-  if (
-    !plan ||
-    requested === undefined ||
-    typeof ownTtl !== 'number' ||
-    plan.workload.program?.traits.askedTtl !== undefined
-  ) {
-    return undefined;
-  }
+  if (!plan || requested === undefined) return undefined;
+  const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
+  // With `askedTtl`, the lease was measured and may well follow from `--ttl`.
+  if (typeof ownTtl !== 'number' || askedTtl !== undefined) return undefined;
   return `--ttl ${requested} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
 
@@ -86,7 +93,7 @@ export const comparedLeaseInWords = (
 export const longLeaseInWords = (plans: readonly RunPlan[]): string | undefined => {
   const long = plans
     .map((plan) => ({ plan, time: fixedLeaseTime(plan) }))
-    .filter(({ time }) => time >= LONG);
+    .filter(({ time }) => time >= WAIT_WORTH_MENTIONING);
   const [first] = long;
   if (!first) return undefined;
   const { workload, story } = first.plan;

@@ -1,7 +1,10 @@
 /**
- * Lengthens the time limits of a story, for a lease or for holds that last longer than those it was
- * written for.
+ * Lengthens the time limits of a story, which is a scenario's list of steps for one kind of
+ * servers. Each step has a limit for its trigger, and so has the recovery, in which the lock must
+ * be seen to work after the faults. The adapters in this folder lengthen them when a lock's lease,
+ * or its time in the critical section (a hold), is longer than the story was written for.
  */
+
 import { DEFAULT_LIMIT, type Step, type Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 
@@ -12,10 +15,11 @@ export const holdsAwaited = ({ when }: Step, { workload }: Story): number => {
 };
 
 interface LongerLimits {
-  /** Applied to every limit first, and to each `atLatest`. */
+  /** Is applied first, to every limit and to each step's `atLatest`. */
   readonly scale?: (limit: Millis) => Millis;
-  /** The time to add. */
+  /** The time to add to this step's limit. */
   readonly forStep?: (step: Step) => Millis;
+  /** The time to add to the recovery's limit. */
   readonly forRecovery?: Millis;
   /** Replaces the number of grants that the recovery waits for. */
   readonly grants?: number;

@@ -1,7 +1,10 @@
 /**
- * Adapts a scenario to a lock. A scenario's story is written for a built-in mutex. It passes
- * through a series of adapters here, each of which accounts for one difference, such as a fixed
- * lease, three servers instead of five, or an option on the command line.
+ * Plans one run of a scenario with a lock. A scenario has a story for each kind of servers: its
+ * contenders, its steps and its expected outcome, all written for a built-in mutex. This file picks
+ * the story, checks that it fits the lock, and passes it through a series of adapters. Each
+ * accounts for one difference, such as a fixed lease, three servers instead of five, or an option
+ * on the command line. A lock's "contract" is what it promises beyond a mutex, such as three
+ * permits.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -47,16 +50,16 @@ export interface LockRunRequest {
 export const lockOn = (topology: TopologyKind, lock: LockDefinition): LockDefinition =>
   lock.customLock ? { ...lock, customLock: { ...lock.customLock, on: topology } } : lock;
 
-/** The story of a replay was already adapted to its lock in the first run. */
+/** Whether this repeats a stored run, whose story was already adapted to its lock. */
 export const isReplay = ({ reference }: Overrides): boolean => reference !== undefined;
 
 /** @throws UsageError if the scenario can never run with this lock */
-export const planLockRun = (usual: LockDefinition, request: LockRunRequest): StoryPlan => {
+export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest): StoryPlan => {
   const { scenario, overrides, seed } = request;
   const { externalServers, holdTime, ttl, extraTopology } = overrides;
   const definition = extraTopology
-    ? { ...usual, topologies: [...usual.topologies, extraTopology] }
-    : usual;
+    ? { ...namedLock, topologies: [...namedLock.topologies, extraTopology] }
+    : namedLock;
   const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
   if (testsData(chosen)) {
     throw new UsageError(

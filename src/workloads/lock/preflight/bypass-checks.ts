@@ -1,9 +1,17 @@
-/** Refuses a lock that reaches its servers past its links, where no fault would reach it. */
+/**
+ * Two checks by which a preflight refuses a lock that bypasses its links. A link is the proxy
+ * between a copy (an instance of the user's program) and a server. Network faults act on links, so
+ * a lock that connects to a server directly would pass without having been tested.
+ */
+
 import { BypassError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { FIRST_COPY, type PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
-/** @throws BypassError if the copy has reached a server past its link */
+/**
+ * Looks at the sockets that the first copy has open.
+ * @throws BypassError if one of them leads directly to a server
+ */
 export const checkLinksAreUsed = async (
   { contenders, servers }: PreflightBed,
   name: string,
@@ -26,8 +34,8 @@ export const checkLinksAreUsed = async (
 };
 
 /**
- * Must be called after a grant.
- * @throws BypassError
+ * Must be called after the lock was granted.
+ * @throws BypassError if no link has carried a byte
  */
 export const checkBytesWereSent = (
   { usedServers, blocked }: PreflightBed,

@@ -1,14 +1,15 @@
 /**
- * Asks a lock's module which servers it is for. The module is loaded in a process of its own, so
- * that it cannot disturb the command.
+ * Asks the user's lock module, as in `--lock ./lock.mjs`, which servers it is for, so that `--on`
+ * can be left out. The module is loaded in a child process, where it cannot disturb the command.
  */
+
 import { fork } from 'node:child_process';
 import { UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { programOf } from '../../../servers/runtime/package-root.ts';
 import type { FromContender, ToContender } from '../../../testbed/contender/protocol.ts';
 
-const LIMIT: Millis = 20_000;
+const LOAD_LIMIT: Millis = 20_000;
 
 /**
  * @returns the module's `on`, if it exports one.
@@ -23,7 +24,7 @@ export const describeModule = async (
     execArgv: [...options],
     env,
     stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
-    timeout: LIMIT,
+    timeout: LOAD_LIMIT,
     killSignal: 'SIGKILL',
   });
   const answer = await new Promise<FromContender | undefined>((resolve) => {
@@ -31,11 +32,11 @@ export const describeModule = async (
     child.once('close', () => resolve(undefined));
     child.send({ type: 'describe', file } satisfies ToContender, () => {});
   });
-  const isLate = child.killed;
+  const hasTimedOut = child.killed;
   child.kill('SIGKILL');
   if (answer?.type === 'described') return answer.on;
-  if (isLate) {
-    throw new UsageError(`${file} is still loading after ${LIMIT / 1000} s`, {
+  if (hasTimedOut) {
+    throw new UsageError(`${file} is still loading after ${LOAD_LIMIT / 1000} s`, {
       hint: 'Connect inside its function, not when it is imported.',
     });
   }

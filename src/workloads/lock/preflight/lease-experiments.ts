@@ -1,7 +1,12 @@
 /**
- * Measures when a lock ends, and whether its holder renews it, on any server. One holder is killed
- * and the next one works for long, and each time the other copy shows when the lock is free. A
- * lease that the servers show shortens this: it is enough to see whether its end moves.
+ * The preflight's experiments on the lease of a custom lock. They use two copies (instances) of the
+ * user's code, and work on any server:
+ *
+ * 1. The holder is killed. The time until the other copy, its rival, gets the lock shows the lease.
+ * 2. A holder works for longer than that. If the rival stays out, the lease is renewed.
+ *
+ * If the servers show the lease, `isLeaseRenewed` is quicker: it only watches whether the expiry
+ * moves. Copies are directed by two gates, `acquire` before an attempt and `exit` before a release.
  */
 
 import { UsageError } from '../../../model/errors.ts';
@@ -21,33 +26,37 @@ import {
 import type { Keys } from './server-inspector.ts';
 
 const HOLD_LIMIT: Millis = 300_000;
-/** What a second copy may need beside twice the time that the first one took. */
+/**
+ * If the lock does not keep the second copy out, that copy enters within this time, plus twice the
+ * time that the first one took.
+ */
 const INTRUSION_LIMIT: Millis = 1_000;
 /**
  * No experiment waits for a longer lease, unless the user has asked for one. A longer time to live
- * may be a mere clean-up.
+ * may only be there to remove abandoned keys.
  */
 export const LONGEST_LEASE: Millis = 60_000;
 /** A lock that a stopped holder keeps for this long belongs to its connection. */
 const CONNECTION_LIMIT: Millis = 10_000;
 /**
- * A busy server, or one that looks for expired leases only now and then, may free a lock so much
- * later one time than another.
+ * The same lease may end this much later in one experiment than in another, if the server is busy
+ * or looks for expired leases only now and then.
  */
 const LATE_EXPIRY: Millis = 5_000;
 /**
  * A lock that ends with its holder's connection is free within this time after the holder has died.
  */
-const AT_ONCE: Millis = 1_500;
+const CONNECTION_CLOSE_TIME: Millis = 1_500;
 const LOOK_INTERVAL: Millis = 100;
 
 const otherCopy = (copy: string): string => (copy === FIRST_COPY ? SECOND_COPY : FIRST_COPY);
 
 /**
- * Lets the copy ask, and keeps it inside.
- * @returns when it entered; undefined if it did not within the limit
+ * Lets the copy ask for the lock, and keeps it in its critical section once it has it.
+ * @param what completes the progress message "waiting for"
+ * @returns when it entered, or undefined if it did not within the limit
  */
-export const entryOf = async (
+export const awaitEntry = async (
   bed: PreflightBed,
   what: string,
   copy: string,
@@ -66,17 +75,19 @@ export const entryOf = async (
 
 /** Lets the copy release the lock, if it has it, and keeps it from another attempt. */
 export const release = async (bed: PreflightBed, copy: string): Promise<void> => {
-  const isOver = (): boolean =>
+  const hasReleased = (): boolean =>
     !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === copy && entered);
   await bed.contenders.gate(copy, 'acquire', 'closed');
   await bed.contenders.gate(copy, 'exit', 'open');
   bed.mark();
-  if (!isOver()) await bed.next('its holder to release the lock', isOver, 3 * RELEASE_LIMIT);
+  if (!hasReleased()) {
+    await bed.next('its holder to release the lock', hasReleased, 3 * RELEASE_LIMIT);
+  }
 };
 
 /**
- * The other copy leaves, and this one takes the lock.
- * @returns as `entryOf`
+ * Lets the other copy release the lock, and this one take it.
+ * @returns when it entered, or undefined if it did not within the limit
  */
 export const handTo = async (
   bed: PreflightBed,
@@ -84,41 +95,49 @@ export const handTo = async (
   limit: Millis,
 ): Promise<Nanos | undefined> => {
   await release(bed, otherCopy(copy));
-  return entryOf(bed, 'a copy to get the released lock', copy, limit);
+  return awaitEntry(bed, 'a copy to get the released lock', copy, limit);
 };
 
 /** How a lock ends without its holder. */
 export type LockEnd =
-  /** `unexclusive`: it kept nobody out. `connection`: it ends when its holder dies. */
+  /**
+   * `unexclusive`: it let both copies in, so nothing could be measured. `nothing`: it stayed taken.
+   * `connection`: it ends when its holder dies.
+   */
   | { readonly by: 'unexclusive' | 'nothing' | 'connection' }
-  /** The rival was refused at the age `least`, and entered at the age `most`. */
+  /**
+   * Counted from the holder's entry, the rival was last refused at `minLease`, and entered at
+   * `maxLease`.
+   */
   | {
       readonly by: 'lease';
-      readonly least: Millis;
-      readonly most: Millis;
+      readonly minLease: Millis;
+      readonly maxLease: Millis;
       readonly renews: boolean;
     };
 
 interface Experiment {
   readonly name: string;
+  /** The lease that the lock is asked for in LOCK_TTL_MS. */
   readonly askedTtl: Millis;
   /** A lock that is not free after this time stays taken. */
   readonly limit: Millis;
   /**
-   * Set if the servers show the lock. If a kill frees it at once, they would have shown a lease
-   * beside that.
+   * The lock's key, if the servers show it. If a kill frees such a lock at once, no further
+   * experiment is needed: the servers would have shown any lease that it has besides.
    */
   readonly key?: string;
 }
 
+/** The bounds of a lease that began at `from`, if the rival got the lock at `to`. */
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
   const refused = events.findLast(
     (event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME,
   );
   return {
     by: 'lease',
-    least: millis(Math.max(0, (refused?.at ?? from) - from)),
-    most: millis(to - from),
+    minLease: millis(Math.max(0, (refused?.at ?? from) - from)),
+    maxLease: millis(to - from),
   } as const;
 };
 
@@ -128,17 +147,20 @@ const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: 
  */
 const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> => {
   const held = await bed.servers.keys();
-  if (
-    (await entryOf(bed, 'the lock of a killed holder to end', SECOND_COPY, AT_ONCE)) !== undefined
-  ) {
-    return false;
-  }
+  const takenAt = await awaitEntry(
+    bed,
+    'the lock of a killed holder to end',
+    SECOND_COPY,
+    CONNECTION_CLOSE_TIME,
+  );
+  if (takenAt !== undefined) return false;
   const content = contentIn(await bed.servers.keys(), key);
   return content !== undefined && content === contentIn(held, key);
 };
 
 /**
- * Both copies must be running, and neither may be waiting for the lock.
+ * Finds out how the lock ends without its holder. Both copies must be running, and neither may be
+ * waiting for the lock.
  * @throws UsageError if a free lock is not granted
  */
 export const measureEnd = async (
@@ -162,30 +184,36 @@ export const measureEnd = async (
   const askedAt = bed.now;
   const enteredAt = await freshHold(FIRST_COPY);
   const intrusionLimit = Math.min(askedTtl / 2, INTRUSION_LIMIT + 2 * millis(enteredAt - askedAt));
-  if (
-    (await entryOf(
-      bed,
-      'its second copy to be refused',
-      SECOND_COPY,
-      isSeen ? LOOK_INTERVAL : intrusionLimit,
-    )) !== undefined
-  ) {
-    return { by: 'unexclusive' };
-  }
+  const refusalWait = isSeen ? LOOK_INTERVAL : intrusionLimit;
+  const intrudedAt = await awaitEntry(
+    bed,
+    'its second copy to be refused',
+    SECOND_COPY,
+    refusalWait,
+  );
+  if (intrudedAt !== undefined) return { by: 'unexclusive' };
 
+  // First experiment: kill the holder.
   const killedAt = bed.now;
   await contenders.kill(FIRST_COPY, 'the preflight killed it');
   const hasOutlived = isSeen && (await outlivesHolder(bed, key));
-  const takenAt = await entryOf(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
+  const takenAt = await awaitEntry(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
   if (takenAt === undefined) return { by: 'nothing' };
-  const timed = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
-  const afterDeath = hasOutlived
-    ? { ...timed, least: Math.max(timed.least, leastRemaining(timed.most)) }
-    : timed;
-  // A rival that asks seldom enters late, but is never refused late.
-  const endsWithHolder = isSeen ? afterDeath.least < AT_ONCE : millis(takenAt - killedAt) < AT_ONCE;
+  const timedLease = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
+  const leaseAfterKill = hasOutlived
+    ? {
+        ...timedLease,
+        minLease: Math.max(timedLease.minLease, leastRemaining(timedLease.maxLease)),
+      }
+    : timedLease;
+  // A rival that asks seldom enters late even if the lock was free at once. The time of its last
+  // refusal does not have that flaw.
+  const endsWithHolder = isSeen
+    ? leaseAfterKill.minLease < CONNECTION_CLOSE_TIME
+    : millis(takenAt - killedAt) < CONNECTION_CLOSE_TIME;
   if (endsWithHolder && isSeen) return { by: 'connection' };
 
+  // Second experiment: let a holder work for longer than the lease.
   await Promise.all([FIRST_COPY, SECOND_COPY].map((copy) => release(bed, copy)));
   void contenders.restart(FIRST_COPY);
   await bed.nextWhileActive(
@@ -195,10 +223,10 @@ export const measureEnd = async (
   );
   const workedFrom = await freshHold(SECOND_COPY);
   const longWork =
-    afterDeath.most +
+    leaseAfterKill.maxLease +
     intrusionLimit +
-    Math.max(0.3 * afterDeath.most, Math.min(afterDeath.most, LATE_EXPIRY));
-  const lostAt = await entryOf(
+    Math.max(0.3 * leaseAfterKill.maxLease, Math.min(leaseAfterKill.maxLease, LATE_EXPIRY));
+  const lostAt = await awaitEntry(
     bed,
     'the lock of a working holder to end, unless it is renewed',
     FIRST_COPY,
@@ -206,16 +234,17 @@ export const measureEnd = async (
   );
   if (lostAt !== undefined) {
     return {
-      ...afterDeath,
-      most: Math.max(afterDeath.most, millis(lostAt - workedFrom)),
+      ...leaseAfterKill,
+      maxLease: Math.max(leaseAfterKill.maxLease, millis(lostAt - workedFrom)),
       renews: false,
     };
   }
-  if (!endsWithHolder) return { ...afterDeath, renews: true };
+  if (!endsWithHolder) return { ...leaseAfterKill, renews: true };
 
-  // A server may close a connection that is silent for too long.
+  // The lock ends with its holder's connection. A server may also close a connection that is silent
+  // for too long, which acts like a lease. Stopping the holder shows that.
   contenders.stop(SECOND_COPY);
-  const closedAt = await entryOf(
+  const closedAt = await awaitEntry(
     bed,
     'the lock of a stopped holder to end',
     FIRST_COPY,
@@ -238,29 +267,31 @@ interface ShownLease {
 }
 
 /**
- * Whether the present holder moves the end of its lease before that comes. No other copy may be
- * asking.
+ * Whether the present holder postpones the end of its lease before that comes. No other copy may be
+ * asking for the lock.
  */
-export const movesItsEnd = async (
+export const isLeaseRenewed = async (
   bed: PreflightBed,
   { key, inValue, step, quorum }: ShownLease,
 ): Promise<boolean> => {
-  const first = await bed.servers.keys();
+  const keysAtStart = await bed.servers.keys();
   // Independent servers get a key at different times, so a renewal must move the end beyond the
   // latest one, and on most of them.
   const timesLeft = (keys: Keys): Millis[] =>
     (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
-  const left = inValue ?? Math.max(...timesLeft(first));
+  const left = inValue ?? Math.max(...timesLeft(keysAtStart));
   if (!Number.isFinite(left)) return false;
   const end = bed.now + nanos(left + step) + CLOCK_ERROR;
   for (const limit = Math.min(end, bed.now + nanos(LONGEST_LEASE)); bed.now < limit; ) {
     await bed.rest(LOOK_INTERVAL, 'its holder to renew its lease');
     const at = bed.now;
-    const now = await bed.servers.keys();
-    if (contentIn(now, key) === undefined) return false;
-    const moved = timesLeft(now).filter((time) => time > 0 && at + nanos(time) > end).length;
-    const hasMoved = moved >= quorum;
-    if (inValue === undefined ? hasMoved : contentIn(now, key) !== contentIn(first, key)) {
+    const keys = await bed.servers.keys();
+    if (contentIn(keys, key) === undefined) return false;
+    const renewedServers = timesLeft(keys).filter(
+      (time) => time > 0 && at + nanos(time) > end,
+    ).length;
+    const hasMoved = renewedServers >= quorum;
+    if (inValue === undefined ? hasMoved : contentIn(keys, key) !== contentIn(keysAtStart, key)) {
       return true;
     }
   }
@@ -270,7 +301,10 @@ export const movesItsEnd = async (
 export const keepsLockInWords = (name: string): string =>
   `${name} has finished its release, and a second copy stays blocked. If it is meant to keep its lock, add --leader or --once-per.`;
 
-/** Whether any story depends on when the lock ends without its holder. */
+/**
+ * Whether any story that will be run depends on when the lock ends without its holder. If none
+ * does, the slow experiments are skipped.
+ */
 export const isLeaseNeeded = ({ stories }: PreflightOptions): boolean =>
   stories?.some(
     (story) =>

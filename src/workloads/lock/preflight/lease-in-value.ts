@@ -1,4 +1,9 @@
-/** Reads a lease from the value of a key, as the old recipe with SETNX and GETSET stores it. */
+/**
+ * Recognises, in a preflight, a Redis lock that keeps its lease in the value of its key. The old
+ * recipe with SETNX and GETSET does that: the value is the time at which the lock ends, and a
+ * waiter that reads a time in the past takes the key over.
+ */
+
 import { decodeLock, fieldsOf, isLease } from '../../../history/stored-lock.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -9,8 +14,9 @@ import { roundedLease } from './observed-keys.ts';
 const BLIND_ATTEMPT = /^SET ?NX$/i;
 
 /**
- * `now`: in Unix milliseconds. Undefined if the value has no time in the near future, or if the key
- * expires at about that time.
+ * @param now the time in Unix milliseconds
+ * @returns undefined if the value has no time in the near future, or if the key expires at about
+ *   that time anyway
  */
 export const leaseInValue = (
   value: string | undefined,
@@ -19,7 +25,8 @@ export const leaseInValue = (
 ): Pick<LockTraits, 'ownTtl' | 'leaseInValue'> | undefined => {
   const { end } = decodeLock(fieldsOf(value ?? ''), now);
   if (!end || !isLease(end, timeToLive)) return undefined;
-  // With whole seconds each lease has another length, and only the shortest is certain.
+  // If the value is in whole seconds, the lease varies by up to a second. Only its shortest length
+  // is certain.
   return {
     leaseInValue: true,
     ...(end.isWholeSeconds
@@ -29,8 +36,8 @@ export const leaseInValue = (
 };
 
 /**
- * Whether this copy may have read the value while it waited. Otherwise a time in the value is only
- * information.
+ * Whether this copy (an instance of the user's code) may have read the value while it waited. If
+ * not, a time in the value is only information, and no lease.
  */
 export const mayReadValue = (events: readonly HistoryEvent[], copy: string): boolean => {
   const enteredAt =

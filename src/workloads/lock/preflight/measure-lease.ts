@@ -1,6 +1,8 @@
 /**
- * Finds the traits of a lock that no server shows, as on servers whose protocol is not known. Only
- * its reports and the experiments show them.
+ * The preflight of a custom lock that the test cannot see on its servers, because their protocol is
+ * unknown or because no key there shows the holder. The lock's traits then come only from what the
+ * program reports, and from experiments on two copies (instances) of it. For example, one copy is
+ * killed while it has the lock, and the time until the other gets it is the lease.
  */
 
 import { MUTEX } from '../../../model/contract.ts';
@@ -18,53 +20,61 @@ import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
 import {
-  handTo,
-  isLeaseNeeded,
-  keepsLockInWords,
-  LONGEST_LEASE,
-  measureEnd,
-} from './lease-experiments.ts';
-import {
   endHold,
   FIRST_GRANT,
   firstEnter,
   isEnter,
   reportedTraits,
   SILENT_WAIT,
-} from './observe-lock.ts';
+  UNGATED_HOLD,
+} from './first-copy.ts';
+import {
+  handTo,
+  isLeaseNeeded,
+  keepsLockInWords,
+  LONGEST_LEASE,
+  measureEnd,
+} from './lease-experiments.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
 import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
 import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
 /**
- * Short, to save time in the preflight and in every run. But what is left of it when a holder is
- * killed must tell it from a lock that ends at once.
+ * The lease that the lock is asked for by default. It is short, to save time in the preflight and
+ * in every run. But enough of it must be left when a holder is killed, to tell it from a lock that
+ * ends at once.
  */
 const SHORTEST_TTL: Millis = 4_000;
-/** A container takes seconds to restart, and a holder stays for less than half of its lease. */
+/**
+ * The lease to ask for if a scenario restarts a container. That takes seconds, and the test keeps a
+ * holder inside for less than half of its lease.
+ */
 const CONTAINER_RESTART_TTL: Millis = 20_000;
 const HOLD_LIMIT: Millis = 300_000;
-/** A program that does not wait for a line ends its hold within this time. */
-const UNGATED_HOLD: Millis = 200;
-/** How the lock ends without its holder. `null`: not in any time that a test could wait for. */
+
+/**
+ * How the lock ends without its holder. `ownTtl` is its measured lease, or `null` if it has none
+ * that a test could wait for.
+ */
 type LeaseBehaviour = Pick<LockTraits, 'renews' | 'keepsLock'> & { readonly ownTtl: Millis | null };
 
 const NO_LEASE: LeaseBehaviour = { ownTtl: null };
 
-/** Leases are round numbers. */
+/** Rounds a measured lease up to 100 ms, since libraries use round numbers. */
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
 
 /**
- * All runs get the lease of the preflight. Where servers take turns, it must outlast a failover.
+ * The lease to ask for without `--ttl`. All later runs get the same one. So if a story kills each
+ * of the user's servers in turn, the lease must be that story's, which outlasts a failover.
  */
 const defaultLease = ({ stories = [], deployment: { usersServers } }: PreflightOptions): Millis => {
-  const takesTurns = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
+  const canKillInTurn = usersServers?.kind !== 'external' && serverNamesOf(usersServers).length > 1;
   const restartsContainers =
     usersServers?.kind === 'compose' &&
     stories.flatMap(faultsOf).some(({ kind }) => effectsOf(kind).losesKeys);
   return Math.max(
     restartsContainers ? CONTAINER_RESTART_TTL : SHORTEST_TTL,
-    ...stories.flatMap(({ inTurn, workload }) => (takesTurns && inTurn ? workload.ttl : [])),
+    ...stories.flatMap(({ inTurn, workload }) => (canKillInTurn && inTurn ? workload.ttl : [])),
   );
 };
 
@@ -86,6 +96,10 @@ const awaitReadiness = async (
   await bed.next(FIRST_GRANT, isEntered, READINESS_LIMIT - SILENT_WAIT);
 };
 
+/**
+ * The preflight for servers whose protocol is unknown.
+ * @throws ApplicationFound if the program takes no orders
+ */
 export const measureOpaqueLock = async (
   source: Source,
   options: LockPreflightOptions,
@@ -95,7 +109,7 @@ export const measureOpaqueLock = async (
   return { source, on: 'other', traits };
 };
 
-/** For a lock on known servers that the preflight could not find there. */
+/** The preflight for a lock on known servers, after an earlier one could not find it there. */
 export const measureUnseenLock = async (
   source: Source,
   on: TopologyKind,
@@ -108,15 +122,9 @@ export const measureUnseenLock = async (
   return { source, on, traits: { ...traits, unseen: true } };
 };
 
-const findTraits = async (
-  source: Source,
-  on: TopologyKind,
-  options: LockPreflightOptions,
-): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
-  const name = sourceInWords(source);
-  const { ttl = defaultLease(options), contract, say } = options;
-  const { usersServers } = options.deployment;
-  const needsLease = isLeaseNeeded(options);
+/** Chooses the value of LOCK_TTL_MS, and tells the user if it may come as a surprise. */
+const chooseLease = (name: string, needsLease: boolean, options: PreflightOptions): Millis => {
+  const { ttl = defaultLease(options), say } = options;
   const askedTtl = needsLease ? Math.max(ttl, SHORTEST_TTL) : ttl;
   if (askedTtl > ttl) {
     say(
@@ -128,6 +136,19 @@ const findTraits = async (
       `${name} is asked for a lease of ${duration(ttl)}, which outlasts a restart or a failover. --ttl sets another.`,
     );
   }
+  return askedTtl;
+};
+
+const findTraits = async (
+  source: Source,
+  on: TopologyKind,
+  options: LockPreflightOptions,
+): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
+  const name = sourceInWords(source);
+  const { contract, say } = options;
+  const { usersServers } = options.deployment;
+  const needsLease = isLeaseNeeded(options);
+  const askedTtl = chooseLease(name, needsLease, options);
   if (
     usersServers?.kind === 'commands' &&
     usersServers.servers.some(({ command }) => !command.includes('{host}'))
@@ -143,12 +164,14 @@ const findTraits = async (
     think: [0, 0],
     retry: [20, 60],
   };
-  // With one permit, the next holder shows the end of a lease.
+  // A semaphore is run with one permit, so that the entry of the next holder shows when a lease has
+  // ended.
   await using bed = await PreflightBed.open(
     contract?.permits ? { ...options, contract: { ...contract, permits: 1 } } : options,
   );
   await bed.prepare(source, on, workload);
   const { contenders } = bed;
+  // The closed exit gate keeps the copy in its critical section once it has the lock.
   await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;
   contenders.go();
@@ -158,19 +181,22 @@ const findTraits = async (
     }
     return firstEnter(bed, name, source, options);
   };
-  // A command may end as soon as its call to the work address is answered.
+  // A program that has called the work address (WORK_URL) is an application. It may well have ended
+  // as soon as that call was answered.
   const enter = await firstHold().catch((error: unknown) => {
     throw bed.hasCalls && !options.signal.aborted ? new ApplicationFound() : error;
   });
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);
+  // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
   if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
   const { word } = reported;
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
   const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
-  // The name in LOCK_KEY changes with each run.
+  // `word` is the program's name for its lock. It is stored only if it is the one in LOCK_KEY, a
+  // name that changes with each run.
   const key = word === bed.lockName ? word : '';
   const servers = {
     serverNames: serverNamesOf(usersServers),
@@ -188,52 +214,56 @@ interface MeasureOptions {
   readonly say: (line: string) => void;
 }
 
+/**
+ * Runs the experiments on the lease, and tells the user their result. The first copy must have the
+ * lock.
+ */
 const measureLease = async (
   bed: PreflightBed,
   name: string,
   { word, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
   { askedTtl, needsLease, say }: MeasureOptions,
 ): Promise<LeaseBehaviour> => {
-  const announced = (line: string, lease = NO_LEASE): LeaseBehaviour => {
+  const announce = (line: string, lease = NO_LEASE): LeaseBehaviour => {
     say(line);
     return lease;
   };
-  const assumed = () =>
-    announced(
+  const assumeAskedLease = () =>
+    announce(
       `The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`,
       { ownTtl: askedTtl },
     );
-  if (contract.oncePer) return needsLease ? assumed() : NO_LEASE;
+  if (contract.oncePer) return needsLease ? assumeAskedLease() : NO_LEASE;
   await endHold(bed, name, word);
   bed.startSecondCopy();
   await checkSecondCopyAsks(bed, name, word);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
   if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined) {
-    return announced(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
+    return announce(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':
       return contract.permits
-        ? assumed()
-        : announced(
+        ? assumeAskedLease()
+        : announce(
             `${name}: two copies were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`,
           );
     case 'nothing':
-      return announced(
+      return announce(
         `Nobody got the lock of ${name} within ${duration(limit)} after its holder was killed: it stays taken until somebody frees it by hand.`,
       );
     case 'connection':
-      return announced(
+      return announce(
         `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`,
       );
     case 'lease': {
-      const ownTtl = roundedUp(end.most);
+      const ownTtl = roundedUp(end.maxLease);
       const renewal = end.renews
         ? ' without a sign of its holder, which renews it'
         : ', and its holder does not renew it';
-      return announced(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.`, {
+      return announce(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.`, {
         ownTtl,
         ...(end.renews && { renews: true }),
       });

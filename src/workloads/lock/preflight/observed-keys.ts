@@ -1,4 +1,12 @@
-/** Finds out from the servers which key a custom lock has, and how long its lease is. */
+/**
+ * Helpers with which a preflight reads snapshots of the servers, to find out which key belongs to
+ * the user's lock and how long its lease is.
+ *
+ * Two terms recur. `word` is the program's own name for its lock, which it prints as in
+ * `enter orders`. `ownTtl` is the lease as the traits store it: absent if the lock uses the one
+ * that it was asked for, a number if it has a fixed one, and `null` if it has none.
+ */
+
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -10,8 +18,9 @@ import type { LockSession } from '../../../servers/server.ts';
 import type { PreflightBed } from './preflight-bed.ts';
 import type { EventsByNode, Keys } from './server-inspector.ts';
 
+/** A release shows on the servers within this time. */
 export const RELEASE_LIMIT: Millis = 5_000;
-const KEY_INTERVAL: Millis = 20;
+const KEY_POLL_INTERVAL: Millis = 20;
 
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
@@ -27,8 +36,8 @@ export const remainingTtl = (keys: Keys, key: string): Millis => {
 export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]?.pttl ?? -1) >= 0;
 
 /**
- * The lock uses its servers, and no single key there shows its holder. It is started again, and
- * tested by its behaviour.
+ * Is thrown if the lock uses its servers, but no single key there shows its holder. The preflight
+ * then starts again, and measures the lock by its behaviour alone.
  */
 export class UnseenLock extends Error {}
 
@@ -43,24 +52,25 @@ export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
 };
 
 /**
- * A program may store other things beside its lock. Of the keys that it released, the lock's key is
- * the one that is called like the lock, or else one with a lease.
+ * Picks the lock's key from those that the release has changed, since a program may store other
+ * things too. It prefers the key named `word`, then one that expires, and then one that contains
+ * `word`.
  */
 export const keyOfLock = (word: string, held: Keys, released: readonly string[]): string => {
   const score = (key: string): number =>
     Number(key === word) * 4 + Number(expires(held, key)) * 2 + Number(key.includes(word));
   // A database row may have several times: the earliest ends the lease.
-  const compare = (one: string, other: string): number =>
-    score(other) - score(one) ||
-    Math.sign(remainingTtl(held, one) - remainingTtl(held, other)) ||
-    one.localeCompare(other);
+  const compare = (a: string, b: string): number =>
+    score(b) - score(a) ||
+    Math.sign(remainingTtl(held, a) - remainingTtl(held, b)) ||
+    a.localeCompare(b);
   return released.toSorted(compare)[0] ?? '';
 };
 
 const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', expired: 'expired' };
 
 /** The latest removal of a key: one that contains the lock's word, or else any. */
-const removalIn = (word: string, events: EventsByNode) => {
+const lastRemovalIn = (word: string, events: EventsByNode) => {
   const removals = [...events].flatMap(([node, all]) =>
     all.flatMap(({ key, what }) =>
       REMOVAL_WORDS[what] ? [{ node, key, how: REMOVAL_WORDS[what] }] : [],
@@ -70,7 +80,7 @@ const removalIn = (word: string, events: EventsByNode) => {
 };
 
 export const hasExpired = (word: string, events: EventsByNode): boolean =>
-  removalIn(word, events)?.how === REMOVAL_WORDS['expired'];
+  lastRemovalIn(word, events)?.how === REMOVAL_WORDS['expired'];
 
 /**
  * The error for a key that was gone before the program reported its grant. Undefined where no
@@ -81,7 +91,7 @@ export const keyGoneBeforeEnter = (
   word: string,
   events: EventsByNode,
 ): UsageError | undefined => {
-  const removal = removalIn(word, events);
+  const removal = lastRemovalIn(word, events);
   return (
     removal &&
     new UsageError(
@@ -94,15 +104,15 @@ export const keyGoneBeforeEnter = (
 };
 
 /**
- * The key and lease of a lock that the copy itself removed before it entered. Undefined if the tap
- * saw no such removal.
+ * The key and lease of a lock that the program itself removed before it entered its critical
+ * section. Undefined if the events show no such removal.
  */
 export const releasedBeforeEnter = (
   word: string,
   events: readonly HistoryEvent[],
   enter: EventOf<'enter'>,
 ): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
-  // A change may be written late, and its request never is.
+  // A change of a key may be recorded late, so it is dated by the request that caused it.
   const requests = new Set(
     events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])),
   );
@@ -120,8 +130,11 @@ export const releasedBeforeEnter = (
   };
 };
 
-/** The first keys for which the condition comes true. Empty where that takes too long. */
-const firstKeys = async (
+/**
+ * Polls the servers until the condition is true of some of these keys, and returns those. The
+ * result is empty if that takes too long.
+ */
+const awaitKeys = async (
   bed: PreflightBed,
   keys: readonly string[],
   condition: (now: Keys, key: string) => boolean,
@@ -130,7 +143,7 @@ const firstKeys = async (
     const now = await bed.servers.keys();
     const matching = keys.filter((key) => condition(now, key));
     if (matching.length > 0) return matching;
-    await pause(KEY_INTERVAL);
+    await pause(KEY_POLL_INTERVAL);
   }
   return [];
 };
@@ -141,25 +154,28 @@ export const releasedKeys = (
   held: Keys,
   keys: readonly string[],
 ): Promise<readonly string[]> =>
-  firstKeys(bed, keys, (now, key) => contentIn(now, key) !== contentIn(held, key));
+  awaitKeys(bed, keys, (now, key) => contentIn(now, key) !== contentIn(held, key));
 
+/** Waits until one or more of these keys are gone. */
 export const removedKeys = (
   bed: PreflightBed,
   keys: readonly string[],
-): Promise<readonly string[]> => firstKeys(bed, keys, (now, key) => !now.has(key));
+): Promise<readonly string[]> => awaitKeys(bed, keys, (now, key) => !now.has(key));
 
 /**
- * The servers show what is left of a lease a moment after the grant. Libraries use round numbers,
- * so the lease is rounded up to 100 ms.
+ * Derives the lease from the longest time to live that was seen, which is negative for a key that
+ * never expires. The servers show only what is left a moment after the grant. Libraries use round
+ * numbers, so the lease is rounded up to 100 ms, or taken for the requested one if it is just
+ * below.
  */
 export const roundedLease = (
-  longest: Millis,
+  longestTtl: Millis,
   asked = PREFLIGHT_TTL,
 ): Pick<LockTraits, 'ownTtl'> => {
-  if (longest < 0) return { ownTtl: null };
-  return longest <= asked && longest > asked - Math.min(900, asked / 4)
+  if (longestTtl < 0) return { ownTtl: null };
+  return longestTtl <= asked && longestTtl > asked - Math.min(900, asked / 4)
     ? {}
-    : { ownTtl: Math.ceil(longest / 100) * 100 };
+    : { ownTtl: Math.ceil(longestTtl / 100) * 100 };
 };
 
 export const observedLeaseOf = (
@@ -180,8 +196,8 @@ const RENEWAL_LIMIT: Millis = 60_000;
 const RENEWAL_INTERVAL: Millis = 250;
 
 /**
- * Servers that count renewals show whether the holder renews its session. On others the connection
- * itself does.
+ * The lease of a lock that belongs to a session. If the servers count renewals, this waits to see
+ * whether the holder sends one. On other servers, the connection itself keeps the session alive.
  */
 export const leaseOfSession = async (
   bed: PreflightBed,
@@ -201,5 +217,5 @@ export const leaseOfSession = async (
   return { ...(ttl !== PREFLIGHT_TTL && { ownTtl: ttl }), ...lockDelay, ...(renews && { renews }) };
 };
 
-export const changedKeys = (before: Keys, now: Keys): string[] =>
-  [...now.keys()].filter((key) => contentIn(before, key) !== contentIn(now, key));
+export const changedKeys = (before: Keys, after: Keys): string[] =>
+  [...after.keys()].filter((key) => contentIn(before, key) !== contentIn(after, key));

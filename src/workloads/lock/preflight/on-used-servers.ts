@@ -1,7 +1,9 @@
 /**
- * A lock may use fewer independent servers than it is given, such as three of five. Then it is
- * tested on as many as it uses. Otherwise faults would hit servers that do not matter to it, and a
- * majority of all servers would not be a majority of its own.
+ * Runs the preflight of a custom lock, and works out how many servers to test it on.
+ *
+ * A Redlock may use fewer independent servers than it is given, such as three of five. It is then
+ * tested on only those. Otherwise faults would hit servers that do not matter to it, and a majority
+ * of all servers would not be a majority of its own.
  */
 
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
@@ -22,15 +24,16 @@ const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
 const usesFirstServers = ({ all, used }: ServersInUse): boolean =>
   used.every((node, index) => node === all[index]);
-const usesSameServers = (one: ServersInUse, other: ServersInUse): boolean =>
-  one.used.join() === other.used.join();
+
+const usesSameServers = (a: ServersInUse, b: ServersInUse): boolean =>
+  a.used.join() === b.used.join();
 
 const HINT =
   'REDIS_URLS has the addresses: use all of them, or the first three. A lock on one Redis is for --on single.';
 
-const unusedServers = (name: string, { all, used }: ServersInUse, more = ''): UsageError =>
+const unusedServersError = (name: string, { all, used }: ServersInUse, detail = ''): UsageError =>
   new UsageError(
-    `${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${more}`,
+    `${name} keeps its key only on ${list(used)}, out of ${all.length} independent Redis servers${detail}`,
     { hint: HINT },
   );
 
@@ -44,23 +47,24 @@ export const observeOnUsedServers = async (
   const observed = await observe(options).catch((error: unknown) => {
     if (!(error instanceof UnseenLock)) throw error;
   });
+  // The servers did not show the lock, so it can only be measured by its behaviour.
   if (!observed) return measureUnseenLock(source, on, options);
   const { customLock, servers } = observed;
   const { all, used } = servers;
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);
   if (used.length < majorityOf(all.length)) {
-    throw unusedServers(name, servers, ', and that is no majority');
+    throw unusedServersError(name, servers, ', and that is no majority');
   }
   if (!usesFirstServers(servers)) {
     // A lock that uses the servers that answer first uses others the next time.
     if (usesSameServers(servers, (await observe(options)).servers)) {
-      throw unusedServers(name, servers);
+      throw unusedServersError(name, servers);
     }
     return customLock;
   }
   const withFewer = await observeOnFewerServers(observe, options, name, servers);
-  // With fewer servers it uses fewer again: it stops asking as soon as it has a majority.
+  // If it again uses fewer than it is given, it just stops asking as soon as it has a majority.
   if (withFewer.servers.used.length < used.length) return customLock;
   if (options.confinedOn !== undefined) {
     throw new UsageError(
@@ -90,7 +94,7 @@ const observeOnFewerServers = async (
   } catch (cause) {
     options.signal.throwIfAborted();
     if (cause instanceof UsageError || cause instanceof InfrastructureError) {
-      throw unusedServers(name, servers, `, and with ${count} it fails: ${cause.message}`);
+      throw unusedServersError(name, servers, `, and with ${count} it fails: ${cause.message}`);
     }
     throw cause;
   }

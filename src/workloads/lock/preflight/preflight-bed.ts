@@ -1,4 +1,13 @@
-/** Runs copies of a custom lock on a test bed without faults, and waits for what they report. */
+/**
+ * The test bed of a preflight, which is the short run without faults that finds out how the user's
+ * lock or application behaves. This class starts the servers and up to two copies (instances) of
+ * the user's code, collects every event in memory, and lets the preflight wait for the next one.
+ *
+ * Each copy reaches its servers through the tap, a relay that records its requests. The test can
+ * make a copy wait at two gates: `acquire` before an attempt, and `exit` before a release.
+ *
+ * Call `open`, then `prepare`, then `contenders.go()`. Disposing of the bed removes everything.
+ */
 
 import { cpSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -46,36 +55,43 @@ export interface PreflightOptions {
   readonly stories?: readonly Story[] | undefined;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
+  /** Prints a line for the user. */
   readonly say: (line: string) => void;
-  /** Shows the current step. */
+  /** Shows the current step in the progress line. */
   readonly doing: (text: string) => void;
   readonly signal: AbortSignal;
-  /** Gets the likely result, if the rest of the preflight is a long wait that seldom changes it. */
+  /**
+   * Is called with the likely result when the rest of the preflight is a long wait that seldom
+   * changes it. Runs can then start early.
+   */
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
-  /** Has processes for the copies. */
+  /** Supplies processes for the copies. */
   readonly pool?: TestbedPool | undefined;
   /**
-   * The number of external servers that the run will use. There a lock may access only its own key,
-   * so the preflight allows no other.
+   * The number of the user's own running Redis servers that the runs will use. On those a lock is
+   * confined to the key in LOCK_KEY, so the preflight allows it no other key either.
    */
   readonly confinedOn?: number;
   /** The number of independent servers, where the lock uses fewer than there are. */
   readonly servers?: number;
 }
 
-const FAILURE_INTERVAL: Millis = 100;
+const FAILURE_POLL_INTERVAL: Millis = 100;
 /** A program that neither prints nor works for this time has stopped for good. */
 const IDLE_LIMIT: Millis = 10_000;
 const LONGEST_WAIT: Millis = 120_000;
 /**
- * The share of processor time that counts as work. A program that starts on a busy machine may get
- * no more.
+ * A program that uses this share of a processor counts as active. One that is starting on a busy
+ * machine may get no more.
  */
 const WORKING_SHARE = 0.01;
 const RESOURCE = 'orders';
 
 export const FIRST_COPY = 'c1';
-/** Competes with the first copy for the lock. It starts later, and its gate is closed at first. */
+/**
+ * Competes with the first copy for the lock. It starts later, and its acquire gate is closed at
+ * first.
+ */
 export const SECOND_COPY = 'c2';
 
 export class PreflightBed implements AsyncDisposable {
@@ -99,7 +115,10 @@ export class PreflightBed implements AsyncDisposable {
   #tapFailure: InfrastructureError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
-  /** All lines so far, including the tap's. It takes every key for a key of the lock. */
+  /**
+   * All events so far, including those of the tap, which treats every key as a key of the lock
+   * here.
+   */
   readonly events: HistoryEvent[] = [];
 
   private constructor(runtime: Runtime, options: PreflightOptions) {
@@ -148,12 +167,13 @@ export class PreflightBed implements AsyncDisposable {
     return this.#testbed.contenders;
   }
 
+  /** The HTTP addresses (WORK_URL) that an application calls to stand for its work. */
   get work(): WorkAddresses {
     if (!this.#testbed) throw new Error('not prepared');
     return this.#testbed.work;
   }
 
-  /** A copy has called its work address. */
+  /** Whether a copy has called its work address. */
   get hasCalls(): boolean {
     return (this.#testbed?.work.seen.size ?? 0) > 0;
   }
@@ -167,14 +187,14 @@ export class PreflightBed implements AsyncDisposable {
    * Copies the output of the copies to a folder that outlives the preflight.
    * @returns that folder
    */
-  keepLogs(kept = join(RUNS, 'preflight')): string {
+  keepLogs(destination = join(RUNS, 'preflight')): string {
     this.#hasKeptLogs = true;
-    rmSync(kept, { recursive: true, force: true });
-    cpSync(this.#folder, kept, {
+    rmSync(destination, { recursive: true, force: true });
+    cpSync(this.#folder, destination, {
       recursive: true,
       filter: (path) => path === this.#folder || /\.(?:log|out)$/.test(path),
     });
-    return kept;
+    return destination;
   }
 
   get servers(): ServerInspector {
@@ -196,7 +216,7 @@ export class PreflightBed implements AsyncDisposable {
     await this.#testbed?.tap.watchKeys(keys);
   }
 
-  /** Resolves when the record has every change so far. */
+  /** Resolves when `events` and the history have every change of a key so far. */
   async catchUp(): Promise<void> {
     await this.#testbed?.tap.catchUp();
     this.#history.watch.look();
@@ -208,7 +228,8 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * Starts the servers, and after `beforeCopy` the first copy, which waits for `contenders.go()`.
+   * Starts the servers, calls `beforeCopy`, and then starts the first copy, which waits for
+   * `contenders.go()`.
    */
   async prepare(
     source: Source,
@@ -286,7 +307,8 @@ export class PreflightBed implements AsyncDisposable {
       lockOptions: {},
       resource: RESOURCE,
       key: lockName,
-      // A read-write lock shows itself when its first copy reads.
+      // The first copy asks as a reader, which is how a read-write lock gets to show that it is
+      // one.
       workload: {
         ...workload,
         ...(contract && { contract }),
@@ -311,7 +333,7 @@ export class PreflightBed implements AsyncDisposable {
       : withAddressHint(error, this.#on);
   }
 
-  /** During `work`, a program that ends is started again. */
+  /** While `work` runs, a program that ends is started again, and does not count as crashed. */
   restartingPrograms<T>(work: () => Promise<T>): Promise<T> {
     this.#restartsPrograms = true;
     return work().finally(() => {
@@ -319,7 +341,7 @@ export class PreflightBed implements AsyncDisposable {
     });
   }
 
-  /** `ttl`: the lease that it asks for. Default: that of the first copy. */
+  /** @param ttl the lease that it asks for. Default: that of the first copy. */
   startSecondCopy(ttl?: Millis): void {
     this.#ttlOfSecondCopy = ttl;
     this.#wasAcquired = true;
@@ -345,12 +367,12 @@ export class PreflightBed implements AsyncDisposable {
     return join(this.#folder, serviceOutputOf(FIRST_COPY));
   }
 
-  /** By the clock of the events. */
+  /** The current time on the clock that the events use. */
   get now(): Nanos {
     return clockFrom(this.#origin).now();
   }
 
-  /** In Unix milliseconds. */
+  /** The current time in Unix milliseconds. */
   get wall(): Millis {
     return clockFrom(this.#origin).wall();
   }
@@ -359,20 +381,23 @@ export class PreflightBed implements AsyncDisposable {
     this.#options.doing(`preflight, ${text}`);
   }
 
-  /** Waits, unless the command is interrupted. A wait that may be long says `what` it is for. */
+  /**
+   * Sleeps, unless the command is interrupted.
+   * @param what completes the progress message "waiting for", if the sleep may be long
+   */
   rest(duration: Millis, what?: string): Promise<void> {
     if (what !== undefined) this.doing(`waiting for ${what}`);
     return pause(duration, this.#options.signal);
   }
 
-  /** `next` only sees events after the latest mark. */
+  /** Makes `next` ignore all events so far. */
   mark(): void {
     this.#history.watch.mark();
   }
 
   /**
    * The first matching event since the mark, or undefined if there is none within the limit.
-   * @param what follows "waiting for"
+   * @param what completes the progress message "waiting for"
    * @throws InfrastructureError if a program has ended by itself
    */
   async next(
@@ -396,8 +421,8 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /**
-   * Like `next`, and waits for as long as the copy prints or works. `check` is called about once a
-   * second.
+   * Like `next`, but it waits for as long as the copy prints or uses processor time, up to two
+   * minutes. `check` is called about once a second, and may throw to end the wait.
    */
   async nextWhileActive(
     what: string,
@@ -422,6 +447,7 @@ export class PreflightBed implements AsyncDisposable {
     return undefined;
   }
 
+  /** Rejects as soon as the tap has failed or a copy has crashed. */
   async #failure(signal: AbortSignal): Promise<never> {
     for (;;) {
       if (this.#tapFailure) throw this.#tapFailure;
@@ -432,7 +458,7 @@ export class PreflightBed implements AsyncDisposable {
           this.contenders.lastLines,
         );
       }
-      await pause(FAILURE_INTERVAL, signal);
+      await pause(FAILURE_POLL_INTERVAL, signal);
     }
   }
 
@@ -445,12 +471,12 @@ export class PreflightBed implements AsyncDisposable {
     return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n');
   }
 
-  /** A line of the program's work log that could not be read. */
+  /** A line that could not be parsed in the events file, where a program may report its holds. */
   get unreadableWorkLine(): string | undefined {
     return this.#history.unreadableLine;
   }
 
-  /** Grows while the copy's program prints or works. */
+  /** A number that grows while the copy's program prints or uses processor time. */
   #activityOf(copy: string): number {
     return statSync(this.#logOf(copy)).size + this.contenders.cpu(copy);
   }

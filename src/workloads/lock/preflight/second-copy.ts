@@ -1,6 +1,9 @@
 /**
- * A second copy asks for the lock while the first one holds it, without faults: is it refused, and
- * does it ask for the same lock?
+ * The preflight's checks with a second copy (instance) of the user's code. It asks for the lock
+ * while the first copy holds it, without any fault. That shows whether both ask for the same lock,
+ * whether the second is kept out, and whether it gives up or joins a queue.
+ *
+ * The test directs a copy by two gates: `acquire` before each attempt, and `exit` before a release.
  */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
@@ -17,19 +20,20 @@ import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
 const HOLD_LIMIT: Millis = 120_000;
 /**
- * A lock that does not exclude the second copy grants within this time, and twice the time that the
- * first copy took.
+ * A lock that does not keep the second copy out lets it in within this time, plus twice the time
+ * that the first copy took.
  */
 const GRANT_MARGIN: Millis = 300;
 const GRANT_LIMIT: Millis = 10_000;
 const QUEUE_INTERVAL: Millis = 20;
 
+/** Whether an acquire has ended without the lock, rather than going on waiting. */
 export const isRefusedAcquire = (event: HistoryEvent): boolean =>
   event.type === 'fail' && event.f === 'acquire' && !event.waits;
 
 /**
- * Waits until the second copy asks for the lock, and checks that it is the same one. Its gate is
- * closed, so it does not get it yet.
+ * Waits until the second copy prints `try`, and checks that it names the same lock as the first,
+ * which is `word`. Its acquire gate is closed, so it makes no attempt yet.
  */
 export const checkSecondCopyAsks = async (
   bed: PreflightBed,
@@ -62,8 +66,9 @@ export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permi
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /**
- * Both copies hold the lock.
- * @throws UsageError if the servers know of both, as for a semaphore
+ * Is called when both copies hold the lock, and lets them release it one after the other.
+ * @param first the entries on the servers while only the first copy held it
+ * @throws UsageError if the servers knew of both holders, as for a semaphore
  */
 const checkOneHolder = async (
   bed: PreflightBed,
@@ -85,16 +90,13 @@ const checkOneHolder = async (
     });
     if (shared.length === 0) continue;
     const isCount = shared.length === 1;
+    const otherCause = isCount
+      ? ''
+      : " Or do the copies give their lock different names, as Python's hash() does in each process?";
     throw new UsageError(
       `${name} let two copies hold the lock at once, and ${node} ${isCount ? 'counts them' : 'has an entry for each'} ` +
         `(${list(shared.map(shorten))}), as for a semaphore or a read lock`,
-      {
-        hint: `${SEMAPHORE_QUESTION}${
-          isCount
-            ? ''
-            : " Or do the copies give their lock different names, as Python's hash() does in each process?"
-        }`,
-      },
+      { hint: `${SEMAPHORE_QUESTION}${otherCause}` },
     );
   }
 };
@@ -109,7 +111,7 @@ interface Competition {
   readonly key: string;
   /** The second copy gets the lock after the first one, so that its value is seen. */
   readonly handOver: boolean;
-  /** How long the second copy may wait before it gives up. */
+  /** The least time for which the preflight watches whether the second copy gives up. */
   readonly patience: Millis;
   readonly contract: Contract;
   readonly say: (line: string) => void;
@@ -128,13 +130,10 @@ const joinsQueue = async (
 ): Promise<boolean> => {
   while (!signal.aborted) {
     const now = await bed.servers.entries();
-    if (
-      [...now].some(([node, entries]) =>
-        [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
-      )
-    ) {
-      return true;
-    }
+    const hasNewEntry = [...now].some(([node, entries]) =>
+      [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
+    );
+    if (hasNewEntry) return true;
     await pause(QUEUE_INTERVAL, signal).catch(() => {});
   }
   return false;

@@ -1,6 +1,10 @@
 /**
- * Completes what the servers show of a lock by the experiments: whether it is renewed, and when it
- * ends if no key says so.
+ * The last step of the preflight of a lock whose key the servers show. A snapshot of the key gives
+ * its time to live. This file finds out the rest by experiments: whether the holder renews its
+ * lease, and when the lock ends if the key's time to live does not say.
+ *
+ * Such a "hidden" lease exists, for example, if the key never expires but stores a deadline, after
+ * which the next client takes it over. A copy is one running instance of the user's code.
  */
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
@@ -11,7 +15,7 @@ import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { ARRANGEMENTS, can } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { handTo, LONGEST_LEASE, measureEnd, movesItsEnd } from './lease-experiments.ts';
+import { handTo, isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
 import { type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
@@ -19,12 +23,12 @@ import type { Keys } from './server-inspector.ts';
 
 type Lease = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
 
-/** A lease that no key shows is waited for so long. */
+/** How long the preflight waits for a hidden lease to end. */
 const HIDDEN_LEASE_LIMIT: Millis = 2 * PREFLIGHT_TTL + 1_000;
 
 /**
- * A lock that reads LOCK_TTL_MS shows its renewal sooner with a short lease. Servers that count in
- * seconds need three.
+ * The lease for the second copy. A lock that reads LOCK_TTL_MS shows its renewal sooner with a
+ * short lease. Servers that count in whole seconds need at least three.
  */
 export const shortLeaseOn = (on: TopologyKind, requested: Millis = 0): Millis =>
   Math.max(RENEWAL_TTL, Math.min(requested, PREFLIGHT_TTL), 3 * (clientsOf(on)?.leaseStep ?? 1));
@@ -32,29 +36,37 @@ export const shortLeaseOn = (on: TopologyKind, requested: Millis = 0): Millis =>
 interface SeenLock {
   readonly name: string;
   readonly on: TopologyKind;
+  /** The program's own name for its lock. */
   readonly word: string;
   readonly key: string;
   readonly contract: Contract;
-  /** The keys of the free lock. */
+  /** The keys on the servers while nobody has the lock. */
   readonly free: Keys;
   readonly hasSession: boolean;
 }
 
 /**
- * Where several hold a lock, a writer or a second permit may have another key. A recipe on sessions
- * may also queue in one.
+ * A lock with several holders may use another key for a writer or a second permit. One that is
+ * built on sessions may also keep its queue in another key.
+ * @returns the key of the present holder, and all keys besides the one that is already known
  */
 const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => {
   const held = await bed.servers.keys();
   const changed = changedKeys(free, held);
-  const own = changed.includes(key) ? key : keyOfLock(word, held, changed) || key;
+  const holderKey = changed.includes(key) ? key : keyOfLock(word, held, changed) || key;
   const queues = bed.events.flatMap((event) =>
     event.type === 'change' && event.ephemeral ? event.key : [],
   );
-  return { own, otherKeys: [...new Set([own, ...queues])].filter((other) => other !== key) };
+  return {
+    holderKey,
+    otherKeys: [...new Set([holderKey, ...queues])].filter((other) => other !== key),
+  };
 };
 
-/** Too short a lease accuses nobody, so a measured one ends at the rival's last refusal. */
+/**
+ * Measures a hidden lease by killing a holder. An estimate that is too short cannot get a correct
+ * lock accused, so the lease is taken to end when the waiting copy was last refused.
+ */
 const hiddenLeaseOf = async (
   bed: PreflightBed,
   { name, key }: SeenLock,
@@ -62,15 +74,18 @@ const hiddenLeaseOf = async (
 ): Promise<Lease> => {
   const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
   if (end.by !== 'lease') return {};
-  const isAsAsked = end.least <= PREFLIGHT_TTL && end.most >= nearlyAll(PREFLIGHT_TTL);
+  const isAsAsked = end.minLease <= PREFLIGHT_TTL && end.maxLease >= nearlyAll(PREFLIGHT_TTL);
   return {
     leaseInValue: true,
-    ownTtl: isAsAsked ? PREFLIGHT_TTL : Math.floor(end.least / 100) * 100,
+    ownTtl: isAsAsked ? PREFLIGHT_TTL : Math.floor(end.minLease / 100) * 100,
     ...(end.renews && { renews: true }),
   };
 };
 
-/** It is the last step of a preflight, since it may kill a copy or outlast its lease. */
+/**
+ * This must come last in a preflight, since it may kill a copy or outlast its lease.
+ * @param shown the lease that the servers have shown so far
+ */
 export const completeLease = async (
   bed: PreflightBed,
   lock: SeenLock,
@@ -79,38 +94,38 @@ export const completeLease = async (
   const { on, key, contract, hasSession } = lock;
   const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shown;
   const isExclusive = hasOneHolder(contract);
-  if (
-    (hasSession && isExclusive) ||
-    (await handTo(bed, SECOND_COPY, LONGEST_LEASE)) === undefined
-  ) {
-    return shown;
-  }
-  const { own, otherKeys } = isExclusive
-    ? { own: key, otherKeys: [] }
+  if (hasSession && isExclusive) return shown;
+  if ((await handTo(bed, SECOND_COPY, LONGEST_LEASE)) === undefined) return shown;
+  const { holderKey, otherKeys } = isExclusive
+    ? { holderKey: key, otherKeys: [] }
     : await otherKeysOf(bed, lock);
   const known = { ...shown, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return known;
   if (ownTtl === null || ownTtl > LONGEST_LEASE) {
     return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
   }
-  const quorum =
-    ARRANGEMENTS[on].grants === 'majority'
-      ? Math.floor((await bed.servers.serversInUse(own)).used.length / 2) + 1
-      : 1;
-  const renews = await movesItsEnd(bed, {
-    key: own,
-    quorum,
+  const renews = await isLeaseRenewed(bed, {
+    key: holderKey,
+    quorum: await quorumOf(bed, on, holderKey),
     inValue: leaseInValue && ownTtl,
     step: clientsOf(on)?.leaseStep ?? 1,
   });
-  // A time to live beyond the requested lease may only clean up, if rivals read the value.
+  // A time to live that is longer than the requested lease may only be there to clean up. If
+  // waiters read the key's value, the real lease may be in there.
   const limit = PREFLIGHT_TTL + millis(SERVER_DELAY);
-  const mayCleanUp =
+  const mayOnlyCleanUp =
     isExclusive &&
     !leaseInValue &&
     ownTtl > limit &&
     can(on, 'redis') &&
     mayReadValue(bed.events, SECOND_COPY);
-  const hidden = mayCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
+  const hidden = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
   return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };
+};
+
+/** How many servers must have the key for the lock to be held. */
+const quorumOf = async (bed: PreflightBed, on: TopologyKind, key: string): Promise<number> => {
+  if (ARRANGEMENTS[on].grants !== 'majority') return 1;
+  const { used } = await bed.servers.serversInUse(key);
+  return Math.floor(used.length / 2) + 1;
 };

@@ -1,4 +1,12 @@
-/** Shows what a custom lock stores on the servers during its preflight. */
+/**
+ * Lets a preflight read the servers directly, to see what the user's lock stores there: its keys,
+ * their values and leases, its sessions, and which servers it uses. It works for every kind of
+ * server that the test knows. What a kind cannot show comes back empty.
+ *
+ * A "key" is whatever may be a lock on that kind of server, such as a Redis key, a znode, or a row
+ * or advisory lock of PostgreSQL.
+ */
+
 import type { ObservedKey } from '../../../model/event.ts';
 import type { Cluster } from '../../../servers/cluster.ts';
 import { confineTo, refusedTo } from '../../../servers/kinds/redis/confined.ts';
@@ -17,9 +25,10 @@ type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 /** The state of each key on each server that has it. */
 export type Keys = ReadonlyMap<string, readonly StoredKey[]>;
 
+/** What has happened to keys, such as a deletion or an expiry, by the name of the server. */
 export type EventsByNode = ReadonlyMap<string, readonly KeyEvent[]>;
 
-/** Names of the servers that keep locks. */
+/** The names of all servers that can keep locks, and of those that this lock has written to. */
 export interface ServersInUse {
   readonly all: readonly string[];
   readonly used: readonly string[];
@@ -30,16 +39,19 @@ export class ServerInspector implements AsyncDisposable {
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
   #listing: 'keys' | 'records' = 'keys';
-  /** Waits before the lock was used. */
+  /** How many WAIT and WAITAOF commands the servers had counted before the lock was used. */
   #earlierWaits = { replicas: 0, disk: 0 };
 
-  /** `onlyKey`: the only key that a confined lock may access. */
+  /**
+   * @param onlyKey if set, Redis refuses the lock access to every other key. The lock is then
+   *   "confined".
+   */
   constructor(cluster: Cluster, onlyKey: string | undefined) {
     this.#cluster = cluster;
     this.#onlyKey = onlyKey;
   }
 
-  /** Confines the lock, and records key events from now on. */
+  /** Confines the lock if that was asked for, and records key events from now on. */
   async start(): Promise<void> {
     const { lockNodes } = this.#cluster;
     const onlyKey = this.#onlyKey;
@@ -61,11 +73,15 @@ export class ServerInspector implements AsyncDisposable {
     return this.#cluster.lockNodes.some(({ server }) => server.records);
   }
 
-  /** From now on, `keys` lists the records in place of what looks like a lock. */
+  /**
+   * From now on, `keys` lists a database's ordinary records, instead of only what looks like a
+   * lock.
+   */
   turnToRecords(): void {
     this.#listing = 'records';
   }
 
+  /** A snapshot of the keys on all servers. */
   async keys(): Promise<Keys> {
     const names = await this.#names(this.#listing);
     const keys = new Map<string, readonly StoredKey[]>();
@@ -79,20 +95,20 @@ export class ServerInspector implements AsyncDisposable {
     return keys;
   }
 
-  /** The names of all that looks like a lock now, or else of the latest records. */
+  /**
+   * The names of everything that looks like a lock now. If nothing does, those of the latest
+   * records.
+   */
   async possibleLocks(): Promise<string[]> {
     const locks = await this.#names('keys');
     return locks.length > 0 ? locks : this.#names('records');
   }
 
   async #names(listing: 'keys' | 'records'): Promise<string[]> {
-    return [
-      ...new Set(
-        (
-          await Promise.all(this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []))
-        ).flat(),
-      ),
-    ];
+    const namesByServer = await Promise.all(
+      this.#cluster.lockNodes.map(({ server }) => server[listing]?.() ?? []),
+    );
+    return [...new Set(namesByServer.flat())];
   }
 
   /** Everything that each server stores for locks. */
@@ -126,8 +142,8 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   /**
-   * The session that holds a key, where locks belong to sessions. Each server counts only the
-   * renewals that it was asked for.
+   * The session that holds a key, on servers whose locks belong to sessions. Each server counts
+   * only the renewals that it received itself, so the counts are added up.
    */
   async session(key: string): Promise<LockSession | undefined> {
     const replies = await Promise.all(
@@ -161,8 +177,8 @@ export class ServerInspector implements AsyncDisposable {
   }
 
   /**
-   * The server among these connections that was reached directly, past its link. No fault on the
-   * link would affect such a connection.
+   * The name of a server that one of these connections reaches directly, and not through the proxy
+   * where network faults act. Undefined if there is none.
    */
   reachedDirectly(connections: ReadonlySet<string> | undefined): string | undefined {
     return this.#cluster.lockNodes.find(({ name }) =>
@@ -178,7 +194,7 @@ export class ServerInspector implements AsyncDisposable {
 const sum = (counts: readonly number[]): number =>
   counts.reduce((total, count) => total + count, 0);
 
-/** For servers on which each key has one holder. */
+/** The entries of a server on which each key has one holder: simply its keys with their values. */
 const valuesByKey = async (server: Server): Promise<LockEntries> => {
   const keys = (await server.keys?.()) ?? [];
   const states = await Promise.all(

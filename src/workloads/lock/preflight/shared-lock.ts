@@ -1,7 +1,10 @@
 /**
- * Tells a lock with several holders, such as a semaphore, from a mutex that has failed. For a
- * semaphore, servers store an entry for each holder, or a count of them. For a mutex they store one
- * value, which the second holder has overwritten or never written.
+ * When a preflight sees two holders at once, this tells a lock that is meant to have several, such
+ * as a semaphore, from a mutex that has failed. It compares snapshots of a server, taken as two
+ * copies (instances) of the user's code acquire and release the lock.
+ *
+ * For a semaphore, the server stores an entry for each holder, or a count of them. For a mutex it
+ * stores one value, which the second holder has overwritten or never written.
  */
 
 /**
@@ -24,7 +27,7 @@ export interface EntrySnapshots {
 const isUnchanged = (entry: string, before: LockEntries, after: LockEntries): boolean =>
   before.has(entry) && before.get(entry) === after.get(entry);
 
-/** A missing key may be a count of zero. */
+/** The entry's value as an integer, or NaN. A missing entry counts as zero. */
 const countIn = (entries: LockEntries, entry: string): number => {
   const value = entries.get(entry) ?? '0';
   return /^-?\d+$/.test(value) ? Number(value) : Number.NaN;
@@ -35,10 +38,12 @@ const countIn = (entries: LockEntries, entry: string): number => {
  * leaves.
  */
 const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnapshots): boolean => {
-  const none = countIn(nobody, entry);
-  const one = countIn(first, entry);
+  const withNone = countIn(nobody, entry);
+  const withOne = countIn(first, entry);
   return (
-    one !== none && countIn(both, entry) - one === one - none && countIn(second, entry) === one
+    withOne !== withNone &&
+    countIn(both, entry) - withOne === withOne - withNone &&
+    countIn(second, entry) === withOne
   );
 };
 

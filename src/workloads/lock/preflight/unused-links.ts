@@ -1,6 +1,8 @@
 /**
- * Finds a lock that reaches its servers past its links, by the bytes that the links have carried.
- * Unlike a look at its sockets, this misses no short connection.
+ * Catches a lock that bypasses its links. A link is the proxy between a contender and one server,
+ * where network faults act, so a server that is reached directly is never disturbed. This check is
+ * for servers whose protocol is unknown. It goes by the bytes that the links have carried, and so,
+ * unlike a look at the program's sockets, it misses no short connection.
  */
 
 import type { Source } from '../../../model/custom-lock.ts';
@@ -10,14 +12,14 @@ import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent } from './bypass-checks.ts';
-import { endHold, isEnter } from './observe-lock.ts';
+import { endHold, isEnter } from './first-copy.ts';
 import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
-/** A copy gets this long for a grant, and twice the time that it took before. */
+/** The program has this long to get the lock, plus twice the time that it took before. */
 const GRANT_MARGIN: Millis = 2_000;
 const HOLD_LIMIT: Millis = 60_000;
 
-/** What the first preflight has seen. */
+/** What the preflight has seen with all links open. */
 export interface LinkUse {
   readonly usedServers: ReadonlySet<string>;
   readonly workload: ContenderSettings;
@@ -25,10 +27,10 @@ export interface LinkUse {
 }
 
 /**
- * A lock may never need some of its servers, or it may reach them by other addresses. So it is run
- * once more, with the links that it has used closed. A correct client turns to the other links, or
- * gets no lock.
- * @throws BypassError
+ * If some links carried nothing, the lock either never needs those servers, or reaches them by
+ * other addresses. So it is run once more, with the links that it has used closed. A correct client
+ * then turns to the other links, or gets no lock.
+ * @throws BypassError if it gets the lock without using any link
  */
 export const checkUnusedLinks = async (
   source: Source,
@@ -37,7 +39,8 @@ export const checkUnusedLinks = async (
 ): Promise<void> => {
   const { usersServers } = options.deployment;
   const unused = serverNamesOf(usersServers).filter((server) => !usedServers.has(server));
-  // Clients of these learn the addresses of their links from the servers, and go past the tap.
+  // With shared links or a Compose stack, clients learn the addresses of their links from the
+  // servers. They then go past the tap, the relay that counts their bytes.
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
@@ -46,15 +49,9 @@ export const checkUnusedLinks = async (
     await bed.prepare(source, 'other', workload);
     await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
     bed.contenders.go();
-    if (
-      !(await bed.next(
-        `its first copy to turn to ${list(unused)}`,
-        isEnter,
-        GRANT_MARGIN + 2 * timeToGrant,
-      ))
-    ) {
-      return;
-    }
+    const limit = GRANT_MARGIN + 2 * timeToGrant;
+    const enter = await bed.next(`its first copy to turn to ${list(unused)}`, isEnter, limit);
+    if (!enter) return;
     await endHold(bed, name, bed.lockName);
     checkBytesWereSent(bed, name, options);
   });

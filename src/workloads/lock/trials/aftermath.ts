@@ -1,6 +1,11 @@
 /**
- * Most real bugs are state that a fault leaves behind. With everything healed, the aftermath lets
- * that state show.
+ * The last part of a trial, which tests one fault at one request of a contender, the victim. Most
+ * real bugs are state that a fault leaves behind, such as a key that nobody releases. So after the
+ * fault is healed, `run` lets another contender (the rival) and then the victim take the lock, to
+ * make such state show.
+ *
+ * The class also has what trials need between their steps: resetting all contenders, and the limits
+ * of how long a correct lock may keep them waiting. `Cast` directs the single contenders.
  */
 
 import { lockModelOf } from '../../../history/lock-model.ts';
@@ -12,27 +17,33 @@ import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { Cast } from './cast.ts';
 
-/** Longer than the duties let a waiter sleep beside a free lock. */
+/** Longer than the judge lets a waiter sleep while the lock is free. */
 const LONGEST_SLEEP: Millis = millis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 export const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's request to be on its way. */
-export const SENT: Millis = millis(ROUND_TRIP);
+export const SEND_TIME: Millis = millis(ROUND_TRIP);
 /**
- * The last hold outlasts a lease up to this length. Of a longer lease, the first renewal is enough.
+ * The victim's last hold outlasts a lease up to this length. With a longer lease, it ends after the
+ * first renewal.
  */
 const SHORT_LEASE: Millis = 1_500;
 
-/** The share of an unrenewed lease for which a companion stays. */
-const COMPANY = 0.7;
+/** A companion that does not renew holds its permit for this share of its lease. */
+const COMPANION_LEASE_SHARE = 0.7;
 
-/** The lock did not let a trial go on. */
+/** The lock did not let a trial go on, as when nobody gets it any more. */
 export class StuckError extends Error {}
 
-export interface Setting {
-  /** All askers but the companions. */
+export interface TrialSettings {
+  /**
+   * The contenders, and their further threads, that trials direct. Companions are not among them.
+   */
   readonly names: readonly string[];
-  /** They hold all permits of a semaphore but one. */
+  /**
+   * Extra contenders that hold all permits of a semaphore but one, so that the others compete for
+   * it.
+   */
   readonly companions: readonly string[];
   readonly ttl: Millis;
   readonly signal: AbortSignal;
@@ -52,7 +63,7 @@ export class Aftermath {
   readonly #signal: AbortSignal;
   readonly #isKnownToRenew: boolean;
 
-  constructor(cast: Cast, begin: Begin, { names, companions, ttl, signal }: Setting) {
+  constructor(cast: Cast, begin: Begin, { names, companions, ttl, signal }: TrialSettings) {
     this.expiry = millis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
     this.patience = this.expiry + LONGEST_SLEEP;
@@ -65,33 +76,30 @@ export class Aftermath {
   }
 
   /**
-   * A holder can keep the lock for longer than a lease. A trial in the phase `holding` finds that
-   * out.
+   * Whether a holder can keep the lock for longer than a lease. If the preflight did not show that,
+   * a trial in the phase `holding` may.
    */
   get renews(): boolean {
     return this.#isKnownToRenew || this.#cast.count('renewals') > 0;
   }
 
-  /** How long a holder can stay, if it has just entered. */
-  stay(wanted: Millis): Millis {
+  /**
+   * Shortens a hold that is just beginning, so that it cannot outlast a lease that is not renewed.
+   */
+  safeHoldTime(wanted: Millis): Millis {
     return this.renews ? wanted : Math.min(wanted, this.#ttl / 2);
   }
 
   /**
-   * `atMost`: how long it stays by itself.
-   * @throws StuckError
+   * Lets the contender take the lock, and stay inside.
+   * @param atMost after this time it leaves by itself
+   * @throws StuckError if it does not get the lock
    */
   async take(name: string, atMost?: Millis): Promise<void> {
     const cast = this.#cast;
-    if (
-      !(await cast.until(
-        () => cast.is(name, 'idle', 'asking', 'inside'),
-        this.patience + START_LIMIT,
-      ))
-    ) {
-      throw new StuckError(
-        `${name} did not ask for the lock again within ${duration(this.patience + START_LIMIT)}`,
-      );
+    const askLimit = this.patience + START_LIMIT;
+    if (!(await cast.until(() => cast.is(name, 'idle', 'asking', 'inside'), askLimit))) {
+      throw new StuckError(`${name} did not ask for the lock again within ${duration(askLimit)}`);
     }
     await cast.ask(name, 'until-inside', atMost);
     if (!(await cast.until(() => cast.is(name, 'inside'), this.patience))) {
@@ -100,30 +108,33 @@ export class Aftermath {
   }
 
   /**
-   * All askers fall idle, and the lock has room for one of them.
+   * Brings all contenders to rest, with room in the lock for exactly one of them.
    * @throws StuckError
    */
   async reset(): Promise<void> {
     const cast = this.#cast;
-    await Promise.all(this.#names.map((name) => cast.keep(name)));
+    await Promise.all(this.#names.map((name) => cast.stopAsking(name)));
     await this.drain();
     await cast.until(() => this.#names.every((name) => cast.is(name, 'idle')), this.patience);
-    await this.#fill();
+    await this.#fillOtherPermits();
   }
 
-  /** A companion that does not renew gets a new lease, and leaves before that ends. */
-  async #fill(): Promise<void> {
+  /**
+   * Lets the companions take their permits. One that does not renew gets a new lease, and leaves
+   * before that ends.
+   */
+  async #fillOtherPermits(): Promise<void> {
     const cast = this.#cast;
     for (const name of this.#companions) {
       if (this.renews && cast.is(name, 'inside')) continue;
       await cast.leave(name);
       await cast.until(() => !cast.is(name, 'inside'), this.patience);
-      await this.take(name, this.renews ? undefined : COMPANY * this.#ttl);
+      await this.take(name, this.renews ? undefined : COMPANION_LEASE_SHARE * this.#ttl);
     }
   }
 
   /**
-   * Holders leave, and no contender begins to ask: every waiter must get the lock.
+   * Lets holders leave, and waits until every contender that is already asking has had the lock.
    * @throws StuckError
    */
   async drain(): Promise<void> {
@@ -143,13 +154,16 @@ export class Aftermath {
     }
   }
 
-  /** @throws StuckError */
+  /**
+   * Lets the rival and the victim use the lock in turn.
+   * @throws StuckError if one of them does not get it
+   */
   async run(trial: Trial): Promise<void> {
     const victim = victimOf(trial);
     const rival = trial.sibling ? RIVAL : rivalOf(trial);
     await this.drain();
-    await this.#fill();
-    // The victim stays alive and idle.
+    await this.#fillOtherPermits();
+    // Meanwhile the victim is alive and idle, so whatever it has left behind is still there.
     for (const other of new Set([rival, rivalOf(trial)])) {
       await this.take(other);
       await this.drain();
@@ -160,8 +174,8 @@ export class Aftermath {
   }
 
   /**
-   * The victim works while the rival asks. It stays for a renewal, unless the trial has only played
-   * another phase.
+   * The victim works while the rival asks. It stays long enough to renew its lease, unless the
+   * trial merely listed the requests of another phase.
    */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;
@@ -173,6 +187,6 @@ export class Aftermath {
     if (this.renews && (phase === 'holding' || (fault ?? lasts) !== undefined)) {
       await cast.until(isOver, 1.2 * this.#ttl);
     }
-    await pause(SENT, this.#signal);
+    await pause(SEND_TIME, this.#signal);
   }
 }

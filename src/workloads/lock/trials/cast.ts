@@ -1,8 +1,15 @@
 /**
- * Directs each contender by its gates, one move at a time, and knows from the history what it is
- * doing.
+ * Directs the contenders during trials, one action at a time, and follows the history to know what
+ * each is doing. A trial tests one fault at one request, so it needs exact situations, such as "c1
+ * has the lock and c2 is waiting". That is `await cast.take('c1', limit)` and
+ * `await cast.ask('c2')`.
+ *
+ * Each contender has two gates at which it waits while they are closed: `acquire` before an
+ * attempt, and `exit` at the end of its critical section. A name such as `c1/2` stands for one
+ * thread or job in the process c1.
  */
-import type { HistoryEvent } from '../../../model/event.ts';
+
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
@@ -10,19 +17,23 @@ import { unlessLate } from '../../../testbed/unless-late.ts';
 import type { Watch } from '../../../testbed/watch.ts';
 
 /**
- * `idle`: it waits at its acquire gate. `busy`: it starts, releases the lock, or is between two
- * attempts.
+ * - `idle`: it waits at its acquire gate.
+ * - `asking`: it is acquiring the lock.
+ * - `inside`: it is in its critical section.
+ * - `busy`: it is starting, is releasing the lock, or is between two attempts.
  */
 type Activity = 'idle' | 'asking' | 'inside' | 'busy';
 
 /**
- * `renewals`: of the lock or its session, during a hold. `requests`: about the lock. `heartbeats`:
- * of a session that holds the lock.
+ * - `enters`: entries into the critical section.
+ * - `renewals`: renewals of the lock or its session by a holder.
+ * - `requests`: requests about the lock.
+ * - `heartbeats`: heartbeats of a session that holds the lock.
  */
 type Counted = 'enters' | 'renewals' | 'requests' | 'heartbeats';
 
 export class Cast {
-  /** The writer of the last `enter`. */
+  /** Who entered last, with its thread or job, as in `c1/2`. */
   lastHold: string | undefined;
   readonly #contenders: ContenderControl;
   readonly #watch: Watch;
@@ -32,7 +43,7 @@ export class Cast {
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
   readonly #requestedAt = new Map<string, Nanos>();
-  /** By contender. */
+  /** How often each thing has happened, by the name of the process. */
   readonly #counts: Record<Counted, Map<string, number>> = {
     enters: new Map(),
     renewals: new Map(),
@@ -46,6 +57,7 @@ export class Cast {
     this.#signal = signal;
   }
 
+  /** The process that entered last. */
   get lastHolder(): string | undefined {
     return this.lastHold && processOf(this.lastHold);
   }
@@ -60,46 +72,60 @@ export class Cast {
         }
         return;
       case 'invoke':
-        if (event.f !== 'acquire') return;
-        this.#activities.set(writer, 'asking');
-        if (this.#openGates.get(writer) === 'once') this.#closeGate(writer);
+        if (event.f === 'acquire') this.#seeAttempt(writer);
         return;
       case 'enter':
-        this.#activities.set(writer, 'inside');
-        this.lastHold = writer;
-        this.#count('enters', processOf(writer));
-        if (this.#openGates.has(writer)) this.#closeGate(writer);
+        this.#seeEnter(writer);
         return;
       case 'exit':
-        return void this.#activities.set(writer, 'busy');
+        this.#activities.set(writer, 'busy');
+        return;
       case 'death':
-        for (const name of this.#activities.keys()) {
-          if (processOf(name) === event.contender) this.#activities.set(name, 'busy');
-        }
+        this.#seeDeath(event.contender);
         return;
       case 'ok':
         if (event.f === 'extend') this.#count('renewals', processOf(writer));
         return;
       case 'request':
-        this.#requestedAt.set(event.by, event.at);
-        if (event.topic === 'lock') this.#count('requests', event.by);
-        if (event.topic !== 'heartbeat' || !this.#holdsBySession(event.by)) return;
-        this.#count('heartbeats', event.by);
-        this.#count('renewals', event.by);
+        this.#seeRequest(event);
         return;
       case 'change':
-        if (
-          (event.what === 'renewed' || event.what === 'overwritten') &&
-          !event.replicated &&
-          event.by &&
-          this.#isHolder(event.by)
-        ) {
-          this.#count('renewals', event.by);
-        }
+        this.#seeChangeOfKey(event);
     }
   }
 
-  /** The holds of an application are named after their lanes. */
+  #seeAttempt(name: string): void {
+    this.#activities.set(name, 'asking');
+    if (this.#openGates.get(name) === 'once') this.#closeGate(name);
+  }
+
+  #seeEnter(name: string): void {
+    this.#activities.set(name, 'inside');
+    this.lastHold = name;
+    this.#count('enters', processOf(name));
+    if (this.#openGates.has(name)) this.#closeGate(name);
+  }
+
+  #seeDeath(contender: string): void {
+    for (const name of this.#activities.keys()) {
+      if (processOf(name) === contender) this.#activities.set(name, 'busy');
+    }
+  }
+
+  #seeRequest({ by, at, topic }: EventOf<'request'>): void {
+    this.#requestedAt.set(by, at);
+    if (topic === 'lock') this.#count('requests', by);
+    if (topic !== 'heartbeat' || !this.#holdsBySession(by)) return;
+    this.#count('heartbeats', by);
+    this.#count('renewals', by);
+  }
+
+  #seeChangeOfKey({ what, replicated, by }: EventOf<'change'>): void {
+    const isRewrite = (what === 'renewed' || what === 'overwritten') && !replicated;
+    if (isRewrite && by && this.#isHolder(by)) this.#count('renewals', by);
+  }
+
+  /** An application's holds are numbered within their process, so its holder is called `c1/1`. */
   #isHolder(name: string): boolean {
     return this.is(name, 'inside') || this.is(`${name}/1`, 'inside');
   }
@@ -115,7 +141,7 @@ export class Cast {
     this.#counts[what].set(name, this.count(what, name) + 1);
   }
 
-  /** Without a name: of all contenders. */
+  /** How often this has happened to the named process, or to all of them together. */
   count(what: Counted, name?: string): number {
     const counts = this.#counts[what];
     return name === undefined
@@ -125,7 +151,7 @@ export class Cast {
 
   #closeGate(name: string): void {
     this.#openGates.delete(name);
-    // It may have died since, and its next incarnation finds the gate closed.
+    // The contender may have died meanwhile. Once restarted, it finds the gate closed.
     this.#contenders.gate(name, 'acquire', 'closed').catch(() => {});
   }
 
@@ -141,11 +167,15 @@ export class Cast {
     return this.#openGates.has(name) || this.is(name, 'asking');
   }
 
+  /**
+   * Whether a server stores something of this contender's for the lock, such as a key or a place in
+   * a queue.
+   */
   hasEntry(name: string): boolean {
     return this.#watch.run.entries.open.some(({ owner }) => owner === processOf(name));
   }
 
-  /** Lets it ask for the lock. Once inside, it stays until `leave`, or for `atMost`. */
+  /** Lets the contender ask for the lock. Once inside, it stays until `leave`, or for `atMost`. */
   async ask(
     name: string,
     duration: 'once' | 'until-inside' = 'until-inside',
@@ -159,37 +189,45 @@ export class Cast {
     await this.#contenders.gate(name, 'acquire', 'open');
   }
 
-  /** It leaves now, or as soon as it has entered. */
+  /** Lets the contender release the lock: now, or as soon as it has entered. */
   leave(name: string): Promise<void> {
     return this.#contenders.gate(name, 'exit', 'open');
   }
 
-  /** It begins no further attempt. */
-  keep(name: string): Promise<void> {
+  /** Keeps the contender from beginning another attempt. */
+  stopAsking(name: string): Promise<void> {
     this.#openGates.delete(name);
     return this.#contenders.gate(name, 'acquire', 'closed');
   }
 
-  /** @returns whether it is inside within the limit */
+  /**
+   * Lets the contender ask for the lock, and waits for it to enter.
+   * @returns whether it is inside within the limit
+   */
   async take(name: string, limit: Millis): Promise<boolean> {
     await this.ask(name);
     return this.until(() => this.is(name, 'inside'), limit);
   }
 
-  /** Rejects the waits that are under way. */
+  /** Makes all pending calls of `until` reject. */
   endWaits(): void {
     this.#waits.abort();
     this.#waits = new AbortController();
   }
 
-  /** @returns whether the condition has come true within the limit */
+  /**
+   * Waits for the condition, which is checked after each event of the history.
+   * @returns whether it has come true within the limit
+   */
   async until(condition: () => boolean, limit: Millis): Promise<boolean> {
     const signal = AbortSignal.any([this.#signal, this.#waits.signal]);
     this.#watch.mark();
-    return (
-      condition() ||
-      (await unlessLate(this.#watch.next(condition, limit, signal), undefined, this.#signal)) !==
-        undefined
+    if (condition()) return true;
+    const event = await unlessLate(
+      this.#watch.next(condition, limit, signal),
+      undefined,
+      this.#signal,
     );
+    return event !== undefined;
   }
 }

@@ -1,6 +1,12 @@
 /**
- * The moves of the contenders in a trial: before the victim's phase, during the fault, and after
- * it.
+ * Says what the contenders do during a trial, for a lock that takes orders. A trial injects one
+ * fault at one request of one contender, the victim, in a chosen phase such as acquiring or
+ * releasing. Another contender, the rival, tries to take the lock meanwhile. trials.ts injects the
+ * fault, and calls these moves before, during and after it.
+ *
+ * For example, to test a late release: the victim takes the lock (`prepare`) and releases it
+ * (`play`). That request is held back until the lease is over and the rival has entered
+ * (`duringFault`). It then arrives, and must not remove the rival's lock (`afterFault`).
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -18,23 +24,31 @@ import {
   rivalOf,
   THIRD,
   type Trial,
+  type TrialLength,
   VICTIM,
   victimOf,
 } from '../../../model/trial.ts';
-import { type Aftermath, SENT, type Setting, START_LIMIT } from './aftermath.ts';
+import { type Aftermath, SEND_TIME, START_LIMIT, type TrialSettings } from './aftermath.ts';
 import type { Cast } from './cast.ts';
 
-/** Long enough for a rival's move, and shorter than usual timeouts. */
+/**
+ * The length of a brief fault. It is long enough for the rival to act, and shorter than the usual
+ * timeouts of clients.
+ */
 export const MOMENT: Millis = 250;
 /** Clients give up a request, with all of its retries, within this time, or never. */
-export const TIMEOUTS: Millis = 8_000;
-/** Longer than the duties give a lock to tell its holder. */
-const REACTION: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
+export const CLIENT_TIMEOUT: Millis = 8_000;
+/** Longer than the judge gives a lock to tell its holder that it is lost. */
+const REACTION_LIMIT: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
-export const LAST_RENEWAL = 0.85;
+export const LAST_RENEWAL_SHARE = 0.85;
 /** A waiter has sent each kind of its requests within this time, apart from heartbeats. */
-const FIRST_REQUESTS: Millis = 2_000;
+const FIRST_REQUESTS_TIME: Millis = 2_000;
 
+/**
+ * The parts of a trial that depend on how the contenders can be directed, in the order in which
+ * they are called.
+ */
 export interface Moves {
   /** Brings all contenders to the moment before the phase. */
   prepare(trial: Trial): Promise<void>;
@@ -42,43 +56,53 @@ export interface Moves {
   victim(): string;
   /** Begins the phase. Resolves when it is over, or has shown all of its requests. */
   play(trial: Trial): Promise<void>;
-  /** Called when the trap has sprung, or the phase has passed without that. */
+  /** Is called when the request has been caught, or the phase has passed without it. */
   trapped?(trial: Trial): Promise<void>;
   /** Resolves when the fault is to end. */
   duringFault(trial: Trial): Promise<void>;
-  /** Lets what the fault has delayed meet the rival. */
+  /**
+   * Is called when the fault is healed. It gives delayed requests time to arrive while the rival is
+   * inside.
+   */
   afterFault(trial: Trial): Promise<void>;
+  /** Checks that the lock still works. */
   aftermath(trial: Trial): Promise<void>;
 }
 
-export interface TrialStage extends Setting {
+/**
+ * What moves work with. `cast` directs single contenders, and `aftermath` knows how long the lock
+ * may take.
+ */
+export interface TrialStage extends TrialSettings {
   readonly cast: Cast;
   readonly aftermath: Aftermath;
 }
 
-/** Lets a holder that has lost its lock renew it twice, and react. */
-export const renewAgain = async ({ cast, ttl }: TrialStage, victim: string): Promise<void> => {
+/**
+ * Gives a holder that has lost its lock the time to try two more renewals, and to react to their
+ * result.
+ */
+export const awaitTwoRenewals = async (
+  { cast, ttl }: TrialStage,
+  victim: string,
+): Promise<void> => {
   const hasLeft = (): boolean => !cast.is(victim, 'inside');
   for (let round = 0; round < 2; round += 1) {
-    await cast.until(hasLeft, 1.5 * SENT);
+    await cast.until(hasLeft, 1.5 * SEND_TIME);
     const requests = cast.count('requests', processOf(victim));
-    if (
-      !(await cast.until(
-        () => hasLeft() || cast.count('requests', processOf(victim)) > requests,
-        ttl,
-      ))
-    ) {
-      return;
-    }
+    const hasLeftOrRenewed = (): boolean =>
+      hasLeft() || cast.count('requests', processOf(victim)) > requests;
+    if (!(await cast.until(hasLeftOrRenewed, ttl))) return;
   }
-  await cast.until(hasLeft, REACTION);
+  await cast.until(hasLeft, REACTION_LIMIT);
 };
 
 /**
- * A holder whose renewal has met a fault stays until it sends the next one. If it sends none, the
- * rival enters and shows two renewals.
+ * After a fault has hit a renewal, waits until the holder sends the next one. If it sends none, the
+ * wait lasts long enough for the rival to enter and to renew twice, which shows how often this lock
+ * normally renews.
  */
-export const resumeRenewal = async (
+export const awaitNextRenewal = async (
   { cast, aftermath, ttl }: TrialStage,
   victim: string,
 ): Promise<void> => {
@@ -91,140 +115,194 @@ export const resumeRenewal = async (
   );
 };
 
-/** For contenders that obey their gates. */
-export const directedMoves = (stage: TrialStage): Moves => {
-  const { cast, aftermath, names, ttl, signal } = stage;
-  let victim = VICTIM;
-  const isVictimDone = (): boolean => cast.is(victim, 'inside', 'idle') && !cast.wantsLock(victim);
-  const stay = (wanted: Millis): Millis => aftermath.stay(wanted);
+/** The moves for contenders that wait for the test before each acquire and each release. */
+export const directedMoves = (stage: TrialStage): Moves => new DirectedMoves(stage);
 
-  const rivalMoves = async (trial: Trial, limit: Millis): Promise<void> => {
+/** In a trial without a fault, the time for which it asks the victim to wait or to hold, if any. */
+export const requestedLengthOf = ({ fault, lasts }: Trial): Millis | undefined =>
+  fault === undefined && typeof lasts === 'number' ? lasts : undefined;
+
+class DirectedMoves implements Moves {
+  readonly #stage: TrialStage;
+  #victim = VICTIM;
+
+  constructor(stage: TrialStage) {
+    this.#stage = stage;
+  }
+
+  victim(): string {
+    return this.#victim;
+  }
+
+  async prepare(trial: Trial): Promise<void> {
+    const { cast, aftermath, signal } = this.#stage;
+    const { phase } = trial;
+    this.#victim = victimOf(trial);
+    await aftermath.reset();
+    if (phase !== 'acquiring' && phase !== 'starting') {
+      await aftermath.take(
+        phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : this.#victim,
+      );
+    }
+    // In the phase `waking`, the victim is already waiting when the rival releases the lock.
+    if (phase !== 'waking') return;
+    await cast.ask(this.#victim);
+    await pause(aftermath.safeHoldTime(MOMENT), signal);
+  }
+
+  async play(trial: Trial): Promise<void> {
+    if (trial.phase === 'holding') await this.#playHolding(trial);
+    else if (trial.phase === 'releasing') await this.#playReleasing();
+    else await this.#playAsking(trial);
+    // Some requests, such as the end of a subscription, come after the call has returned.
+    await pause(SEND_TIME, this.#stage.signal);
+  }
+
+  async #playHolding(trial: Trial): Promise<void> {
+    const { cast, ttl } = this.#stage;
+    const requestedLength = requestedLengthOf(trial);
+    const renewals = cast.count('renewals', this.#victim);
+    // A trial that only lists the lock's requests can end after the first renewal.
+    const hasShownAll = (): boolean =>
+      (trial.fault ?? requestedLength) === undefined &&
+      cast.count('renewals', this.#victim) > renewals;
+    await cast.until(
+      () => !cast.is(this.#victim, 'inside') || hasShownAll(),
+      requestedLength ?? LAST_RENEWAL_SHARE * ttl,
+    );
+  }
+
+  async #playReleasing(): Promise<void> {
+    const { cast, aftermath } = this.#stage;
+    await cast.leave(this.#victim);
+    await cast.until(() => cast.is(this.#victim, 'idle'), aftermath.patience);
+  }
+
+  /** Plays any of the phases in which the victim wants the lock. */
+  async #playAsking(trial: Trial): Promise<void> {
+    const { cast, aftermath, ttl } = this.#stage;
+    const { phase, heartbeat } = trial;
+    await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(this.#victim, 'once'));
+    if (phase === 'starting') await cast.until(() => !cast.is(this.#victim, 'busy'), START_LIMIT);
+    const usualWait = aftermath.safeHoldTime(
+      Math.min(LAST_RENEWAL_SHARE * ttl, heartbeat ? ttl : FIRST_REQUESTS_TIME),
+    );
+    await this.#awaitVictim(
+      phase === 'waiting' ? (requestedLengthOf(trial) ?? usualWait) : aftermath.patience,
+    );
+  }
+
+  async duringFault(trial: Trial): Promise<void> {
+    const { lasts = 'moment' } = trial;
+    if (trial.race) {
+      await this.#raceOwnRequest(trial);
+    } else if (lasts === 'moment') {
+      await Promise.all([this.#letRivalEnter(trial, MOMENT), pause(MOMENT, this.#stage.signal)]);
+    } else {
+      await this.#duringLongFault(trial, lasts);
+    }
+  }
+
+  async #duringLongFault(trial: Trial, lasts: Exclude<TrialLength, 'moment'>): Promise<void> {
+    const { cast, aftermath, names, ttl, signal } = this.#stage;
+    // If the victim is a waiter, the rival has the lock. It keeps it if its lease allows, and a
+    // third contender then queues behind the victim.
+    const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
+    const holderStays = canStay && hasSecondWaiter(trial);
+    if (!holderStays) await cast.leave(rivalOf(trial));
+    else if (names.includes(THIRD)) await cast.ask(THIRD);
+    if (lasts === 'timeouts') await this.#awaitTimeouts(trial);
+    else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
+    if (holderStays && lasts === 'lease') {
+      await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
+    }
+    await this.#letRivalEnter(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
+  }
+
+  /**
+   * Waits until the victim's call has given up. Under a fault of the servers it then tries again,
+   * to meet whatever its failed attempt has left there.
+   */
+  async #awaitTimeouts({ phase, fault }: Trial): Promise<void> {
+    const hasReturned = await this.#awaitVictim(CLIENT_TIMEOUT);
+    if (!hasReturned || phase !== 'acquiring' || typeof fault !== 'object') return;
+    await this.#stage.cast.ask(this.#victim, 'once');
+    await this.#awaitVictim(CLIENT_TIMEOUT);
+  }
+
+  /**
+   * While a renewal or a release of the victim is held back, lets it send the other of the two. A
+   * lock may also wait for the first one instead.
+   */
+  async #raceOwnRequest(trial: Trial): Promise<void> {
+    const { cast, ttl } = this.#stage;
+    const requests = cast.count('requests', this.#victim);
+    await cast.leave(this.#victim);
+    if (trial.phase === 'holding') {
+      await cast.until(() => cast.is(this.#victim, 'idle'), MOMENT);
+    } else {
+      await cast.until(
+        () => cast.count('requests', this.#victim) > requests,
+        leastRemaining(ttl) + SEND_TIME,
+      );
+    }
+    await this.#letRivalEnter(trial, MOMENT);
+  }
+
+  /** Lets the rival try to take the lock, and release it again if the trial wants it `gone`. */
+  async #letRivalEnter(trial: Trial, limit: Millis): Promise<void> {
+    const { cast } = this.#stage;
     const hasEntered = await cast.take(rivalOf(trial), limit);
     if (trial.rival !== 'gone' || !hasEntered) return;
     await cast.leave(rivalOf(trial));
     await cast.until(() => cast.is(rivalOf(trial), 'idle'), MOMENT);
-  };
+  }
 
-  /** Under a fault of the servers, a second attempt meets what a failed one has left. */
-  const endCall = async ({ phase, fault }: Trial): Promise<void> => {
-    if (
-      !(await cast.until(isVictimDone, TIMEOUTS)) ||
-      phase !== 'acquiring' ||
-      typeof fault !== 'object'
-    ) {
-      return;
+  async afterFault(trial: Trial): Promise<void> {
+    const { cast, aftermath, names, signal } = this.#stage;
+    const { phase, lasts } = trial;
+    if (trial.race) await pause(SEND_TIME, signal);
+    await this.#awaitReaction(trial);
+    // A client that backs off may stay away for as long as its servers did.
+    if (phase === 'waiting' && typeof lasts === 'number') {
+      await Promise.all(names.map((name) => cast.leave(name)));
+      await cast.until(() => names.every((name) => cast.is(name, 'idle')), lasts);
     }
-    await cast.ask(victim, 'once');
-    await cast.until(isVictimDone, TIMEOUTS);
-  };
+    if (!cast.is(this.#victim, 'inside')) return;
+    await cast.leave(this.#victim);
+    await cast.until(() => cast.is(this.#victim, 'idle'), aftermath.safeHoldTime(MOMENT));
+  }
 
-  /**
-   * One request of the victim is held back, and it sends its next one. A lock may also wait for the
-   * first.
-   */
-  const race = async (trial: Trial): Promise<void> => {
-    const requests = cast.count('requests', victim);
-    await cast.leave(victim);
-    if (trial.phase === 'holding') await cast.until(() => cast.is(victim, 'idle'), MOMENT);
-    else
-      await cast.until(() => cast.count('requests', victim) > requests, leastRemaining(ttl) + SENT);
-    await rivalMoves(trial, MOMENT);
-  };
-
-  return {
-    async prepare(trial) {
-      const { phase } = trial;
-      victim = victimOf(trial);
-      await aftermath.reset();
-      if (phase !== 'acquiring' && phase !== 'starting') {
-        await aftermath.take(phase === 'waiting' || phase === 'waking' ? rivalOf(trial) : victim);
-      }
-      if (phase !== 'waking') return;
-      await cast.ask(victim);
-      await pause(stay(MOMENT), signal);
-    },
-
-    async play(trial) {
-      const { phase, lasts, fault } = trial;
-      const askedLength = fault === undefined && typeof lasts === 'number' ? lasts : undefined;
-      if (phase === 'holding') {
-        const renewals = cast.count('renewals', victim);
-        const hasShownAll = (): boolean =>
-          (fault ?? askedLength) === undefined && cast.count('renewals', victim) > renewals;
-        await cast.until(
-          () => !cast.is(victim, 'inside') || hasShownAll(),
-          askedLength ?? LAST_RENEWAL * ttl,
-        );
-      } else if (phase === 'releasing') {
-        await cast.leave(victim);
-        await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
-      } else {
-        await (phase === 'waking' ? cast.leave(rivalOf(trial)) : cast.ask(victim, 'once'));
-        if (phase === 'starting') await cast.until(() => !cast.is(victim, 'busy'), START_LIMIT);
-        const usualWait = stay(
-          Math.min(LAST_RENEWAL * ttl, trial.heartbeat ? ttl : FIRST_REQUESTS),
-        );
-        await cast.until(
-          isVictimDone,
-          phase === 'waiting' ? (askedLength ?? usualWait) : aftermath.patience,
-        );
-      }
-      // Some requests, such as the end of a subscription, come after the call has returned.
-      await pause(SENT, signal);
-    },
-
-    async duringFault(trial) {
-      const { lasts = 'moment' } = trial;
-      if (trial.race) return race(trial);
-      if (lasts === 'moment') {
-        return void (await Promise.all([rivalMoves(trial, MOMENT), pause(MOMENT, signal)]));
-      }
-      const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
-      const holderStays = canStay && hasSecondWaiter(trial);
-      if (!holderStays) await cast.leave(rivalOf(trial));
-      else if (names.includes(THIRD)) await cast.ask(THIRD);
-      if (lasts === 'timeouts') await endCall(trial);
-      else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
-      if (holderStays && lasts === 'lease') {
-        await cast.until(() => !cast.hasEntry(victim), aftermath.expiry);
-      }
-      await rivalMoves(trial, lasts === 'timeouts' ? MOMENT : aftermath.expiry + MOMENT);
-    },
-
-    async afterFault(trial) {
-      const { phase, lasts = 'moment' } = trial;
-      if (trial.race) await pause(SENT, signal);
-      const isRenewing = phase === 'holding' && aftermath.renews;
-      if (isRenewing && lasts !== 'moment') {
-        await renewAgain(stage, victim);
-      }
-      // With a sibling, no hold outlasts its lease.
-      else if (
-        isRenewing &&
-        typeof trial.fault === 'string' &&
-        !trial.sibling &&
-        !trial.race &&
-        cast.hasEntry(victim)
-      ) {
-        await resumeRenewal(stage, victim);
-      }
+  /** Gives the victim time to react to the end of the fault. */
+  async #awaitReaction(trial: Trial): Promise<void> {
+    const { cast, aftermath } = this.#stage;
+    const { phase, lasts = 'moment' } = trial;
+    const isRenewing = phase === 'holding' && aftermath.renews;
+    // If the rival is a sibling, another thread of the victim's process, no hold outlasts its
+    // lease.
+    const mayResume = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
+    if (isRenewing && lasts !== 'moment') {
+      await awaitTwoRenewals(this.#stage, this.#victim);
+    } else if (isRenewing && mayResume && cast.hasEntry(this.#victim)) {
+      await awaitNextRenewal(this.#stage, this.#victim);
+    } else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) {
       // A waiter may have to connect again.
-      else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) {
-        await cast.until(isVictimDone, stay(2 * REACTION));
-      } else {
-        await cast.until(isVictimDone, stay(MOMENT));
-      }
-      // A client that backs off may stay away for as long as its servers did.
-      if (phase === 'waiting' && typeof lasts === 'number') {
-        await Promise.all(names.map((name) => cast.leave(name)));
-        await cast.until(() => names.every((name) => cast.is(name, 'idle')), lasts);
-      }
-      if (!cast.is(victim, 'inside')) return;
-      await cast.leave(victim);
-      await cast.until(() => cast.is(victim, 'idle'), stay(MOMENT));
-    },
+      await this.#awaitVictim(aftermath.safeHoldTime(2 * REACTION_LIMIT));
+    } else {
+      await this.#awaitVictim(aftermath.safeHoldTime(MOMENT));
+    }
+  }
 
-    victim: () => victim,
-    aftermath: (trial) => aftermath.run(trial),
-  };
-};
+  aftermath(trial: Trial): Promise<void> {
+    return this.#stage.aftermath.run(trial);
+  }
+
+  /** @returns whether the victim's acquire or release has returned within the limit */
+  #awaitVictim(limit: Millis): Promise<boolean> {
+    const { cast } = this.#stage;
+    return cast.until(
+      () => cast.is(this.#victim, 'inside', 'idle') && !cast.wantsLock(this.#victim),
+      limit,
+    );
+  }
+}

@@ -1,4 +1,8 @@
-/** What the probes need of a trial. */
+/**
+ * What the probes share. A probe (probes.ts, takeovers.ts) is an experiment that exposes one kind
+ * of bug by a lock's behaviour alone, such as a lease that grows with each renewal. It directs two
+ * contenders: the victim, which is under test, and its rival.
+ */
 
 import type { Turns } from '../../../history/turns.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -10,16 +14,19 @@ import type { TrialStage } from './moves.ts';
 export interface ProbeStage extends TrialStage {
   readonly clock: Clock;
   readonly contenders: ContenderControl;
+  /** Every attempt to take the lock so far, with its outcome. */
   readonly turns: Turns;
-  /** Tells the judge that a round begins. */
+  /**
+   * Writes into the history that a round of the experiment begins. The judge compares the rounds.
+   */
   readonly begin: (round: RoundKind) => void;
-  /** Resolves to a function that starts the contender again. */
+  /** Kills the contender, and resolves to a function that starts it again. */
   readonly kill: (contender: string) => Promise<() => Promise<unknown>>;
 }
 
 /**
  * The victim takes the lock. In the phase `waiting`, the rival first keeps it out for `wait`.
- * @throws StuckError
+ * @throws StuckError if a contender does not get the lock
  */
 export const enterAfter = async (
   wait: Millis,
@@ -31,7 +38,7 @@ export const enterAfter = async (
   if (trial.phase === 'waiting') {
     await aftermath.take(rival);
     await cast.ask(victim);
-    await pause(aftermath.stay(wait), signal);
+    await pause(aftermath.safeHoldTime(wait), signal);
     await cast.leave(rival);
     await cast.until(() => cast.is(rival, 'idle'), aftermath.patience);
   }

@@ -1,6 +1,12 @@
 /**
- * The experiments that show a bug by the lock's behaviour alone. They only direct the contenders,
- * and the judge decides.
+ * The probes: experiments that expose a bug by the lock's behaviour alone, so that they work on any
+ * server. For example, the probe `release` lets one contender release the lock, and checks that
+ * another can then take it.
+ *
+ * A probe only directs the contenders, and marks each of its rounds in the history. The judge
+ * decides later. The victim is the contender under test, the rival competes with it, and some
+ * probes need a third. `cast` directs a single contender, and `aftermath` resets them all and knows
+ * how long the lock may take.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -8,20 +14,21 @@ import type { Millis } from '../../../model/time.ts';
 import { millis } from '../../../model/time.ts';
 import { BACKOFF } from '../../../model/tolerances.ts';
 import { longerThan, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
-import { SENT } from './aftermath.ts';
+import { SEND_TIME } from './aftermath.ts';
 import { MOMENT } from './moves.ts';
 import { enterAfter, type ProbeStage } from './probe-stage.ts';
 import { probeTakeover, takeOverBesideSuspect } from './takeovers.ts';
 
 /**
- * @returns why nothing was tested, if so.
- * @throws StuckError
+ * @returns the reason if nothing could be tested
+ * @throws StuckError if the lock does not let the probe go on
  */
 type Probe = (trial: Trial, stage: ProbeStage) => Promise<string | undefined>;
 
 /** A rival that polls asks again within this time. */
 const NEXT_POLL: Millis = 1_100;
 
+/** Is the lock free after a release? */
 const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
   const victim = victimOf(trial);
   const rival = rivalOf(trial);
@@ -32,84 +39,113 @@ const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
   await cast.until(() => cast.is(victim, 'idle'), aftermath.patience);
   await aftermath.take(rival);
   await cast.ask(victim);
-  await cast.until(() => false, SENT);
-  return void (await cast.leave(rival));
+  await cast.until(() => false, SEND_TIME);
+  await cast.leave(rival);
+  return undefined;
 };
 
+/**
+ * Does the victim keep its lock through long work, or after a long wait? A failure is tried once
+ * more.
+ */
 const probeHealth: Probe = async (trial, stage) => {
   const { cast, aftermath, turns, ttl, begin, signal } = stage;
   const victim = victimOf(trial);
   const rival = rivalOf(trial);
   const hasWaited = trial.phase === 'waiting';
-  const fails = async (): Promise<boolean> => {
+  const losesLock = async (): Promise<boolean> => {
     begin('health');
     await enterAfter(longerThan(ttl, 1.2), trial, stage);
     const turn = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
-    const work = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SENT;
+    const work = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SEND_TIME;
     const isLost = await cast.until(
       () => !cast.is(victim, 'inside') || cast.is(rival, 'inside'),
       work,
     );
-    // The duties that name a cause need to see the holder work on.
+    // To name the cause, the judge needs to see the holder go on working.
     if (isLost) await cast.until(() => !cast.is(victim, 'inside'), NEXT_POLL);
-    await Promise.all([cast.keep(rival), cast.leave(victim), cast.leave(rival)]);
+    await Promise.all([cast.stopAsking(rival), cast.leave(victim), cast.leave(rival)]);
     // A lost lock may stay blocked for a while. A timer that the release has left running fires
     // within a lease.
-    await pause(
-      MOMENT + (isLost ? aftermath.expiry : hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1))),
-      signal,
-    );
+    const timerWait = hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1));
+    await pause(MOMENT + (isLost ? aftermath.expiry : timerWait), signal);
     return isLost || turn?.lateReport !== undefined;
   };
   await aftermath.reset();
-  if (await fails()) await fails();
-  return void (await aftermath.drain());
+  if (await losesLock()) await losesLock();
+  await aftermath.drain();
+  return undefined;
 };
 
+/**
+ * Are locks of different names independent? The third contender takes and releases a lock of
+ * another name, before or after the victim takes its own. The rival must still be kept out. The
+ * first round is a control without the other name.
+ */
 const probeNames: Probe = async (trial, stage) => {
   const { cast, aftermath, contenders, begin } = stage;
   const victim = victimOf(trial);
   const rival = rivalOf(trial);
-  const [own, other] = await Promise.all([victim, THIRD].map((name) => contenders.traits?.(name)));
-  if (own?.word && own.word === other?.word) {
-    return `the program calls its lock ${own.word}, whatever LOCK_KEY says`;
+  const [victimTraits, thirdTraits] = await Promise.all(
+    [victim, THIRD].map((name) => contenders.traits?.(name)),
+  );
+  if (victimTraits?.word && victimTraits.word === thirdTraits?.word) {
+    return `the program calls its lock ${victimTraits.word}, whatever LOCK_KEY says`;
   }
-  const moment = aftermath.stay(2 * NEXT_POLL) / 2;
-  for (const otherName of [undefined, 'first', 'second'] as const) {
+  const entryLimit = aftermath.safeHoldTime(2 * NEXT_POLL) / 2;
+  for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
-    begin(otherName ? 'two-names' : 'one-name');
+    begin(otherNameComes ? 'two-names' : 'one-name');
     // A lock may need a row that was prepared for its name.
-    if (otherName === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) {
+    if (otherNameComes === 'first' && !(await cast.take(THIRD, millis(BACKOFF)))) {
       return `${THIRD} did not get a lock of another name`;
     }
     // One name may block the other, so no round insists that both are held at once.
-    if (!(await cast.take(victim, moment))) await cast.leave(THIRD);
+    if (!(await cast.take(victim, entryLimit))) await cast.leave(THIRD);
     await aftermath.take(victim);
-    if (otherName === 'second') await cast.take(THIRD, moment / 2);
+    if (otherNameComes === 'second') await cast.take(THIRD, entryLimit / 2);
     await cast.leave(THIRD);
     await cast.until(() => cast.is(THIRD, 'idle'), MOMENT);
-    if (await cast.take(rival, moment)) return void (await aftermath.drain());
+    if (await cast.take(rival, entryLimit)) {
+      await aftermath.drain();
+      return undefined;
+    }
   }
+  await takeOverBesideOtherName(trial, stage, entryLimit);
+  return undefined;
+};
+
+/** Does the lock of a dead holder end while another contender renews a lock of another name? */
+const takeOverBesideOtherName = async (
+  trial: Trial,
+  stage: ProbeStage,
+  entryLimit: Millis,
+): Promise<void> => {
+  const { cast, aftermath } = stage;
+  const victim = victimOf(trial);
   await aftermath.reset();
-  if (!aftermath.renews || !aftermath.expires) return undefined;
+  if (!aftermath.renews || !aftermath.expires) return;
   await aftermath.take(victim);
-  if (await cast.take(THIRD, moment)) {
+  if (await cast.take(THIRD, entryLimit)) {
     await takeOverBesideSuspect(stage, {
       round: 'takeover-beside-name',
       holder: victim,
-      rival,
+      rival: rivalOf(trial),
       suspect: THIRD,
     });
   }
-  return void (await aftermath.drain());
+  await aftermath.drain();
 };
 
-/** The first reader may be the one that keeps writers out, so each of the two leaves first once. */
+/**
+ * Does a writer stay out when one of two readers has left? It may be only the first reader that
+ * keeps writers out, so each of the two leaves first once.
+ */
 const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal }) => {
   const victim = victimOf(trial);
   const writer = rivalOf(trial);
-  const work = aftermath.stay(2 * longerThan(ttl, 1.2)) / 2;
+  const work = aftermath.safeHoldTime(2 * longerThan(ttl, 1.2)) / 2;
   for (const leaver of [victim, THIRD]) {
     await aftermath.reset();
     begin('health');
@@ -123,10 +159,11 @@ const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal 
       await pause(MOMENT, signal);
     }
   }
-  return void (await aftermath.drain());
+  await aftermath.drain();
+  return undefined;
 };
 
-const BY_NAME = {
+const PROBES_BY_NAME = {
   release: probeRelease,
   health: probeHealth,
   takeover: probeTakeover,
@@ -135,4 +172,4 @@ const BY_NAME = {
 } as const;
 
 export const probe: Probe = async (trial, stage) =>
-  trial.probe && BY_NAME[trial.probe](trial, stage);
+  trial.probe && PROBES_BY_NAME[trial.probe](trial, stage);

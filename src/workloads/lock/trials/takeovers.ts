@@ -1,7 +1,11 @@
 /**
- * Kills holders, and times each takeover. The rival asks only when the dead holder's lock should be
- * over, so it has not begun to back off. If it enters at once, one round is enough. Otherwise
- * controls and a second round follow, which the judge compares.
+ * The probe that kills holders, and times how long another contender, the rival, needs to take
+ * over. It finds locks that outlive a dead holder by too much, for example because each renewal
+ * adds to the lease.
+ *
+ * The rival asks only when the dead holder's lock should be over, so it has not begun to back off.
+ * If it enters at once, one round is enough. Otherwise control rounds follow, in which a holder is
+ * killed right after it enters, and then a round with more work. The judge compares their times.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -20,11 +24,15 @@ import { StuckError } from './aftermath.ts';
 import { MOMENT } from './moves.ts';
 import { enterAfter, type ProbeStage } from './probe-stage.ts';
 
-const PROMPT: Millis = millis(BUSY_DELAY);
+/**
+ * A takeover within this time counts as immediate, and a smaller difference between two as none.
+ */
+const NEGLIGIBLE_WAIT: Millis = millis(BUSY_DELAY);
 /** The second round has so many times the work or the wait of the first. */
-const GROWTH = 3;
+const SECOND_ROUND_FACTOR = 3;
 /** A lease may have grown to so many times the work or the wait. */
-const MOST_GROWTH = 10;
+const MAX_LEASE_GROWTH = 10;
+/** How often the victim takes the lock beforehand, to show a lease that grows with each hold. */
 const EARLIER_HOLDS = 3;
 
 interface Takeover {
@@ -32,12 +40,16 @@ interface Takeover {
   readonly holder: string;
   readonly rival: string;
   readonly limit?: Millis;
-  /** It is killed too if the rival stays out, since it may be keeping the lock alive. */
+  /**
+   * A contender that may be keeping the dead holder's lock alive. It is killed too if the rival
+   * stays out.
+   */
   readonly suspect?: string;
 }
 
 /**
- * @returns how long the rival waited.
+ * Kills the holder, lets the rival take over, and starts the killed contenders again.
+ * @returns how long the rival waited
  * @throws StuckError
  */
 const timeTakeover = async (
@@ -64,6 +76,7 @@ const timeTakeover = async (
   return waited;
 };
 
+/** A control round: the holder is killed as soon as it has entered. */
 const timeFreshTakeover = async (
   stage: ProbeStage,
   { holder, rival }: Takeover,
@@ -74,7 +87,8 @@ const timeFreshTakeover = async (
 };
 
 /**
- * The holder must be inside.
+ * Times a takeover while the suspect is running. If it is slow, two control rounds follow. The
+ * holder must be inside.
  * @throws StuckError
  */
 export const takeOverBesideSuspect = async (
@@ -86,8 +100,14 @@ export const takeOverBesideSuspect = async (
   await timeFreshTakeover(stage, takeover);
 };
 
+/** What the victim does before it is killed, which may have made its lease grow. */
+const causeOf = ({ phase }: Trial): 'wait' | 'holds' | 'work' => {
+  if (phase === 'waiting') return 'wait';
+  return phase === 'acquiring' ? 'holds' : 'work';
+};
+
 /**
- * @returns why nothing was tested, if so.
+ * @returns the reason if nothing could be tested
  * @throws StuckError
  */
 export const probeTakeover = async (
@@ -100,14 +120,16 @@ export const probeTakeover = async (
   if (trial.fault) {
     await aftermath.reset();
     await aftermath.take(rival);
-    return void (await takeOverBesideSuspect(stage, {
+    // The fault may have left the victim renewing a lock that is no longer its own.
+    await takeOverBesideSuspect(stage, {
       round: 'takeover-after-fault',
       holder: rival,
       rival: THIRD,
       suspect: victim,
-    }));
+    });
+    return undefined;
   }
-  const cause = trial.phase === 'waiting' ? 'wait' : trial.phase === 'acquiring' ? 'holds' : 'work';
+  const cause = causeOf(trial);
   const takeover = { round: `takeover-after-${cause}`, holder: victim, rival } as const;
   const length = longerThan(ttl, 1);
   const timeAfter = async (factor: number, limit: Millis): Promise<Millis | undefined> => {
@@ -117,14 +139,18 @@ export const probeTakeover = async (
       await aftermath.reset();
     }
     await enterAfter(factor * length, trial, stage);
-    if (cause === 'work') await pause(aftermath.stay(factor * length), signal);
+    if (cause === 'work') await pause(aftermath.safeHoldTime(factor * length), signal);
     return cast.is(victim, 'inside') ? timeTakeover(stage, { ...takeover, limit }) : undefined;
   };
-  const first = await timeAfter(1, aftermath.patience + MOST_GROWTH * length);
-  if (first === undefined) return `${victim} had left before it could be killed`;
-  if (first < PROMPT || first - (await timeFreshTakeover(stage, takeover)) < PROMPT) {
+  const firstWait = await timeAfter(1, aftermath.patience + MAX_LEASE_GROWTH * length);
+  if (firstWait === undefined) return `${victim} had left before it could be killed`;
+  if (
+    firstWait < NEGLIGIBLE_WAIT ||
+    firstWait - (await timeFreshTakeover(stage, takeover)) < NEGLIGIBLE_WAIT
+  ) {
     return undefined;
   }
   await timeFreshTakeover(stage, takeover);
-  return void (await timeAfter(GROWTH, first + aftermath.patience));
+  await timeAfter(SECOND_ROUND_FACTOR, firstWait + aftermath.patience);
+  return undefined;
 };

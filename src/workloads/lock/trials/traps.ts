@@ -1,6 +1,10 @@
 /**
- * The traps of one fault of a trial: one for all servers together, or one for each of several
- * independent ones.
+ * Sets the traps for one fault of a trial, which is a test of one fault at one request of a lock.
+ *
+ * A trap is a rule in the tap, the relay between a contender and its servers. It waits for a
+ * certain request, such as the second one of an acquire, and then "springs": it holds that request
+ * or its reply back until it is lifted. A trial needs one trap for all servers together, or one for
+ * each of several independent servers.
  */
 
 import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
@@ -10,11 +14,12 @@ import type { TapControl, Trap, TrapSpec } from '../../../model/trap.ts';
 import type { Trial } from '../../../model/trial.ts';
 
 /** Requests to independent servers that are sent together arrive within this time. */
-const TOGETHER: Millis = 30;
+const SIMULTANEOUS_WITHIN: Millis = 30;
 
 export class TrialTraps implements AsyncDisposable {
+  /** Whether a sprung trap holds back only its connection, or all connections of the contender. */
   readonly scope: TrapSpec['scope'];
-  /** Resolves when the first has sprung, and the others have had their moment. */
+  /** Resolves shortly after the first trap has sprung, with all that have sprung by then. */
   readonly sprung: Promise<readonly SprungTrap[]>;
   readonly #traps: readonly Trap[];
 
@@ -27,10 +32,12 @@ export class TrialTraps implements AsyncDisposable {
       if (request) sprung.push({ trap, request });
     });
     this.sprung = Promise.race(springs).then(async () => {
-      await within(TOGETHER, 'the other traps', Promise.all(springs)).catch(() => {});
-      // A request that comes later would be held back without a fault in the history.
+      await within(SIMULTANEOUS_WITHIN, 'the other traps', Promise.all(springs)).catch(() => {});
+      // The rest are lifted. They would hold a later request back without a fault in the history.
       await Promise.all(
-        traps.filter((trap) => !sprung.some((one) => one.trap === trap)).map((trap) => trap.lift()),
+        traps
+          .filter((trap) => !sprung.some((sprungTrap) => sprungTrap.trap === trap))
+          .map((trap) => trap.lift()),
       );
       return sprung;
     });
@@ -42,18 +49,20 @@ export class TrialTraps implements AsyncDisposable {
     { request: count = 1, heartbeat, shape, nodes, fault, lasts = 'moment' }: Trial,
     topics: TrapSpec['topics'],
   ): Promise<TrialTraps> {
-    const isOfTap = typeof fault === 'string';
-    const scope = isOfTap && lasts !== 'moment' ? 'contender' : 'connection';
+    // A string names a fault of the request itself, such as `late-reply`. Any other fault, such as
+    // killing a server, is injected while the reply is held back.
+    const isRequestFault = typeof fault === 'string';
+    const scope = isRequestFault && lasts !== 'moment' ? 'contender' : 'connection';
     const spec = {
       contender,
       topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
-      holds: isOfTap ? heldFor(fault) : 'reply',
+      holds: isRequestFault ? heldFor(fault) : 'reply',
       scope,
     } as const satisfies TrapSpec;
     const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];
-    return new TrialTraps(await Promise.all(specs.map((one) => tap.setTrap(one))), scope);
+    return new TrialTraps(await Promise.all(specs.map((nodeSpec) => tap.setTrap(nodeSpec))), scope);
   }
 
   /** Lets through what the traps hold back. */

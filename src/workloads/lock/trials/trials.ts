@@ -1,6 +1,15 @@
 /**
- * Runs the trials of a story. Each sets a trap, begins the victim's phase, injects its fault when
- * the trap springs, and ends with the aftermath.
+ * Plays the trials of a run. A trial tests one fault at one request of one contender, the victim.
+ * For example: "lose the reply to the second request of c1's acquire".
+ *
+ * 1. The contenders are brought to the start of the trial's phase, such as acquiring or releasing.
+ * 2. A trap is set in the relay between the victim and its servers. It "springs" when the request
+ *    comes, and holds it back.
+ * 3. The fault is injected, another contender tries to take the lock, and the fault is healed.
+ * 4. The aftermath checks that the lock still works. Some trials run a probe instead, which is an
+ *    experiment for one kind of bug.
+ *
+ * This class only makes things happen. The judge decides later, from the history.
  */
 
 import {
@@ -15,13 +24,17 @@ import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec } from '../../../model/scenario.ts';
 import { type RequestFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
 import type { TrialRunner, TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
-import { Aftermath, SENT, StuckError } from './aftermath.ts';
+import { Aftermath, SEND_TIME, StuckError } from './aftermath.ts';
 import { Cast } from './cast.ts';
 import { MOMENT, type Moves, type TrialStage } from './moves.ts';
 import { probe } from './probes.ts';
 import { TrialTraps } from './traps.ts';
 
-/** `absent`: the lock did not send that request, or the server could not give that error. */
+/**
+ * - `done`: the trial was played.
+ * - `absent`: the lock did not send that request, or the server could not give that error.
+ * - `unproved`: the fault could not be shown to have taken effect, or to be healed.
+ */
 type Outcome = 'done' | 'absent' | 'unproved';
 
 export class Trials implements TrialRunner {
@@ -60,14 +73,15 @@ export class Trials implements TrialRunner {
   async run(step: string, trial: Trial): Promise<boolean> {
     const { log } = this.#options;
     try {
-      let outcome = trial.probe && !trial.fault ? 'done' : await this.#try(step, trial);
-      // A lock that was mended may send fewer requests. Then its last one takes the fault.
+      let outcome = trial.probe && !trial.fault ? 'done' : await this.#play(step, trial);
+      // When a stored trial is replayed, a lock that was fixed since may send fewer requests. Its
+      // last one then takes the fault.
       for (
         let request = (trial.request ?? 1) - 1;
         outcome === 'absent' && request > 0 && !isServerError(trial.fault);
         request -= 1
       ) {
-        outcome = await this.#try(step, { ...trial, request });
+        outcome = await this.#play(step, { ...trial, request });
       }
       if (outcome === 'unproved') return false;
       const untested =
@@ -87,9 +101,15 @@ export class Trials implements TrialRunner {
     }
   }
 
-  /** @returns why the trial has tested nothing, if so */
+  /**
+   * Runs the aftermath or the probe.
+   * @returns the reason if the trial has tested nothing
+   */
   async #conclude(step: string, trial: Trial): Promise<string | undefined> {
-    if (!trial.probe) return void (await this.#moves.aftermath(trial));
+    if (!trial.probe) {
+      await this.#moves.aftermath(trial);
+      return undefined;
+    }
     const { log, clock, contenders, watch } = this.#options;
     const kill = (contender: string) => this.#kill(step, contender);
     return probe(trial, {
@@ -115,10 +135,11 @@ export class Trials implements TrialRunner {
     return () => heal(name);
   }
 
-  async #try(step: string, trial: Trial): Promise<Outcome> {
+  /** Plays the trial's phase once, with its fault if it has one. */
+  async #play(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
     const { phase, fault, request, shape } = trial;
-    using _ = { [Symbol.dispose]: () => this.#cast.endWaits() };
+    using _pendingWaits = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
     await using traps =
@@ -126,39 +147,77 @@ export class Trials implements TrialRunner {
         ? await this.#setTraps(trial)
         : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
-    // The start may wait for the request that a trap holds back.
+    // The restart is awaited only at the end, since it may be waiting for the request that a trap
+    // holds back.
     const started = restart?.();
-    await using __ = { [Symbol.asyncDispose]: async () => void (await started) };
+    await using _start = {
+      async [Symbol.asyncDispose]() {
+        await started;
+      },
+    };
     if (fault === undefined) {
       await this.#moves.play(trial);
       log.milestone(step, 'left-phase', `${this.#moves.victim()} was ${phase}`);
       return 'done';
     }
+    const outcome = await this.#playUnderFault(step, trial, fault, traps);
+    return outcome === 'done' ? await this.#healFault(step, trial) : outcome;
+  }
+
+  /**
+   * Begins the phase, and injects the fault at the trapped request, or at once if there are no
+   * traps. Resolves when the fault is due to end.
+   */
+  async #playUnderFault(
+    step: string,
+    trial: Trial,
+    fault: RequestFault | FaultSpec,
+    traps: TrialTraps | undefined,
+  ): Promise<Outcome> {
     // The end of the trial may cut the phase short.
     const play = (): Promise<void> => this.#moves.play(trial).catch(() => {});
     const sprung = traps ? await Promise.race([traps.sprung, play().then(() => [])]) : [];
     await this.#moves.trapped?.(trial);
-    if (traps && !fits(fault, sprung)) return 'absent';
-    const cancels = typeof fault !== 'string' && effectsOf(fault.kind).cancels;
+    if (traps && !canInject(fault, sprung)) return 'absent';
+    const cancels = cancelsCall(fault);
     // A wait can only be cancelled once it has begun.
-    const playsFirst = !traps && cancels && phase === 'waiting';
-    if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SENT)]);
+    const playsFirst = !traps && cancels && trial.phase === 'waiting';
+    if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SEND_TIME)]);
     if (cancels && (await this.#hasReturned(trial))) return 'absent';
     if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
     if (!traps && !playsFirst) void play();
-    // The contender gets its reply as soon as a fault of the catalogue stands. A cancellation must
-    // reach it before the reply.
+    await this.#letFaultAct(trial, fault, traps);
+    return 'done';
+  }
+
+  /**
+   * Lets the contenders move while the fault lasts, and passes the trapped reply on at the right
+   * time.
+   */
+  async #letFaultAct(
+    trial: Trial,
+    fault: RequestFault | FaultSpec,
+    traps: TrialTraps | undefined,
+  ): Promise<void> {
+    // With a fault such as a killed server, the victim gets its reply as soon as the fault is in
+    // place. A cancellation must reach it before the reply. A fault of the request itself, which is
+    // a string, keeps its traps until it is healed.
+    const cancels = cancelsCall(fault);
     if (typeof fault !== 'string' && !cancels) await traps?.lift();
     await this.#moves.duringFault(trial);
     if (cancels) await traps?.lift();
+  }
+
+  /** Heals the fault. If the trial has a second one for the victim's next request, that follows. */
+  async #healFault(step: string, trial: Trial): Promise<Outcome> {
     const next = trial.next && {
-      phase,
+      phase: trial.phase,
       fault: trial.next,
       ...(trial.nodes && { nodes: trial.nodes }),
     };
     await using nextTraps = next && (await this.#setTraps(next));
     if (!(await this.#options.heal(step))) return 'unproved';
-    if (next && nextTraps) await this.#tryNext(`${step}-next`, next, next.fault, nextTraps);
+    if (next && nextTraps) await this.#playSecondFault(`${step}-next`, next, next.fault, nextTraps);
     await this.#moves.afterFault(trial);
     return 'done';
   }
@@ -177,10 +236,10 @@ export class Trials implements TrialRunner {
       phase === 'releasing' || phase === 'holding'
         ? (['idle'] as const)
         : (['idle', 'inside'] as const);
-    return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...endStates), SENT / 2);
+    return this.#cast.until(() => this.#cast.is(this.#moves.victim(), ...endStates), SEND_TIME / 2);
   }
 
-  async #tryNext(
+  async #playSecondFault(
     step: string,
     trial: Trial,
     fault: RequestFault,
@@ -191,13 +250,14 @@ export class Trials implements TrialRunner {
       traps.sprung,
       this.#cast.until(() => false, Math.max(settings.ttl / 2, MOMENT)).then(() => []),
     ]);
-    if (fits(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
+    if (canInject(fault, sprung) && (await this.#inject(step, trial, fault, sprung, traps))) {
       await this.#moves.duringFault(trial);
       await heal(step);
     }
     await traps.lift();
   }
 
+  /** @returns whether the fault was shown to have taken effect */
   #inject(
     step: string,
     { nodes }: Trial,
@@ -214,15 +274,20 @@ export class Trials implements TrialRunner {
       );
     }
     const scope = traps?.scope ?? 'connection';
-    const hit =
+    const hitNodes =
       scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
     return inject(step, {
       kind: kindOfRequestFault(fault),
-      aim: async () => aimAtRequests(fault, sprung, { contender: victim, scope, nodes: hit }),
+      aim: async () => aimAtRequests(fault, sprung, { contender: victim, scope, nodes: hitNodes }),
     });
   }
 }
 
-const fits = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
+/** Whether a request was caught, and, for a server error, whether it can get that error. */
+const canInject = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
   sprung.length > 0 &&
   (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));
+
+/** Whether the fault cancels the victim's acquire or release. */
+const cancelsCall = (fault: RequestFault | FaultSpec): boolean =>
+  typeof fault !== 'string' && Boolean(effectsOf(fault.kind).cancels);

@@ -1,11 +1,17 @@
-/** Rules for locks that promise something other than one holder. */
+/**
+ * Decides whether a story (a scenario's contenders and steps) suits a lock's contract, which is
+ * what the lock promises instead of a plain mutex: several permits, readers and writers, or work
+ * that runs once per period. Stories are written for one holder at a time, and some make no sense
+ * otherwise. The rule returns the reason to skip the story, or undefined if it can run.
+ */
 
 import { isAboutVotes } from '../../../../faults/target.ts';
-import { contractInWords, hasOneHolder, MUTEX } from '../../../../model/contract.ts';
+import { type Contract, contractInWords, hasOneHolder, MUTEX } from '../../../../model/contract.ts';
 import { effectsOf, type FaultSpec } from '../../../../model/fault-kinds.ts';
 import { steeringOf } from '../../../../model/lock-profile.ts';
+import type { Objection } from '../../../../model/objection.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../../model/period.ts';
-import { faultsOf } from '../../../../model/scenario.ts';
+import { faultsOf, type Story } from '../../../../model/scenario.ts';
 import type { Millis } from '../../../../model/time.ts';
 import {
   losesLockInFailover,
@@ -13,82 +19,100 @@ import {
   nodesNamedIn,
   waitsFor,
 } from '../../../../run/planning/story-steps.ts';
-import type { Rule } from './rule.ts';
+import type { Candidate, Rule } from './rule.ts';
 
-/** Each permit takes a process. */
+/** The test starts a process for each permit, so it limits their number. */
 const MOST_PERMITS = 16;
 /** A promotion and the start of a program must fit into half a period. */
 const SHORTEST_FAILOVER_PERIOD: Millis = 10_000;
 
-/** A hunt steps a clock by a few leases, which tests the lease and not the period. */
+/**
+ * Whether the fault moves a contender's clock into another period. A jump of a few leases, as in
+ * the random faults of a hunt, tests the lease and does not count.
+ */
 const skipsPeriods = ({ kind, by }: FaultSpec, ttl: Millis): boolean =>
   effectsOf(kind).movesContenderClock === true &&
   Math.abs(Number(by)) > LONGEST_AWAITED_PERIOD + 10 * ttl;
 
-export const suitableForContract: Rule = ({ story, lock, contract = MUTEX, isReplay }) => {
-  if (!isReplay && !lock.customLock && lock.contract && story.needs?.includes('WAIT')) {
+export const suitableForContract: Rule = (candidate) => {
+  const { story, lock, contract = MUTEX, isReplay } = candidate;
+  if (isReplay) return undefined;
+  if (!lock.customLock && lock.contract && story.needs?.includes('WAIT')) {
     return { why: `needs a lock that waits for replicas, and ${lock.name} sends no WAIT` };
   }
-  if (isReplay || hasOneHolder(contract)) return undefined;
-  const { steps, workload } = story;
-  const { permits = 1, oncePer } = contract;
-  const objection = (why: string) => ({
-    why: `${why}, and ${lock.name} is ${contractInWords(contract)}`,
-  });
-  if (permits > MOST_PERMITS) {
+  if (hasOneHolder(contract)) return undefined;
+  const objection =
+    tooManyPermits(contract) ??
+    unsuitablePeriod(story, contract) ??
+    needsOneHolder(candidate, contract);
+  return (
+    objection && {
+      ...objection,
+      why: `${objection.why}, and ${lock.name} is ${contractInWords(contract)}`,
+    }
+  );
+};
+
+const tooManyPermits = ({ permits = 1 }: Contract): Objection | undefined =>
+  permits > MOST_PERMITS
+    ? {
+        why: 'starts a process for each permit',
+        hint: `Test the same code with ${MOST_PERMITS} permits or fewer.`,
+      }
+    : undefined;
+
+const unsuitablePeriod = (story: Story, { oncePer }: Contract): Objection | undefined => {
+  if (!oncePer) return undefined;
+  if (oncePer.length > LONGEST_AWAITED_PERIOD && story.steps.length + faultsOf(story).length > 0) {
     return {
-      ...objection('starts a process for each permit'),
-      hint: `Test the same code with ${MOST_PERMITS} permits or fewer.`,
-    };
-  }
-  if (
-    oncePer &&
-    oncePer.length > LONGEST_AWAITED_PERIOD &&
-    steps.length + faultsOf(story).length > 0
-  ) {
-    return {
-      ...objection('needs several periods'),
+      why: 'needs several periods',
       hint: 'Test the same code with a period of seconds: --once-per 2s.',
     };
   }
-  if (oncePer && oncePer.length < SHORTEST_FAILOVER_PERIOD && losesLockInFailover(story)) {
+  if (oncePer.length < SHORTEST_FAILOVER_PERIOD && losesLockInFailover(story)) {
     return {
-      ...objection('needs a period that outlasts a failover'),
+      why: 'needs a period that outlasts a failover',
       hint: 'Test the same code with a longer period: --once-per 15s.',
     };
   }
-  if (oncePer && faultsOf(story).some((fault) => skipsPeriods(fault, workload.ttl))) {
-    return objection('would move a contender into another period');
-  }
-  if (workload.fenced) return objection('checks the fencing tokens of one holder after another');
-  if (
-    steps.some(
-      ({ when, losesKey, landsWithin }) =>
-        when.on === 'key' || losesKey || landsWithin !== undefined,
-    )
-  ) {
-    return objection("watches the key of the lock's only holder");
-  }
-  if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
-    return objection("must know which servers have the key of the lock's only holder");
-  }
-  // A story whose faults need not meet a holder, such as a hunt's, also tests a semaphore that is
-  // not full.
-  const isAimed =
-    namesContenders(story) &&
-    (story.coverage.faultsMeetLiveLock !== false || story.needs !== undefined);
-  // Companions follow one holder at a time.
-  const canFill =
-    steps.some((step) => waitsFor(step, 'enter')) &&
-    steps.filter(({ detain }) => detain).length < 2;
-  if (
-    permits > 1 &&
-    !workload.contract &&
-    steeringOf(lock.customLock?.traits) === 'orders' &&
-    isAimed &&
-    !canFill
-  ) {
-    return objection('needs each of its holders to keep the others out');
+  if (faultsOf(story).some((fault) => skipsPeriods(fault, story.workload.ttl))) {
+    return { why: 'would move a contender into another period' };
   }
   return undefined;
 };
+
+const needsOneHolder = (
+  { story, lock }: Candidate,
+  { permits = 1 }: Contract,
+): Objection | undefined => {
+  const { steps, workload } = story;
+  if (workload.fenced) return { why: 'checks the fencing tokens of one holder after another' };
+  const watchesKey = steps.some(
+    ({ when, losesKey, landsWithin }) => when.on === 'key' || losesKey || landsWithin !== undefined,
+  );
+  if (watchesKey) return { why: "watches the key of the lock's only holder" };
+  if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
+    return { why: "must know which servers have the key of the lock's only holder" };
+  }
+  const isDirectedSemaphore =
+    permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders';
+  if (isDirectedSemaphore && needsFullSemaphore(story) && !canFillSemaphore(story)) {
+    return { why: 'needs each of its holders to keep the others out' };
+  }
+  return undefined;
+};
+
+/**
+ * A story whose faults need not meet a holder, such as a hunt's, also tests a semaphore that is not
+ * full.
+ */
+const needsFullSemaphore = (story: Story): boolean =>
+  namesContenders(story) &&
+  (story.coverage.faultsMeetLiveLock !== false || story.needs !== undefined);
+
+/**
+ * Extra contenders take the other permits while a step's holder is inside. They can do that for
+ * only one holder at a time.
+ */
+const canFillSemaphore = ({ steps }: Story): boolean =>
+  steps.some((step) => waitsFor(step, 'enter')) && steps.filter(({ detain }) => detain).length < 2;

@@ -1,6 +1,8 @@
 /**
- * Decides whether a story can run with a lock, before it is adapted to that lock. Whether this
- * machine has what the run needs is another question, which `prepareRuns` asks.
+ * Decides whether a story (a scenario's contenders and steps) can run with a lock, before it is
+ * adapted to that lock. It applies the rules of this folder in order, and throws the first
+ * objection, such as "needs a queue, and your lock has none". Whether this machine has what the run
+ * needs is a separate question, which `prepareRuns` asks.
  */
 
 import { UnfitError } from '../../../../model/objection.ts';
@@ -34,7 +36,8 @@ export const checkFit = (scenario: string, candidate: Candidate): void =>
   check(RULES, scenario, candidate);
 
 /**
- * For a story that was written for its lock.
+ * Checks only the servers. That is enough for a story that was written for its lock, such as an
+ * application's own.
  * @throws UsageError with the first objection
  */
 export const checkServers = (scenario: string, candidate: Candidate): void =>

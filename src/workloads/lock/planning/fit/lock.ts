@@ -1,10 +1,18 @@
-/** Rules for what a story needs from any lock, also in a replay. */
+/**
+ * Rules that decide whether a story (a scenario's contenders and steps) can run with a lock,
+ * whether that is built in or custom. Unlike most others, they also apply to a replay. Each returns
+ * the reason to skip the story, or undefined if it can run.
+ *
+ * Several are about trials. A trial is a step that injects a fault at one request of one contender,
+ * the victim, in a chosen phase such as acquiring. An asker is a thread or task that takes the
+ * lock: `c1/2` is the second one in the process c1.
+ */
 
 import { SOUND_LOCKS } from '../../../../locks/built-in/catalogue.ts';
 import { effectsOf } from '../../../../model/fault-kinds.ts';
 import { canChoosePhase, steeringOf } from '../../../../model/lock-profile.ts';
 import { duration } from '../../../../model/phrases.ts';
-import { askerNames, faultsOf } from '../../../../model/scenario.ts';
+import { askerNames, faultsOf, type Story } from '../../../../model/scenario.ts';
 import {
   castOf,
   SIBLING,
@@ -16,7 +24,17 @@ import {
 import { hasFault } from '../../../../run/planning/story-steps.ts';
 import type { Rule } from './rule.ts';
 
-export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
+export const suitableForLock: Rule = (candidate) =>
+  lockHasFeatures(candidate) ??
+  trialsHaveContenders(candidate) ??
+  trialsCanBeDirected(candidate) ??
+  hasHolderToDisturb(candidate);
+
+const trialsOf = ({ steps }: Story): Trial[] =>
+  steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
+
+/** The lock, and the work of `--work`, must support the story's thresholds, checks and faults. */
+const lockHasFeatures: Rule = ({ story, lock, holdTime }) => {
   const [limit] = story.thresholds ?? [];
   if (holdTime !== undefined && limit !== undefined) {
     return {
@@ -25,7 +43,7 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
     };
   }
   if (story.workload.fenced && !lock.fenced) {
-    const fenced = SOUND_LOCKS.filter((one) => one.fenced).map(({ name }) => name);
+    const fenced = SOUND_LOCKS.filter((builtIn) => builtIn.fenced).map(({ name }) => name);
     return {
       why: `checks fencing tokens, and the lock ${lock.name} gives no fencing token`,
       hint: lock.customLock
@@ -47,7 +65,15 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
       inShort: 'needs work that calls $WORK_URL/KEY',
     };
   }
-  const trials = story.steps.flatMap((step) => ('trial' in step ? [step.trial] : []));
+  return undefined;
+};
+
+/**
+ * The story must have every contender that its trials direct. This catches mistakes in scenario
+ * files.
+ */
+const trialsHaveContenders: Rule = ({ story }) => {
+  const trials = trialsOf(story);
   if (trials.length > 0 && story.workload.contenders < 2) {
     return { why: 'has a trial, which needs two contenders' };
   }
@@ -73,19 +99,28 @@ export const suitableForLock: Rule = ({ story, lock, holdTime }) => {
       hint: `Give ${THIRD} a role with ${role.field}: true.`,
     };
   }
+  return undefined;
+};
+
+/** The test must be able to bring the lock into the phase of each trial. */
+const trialsCanBeDirected: Rule = ({ story, lock }) => {
   const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
-  const canPlay = ({ phase, probe }: Trial): boolean =>
-    takesOrders
-      ? phase !== 'working'
-      : !probe &&
-        (phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits)));
-  if (!trials.every(canPlay)) {
+  const canPlay = ({ phase, probe }: Trial): boolean => {
+    if (takesOrders) return phase !== 'working';
+    if (probe) return false;
+    return phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits));
+  };
+  if (!trialsOf(story).every(canPlay)) {
     return {
       why: takesOrders
         ? 'has a trial in the phase `working`, which is for programs with work of their own'
         : 'must decide when each copy asks for the lock, and this program decides that itself',
     };
   }
+  return undefined;
+};
+
+const hasHolderToDisturb: Rule = ({ story, lock }) => {
   if (lock.stores === 'compare' && story.steps.length > 0) {
     return {
       why: `needs a holder to disturb, and ${lock.name} is an optimistic lock without holders`,

@@ -1,6 +1,13 @@
 /**
- * What a story needs from a custom lock. The first need that the lock's profile does not meet is
- * the reason to skip the story.
+ * Decides whether a story (a scenario's contenders and steps) can say anything about a custom lock.
+ * It is a table of needs. Each says which stories have the need, which locks meet it, and what to
+ * tell the user otherwise. The first unmet need is the reason to skip the story. For example, a
+ * story that waits for a lease to end is skipped for a lock that has none.
+ *
+ * A lock's `steering` says how the test can direct it. With `orders`, each contender waits for the
+ * test before it acquires and releases. With `gates`, the test holds back a service's requests and
+ * stops its processes. With `work-address`, it can only keep a holder inside, by not answering its
+ * call to WORK_URL.
  */
 
 import { effectsOf } from '../../../../model/fault-kinds.ts';
@@ -29,13 +36,13 @@ import {
 import type { Rule } from './rule.ts';
 
 interface Need {
-  readonly isOf: (story: Story) => boolean;
+  readonly appliesTo: (story: Story) => boolean;
   readonly isMetBy: (lock: LockProfile) => boolean;
-  /** A string is an objection's `why`. */
+  /** Completes a sentence that begins with the scenario's name. An `Objection` can add a hint. */
   readonly reason: string | ((lock: LockProfile, story: Story) => string | Objection);
 }
 
-/** The work address is no remedy for a program that calls it already. */
+/** Adds the advice to call the work address, unless the program does that already. */
 const withRemedy =
   (why: string) =>
   ({ steering }: LockProfile): Objection =>
@@ -46,30 +53,32 @@ const declares =
   ({ needs = [] }: Story): boolean =>
     needs.includes(feature);
 
-/** No step shows these, so a story declares them. */
+/** Features of the lock that cannot be read from the steps, so a story lists them in `needs`. */
 const FEATURES: readonly Need[] = [
   {
-    isOf: declares('gives-up'),
+    appliesTo: declares('gives-up'),
     isMetBy: (lock) => lock.givesUp,
     reason: 'needs a lock that gives up waiting, and yours goes on waiting',
   },
   {
-    isOf: declares('queue'),
+    appliesTo: declares('queue'),
     isMetBy: (lock) => lock.queues,
     reason: 'needs a queue, and your lock has none',
   },
   {
-    isOf: declares('WAIT'),
+    appliesTo: declares('WAIT'),
     isMetBy: (lock) => lock.waitsForReplicas,
     reason: 'needs a lock that waits for replicas, and yours sends no WAIT',
   },
 ];
 
+/** A service does not report its holds. The test learns of them from a witness, such as its log. */
 const isService = ({ witness }: LockProfile): boolean => witness !== undefined;
 
+/** Needs about the work that a holder does. */
 const WORK: readonly Need[] = [
   {
-    isOf: (story) =>
+    appliesTo: (story) =>
       (longestHold(story) > story.workload.ttl || isExtended(story)) &&
       !hasFault(story, 'stallsHolder'),
     isMetBy: (lock) =>
@@ -79,14 +88,17 @@ const WORK: readonly Need[] = [
     ),
   },
   {
-    isOf: (story) => hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'),
+    appliesTo: (story) => hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender'),
     isMetBy: (lock) => lock.witness !== 'requests',
     reason:
       'tests whether a late grant is used, and requests do not show that: let the service log its holds',
   },
 ];
 
-/** Without a fault, such a story tests whether the lock renews its lease at all. */
+/**
+ * Whether holders renew their lease during a fault. Without a fault, a story with renewals tests
+ * whether the lock renews at all.
+ */
 export const extendsInFault = (story: Story): boolean =>
   isExtended(story) && faultsOfSteps(story).length > 0;
 
@@ -107,34 +119,36 @@ const awaitsRenewal = ({ steps }: Story): boolean =>
     ({ when, atLatest }) => when.on === 'event' && when.f === 'extend' && atLatest === undefined,
   );
 
-const outlastsLease = ({ hasLease, renewal }: LockProfile): boolean =>
+/** Whether a holder can keep the lock for as long as it works. */
+const canHoldIndefinitely = ({ hasLease, renewal }: LockProfile): boolean =>
   !hasLease || renewal !== 'none';
 
 const LEASE: readonly Need[] = [
   // A holder that takes orders can leave before its lease ends.
   {
-    isOf: (story) => extendsInFault(story) && !hasFault(story, 'terminates'),
-    isMetBy: (lock) => outlastsLease(lock) || lock.steering === 'orders',
+    appliesTo: (story) => extendsInFault(story) && !hasFault(story, 'terminates'),
+    isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering === 'orders',
     reason: withoutRenewal,
   },
   {
-    isOf: (story) => declares('renewal')(story) || awaitsRenewal(story),
-    isMetBy: (lock) => outlastsLease(lock) || lock.steering !== 'orders',
+    appliesTo: (story) => declares('renewal')(story) || awaitsRenewal(story),
+    isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering !== 'orders',
     reason: withoutRenewal,
   },
   // A story with an expectation for sessions also fits a lock without a lease.
   {
-    isOf: (story) => leasesAwaited(story) > 0 && !story.expectOf?.session,
+    appliesTo: (story) => leasesAwaited(story) > 0 && !story.expectOf?.session,
     isMetBy: (lock) => lock.hasLease,
     reason: 'waits for a lease to end, and this lock has none: it stays until it is released',
   },
   {
-    isOf: ({ steps }) => steps.some(({ when }) => when.on === 'key' && when.state === 'absent'),
+    appliesTo: ({ steps }) =>
+      steps.some(({ when }) => when.on === 'key' && when.state === 'absent'),
     isMetBy: (lock) => !lock.leaseInValue,
     reason: 'waits for a key to expire, and this lock keeps its lease in the value of its key',
   },
   {
-    isOf: (story) =>
+    appliesTo: (story) =>
       expectsOverrun(story) &&
       !story.steps.some(
         (step) => injects(step, 'stallsHolder') || injects(step, 'closesConnections'),
@@ -146,20 +160,23 @@ const LEASE: readonly Need[] = [
 
 const LOG_NAMES_KEY = 'must watch the key of the lock, and only the log of this service names it';
 
+/**
+ * Needs about what the test can see on the servers. A "vote" is one server's grant of a Redlock.
+ */
 const VIEW_OF_SERVERS: readonly Need[] = [
   {
-    isOf: (story) => faultsOf(story).some(aimsAtVotes),
+    appliesTo: (story) => faultsOf(story).some(aimsAtVotes),
     isMetBy: (lock) => lock.steering === 'orders',
     reason: 'must know which servers granted the lock, which this program does not record',
   },
   {
-    isOf: ({ steps }) => steps.some(({ when }) => when.on === 'key'),
+    appliesTo: ({ steps }) => steps.some(({ when }) => when.on === 'key'),
     isMetBy: (lock) => lock.hasKnownKey,
     reason: ({ steering }) =>
       steering === 'gates' ? LOG_NAMES_KEY : 'waits for a key whose name it must know',
   },
   {
-    isOf: ({ steps }) => steps.some(({ losesKey }) => losesKey),
+    appliesTo: ({ steps }) => steps.some(({ losesKey }) => losesKey),
     isMetBy: (lock) => lock.hasKnownKey,
     reason: ({ steering }) =>
       steering === 'gates'
@@ -167,31 +184,34 @@ const VIEW_OF_SERVERS: readonly Need[] = [
         : 'must see that a key is lost, and this program does not record its keys on the servers',
   },
   {
-    isOf: (story) => faultsOfSteps(story).some(aimsAtVotes),
+    appliesTo: (story) => faultsOfSteps(story).some(aimsAtVotes),
     isMetBy: (lock) => !lock.isGrantedByLeader,
     reason: 'needs to know which server granted the lock, and here all of them have its key',
   },
 ];
 
-/** The test decides when each contender asks for the lock, and sees the answers. */
+/** Whether the test decides when each contender asks for the lock, and sees the answers. */
 const steersAttempts = ({ steering }: LockProfile): boolean =>
   steering === 'orders' || steering === 'gates';
 
-/** Every lock records these. */
+/** The history has these events for every lock, whatever its steering. */
 const EVENTS_OF_HOLDS = ['enter', 'exit', 'death', 'started'];
 const isAboutAttempts = (when: Trigger): boolean =>
   when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
+
 const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
 
 /**
- * Copies can also be held back before their first request, if the first step lets any of them go.
+ * Whether the step needs running contenders to stop asking for the lock. A first step that gathers
+ * them does not, if it lets any of them go on: they can be held back before their first request
+ * instead.
  */
 const stopsAttempts = (step: Step, index: number, contenders: number): boolean =>
   step.when.on === 'gate' ? index > 0 || keptBy(step).length === contenders : 'keep' in step;
 
 const STEERING: readonly Need[] = [
   {
-    isOf: ({ steps, expectOf }) =>
+    appliesTo: ({ steps, expectOf }) =>
       steps.some(
         ({ when }) => isAboutAttempts(when) && !(expectOf?.session && countsAnswers(when)),
       ),
@@ -200,12 +220,12 @@ const STEERING: readonly Need[] = [
   },
   // With a lease, such a step waits for the next holder instead.
   {
-    isOf: ({ steps }) => steps.some(({ when }) => countsAnswers(when)),
+    appliesTo: ({ steps }) => steps.some(({ when }) => countsAnswers(when)),
     isMetBy: (lock) => steersAttempts(lock) || lock.hasLease,
     reason: UNRECORDED_EVENTS,
   },
   {
-    isOf: ({ steps }) =>
+    appliesTo: ({ steps }) =>
       steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')),
     isMetBy: steersAttempts,
     reason: withRemedy(
@@ -214,7 +234,7 @@ const STEERING: readonly Need[] = [
   },
   // The program may still be starting, and the test could not see that.
   {
-    isOf: ({ steps }) =>
+    appliesTo: ({ steps }) =>
       steps.some(
         ({ when }, index) =>
           when.on === 'previous' && typeof when.plus === 'number' && letsIn(steps[index - 1]),
@@ -225,7 +245,7 @@ const STEERING: readonly Need[] = [
   },
   // A story for copies that cannot be steered counts their holds in place of a gate.
   {
-    isOf: ({ steps, workload }) =>
+    appliesTo: ({ steps, workload }) =>
       steps.some((step, index) => stopsAttempts(step, index, workload.contenders)),
     isMetBy: (lock) => lock.fallsIdle || !steersAttempts(lock),
     reason: 'needs copies that fall idle, and this service has work of its own',
@@ -234,29 +254,34 @@ const STEERING: readonly Need[] = [
 
 const faultInProcess = (story: Story) =>
   faultsOfSteps(story).find(({ kind }) => effectsOf(kind).needsOwnProcess);
+
 const MAY_EXIT = 'leaves no server that could grant the lock, and a program may exit then';
 
+/**
+ * Needs that only a module meets for certain. It runs inside the test's contender process, whereas
+ * a program has a process of its own.
+ */
 const PROCESS: readonly Need[] = [
   {
-    isOf: ({ expect }) => expect.kind === 'unavailable',
+    appliesTo: ({ expect }) => expect.kind === 'unavailable',
     isMetBy: (lock) => lock.isInProcess || lock.failsFast,
     reason: MAY_EXIT,
   },
   {
-    isOf: (story) =>
+    appliesTo: (story) =>
       story.expect.kind === 'unavailable' &&
       faultsOfSteps(story).some(({ kind }) => !effectsOf(kind).losesKeys),
     isMetBy: (lock) => lock.isInProcess,
     reason: MAY_EXIT,
   },
   {
-    isOf: ({ workload }) =>
+    appliesTo: ({ workload }) =>
       Object.values(workload.roles ?? {}).some(({ connects }) => connects === 'late'),
     isMetBy: (lock) => lock.isInProcess,
     reason: 'has a contender that connects late, and a program connects by itself',
   },
   {
-    isOf: (story) => faultInProcess(story) !== undefined,
+    appliesTo: (story) => faultInProcess(story) !== undefined,
     isMetBy: (lock) => lock.isInProcess,
     reason: (_, story) =>
       `has the fault ${faultInProcess(story)?.kind}, which would hit the contender and not its program`,
@@ -265,10 +290,14 @@ const PROCESS: readonly Need[] = [
 
 const NEEDS = [...FEATURES, ...WORK, ...LEASE, ...VIEW_OF_SERVERS, ...STEERING, ...PROCESS];
 
+/**
+ * Objects with the first need that the lock does not meet. A replay has passed this check before.
+ */
 export const needsMetByCustomLock: Rule = ({ story, lock, topology, isReplay }) => {
   if (isReplay || !lock.customLock) return undefined;
   const profile = profileOf({ ...lock.customLock, on: topology });
-  const { reason } = NEEDS.find(({ isOf, isMetBy }) => isOf(story) && !isMetBy(profile)) ?? {};
+  const { reason } =
+    NEEDS.find(({ appliesTo, isMetBy }) => appliesTo(story) && !isMetBy(profile)) ?? {};
   const objection = typeof reason === 'function' ? reason(profile, story) : reason;
   return typeof objection === 'string' ? { why: objection } : objection;
 };

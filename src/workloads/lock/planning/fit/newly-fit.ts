@@ -1,6 +1,10 @@
 /**
- * Tells the runs that an earlier release skipped, although it had their scenario. A baseline of
- * that release cannot cover them.
+ * Recognises runs that an earlier release skipped as unfit, although it already had their scenario.
+ * A baseline is a stored set of results that later tests are compared with. One that such a release
+ * wrote cannot have results for these runs, so the comparison must not expect any.
+ *
+ * For example, `delayed-release` fits a custom lock on a single PostgreSQL only since the change
+ * named `delayed-release-anywhere`.
  */
 
 import { profileOf } from '../../../../model/lock-profile.ts';
@@ -9,6 +13,7 @@ import { clientsOf } from '../../../../servers/kinds.ts';
 import { lockOn } from '../plan-lock-run.ts';
 import { extendsInFault } from './needs.ts';
 
+/** Whether the run fits only because the preflight measures if a lock renews its lease. */
 const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
   const customLock = lock && lockOn(topology, lock).customLock;
   if (customLock && scenario.name === 'kill-holder') {
@@ -17,10 +22,11 @@ const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPla
   const story = scenario.stories[topology];
   if (!customLock || !story || !extendsInFault(story)) return false;
   const { steering, renewal, hasLease, isObserved } = profileOf(customLock);
+  // Earlier releases already knew that these locks renew.
   const wasKnown =
     renewal === 'on-demand' ||
     (renewal === 'by-itself' && (!isObserved || clientsOf(topology)?.sessions === true));
-  // These scenarios waited for a renewal in the run.
+  // In earlier releases, these scenarios ran anyway, and waited for a renewal during the run.
   const wasAwaited =
     renewal === 'by-itself' &&
     topology !== 'postgresql-single' &&
@@ -29,8 +35,8 @@ const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPla
 };
 
 /**
- * Each change that made a scenario fit more locks, with the runs that it added. Baselines record
- * these names among their scenarios.
+ * Each change that made a scenario fit more locks, with a test for the runs that it added.
+ * Baselines record these names among their scenarios.
  */
 export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
   'measured-renewal': needsMeasuredRenewal,
@@ -40,6 +46,9 @@ export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
     ['postgresql-single', 'other'].includes(topology),
 };
 
-/** `recorded`: the names that the baseline knows. */
+/**
+ * Whether the run was added by a change that the baseline does not know.
+ * @param recorded the names that the baseline has
+ */
 export const isNewlyFit = (plan: RunPlan, recorded: readonly string[] = []): boolean =>
   Object.entries(WIDENINGS).some(([name, adds]) => !recorded.includes(name) && adds(plan));

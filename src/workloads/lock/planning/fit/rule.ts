@@ -1,4 +1,8 @@
-/** A rule looks at a story and a lock, and may object to running them together. */
+/**
+ * The form of the rules in this folder. A rule looks at a story (a scenario's contenders and steps)
+ * and at a lock, and may object to running them together. The scenario is then skipped or refused,
+ * with the objection as the reason.
+ */
 
 import type { Contract } from '../../../../model/contract.ts';
 import type { LockDefinition } from '../../../../model/lock.ts';
@@ -12,13 +16,15 @@ export interface Candidate {
   readonly story: Story;
   readonly topology: TopologyKind;
   readonly lock: LockDefinition;
+  /** What the lock promises, such as three permits. Default: a mutex. */
   readonly contract?: Contract;
   /** How many servers the user named with `--own-redis`. */
   readonly externalServers?: number | undefined;
   /** How long `--work` has each holder work. */
   readonly holdTime?: Millis | undefined;
-  /** The story was adapted to the lock before. */
+  /** The story comes from a stored run, and was adapted to the lock then. */
   readonly isReplay?: boolean;
 }
 
+/** Returns undefined if it has no objection. */
 export type Rule = (candidate: Candidate) => Objection | undefined;

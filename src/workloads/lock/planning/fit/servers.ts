@@ -1,6 +1,7 @@
 /**
- * Rules for servers that the user names or starts, and for locks that use fewer servers than a
- * story has.
+ * Rules that decide whether a story (a scenario's steps) can run on the servers at hand. They cover
+ * servers that the user runs or supplies, and Redlocks that use fewer servers than the story has.
+ * Each returns the reason to skip the story, or undefined if it can run.
  */
 
 import { checkFault } from '../../../../faults/catalogue.ts';
@@ -11,7 +12,10 @@ import { nodesNamedIn } from '../../../../run/planning/story-steps.ts';
 import { forServerCount } from '../for-server-count.ts';
 import type { Rule } from './rule.ts';
 
-/** On external servers, faults may hit only links and contenders. */
+/**
+ * External servers are the user's own running ones. Faults may hit the network and the contenders,
+ * but never those servers.
+ */
 export const safeOnExternalServers: Rule = ({ story, topology, externalServers }) => {
   if (externalServers === undefined) return undefined;
   const forbidden =
@@ -20,8 +24,8 @@ export const safeOnExternalServers: Rule = ({ story, topology, externalServers }
   if (Object.keys(settings).length > 0) {
     return { why: `changes settings of the servers: ${forbidden}` };
   }
-  const fault = faultsOf(story).find((one) => {
-    const { needs } = checkFault(one);
+  const fault = faultsOf(story).find((spec) => {
+    const { needs } = checkFault(spec);
     return needs.processes || needs.processControls;
   });
   return (
@@ -54,7 +58,10 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   return undefined;
 };
 
-/** A story may need several servers that take turns, or links that only one contender uses. */
+/**
+ * A story may need several servers, to kill each in turn. Or it may need to disturb the network of
+ * one contender alone, which takes links (proxies) that only this contender uses.
+ */
 export const possibleOnUsersServers: Rule = ({ story, lock }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
   if (story.inTurn && serverNames.length < 2) {

@@ -1,0 +1,189 @@
+/**
+ * The basic steps by which a lock's preflight directs its first copy (the first running instance of
+ * the user's code): wait for its first grant, read what it reports, let it release, and let it
+ * acquire again. Each step explains to the user what the program did wrong, if it fails.
+ *
+ * A copy has two gates at which the test can make it wait: `acquire` before each attempt, and
+ * `exit` at the end of a hold, which is its stay in the critical section. A program prints
+ * `try KEY` and `enter KEY` at these points, and waits for a line. The code calls that KEY the
+ * `word`.
+ */
+
+import { type Contract, isMutex } from '../../../model/contract.ts';
+import type { ReportedTraits, Source } from '../../../model/custom-lock.ts';
+import { InfrastructureError, UsageError } from '../../../model/errors.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import { list } from '../../../model/phrases.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import type { Contenders } from '../../../testbed/contenders.ts';
+import {
+  ApplicationFound,
+  LOAD_HINT,
+  type LockPreflightOptions,
+  unreadableWorkLog,
+} from './application-found.ts';
+import { RELEASE_LIMIT } from './observed-keys.ts';
+import { FIRST_COPY, type PreflightBed } from './preflight-bed.ts';
+import { isRefusedAcquire } from './second-copy.ts';
+import type { Keys } from './server-inspector.ts';
+
+/** A gate that the preflight has closed keeps a holder inside for at most this long. */
+export const HOLD_LIMIT: Millis = 120_000;
+/** A program that does not wait for the order to release ends its hold within this time. */
+export const UNGATED_HOLD: Millis = 200;
+
+/** After this time without a grant, the preflight shows the user the program's last line. */
+export const SILENT_WAIT: Millis = 5_000;
+/** Completes the progress message "waiting for". */
+export const FIRST_GRANT = 'its first copy to get the lock, and to print `enter`';
+
+export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
+export const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
+
+/** What the lock and the user state about it, once its reports have been checked. */
+export type StatedTraits = Omit<ReportedTraits, 'asks' | 'unreadable'>;
+
+/**
+ * Reads what the lock says about itself. It must be called during the first hold.
+ * @param stated what the user says that the lock promises
+ * @throws UsageError for a mistake in what the program prints
+ */
+export const reportedTraits = async (
+  contenders: Contenders,
+  name: string,
+  stated?: Contract,
+): Promise<StatedTraits> => {
+  const { asks, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
+  const { word } = reported;
+  if (unreadable !== undefined) {
+    throw new UsageError(
+      `${name} entered ${word} with ${unreadable}, and that is no whole number`,
+      {
+        hint: 'A fencing token is a whole number, such as fencing=12, and a validity is in milliseconds, such as validity=5800.',
+      },
+    );
+  }
+  if (!asks) {
+    throw new UsageError(`${name} printed \`enter ${word}\` without \`try ${word}\` before it`, {
+      hint: 'Print `try` before each attempt, and then read a line from standard input.',
+    });
+  }
+  const contract = { ...reported.contract, ...stated };
+  return { ...reported, ...(!isMutex(contract) && { contract }) };
+};
+
+/**
+ * Waits until the first copy has the lock.
+ * @throws UsageError or InfrastructureError that says why it did not get it, ApplicationFound if
+ *   the program takes no orders
+ */
+export const firstEnter = async (
+  bed: PreflightBed,
+  name: string,
+  source: Source,
+  { say, actsAsApplication }: LockPreflightOptions,
+): Promise<EventOf<'enter'>> => {
+  const mayBeApplication = source.kind === 'program';
+  let hasWarned = false;
+  const check = async (): Promise<void> => {
+    await checkConfined(bed, name);
+    if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
+    if (mayBeApplication && (await actsAsApplication(bed)) && !bed.events.some(isEnter)) {
+      throw new ApplicationFound();
+    }
+    const refusal = bed.events.find(isRefusedAcquire);
+    if (hasWarned || !refusal || millis(bed.now - refusal.at) < SILENT_WAIT) return;
+    hasWarned = true;
+    const lastLine = bed.lastLineOf(FIRST_COPY);
+    say(
+      `${name} is refused its lock, although no other copy has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
+    );
+  };
+  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_COPY, isEnter, check);
+  if (enter?.type === 'enter') return enter;
+  throw noGrantError(bed, name, mayBeApplication);
+};
+
+/**
+ * Explains why the first copy never entered, with the most specific reason that the events show.
+ */
+const noGrantError = (
+  bed: PreflightBed,
+  name: string,
+  mayBeApplication: boolean,
+): InfrastructureError => {
+  const refusal = bed.events.findLast(isRefusedAcquire);
+  if (refusal?.type === 'fail') {
+    return new InfrastructureError(
+      `${name} never got the lock, though nobody else had it. The reason of the last refusal: ${refusal.reason}`,
+      {
+        hint: 'Try it by itself first, on a server of its own.',
+      },
+    );
+  }
+  const change = bed.events.findLast((event) => event.type === 'change');
+  if (
+    change?.type === 'change' &&
+    change.what === 'deleted' &&
+    bed.events.some(({ type }) => type === 'invoke')
+  ) {
+    return new InfrastructureError(
+      `${name} set ${change.key}, deleted it again, and did not report that it has the lock`,
+      {
+        hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
+      },
+    );
+  }
+  const lastLine = bed.lastLineOf(FIRST_COPY);
+  const output = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
+  return new InfrastructureError(
+    `${name} did not report that it has the lock. ${lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`}`,
+    {
+      hint: `Print \`enter KEY\` after each grant, and flush the output.${mayBeApplication ? ` An application requests $WORK_URL/KEY instead. ${LOAD_HINT}` : ''}${output}`,
+    },
+  );
+};
+
+/**
+ * Lets the first copy release the lock. It may not make another attempt, so that the servers show
+ * its key going away.
+ * @throws UsageError if it has left its critical section without waiting for the order
+ */
+export const endHold = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
+  await bed.contenders.gate(FIRST_COPY, 'acquire', 'closed');
+  await bed.contenders.gate(FIRST_COPY, 'exit', 'open');
+  await bed.next('its holder to leave', isExit, RELEASE_LIMIT);
+  if (bed.events.some((event) => event.type === 'exit' && event.left)) throw didNotWait(name, word);
+};
+
+export const didNotWait = (name: string, word: string): UsageError =>
+  new UsageError(`${name} did not wait after \`enter ${word}\``, {
+    hint: 'Read a line from standard input before the release: it ends the critical section.',
+  });
+
+/**
+ * A lock that is to run on the user's own Redis is confined: it may use only the key in LOCK_KEY.
+ * @throws UsageError if it has tried to use anything else
+ */
+export const checkConfined = async (bed: PreflightBed, name: string): Promise<void> => {
+  const refused = await bed.refusedAccess();
+  if (refused.length === 0) return;
+  throw new UsageError(
+    `${name} uses ${list(refused)}, but on your own servers it may only use the key that LOCK_KEY names`,
+    {
+      hint: 'Give the lock exactly that name, without a prefix.',
+    },
+  );
+};
+
+/**
+ * Lets the first copy take the lock again and stay inside.
+ * @returns the keys on the servers then
+ */
+export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
+  await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
+  bed.mark();
+  await bed.contenders.gate(FIRST_COPY, 'acquire', 'open');
+  await bed.next('its first copy to get the lock again', isEnter, limit);
+  return bed.servers.keys();
+};

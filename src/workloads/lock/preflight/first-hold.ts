@@ -1,0 +1,247 @@
+/**
+ * Finds the key of a custom lock, in the first part of its preflight. One copy (an instance of the
+ * user's code) takes the lock and releases it. The lock's key is one that changed on the servers
+ * with the acquire, and again with the release.
+ *
+ * For example, a program sets `lock:orders` and increments `stats`, and deletes only the former
+ * when it releases. Its key is `lock:orders`. In this file, `word` is the program's own name for
+ * its lock, which it prints as in `enter orders`.
+ */
+
+import { UsageError } from '../../../model/errors.ts';
+import type { EventOf } from '../../../model/event.ts';
+import { type Millis, millis } from '../../../model/time.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
+import { clientsOf } from '../../../servers/kinds.ts';
+import {
+  didNotWait,
+  endHold,
+  HOLD_LIMIT,
+  holdAgain,
+  reportedTraits,
+  type StatedTraits,
+  UNGATED_HOLD,
+} from './first-copy.ts';
+import { handTo, keepsLockInWords } from './lease-experiments.ts';
+import {
+  changedKeys,
+  hasExpired,
+  keyGoneBeforeEnter,
+  keyOfLock,
+  noKeyFound,
+  observedLeaseOf,
+  RELEASE_LIMIT,
+  releasedKeys,
+  removedKeys,
+  UnseenLock,
+} from './observed-keys.ts';
+import {
+  FIRST_COPY,
+  type PreflightBed,
+  type PreflightOptions,
+  SECOND_COPY,
+} from './preflight-bed.ts';
+import { checkSecondCopyAsks } from './second-copy.ts';
+import { shortLeaseOn } from './seen-lease.ts';
+import type { Keys } from './server-inspector.ts';
+
+export interface FirstHold {
+  readonly reported: StatedTraits;
+  /** The lock's key on the servers. */
+  readonly key: string;
+  /** All keys during the hold. */
+  readonly keysDuringHold: Keys;
+  /** How long the copy took to get the lock. */
+  readonly acquireTime: Millis;
+  /** The lock stayed taken after its release. */
+  readonly keepsLock?: true;
+}
+
+/** The keys on the servers while the first copy has the lock. */
+interface HeldKeys {
+  readonly held: Keys;
+  /** The keys that may be the lock. */
+  readonly candidates: readonly string[];
+  /** They are ordinary records of a database, since nothing there looked like a lock. */
+  readonly areRecords: boolean;
+}
+
+/**
+ * Inspects the hold that began with `enter`, and ends it. It also starts the second copy, and
+ * checks that the program waits for its orders.
+ * @throws UsageError for a mistake in the lock, UnseenLock if no single key shows its holder
+ */
+export const inspectFirstHold = async (
+  bed: PreflightBed,
+  name: string,
+  on: TopologyKind,
+  keysBefore: Keys,
+  enter: EventOf<'enter'>,
+  { contract: stated, say, ttl }: PreflightOptions,
+): Promise<FirstHold> => {
+  const { servers, contenders } = bed;
+  const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
+  const acquireTime = millis(enter.at - invokedAt);
+  const keysAtEntry = await servers.keys();
+  const eventsAtEntry = await servers.keyEvents();
+  await bed.rest(UNGATED_HOLD);
+  let reported = await reportedTraits(contenders, name, stated);
+  const { word } = reported;
+  const heldKeys = await findCandidates(bed, name, reported, keysBefore, keysAtEntry);
+  const { held, candidates } = heldKeys;
+
+  if (candidates.length > 0) bed.startSecondCopy(leaseOfSecondCopy(on, word, heldKeys, ttl));
+  await endHold(bed, name, word);
+  if (candidates.length === 0) {
+    throw keyGoneBeforeEnter(name, word, eventsAtEntry) ?? noKeyFound(name, on);
+  }
+
+  let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, word, heldKeys);
+  if (released.length === 0) {
+    const hasElections = clientsOf(on)?.hasElections;
+    if (!hasElections && (await blocksSecondCopy(bed, name, word))) {
+      say(keepsLockInWords(name));
+      const key = keyOfLock(word, held, candidates);
+      return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
+    }
+    if (servers.hasRecords) throw new UnseenLock();
+    if (!hasElections) throw keyStays(name, candidates[0]);
+    say(`${name} does not release its record, so it is tested as an election (--leader).`);
+    reported = { ...reported, contract: { ...reported.contract, leader: true } };
+    released = candidates;
+  }
+  await checkWaitsForOrders(bed, name, word, acquireTime);
+  return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
+};
+
+/**
+ * A lock that takes its lease from LOCK_TTL_MS gets a short one. Undefined means the same as for
+ * the first copy.
+ */
+const leaseOfSecondCopy = (
+  on: TopologyKind,
+  word: string,
+  { held, candidates }: HeldKeys,
+  requested: Millis | undefined,
+): Millis | undefined => {
+  const readsTtl =
+    observedLeaseOf([held], keyOfLock(word, held, candidates)).ownTtl === undefined &&
+    !clientsOf(on)?.sessions;
+  return readsTtl ? shortLeaseOn(on, requested) : undefined;
+};
+
+/** A leader, and a lock for periodic work, are allowed to leave their key in place. */
+const mayKeepKey = ({ contract }: StatedTraits): boolean =>
+  Boolean(contract?.leader ?? contract?.oncePer);
+
+/** On a busy machine, a short lease may end before its key is seen. So many holds are tried. */
+const MOST_HOLDS = 3;
+
+/**
+ * Finds the keys that may be the lock. The first copy must have it.
+ * @throws UnseenLock
+ */
+const findCandidates = async (
+  bed: PreflightBed,
+  name: string,
+  reported: StatedTraits,
+  keysBefore: Keys,
+  keysAtEntry: Keys,
+): Promise<HeldKeys> => {
+  const { servers } = bed;
+  const { word } = reported;
+  let held = keysAtEntry;
+  let candidates = changedKeys(keysBefore, held);
+  // Servers may report late that a lease has ended, so their events are read anew each time.
+  for (
+    let holds = 1;
+    holds < MOST_HOLDS && candidates.length === 0 && hasExpired(word, await servers.keyEvents());
+    holds += 1
+  ) {
+    await endHold(bed, name, word);
+    held = await holdAgain(bed);
+    candidates = changedKeys(keysBefore, held);
+  }
+  const areRecords = candidates.length === 0 && servers.hasRecords && bed.usedServers.size > 0;
+  if (!areRecords) return { held, candidates, areRecords };
+  // Only its removal at the release tells such a lock from other data.
+  servers.turnToRecords();
+  const records = await servers.keys();
+  if (records.size === 0 || mayKeepKey(reported)) throw new UnseenLock();
+  return { held: records, candidates: [...records.keys()], areRecords };
+};
+
+/**
+ * @returns the candidates that the release has removed or changed
+ * @throws UnseenLock if they are records, and the release has not removed exactly one
+ */
+const awaitRelease = async (
+  bed: PreflightBed,
+  word: string,
+  { held, candidates, areRecords }: HeldKeys,
+): Promise<readonly string[]> => {
+  if (!areRecords) return keysOfRelease(bed, word, held, candidates);
+  const removed = await removedKeys(bed, candidates);
+  if (removed.length !== 1) throw new UnseenLock();
+  return removed;
+};
+
+const keyStays = (name: string, key: string | undefined): UsageError =>
+  new UsageError(`${name} still had its key ${key} ${RELEASE_LIMIT / 1_000} s after the hold`, {
+    hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
+  });
+
+/**
+ * A program that does not wait for the order to release may simply have worked for longer than the
+ * hold lasted. It then takes that order as permission for its next attempt, and enters unasked.
+ * @throws UsageError if it does
+ */
+const checkWaitsForOrders = async (
+  bed: PreflightBed,
+  name: string,
+  word: string,
+  acquireTime: Millis,
+): Promise<void> => {
+  await bed.rest(
+    UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT),
+    'a sign that it enters without permission',
+  );
+  if ((await bed.contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
+};
+
+/** A copy gets a free lock within this time. */
+const FREE_GRANT: Millis = 1_000;
+
+/**
+ * Whether the first copy has finished its release, and the second one stays out until the key
+ * expires.
+ */
+const blocksSecondCopy = async (
+  bed: PreflightBed,
+  name: string,
+  word: string,
+): Promise<boolean> => {
+  if (!bed.events.some((event) => event.type === 'ok' && event.f === 'release')) return false;
+  await checkSecondCopyAsks(bed, name, word);
+  return (
+    (await handTo(bed, SECOND_COPY, FREE_GRANT)) === undefined ||
+    hasExpired(word, await bed.servers.keyEvents())
+  );
+};
+
+/**
+ * Waits for the release to remove or change a key. Another key, such as a counter, may happen to
+ * expire first. So a key with the same name as the lock is checked before the others.
+ */
+const keysOfRelease = async (
+  bed: PreflightBed,
+  word: string,
+  held: Keys,
+  candidates: readonly string[],
+): Promise<readonly string[]> => {
+  const namedKeys = candidates.includes(word) ? await releasedKeys(bed, held, [word]) : [];
+  const otherKeys = candidates.filter((key) => key !== word);
+  return namedKeys.length > 0 || otherKeys.length === 0
+    ? namedKeys
+    : releasedKeys(bed, held, otherKeys);
+};

@@ -1,0 +1,143 @@
+/**
+ * The second part of a custom lock's preflight, when its key is known. The first copy (an instance
+ * of the user's code) takes the lock again, and a second copy asks for it meanwhile. That shows the
+ * lease, whether a waiter gives up or queues, and whether each holder writes a value of its own.
+ */
+
+import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
+import type { LockTraits } from '../../../model/custom-lock.ts';
+import { lockNameOf } from '../../../model/postgres-lock.ts';
+import type { Millis } from '../../../model/time.ts';
+import { can, type TopologyKind } from '../../../model/topology.ts';
+import { checkConfined, HOLD_LIMIT, holdAgain } from './first-copy.ts';
+import type { FirstHold } from './first-hold.ts';
+import { isLeaseNeeded } from './lease-experiments.ts';
+import { leaseInValue, mayReadValue } from './lease-in-value.ts';
+import {
+  contentIn,
+  expires,
+  leaseOfSession,
+  observedLeaseOf,
+  RELEASE_LIMIT,
+  remainingTtl,
+  UnseenLock,
+  valueIn,
+} from './observed-keys.ts';
+import { type PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
+import { checkSecondCopyAsks, competeForLock } from './second-copy.ts';
+import { completeLease } from './seen-lease.ts';
+import type { Keys, ServerInspector } from './server-inspector.ts';
+
+/**
+ * Scenarios keep contenders waiting in a queue this long, so the preflight checks whether a waiter
+ * gives up sooner.
+ */
+const QUEUE_PATIENCE: Millis = 2_500;
+
+/**
+ * @returns all traits of the lock
+ * @throws UnseenLock if its row in a database turns out not to show who has the lock
+ */
+export const inspectSecondHold = async (
+  bed: PreflightBed,
+  name: string,
+  on: TopologyKind,
+  { reported, key, keysDuringHold: held, acquireTime }: FirstHold,
+  options: PreflightOptions,
+): Promise<LockTraits> => {
+  const { confinedOn, say } = options;
+  const { servers } = bed;
+  const { contract = MUTEX } = reported;
+  const isConfined = confinedOn !== undefined;
+  await checkSecondCopyAsks(bed, name, reported.word);
+  const keysWhenFree = await servers.keys();
+  // A leader may have to wait for its own lease.
+  const heldAgain = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
+  const value = valueIn(heldAgain, key);
+  // A row is only the lock if it is written again. Otherwise each hold, or each copy, has a row of
+  // its own.
+  const isRow = isExclusiveRow(key, contract);
+  if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
+  const keepsValue = value === valueIn(held, key);
+  const session = await servers.session(key);
+  const storedLease = leaseStoredIn(heldAgain, key, bed.wall, on, contract);
+  const lease = session
+    ? await leaseOfSession(bed, key, session)
+    : observedLeaseOf([held, heldAgain], key);
+  // After a hand-over the second copy holds the lock too. This shows whether it writes the same
+  // value, and which keys it uses.
+  const competition = {
+    acquireTime,
+    key,
+    handOver: keepsValue || isConfined,
+    patience: patienceOn(on),
+    contract,
+    say,
+  };
+  const { value: secondValue, ...secondCopy } = await competeForLock(bed, name, competition);
+  if (isRow && keepsValue && secondValue === undefined && !contract.leader) throw new UnseenLock();
+  const shownLease = storedLease && mayReadValue(bed.events, SECOND_COPY) ? storedLease : lease;
+  const lock = {
+    name,
+    on,
+    word: reported.word,
+    key,
+    contract,
+    free: keysWhenFree,
+    hasSession: session !== undefined,
+  };
+  const needsExperiments = isLeaseNeeded(options) || !hasOneHolder(contract);
+  const measuredLease = needsExperiments
+    ? await bed.restartingPrograms(() => completeLease(bed, lock, shownLease))
+    : shownLease;
+  await checkConfined(bed, name);
+  const durability = await durabilityOf(servers);
+  return {
+    ...reported,
+    key,
+    ...measuredLease,
+    ...(isPermanent(keysWhenFree, key) && { staysWhenFree: true }),
+    sameValue: keepsValue && (secondValue === undefined || secondValue === value),
+    ...secondCopy,
+    ...durability,
+    fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
+    ...(isConfined && { confined: true }),
+  };
+};
+
+/**
+ * Whether the lock is a row of PostgreSQL with one holder, rather than an advisory lock or a key.
+ */
+const isExclusiveRow = (key: string, contract: Contract): boolean =>
+  (lockNameOf(key)?.form ?? 'advisory') !== 'advisory' && hasOneHolder(contract);
+
+/** Whether the second hold has written the key. A leader's value may stay as it was. */
+const isTakenAgain = (
+  value: string | undefined,
+  valueWhenFree: string | undefined,
+  { leader }: Contract,
+): boolean => value !== undefined && (Boolean(leader) || value !== valueWhenFree);
+
+/** The lease of an exclusive lock on Redis whose value holds the time at which it ends. */
+const leaseStoredIn = (
+  keys: Keys,
+  key: string,
+  now: Millis,
+  on: TopologyKind,
+  contract: Contract,
+) =>
+  can(on, 'redis') && hasOneHolder(contract)
+    ? leaseInValue(contentIn(keys, key), now, remainingTtl(keys, key))
+    : undefined;
+
+const patienceOn = (on: TopologyKind): Millis => (can(on, 'queues') ? QUEUE_PATIENCE : 0);
+
+const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);
+
+/** Whether the lock waits until its key is on replicas or on a disk, as with WAIT and WAITAOF. */
+const durabilityOf = async (
+  servers: ServerInspector,
+): Promise<Pick<LockTraits, 'waitsForReplicas' | 'waitsForDisk'>> => {
+  if (await servers.hasWaitedFor('disk')) return { waitsForReplicas: true, waitsForDisk: true };
+  return (await servers.hasWaitedFor('replicas')) ? { waitsForReplicas: true } : {};
+};
