@@ -26,7 +26,9 @@ export interface WorkWitnessOptions {
   readonly onChange: () => void;
 }
 
-/** The unanswered calls of one hold, with the timer that will answer them, and its fencing token. */
+/**
+ * The unanswered calls of one hold, with the timer that will answer them, and its fencing token.
+ */
 interface Work {
   readonly calls: Set<Call>;
   readonly timer: NodeJS.Timeout;

@@ -37,7 +37,7 @@ import type { Cast } from './cast.ts';
  */
 export const MOMENT: Millis = 250;
 /** Clients give up a request, with all of its retries, within this time, or never. */
-export const CLIENT_TIMEOUT: Millis = 8_000;
+const CLIENT_TIMEOUT: Millis = 8_000;
 /** Longer than the judge gives a lock to tell its holder that it is lost. */
 const REACTION_LIMIT: Millis = millis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
 /** A lock that renews does so before this share of its lease is over. */
