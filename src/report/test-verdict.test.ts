@@ -375,6 +375,13 @@ describe('with an invariant', () => {
     },
   );
 
+  it('replays the bug that is not ignored', () => {
+    const findOf = (bug: string) =>
+      run(`data/${bug}`, { mistakes: [bug], folder: bug, checks: [] });
+    const runs = [findOf('ledger'), findOf('release')];
+    expect(scorecardOf(made(runs, { ignored: ['ledger'] })).test?.replay).toMatch(/\/release$/);
+  });
+
   describe('the headline', () => {
     const verified = (scenario: string) => ({
       ...passed(scenario),

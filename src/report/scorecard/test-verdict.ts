@@ -177,7 +177,9 @@ const pinOf = ({
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
-  const failedDataRun = runs.find(({ result }) => result.scenario.startsWith(DATA_PREFIX))?.result;
+  const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
+  // An ignored bug may have been found before the one that the user has to fix.
+  const failedDataRun = (dataRuns.find(({ isIgnored }) => !isIgnored) ?? dataRuns[0])?.result;
   if (!failedDataRun) return {};
   const command = shellWords([
     'npx',
