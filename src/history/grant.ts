@@ -188,7 +188,7 @@ export const leaseEndAt = (
  * the latest possible time and `last` the earliest. So `first` is then after `last`, which is
  * deliberate: callers need these extremes.
  */
-export const replies = ({
+export const replyTimesOf = ({
   answers,
   invokedAt,
   okAt,
@@ -200,7 +200,7 @@ export const replies = ({
 
 /** Whether this pause of the process (a `gap` line) hides when the attempt began or was decided. */
 export const isPausedBy = (grant: Grant, gap: EventOf<'gap'>): boolean => {
-  const { first, last } = replies(grant);
+  const { first, last } = replyTimesOf(grant);
   // A shorter overlap may only come from the sampling interval of the monitor that detects pauses.
   const overlaps = (from: Nanos, to: Nanos): boolean =>
     Math.min(gap.to, to) - Math.max(gap.from, from) > SHORTEST_GAP / 2;
@@ -228,7 +228,7 @@ export const decisionOf = (grant: Grant, when: 'earliest' | 'latest'): GrantDeci
     until = Number.POSITIVE_INFINITY,
   } = grant;
   if (when === 'latest' || !pausedInAcquire) return { at: okAt, leaseEnd: firstLeaseEnd };
-  const { first, last } = replies(grant);
+  const { first, last } = replyTimesOf(grant);
   return {
     at: last,
     leaseEnd: startReported ? firstLeaseEnd : Math.min(until, firstLeaseEnd + first - start),

@@ -27,7 +27,7 @@ import {
   isPausedBy,
   type LeaseExtension,
   possibleLeaseEnd,
-  replies,
+  replyTimesOf,
   type Theft,
 } from './grant.ts';
 import { lockModelOf } from './lock-model.ts';
@@ -610,7 +610,10 @@ export class Holds {
     ) {
       return;
     }
-    grant.start = Math.max(grant.start, Math.min(expiry - nanos(this.#ttl), replies(grant).first));
+    grant.start = Math.max(
+      grant.start,
+      Math.min(expiry - nanos(this.#ttl), replyTimesOf(grant).first),
+    );
     grant.firstLeaseEnd = Math.min(this.#leaseEndFrom(grant.start), grant.until ?? NEVER);
     grant.leaseEnd = Math.min(grant.firstLeaseEnd, grant.releaseConfirmedAt);
   }

@@ -12,12 +12,12 @@ import type { FaultSpan } from './fault-spans.ts';
 import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
 import { type Moment, NEVER, type TimeSpan } from './time-span.ts';
-import { type Piece, withEffect } from './work-record.ts';
+import { type JobAttempt, withEffect } from './work-record.ts';
 
 export interface QueuedJob {
   readonly key: string;
   /** The attempts to do the job. Empty if it never began. */
-  readonly tries: readonly Piece[];
+  readonly tries: readonly JobAttempt[];
   /** When the test submitted it, or else when it first began. */
   readonly known: Moment;
 }
@@ -27,8 +27,8 @@ export interface QueuedJob {
  * begun if the key of some work contains its number. If that is true of no job, the application
  * does not pass the numbers on, so the submissions are left out.
  */
-export const jobsOf = ({ work: { pieces, submissions } }: RunState): QueuedJob[] => {
-  const begun = [...grouped(pieces, ({ key }) => key)].map(([key, tries]) => ({
+export const jobsOf = ({ work: { attempts, submissions } }: RunState): QueuedJob[] => {
+  const begun = [...grouped(attempts, ({ key }) => key)].map(([key, tries]) => ({
     key,
     tries,
     known: tries[0].began,
@@ -38,7 +38,7 @@ export const jobsOf = ({ work: { pieces, submissions } }: RunState): QueuedJob[]
   return [...begun, ...notBegun.map((known) => ({ key: known.job, tries: [], known }))];
 };
 
-export const hasOutcome = ({ tries }: QueuedJob, wanted: Piece['outcome']): boolean =>
+export const hasOutcome = ({ tries }: QueuedJob, wanted: JobAttempt['outcome']): boolean =>
   tries.some(({ outcome }) => outcome === wanted);
 
 /** A fault after which the servers may lack what was written between `from` and `to`. */
@@ -76,11 +76,11 @@ export const waitOf = (
     ({ outcome, ended }) => outcome === 'done' || (ended?.at ?? NEVER) >= now,
   );
   const to = Math.min(now, next?.began.at ?? NEVER);
-  const isSubmitted = ({ key, began }: Piece): boolean =>
+  const isSubmitted = ({ key, began }: JobAttempt): boolean =>
     began.at < now && work.submissions.some(({ job }) => key.includes(job));
   const since =
     lastInterrupted?.ended?.at ??
-    Math.max(known.at, withEffect(work.pieces).findLast(isSubmitted)?.began.at ?? 0);
+    Math.max(known.at, withEffect(work.attempts).findLast(isSubmitted)?.began.at ?? 0);
   const faultTimes = faults.all.flatMap(({ kind, injectAt, healAt }) => {
     if (effectsOf(kind).sparesLock || injectAt > to) return [];
     return healAt < to ? healAt : injectAt;

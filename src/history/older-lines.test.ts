@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Body, HistoryEvent } from '../model/event.ts';
-import { upgradeOfLines } from './older-lines.ts';
+import { createLineUpgrader } from './older-lines.ts';
 
 const ON = { by: 'c1', node: 'redis-1', connection: 1 };
 
@@ -33,10 +33,10 @@ it.each([
   ['EXEC', 'LOADING the data', [{ commits: true }, {}, { errorKind: 'unready' }]],
   ['script 3f2a1b orders', 'NOSCRIPT No script', [{}, {}, { errorKind: 'unknown-script' }]],
 ])('derives the facts of %s and %s', (text, answer, facts) => {
-  expect(conversation(text, answer).map(upgradeOfLines())).toMatchObject(facts);
+  expect(conversation(text, answer).map(createLineUpgrader())).toMatchObject(facts);
 });
 
 it('reads no text of a line that has its facts', () => {
   const lines = conversation('INCR orders', '0', { keys: ['orders'] });
-  expect(lines.map(upgradeOfLines())).toEqual(lines);
+  expect(lines.map(createLineUpgrader())).toEqual(lines);
 });

@@ -66,7 +66,7 @@ const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
  * Returns a function that upgrades the lines of one history. Call it for each line in order, since
  * it remembers the requests for their replies. It leaves current lines as they are.
  */
-export const upgradeOfLines = (): ((event: HistoryEvent) => HistoryEvent) => {
+export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();
   return (event) => {
     if (event.type === 'request' && !event.keys) {

@@ -10,7 +10,7 @@ import { type Damage, DamageLog } from './damage.ts';
 import { asUtf8, textOf } from './encoding.ts';
 import { Holes } from './holes.ts';
 import { eachLine, type LineEnd } from './lines.ts';
-import { upgradeOfLines } from './older-lines.ts';
+import { createLineUpgrader } from './older-lines.ts';
 import { SequenceNumbers } from './sequence-numbers.ts';
 import { isHistoryEvent } from './validate.ts';
 
@@ -42,7 +42,7 @@ export class HistoryReader {
       typeof this.#source === 'string'
         ? createReadStream(this.#source, { highWaterMark: CHUNK_BYTES })
         : this.#source;
-    const upgrade = upgradeOfLines();
+    const upgrade = createLineUpgrader();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
       const event = this.#parse(bytes.subarray(from, to), end);

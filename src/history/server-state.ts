@@ -67,7 +67,7 @@ export class ServerState {
   }
 
   /** For majority locks: the number of refusals that prevents a grant. */
-  get toKeepOut(): number | undefined {
+  get refusalsToBlock(): number | undefined {
     return this.needs === 'majority' ? Math.ceil(this.nodes.length / 2) : undefined;
   }
 

@@ -13,7 +13,7 @@ import type { FaultSpans } from './fault-spans.ts';
 import type { Moment } from './time-span.ts';
 
 /** One attempt of one instance to do a job, from its `enter` line to its `exit`. */
-export interface Piece {
+export interface JobAttempt {
   readonly key: string;
   readonly copy: string;
   readonly began: Moment;
@@ -37,7 +37,7 @@ export interface WorkFailure extends Moment {
 
 export class WorkRecord {
   /** All attempts, in the order of their `enter` lines. */
-  readonly pieces: Piece[] = [];
+  readonly attempts: JobAttempt[] = [];
   /** The jobs that the test has submitted. */
   readonly submissions: (Moment & { readonly job: string })[] = [];
   readonly failures: WorkFailure[] = [];
@@ -45,20 +45,20 @@ export class WorkRecord {
   drained: Moment | undefined;
   readonly #faults: FaultSpans;
   /** By `op` number: the attempts that have not ended. */
-  readonly #open = new Map<number, Piece>();
-  readonly #byLine = new Map<number, Piece>();
+  readonly #open = new Map<number, JobAttempt>();
+  readonly #byLine = new Map<number, JobAttempt>();
 
   constructor(faults: FaultSpans) {
     this.#faults = faults;
   }
 
-  of({ enterLine }: { readonly enterLine: number }): Piece | undefined {
+  of({ enterLine }: { readonly enterLine: number }): JobAttempt | undefined {
     return this.#byLine.get(enterLine);
   }
 
   /** The first attempt of another instance after this failure, on the same key if it has one. */
-  successorOf({ copy, key, at }: WorkFailure): Piece | undefined {
-    return this.pieces.find(
+  successorOf({ copy, key, at }: WorkFailure): JobAttempt | undefined {
+    return this.attempts.find(
       (attempt) =>
         attempt.began.at > at && attempt.copy !== copy && attempt.key === (key ?? attempt.key),
     );
@@ -93,7 +93,7 @@ export class WorkRecord {
   }
 
   #begin({ op, key, writer, idempotency, fencing }: EventOf<'enter'>, began: Moment): void {
-    const attempt: Piece = {
+    const attempt: JobAttempt = {
       key,
       copy: processOf(writer),
       began,
@@ -101,12 +101,12 @@ export class WorkRecord {
       fencing: fencing === undefined ? undefined : BigInt(fencing),
       outcome: 'open',
     };
-    this.pieces.push(attempt);
+    this.attempts.push(attempt);
     this.#open.set(op, attempt);
     this.#byLine.set(began.line, attempt);
   }
 
-  #end(op: number, outcome: Piece['outcome'], ended: Moment): void {
+  #end(op: number, outcome: JobAttempt['outcome'], ended: Moment): void {
     const attempt = this.#open.get(op);
     if (!attempt) return;
     this.#open.delete(op);
@@ -120,7 +120,7 @@ export class WorkRecord {
 /**
  * The finished attempts that took effect. Of those with one idempotency key, only the first does.
  */
-export const withEffect = (attempts: readonly Piece[]): Piece[] => {
+export const withEffect = (attempts: readonly JobAttempt[]): JobAttempt[] => {
   const finished = attempts.filter(({ outcome }) => outcome === 'done');
   const groups = grouped(finished, (attempt) => attempt.idempotency ?? attempt);
   return [...groups.values()].map(([first]) => first);

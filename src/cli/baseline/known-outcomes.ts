@@ -12,14 +12,14 @@
 
 import { existsSync } from 'node:fs';
 import {
-  acceptable,
+  acceptableFailuresOf,
   acceptingLimits,
+  baselineChanges,
+  entriesWithUnknownNames,
   failsWithoutFault,
   hasEntry,
-  outgrown,
+  obsoleteEntries,
   type RunIdentity,
-  strays,
-  updated,
   withAccepted,
 } from '../../judge/baseline/baseline.ts';
 import { type ScenarioAge, scenarioAge } from '../../judge/baseline/baseline-scenarios.ts';
@@ -86,7 +86,7 @@ const checkFlags = ({ baseline: file, updateBaseline, reason }: BaselineFlags): 
  * fault.
  */
 const isAcceptedByUpdate = (run: RunResult): boolean =>
-  run.failure === undefined && !failsWithoutFault(run) && acceptable(run).length > 0;
+  run.failure === undefined && !failsWithoutFault(run) && acceptableFailuresOf(run).length > 0;
 
 const NO_BASELINE: Baseline = {
   applyTo: (cells) => cells,
@@ -135,7 +135,7 @@ export const openBaseline = (
   };
 
   const compare = (runs: readonly RunResult[], say: Say): number[] => {
-    for (const entry of outgrown(entries, runs)) {
+    for (const entry of obsoleteEntries(entries, runs)) {
       say(
         `${file}: ${titleOf(entry)} no longer shows ${entry.accepts.join(' or ')}. --update-baseline removes the entry.`,
       );
@@ -157,7 +157,7 @@ export const openBaseline = (
 
   const update = (runs: readonly RunResult[], say: Say): number[] => {
     const date = clock.date().toISOString().slice(0, 10);
-    const changes = updated(entries, runs, {
+    const changes = baselineChanges(entries, runs, {
       date,
       reason,
       isUncovered: (run) => ageOf(run) !== 'covered',
@@ -186,7 +186,7 @@ export const openBaseline = (
       const requestedScenarios = [...runs, ...skipped, ...(shard?.runs ?? [])].map(
         ({ scenario }) => scenario,
       );
-      const unmatched = strays(entries, runs, { ...builtIns, requestedScenarios });
+      const unmatched = entriesWithUnknownNames(entries, runs, { ...builtIns, requestedScenarios });
       if (unmatched.length > 0) {
         say(
           `${file}: no run is about ${titlesOf(unmatched)}. If it was renamed, change the name in the file. Otherwise remove the entry.`,
@@ -217,7 +217,7 @@ export const openBaseline = (
 const scenariosOf = (runs: readonly RunResult[]): string =>
   list([...new Set(runs.map(({ scenario }) => scenario))]);
 
-const changesInWords = (file: string, changes: ReturnType<typeof updated>): string => {
+const changesInWords = (file: string, changes: ReturnType<typeof baselineChanges>): string => {
   const added = changes.filter(({ before }) => !before).length;
   const removed = changes.filter(({ after }) => !after).length;
   const unexplained = changes.filter(({ after }) => after?.reason === '').length;

@@ -8,12 +8,12 @@ import { checkHistory } from '../check-history.ts';
 import { judge } from '../verdict/judge.ts';
 import {
   type Accepted,
-  acceptable,
+  acceptableFailuresOf,
   acceptingLosses,
+  baselineChanges,
+  entriesWithUnknownNames,
   failsWithoutFault,
-  outgrown,
-  strays,
-  updated,
+  obsoleteEntries,
   withAccepted,
 } from './baseline.ts';
 
@@ -77,8 +77,8 @@ describe('an accepted failure', () => {
   it('is found in the run, and the same run is as expected then', async () => {
     const run = await judged(splitBrain(), HOLDS);
     expect(run).toMatchObject({ verdict: 'violated', exitCode: 1 });
-    expect(acceptable(run)).toEqual(['violated:mutual-exclusion:split-brain']);
-    expect(await judged(splitBrain(), with_(HOLDS, ...acceptable(run)))).toMatchObject({
+    expect(acceptableFailuresOf(run)).toEqual(['violated:mutual-exclusion:split-brain']);
+    expect(await judged(splitBrain(), with_(HOLDS, ...acceptableFailuresOf(run)))).toMatchObject({
       verdict: 'violated',
       exitCode: 0,
       asExpected: true,
@@ -111,7 +111,7 @@ describe('an accepted failure', () => {
     const release = failing('release');
     expect(exitOf(with_(HOLDS, 'unavailable'), still)).toBe(0);
     expect(exitOf(with_(HOLDS, 'violated:release'), still)).toBe(2);
-    const both = acceptable({ verdict: 'violated', checks: [limit, release] });
+    const both = acceptableFailuresOf({ verdict: 'violated', checks: [limit, release] });
     expect(both).toEqual(['violated:release', 'unavailable']);
     expect(exitOf(with_(HOLDS, ...both), limit, release)).toBe(0);
     expect(exitOf(with_(HOLDS, 'violated:release'), limit, release)).toBe(2);
@@ -129,8 +129,8 @@ describe('an accepted failure', () => {
     for (const accepts of ['any', 'violated', 'violated:mutual-exclusion:split-brain']) {
       const run = await judged(before(), with_(HOLDS, accepts));
       expect(run).toMatchObject({ verdict: 'violated', exitCode: 1 });
-      expect([acceptable(run), failsWithoutFault(run)]).toEqual([[], true]);
-      expect(updated([], [run], TODAY)).toEqual([]);
+      expect([acceptableFailuresOf(run), failsWithoutFault(run)]).toEqual([[], true]);
+      expect(baselineChanges([], [run], TODAY)).toEqual([]);
     }
   });
 
@@ -230,13 +230,13 @@ describe('after the runs', () => {
       reason: '',
       date: '2026-12-21',
     };
-    expect(updated([], [run, run, other], TODAY)).toEqual([{ after }]);
+    expect(baselineChanges([], [run, run, other], TODAY)).toEqual([{ after }]);
   });
 
   it('an entry stays as it is, grows with new failures, and is removed when its runs hold', async () => {
     const before = entry(['violated:mutual-exclusion:split-brain']);
     const same = await judged(splitBrain(), withAccepted(planned(HOLDS), WHICH, [before]));
-    expect(updated([before], [same], TODAY)).toEqual([{ before, after: before }]);
+    expect(baselineChanges([before], [same], TODAY)).toEqual([{ before, after: before }]);
 
     const milder = entry(['unavailable']);
     const worse = await judged(splitBrain(), withAccepted(planned(HOLDS), WHICH, [milder]));
@@ -245,11 +245,11 @@ describe('after the runs', () => {
       accepts: ['unavailable', 'violated:mutual-exclusion:split-brain'],
       date: '2026-12-21',
     };
-    expect(updated([milder], [worse], TODAY)).toEqual([{ before: milder, after }]);
+    expect(baselineChanges([milder], [worse], TODAY)).toEqual([{ before: milder, after }]);
 
     const better = await judged(quiet(), withAccepted(planned(HOLDS), WHICH, [before]));
-    expect(outgrown([before], [better])).toEqual([before]);
-    expect(updated([before], [better], TODAY)).toEqual([{ before }]);
+    expect(obsoleteEntries([before], [better])).toEqual([before]);
+    expect(baselineChanges([before], [better], TODAY)).toEqual([{ before }]);
   });
 
   it('an entry stays where nothing was run, or proved', async () => {
@@ -261,7 +261,9 @@ describe('after the runs', () => {
       [better, { ...better, verdict: 'inconclusive', exitCode: 3, asExpected: false }],
     ];
     for (const runs of nothing) {
-      expect(updated([before], runs as RunResult[], TODAY)).toEqual([{ before, after: before }]);
+      expect(baselineChanges([before], runs as RunResult[], TODAY)).toEqual([
+        { before, after: before },
+      ]);
     }
   });
 });
@@ -312,8 +314,10 @@ describe('an entry whose lock or scenario has another name now', () => {
     asked = known.asked,
     others: readonly Accepted[] = [],
   ): boolean =>
-    strays([entry(['any'], more), ...others], runs, { ...known, requestedScenarios: asked })
-      .length > 0;
+    entriesWithUnknownNames([entry(['any'], more), ...others], runs, {
+      ...known,
+      requestedScenarios: asked,
+    }).length > 0;
 
   it('is reported if nothing has the old name', () => {
     expect(isStray({ scenario: 'pause-owner' }, [run])).toBe(true);

@@ -203,7 +203,7 @@ export const failsWithoutFault = ({ verdict, checks }: CheckedRun): boolean =>
   verdict === 'violated' && violationsIn(checks).some(({ withoutFault }) => withoutFault);
 
 /** The failures of a run that a baseline can accept, in the words of `--expect`. */
-export const acceptable = ({ verdict, checks }: CheckedRun): string[] => {
+export const acceptableFailuresOf = ({ verdict, checks }: CheckedRun): string[] => {
   if (verdict === 'unavailable') return ['unavailable'];
   if (verdict !== 'violated') return [];
   const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
@@ -221,7 +221,7 @@ const isConclusive = ({ verdict, failure }: RunResult): boolean =>
   (verdict === 'holds' || verdict === 'violated' || verdict === 'unavailable');
 
 const showsAcceptedFailure = (run: RunResult, { accepts }: Accepted): boolean =>
-  acceptable(run).some((found) =>
+  acceptableFailuresOf(run).some((found) =>
     accepts.some((words) => words === 'any' || found === words || found.startsWith(`${words}:`)),
   );
 
@@ -229,7 +229,10 @@ export const hasEntry = (baseline: readonly Accepted[], run: RunIdentity): boole
   baseline.some((entry) => matchesEntry(run, entry));
 
 /** Entries that are not needed any more: all their runs finished without an accepted failure. */
-export const outgrown = (baseline: readonly Accepted[], runs: readonly RunResult[]): Accepted[] =>
+export const obsoleteEntries = (
+  baseline: readonly Accepted[],
+  runs: readonly RunResult[],
+): Accepted[] =>
   baseline.filter((entry) => {
     const entryRuns = runs.filter((run) => matchesEntry(run, entry));
     return (
@@ -254,7 +257,7 @@ export interface BuiltInNames {
  * mistyped. A custom name may just not be part of this command, so it is reported only if a run
  * failed without a matching entry.
  */
-export const strays = (
+export const entriesWithUnknownNames = (
   baseline: readonly Accepted[],
   runs: readonly RunResult[],
   { scenarios, locks, requestedScenarios }: BuiltInNames,
@@ -296,21 +299,21 @@ interface UpdateOptions {
  * Updates all entries by these runs, and appends new ones. Entries without conclusive runs stay
  * unchanged.
  */
-export const updated = (
+export const baselineChanges = (
   baseline: readonly Accepted[],
   runs: readonly RunResult[],
   { date, reason, isUncovered }: UpdateOptions,
 ): BaselineChange[] => {
-  const obsolete = outgrown(baseline, runs);
+  const obsolete = obsoleteEntries(baseline, runs);
   const failed = runs.filter(
     (run) =>
       (!run.asExpected || isUncovered(run)) &&
       run.failure === undefined &&
-      acceptable(run).length > 0,
+      acceptableFailuresOf(run).length > 0,
   );
   const withNewFailures = (entry: Accepted): Accepted => {
     const newFailures = failed.filter((run) => matchesEntry(run, entry));
-    const accepts = [...new Set([...entry.accepts, ...newFailures.flatMap(acceptable)])];
+    const accepts = [...new Set([...entry.accepts, ...newFailures.flatMap(acceptableFailuresOf)])];
     if (accepts.length === entry.accepts.length) return entry;
     return { ...entry, accepts, date, ...(entry.accepts.length === 0 && { reason }) };
   };

@@ -89,9 +89,9 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
  * Whether two instances have worked on different jobs at once. The lock that one job leaves behind
  * then stops no other.
  */
-const hasIndependentJobs = ({ work: { pieces } }: Facts['run']): boolean =>
-  pieces.some(({ copy, key, began, ended = began }) =>
-    pieces.some(
+const hasIndependentJobs = ({ work: { attempts } }: Facts['run']): boolean =>
+  attempts.some(({ copy, key, began, ended = began }) =>
+    attempts.some(
       (other) =>
         other.copy !== copy &&
         other.key !== key &&

@@ -11,7 +11,7 @@
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../history/jobs.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { type Piece, withEffect } from '../../history/work-record.ts';
+import { type JobAttempt, withEffect } from '../../history/work-record.ts';
 import { forbidsLoss, forbidsRepeat } from '../../model/delivery.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -45,7 +45,7 @@ const OUTCOME_VERBS = {
 } as const;
 
 /** The beginning and the end of one attempt at a job, as lines of a proof. */
-const linesOf = ({ copy: actor, key, began, ended, outcome }: Piece): ProofLine[] => [
+const linesOf = ({ copy: actor, key, began, ended, outcome }: JobAttempt): ProofLine[] => [
   { ...began, actor, text: `begins job ${key}` },
   ...(ended ? [{ ...ended, actor, text: `${OUTCOME_VERBS[outcome]} job ${key}` }] : []),
 ];
@@ -64,7 +64,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
   const fault = faults.all.findLast(
     ({ injectAt }) => injectAt <= (lastTry?.ended?.at ?? wait.from),
   );
-  const jobsDoneMeanwhile = work.pieces.filter(
+  const jobsDoneMeanwhile = work.attempts.filter(
     ({ outcome, began }) =>
       outcome === 'done' && began.at > (lastTry?.ended ?? known).at && began.at < wait.to,
   );
@@ -116,7 +116,7 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
  * A violation for each job that took no effect because an earlier job had used its idempotency key.
  */
 const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
-  const keyed = work.pieces.filter(
+  const keyed = work.attempts.filter(
     ({ outcome, idempotency }) => outcome === 'done' && idempotency !== undefined,
   );
   return [...grouped(keyed, ({ idempotency }) => idempotency).values()].flatMap(
@@ -158,7 +158,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
     promise &&
     !isForbiddenBy(promise) &&
     !isAboutIdempotencyKey &&
-    withEffect(run.work.pieces).length > 0
+    withEffect(run.work.attempts).length > 0
   ) {
     return [];
   }
@@ -236,10 +236,10 @@ export class DeliveryCheck implements Checker {
     );
     const doubts = late.length > 0 ? [] : undrainedQueueFindings(jobs, run);
     const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
-    const effective = new Set(withEffect(run.work.pieces));
+    const effective = new Set(withEffect(run.work.attempts));
     const doneOnce = jobs.filter(
       (job) =>
-        job.tries.filter((piece) => effective.has(piece)).length === 1 && !failed.includes(job),
+        job.tries.filter((attempt) => effective.has(attempt)).length === 1 && !failed.includes(job),
     );
     const values = {
       jobs: jobs.length,

@@ -42,7 +42,7 @@ const keptEntry = (
   const isKeptAlive = renewal !== undefined || entry.created.ephemeral === true;
   const isKept = hasPhases(run.begin.foundLock)
     ? isKeptAlive || (expiryOf(entry) === NEVER && storedEndOf(entry) === undefined)
-    : isKeptAlive && run.work.pieces.every(({ began }) => began.at < at);
+    : isKeptAlive && run.work.attempts.every(({ began }) => began.at < at);
   if (!isKept) return undefined;
   return {
     text: `The work of ${copy} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other copy had entered.`,
@@ -70,7 +70,7 @@ const keptUntilKilled = (
     return undefined;
   }
   if (
-    work.pieces.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)
+    work.attempts.some(({ key, began }) => key === next.key && began.at > at && began.at < kill.at)
   ) {
     return undefined;
   }

@@ -6,7 +6,7 @@
  * leaves and deletes its key. The `writer` or `by` of a method is the contender that acts.
  */
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
-import { upgradeOfLines } from '../../history/older-lines.ts';
+import { createLineUpgrader } from '../../history/older-lines.ts';
 import { RunState } from '../../history/run-state.ts';
 import { type ChangeLine, type RequestLine, TAP } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
@@ -140,7 +140,7 @@ export class Talk extends HistoryBuilder {
     const dispatcher = new EventDispatcher(run);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
     // Tests state a request by its text, as older histories do.
-    for (const [index, event] of this.events.map(upgradeOfLines()).entries()) {
+    for (const [index, event] of this.events.map(createLineUpgrader()).entries()) {
       dispatcher.dispatch(event, index + 1);
     }
     dispatcher.end(this.events.length);

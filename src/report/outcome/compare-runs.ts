@@ -4,7 +4,7 @@
  * repeated on a lock (several trials), the repetitions count as one.
  */
 
-import { acceptable } from '../../judge/baseline/baseline.ts';
+import { acceptableFailuresOf } from '../../judge/baseline/baseline.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -59,14 +59,16 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
   const combine = (trials: readonly [RunResult, ...RunResult[]]): CombinedTrials => {
     const [{ scenario, lock }] = trials;
     const unexpected = [
-      ...new Set(trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptable)),
+      ...new Set(
+        trials.filter(({ exitCode }) => exitCode !== EXIT.asExpected).flatMap(acceptableFailuresOf),
+      ),
     ];
     return {
       scenario,
       lock,
       rank: CODES_BY_SEVERITY.indexOf(combineExitCodes(trials.map(({ exitCode }) => exitCode))),
       unexpected,
-      violations: [...new Set(trials.flatMap(acceptable))],
+      violations: [...new Set(trials.flatMap(acceptableFailuresOf))],
       words: outcomeInWords(trials, unexpected),
     };
   };

@@ -1,3 +1,9 @@
+/**
+ * Explains why a report has no answer to one of its questions, such as "what happens when the
+ * holder is paused?". The scenarios that ask it may have been skipped, may have proved nothing, or
+ * may need other servers. The explanation says which, and what the user can do about it.
+ */
+
 import type { QuestionId } from '../../model/question.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS } from '../../model/topology.ts';
 import { serversInWords } from '../outcome/limits.ts';

@@ -58,7 +58,7 @@ const endOfLeftEntry = (
 const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => {
   const { begin, work, lock } = run;
   const nextWorkAt =
-    work.pieces.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
+    work.attempts.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
       ?.began.at ?? NEVER;
   if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
   // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.

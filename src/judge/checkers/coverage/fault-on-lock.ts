@@ -164,15 +164,15 @@ export class FaultOnLock {
   /**
    * Whether this many answers were enough to decide the attempt. Servers without a recorded answer
    * had no key that could refuse it. If that is true of most servers, they refused nobody, whatever
-   * a program reports. `toKeepOut` is the number of refusals that prevents a majority.
+   * a program reports. `refusalsToBlock` is the number of refusals that prevents a majority.
    */
   #wasDecided({ type, answers = [] }: Outcome, answerCount: number): boolean {
-    const { areIndependent, toKeepOut } = this.#servers;
-    if (toKeepOut === undefined || answers.length === 0) return true;
+    const { areIndependent, refusalsToBlock } = this.#servers;
+    if (refusalsToBlock === undefined || answers.length === 0) return true;
     const withoutGrant = answers.filter(({ said }) => said !== 'granted').length;
     return (
-      answers.length - answerCount < toKeepOut &&
-      (!areIndependent || type === 'ok' || withoutGrant >= toKeepOut)
+      answers.length - answerCount < refusalsToBlock &&
+      (!areIndependent || type === 'ok' || withoutGrant >= refusalsToBlock)
     );
   }
 
@@ -182,7 +182,7 @@ export class FaultOnLock {
   }
 
   #keptOut({ keys }: HitHold): boolean {
-    return keys.keptOut(this.#servers.toKeepOut ?? 1);
+    return keys.keptOut(this.#servers.refusalsToBlock ?? 1);
   }
 
   /** The answers to this attempt that could have granted it. */

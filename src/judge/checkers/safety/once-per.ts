@@ -216,13 +216,13 @@ export class OncePer implements Checker {
    */
   #finished(jobs: readonly Job[]): Job[] {
     const { work } = this.#run;
-    const effective = new Set(withEffect(work.pieces));
+    const effective = new Set(withEffect(work.attempts));
     return jobs.filter(({ hold }) => {
-      const piece = work.of(hold);
+      const attempt = work.of(hold);
       return (
         hold.end === 'exit' &&
         !this.#wasEndedByTest(hold) &&
-        (!piece || piece.outcome === 'interrupted' || effective.has(piece))
+        (!attempt || attempt.outcome === 'interrupted' || effective.has(attempt))
       );
     });
   }

@@ -11,7 +11,7 @@
 import type { Hold } from '../../../history/grant.ts';
 import { dataLossIn } from '../../../history/jobs.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import type { Piece } from '../../../history/work-record.ts';
+import type { JobAttempt } from '../../../history/work-record.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Finding } from '../../../model/verdict.ts';
@@ -37,17 +37,17 @@ export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string
  * servers have lost data, a single copy may also get an old token again.
  */
 const reusedToken = (run: RunState): Finding[] => {
-  const fenced = run.work.pieces.filter(({ fencing }) => fencing !== undefined);
-  for (const [key, pieces] of grouped(fenced, (piece) => piece.key)) {
-    const firstByToken = new Map<bigint | undefined, Piece>();
-    const lastByCopy = new Map<string, Piece>();
-    for (const piece of pieces) {
-      const { copy, fencing, began } = piece;
-      const first = firstByToken.get(fencing) ?? piece;
+  const fenced = run.work.attempts.filter(({ fencing }) => fencing !== undefined);
+  for (const [key, attempts] of grouped(fenced, (attempt) => attempt.key)) {
+    const firstByToken = new Map<bigint | undefined, JobAttempt>();
+    const lastByCopy = new Map<string, JobAttempt>();
+    for (const attempt of attempts) {
+      const { copy, fencing, began } = attempt;
+      const first = firstByToken.get(fencing) ?? attempt;
       const isNewToCopy = lastByCopy.get(copy)?.fencing !== fencing;
       firstByToken.set(fencing, first);
-      lastByCopy.set(copy, piece);
-      if (first === piece || first.outcome !== 'done' || !isNewToCopy) continue;
+      lastByCopy.set(copy, attempt);
+      if (first === attempt || first.outcome !== 'done' || !isNewToCopy) continue;
       const loss = dataLossIn(first.began.at, began.at, run);
       if (!loss && first.copy === copy) continue;
       return [
@@ -75,7 +75,7 @@ export const callTokensCheck = (run: RunState): Checker => ({
   name: 'fencing',
   on: {},
   conclude() {
-    const tokenCount = run.work.pieces.filter(({ fencing }) => fencing !== undefined).length;
+    const tokenCount = run.work.attempts.filter(({ fencing }) => fencing !== undefined).length;
     const findings = reusedToken(run);
     return {
       name: 'fencing',

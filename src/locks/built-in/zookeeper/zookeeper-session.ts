@@ -15,7 +15,7 @@ import {
   SessionOverError,
   text,
   ZookeeperConnection,
-  type ZookeeperReply,
+  type ZookeeperMessage,
 } from '../../../servers/kinds/zookeeper/wire-client.ts';
 
 const CONNECT_LIMIT: Millis = 10_000;
@@ -164,7 +164,7 @@ export class ZookeeperSession implements AsyncDisposable {
     connection: ZookeeperConnection,
     limit: Millis,
     operation: ZookeeperRequest,
-  ): Promise<ZookeeperReply> {
+  ): Promise<ZookeeperMessage> {
     const sentAt = this.#context.clock.now();
     const answer = await within(limit, this.#node.name, connection.ask(...operation));
     if (LEADER_REQUESTS.includes(operation[0])) this.#confirm(sentAt);
@@ -192,7 +192,7 @@ export class ZookeeperSession implements AsyncDisposable {
    * @throws UnsentError or ZookeeperRefusal if it was not applied. After any other error it may
    *   have been.
    */
-  async ask(...operation: ZookeeperRequest): Promise<ZookeeperReply> {
+  async ask(...operation: ZookeeperRequest): Promise<ZookeeperMessage> {
     const currentConnection = async (): Promise<ZookeeperConnection | undefined> =>
       this.#connection;
     const connection = await untilThere(

@@ -17,7 +17,7 @@ import {
   type ZookeeperRequest,
   type ZookeeperResult,
 } from './requests.ts';
-import { EVENT, ZookeeperReply } from './wire-client.ts';
+import { EVENT, ZookeeperMessage } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
 
@@ -31,9 +31,9 @@ const LONGEST_FRAME = 16 << 20;
 class Frames {
   #rest: Buffer = Buffer.alloc(0);
 
-  read(chunk: Buffer): Ending<ZookeeperReply>[] {
+  read(chunk: Buffer): Ending<ZookeeperMessage>[] {
     const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
-    const found: Ending<ZookeeperReply>[] = [];
+    const found: Ending<ZookeeperMessage>[] = [];
     let at = 0;
     while (at + LENGTH_SIZE <= bytes.length) {
       const length = bytes.readUInt32BE(at);
@@ -42,7 +42,7 @@ class Frames {
       if (end > bytes.length) break;
       found.push({
         end: end - this.#rest.length,
-        message: new ZookeeperReply(bytes.subarray(at + LENGTH_SIZE, end)),
+        message: new ZookeeperMessage(bytes.subarray(at + LENGTH_SIZE, end)),
       });
       at = end;
     }
@@ -116,7 +116,7 @@ export class ZookeeperReader implements MessageReader {
       : 'other';
   }
 
-  #request(fields: ZookeeperReply, sent: SentRequest): Request {
+  #request(fields: ZookeeperMessage, sent: SentRequest): Request {
     if (this.#handshake === undefined) {
       this.#handshake = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
@@ -152,7 +152,7 @@ export class ZookeeperReader implements MessageReader {
     return request;
   }
 
-  #reply(fields: ZookeeperReply): Reply {
+  #reply(fields: ZookeeperMessage): Reply {
     if (!this.#session) return this.#handshakeReply(fields);
     const number = fields.int();
     const zxid = fields.long();
@@ -176,7 +176,7 @@ export class ZookeeperReader implements MessageReader {
   }
 
   /** Reads the reply to the handshake. The session's password follows its id, and is not read. */
-  #handshakeReply(fields: ZookeeperReply): Reply {
+  #handshakeReply(fields: ZookeeperMessage): Reply {
     fields.int(); // the version of the protocol
     const timeout = fields.int();
     const id = fields.long();

@@ -4,7 +4,7 @@
  * credentials. `fields` is a cursor over the fields of any message, so a call such as
  * `fields.int()` whose result is unused skips a field.
  */
-import type { ZookeeperReply } from './wire-client.ts';
+import type { ZookeeperMessage } from './wire-client.ts';
 
 /** The operations by their code. The variants of an operation share a name. */
 const NAMES: Readonly<Record<number, string>> = {
@@ -96,13 +96,13 @@ export interface ZookeeperRequest {
   readonly operations: readonly Operation[];
 }
 
-const listOf = <T>(fields: ZookeeperReply, read: () => T): T[] => {
+const listOf = <T>(fields: ZookeeperMessage, read: () => T): T[] => {
   const list: T[] = [];
   for (let left = fields.int(); left > 0; left--) list.push(read());
   return list;
 };
 
-const operationIn = (type: number, fields: ZookeeperReply): Operation => {
+const operationIn = (type: number, fields: ZookeeperMessage): Operation => {
   const name = NAMES[type];
   if (name === undefined || WITHOUT_PATH.includes(name)) {
     return { name: name ?? `operation ${type}` };
@@ -133,7 +133,7 @@ const operationIn = (type: number, fields: ZookeeperReply): Operation => {
 };
 
 /** Reads the parts of a `multi` or of its reply. Each has a header with its type. */
-const partsOf = <T>(fields: ZookeeperReply, read: (type: number) => T): T[] => {
+const partsOf = <T>(fields: ZookeeperMessage, read: (type: number) => T): T[] => {
   const parts: T[] = [];
   for (;;) {
     const type = fields.int();
@@ -148,7 +148,7 @@ const partsOf = <T>(fields: ZookeeperReply, read: (type: number) => T): T[] => {
  * Reads what follows the request's xid.
  * @throws RangeError if it is malformed
  */
-export const requestIn = (fields: ZookeeperReply): ZookeeperRequest => {
+export const requestIn = (fields: ZookeeperMessage): ZookeeperRequest => {
   const type = fields.int();
   const name = NAMES[type];
   if (name === 'multi') {
@@ -180,7 +180,7 @@ const STAT_NUMBERS = 17;
  * Reads what follows the reply's zxid.
  * @throws RangeError if it is malformed
  */
-export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperReply): ZookeeperResult => {
+export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperMessage): ZookeeperResult => {
   let code = fields.int();
   if (code !== 0) return { code, created: [] };
   if (name === 'getChildren') return { code, created: [], children: fields.int() };

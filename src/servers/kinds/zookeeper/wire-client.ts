@@ -67,7 +67,7 @@ export const text = (value: string): Buffer => sized(Buffer.from(value));
 export const flag = (value: boolean): Buffer => Buffer.of(Number(value));
 
 /** A cursor over a message: each method reads its next field. */
-export class ZookeeperReply {
+export class ZookeeperMessage {
   readonly #bytes: Buffer;
   #at = 0;
 
@@ -88,20 +88,20 @@ export class ZookeeperReply {
   text = (): string => this.buffer().toString();
 }
 
-const frames = async function* (socket: Socket): AsyncGenerator<ZookeeperReply, undefined> {
+const frames = async function* (socket: Socket): AsyncGenerator<ZookeeperMessage, undefined> {
   let bytes = Buffer.alloc(0);
   for await (const chunk of socket) {
     bytes = Buffer.concat([bytes, chunk as Buffer]);
     while (bytes.length >= 4 && bytes.length >= 4 + bytes.readInt32BE()) {
       const end = 4 + bytes.readInt32BE();
-      yield new ZookeeperReply(bytes.subarray(4, end));
+      yield new ZookeeperMessage(bytes.subarray(4, end));
       bytes = bytes.subarray(end);
     }
   }
 };
 
 interface PendingRequest {
-  resolve(answer: ZookeeperReply): void;
+  resolve(answer: ZookeeperMessage): void;
   reject(reason: Error): void;
 }
 
@@ -179,7 +179,7 @@ export class ZookeeperConnection {
     return this.#ended.signal;
   }
 
-  async #listen(incoming: AsyncIterable<ZookeeperReply>): Promise<void> {
+  async #listen(incoming: AsyncIterable<ZookeeperMessage>): Promise<void> {
     try {
       for await (const answer of incoming) this.#handle(answer);
     } catch {
@@ -188,7 +188,7 @@ export class ZookeeperConnection {
     this.end();
   }
 
-  #handle(answer: ZookeeperReply): void {
+  #handle(answer: ZookeeperMessage): void {
     const number = answer.int();
     const seen = answer.long();
     const code = answer.int();
@@ -211,7 +211,7 @@ export class ZookeeperConnection {
    * Sends a request without a deadline. `body` has its encoded fields.
    * @throws ZookeeperRefusal, or an error if the connection has ended
    */
-  ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperReply> {
+  ask(operation: Operation, ...body: readonly Buffer[]): Promise<ZookeeperMessage> {
     return new Promise((resolve, reject) => this.send(operation, body, { resolve, reject }));
   }
 

@@ -16,8 +16,8 @@ import {
   NO_NODE,
   text,
   type ZookeeperConnection,
+  type ZookeeperMessage,
   ZookeeperRefusal,
-  type ZookeeperReply,
 } from './wire-client.ts';
 import type { WriteName, ZnodeChange, ZookeeperSuspect, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
@@ -56,7 +56,7 @@ interface Inquiry {
 }
 
 /** Reads `ephemeralOwner` from a znode's Stat, skipping the fields before it. */
-const ownerIn = (stat: ZookeeperReply): bigint => {
+const ownerIn = (stat: ZookeeperMessage): bigint => {
   for (const skip of [stat.long, stat.long, stat.long, stat.long, stat.int, stat.int, stat.int]) {
     skip();
   }
@@ -169,7 +169,7 @@ export class ZnodeChanges {
       inquiry.isRepeated = true;
     }
     this.#inquiries.push(inquiry);
-    const settle = (stat?: ZookeeperReply): void => {
+    const settle = (stat?: ZookeeperMessage): void => {
       if (this.#connection.ended.aborted) return;
       if (stat && this.#znodes.get(path) === znode) znode.owner = ownerIn(stat);
       inquiry.upTo = this.#connection.seen;

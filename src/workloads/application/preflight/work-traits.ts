@@ -31,7 +31,7 @@ const LONGEST_APPROACH = { once: 8, periodic: 4 };
  */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
   const kept = events.filter((event) => event.type === 'kept');
-  const undisturbed = work.pieces.filter(
+  const undisturbed = work.attempts.filter(
     ({ key, began }) => !kept.some((hold) => hold.key === key && hold.at < began.at),
   );
   return new Set(undisturbed.map(({ key }) => key)).size < undisturbed.length;
@@ -44,7 +44,7 @@ const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): 
 const approachOf = (
   {
     work: {
-      pieces: [first],
+      attempts: [first],
     },
     traffic,
   }: RunState,
@@ -105,10 +105,10 @@ export const workTraitsOf = (
 ): Partial<ApplicationTraits> => {
   const { events } = bed;
   const { run } = bed.history.watch;
-  const { pieces, submissions } = run.work;
+  const { attempts, submissions } = run.work;
   if (
     options.load?.includes(JOB) &&
-    !submissions.some(({ job }) => pieces.some(({ key }) => key.includes(job)))
+    !submissions.some(({ job }) => attempts.some(({ key }) => key.includes(job)))
   ) {
     throw new UsageError(
       submissions.length > 0

@@ -77,7 +77,7 @@ export const settleWork = async ({
   }
   // Jobs that may be lost are not awaited, unless none has been done at all. No promise allows all
   // work to stop, as it does behind the stuck lock of a migration.
-  const hasWorked = run.work.pieces.some(({ outcome }) => outcome === 'done');
+  const hasWorked = run.work.attempts.some(({ outcome }) => outcome === 'done');
   if (!jobs) return;
   const mayLoseJobs = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
   if (mayLoseJobs && hasWorked) return;

@@ -1,3 +1,12 @@
+/**
+ * The faults that the sweep tries at each request of a lock, as lists in the order of their use.
+ *
+ * In each trial, the fault hits one contender, the victim, while another, the rival, asks for the
+ * lock. A sibling is a rival in the victim's own process. A phase is what the victim is doing, such
+ * as acquiring or releasing. For example, `{ fault: 'late-request', lasts: 'lease' }` holds the
+ * victim's request back until its lease is over. model/trial.ts explains each field.
+ */
+
 import type { Cancellable } from '../../../model/event.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import { type LockPhase, type Trial, VICTIM } from '../../../model/trial.ts';
